@@ -66,7 +66,7 @@ patterns: ## Each pattern's project, from its download, killed while it works (n
 
 bench: ## Figures beside a bare C baseline of the same run, and beside Kafka if KAFKA_HOME is set
 	@infra/ci/install-dependencies bench
-	@infra/local/build myelin-standalone myelin-broker myelin-controller myelin
+	@infra/local/build myelin-standalone myelin-broker myelin-controller myelin-portal myelin
 	@Benchmarks/run $(ARGS)
 
 docs: ## The reference of the Swift client, as pages in .build/docs

@@ -121,7 +121,7 @@ let modules: [Target] = [
     module("Settings", .off, ["Primitives", "Text", "ClusterSecurity"]),
     module("Metadata", .on, ["Primitives", "ClusterSecurity", "Governance", "Settings", "HashTreeCollections"]),
     module(
-        "ClusterControl", .off,
+        "ClusterControl", .on,
         ["Primitives", "ClusterSecurity", "Governance", "Consensus", "Settings", "Metadata", "HashTreeCollections"]),
     module("Replication", .on, ["Primitives", "RecordBatch"]),
     module("Groups", .on, ["Primitives", "Text"]),
@@ -147,7 +147,7 @@ let modules: [Target] = [
     // Clients.
     module(
         "AdminClient", .off,
-        ["Primitives", "WireProtocol", "AdminProtocol", "ClusterSecurity", "Settings", "Transport"]),
+        ["Primitives", "Text", "WireProtocol", "AdminProtocol", "ClusterSecurity", "Settings", "Transport"]),
     module(
         "MyelinClient", .on,
         ["Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "ClusterSecurity", "Transport", "DequeModule"],
@@ -158,6 +158,9 @@ let modules: [Target] = [
             "Primitives", "Text", "WireProtocol", "AdminProtocol", "SchemaRegistry", "Transport", "HTTPCalls",
             "AdminClient",
         ]),
+    module(
+        "KafkaClient", .on,
+        ["Primitives", "Text", "KafkaProtocol", "WireProtocol", "ClusterSecurity", "Transport", "DequeModule"]),
     module("TopicLog", .off, ["Primitives", "MyelinClient"]),
 
     // Nodes.
@@ -192,17 +195,22 @@ let modules: [Target] = [
     module(
         "AdminFrontEnd", .off,
         [
-            "Primitives", "KafkaProtocol", "KafkaAdminProtocol", "WireProtocol", "AdminProtocol", "StorageEngine",
+            "Primitives", "Text", "Cryptography", "RecordBatch", "KafkaProtocol", "KafkaAdminProtocol", "WireProtocol",
+            "AdminProtocol",
+            "StorageEngine",
             "ClusterSecurity", "Governance", "Metering", "Settings", "Metadata", "ClusterControl", "Replication",
-            "Groups", "ShareGroups", "Tiering", "Transactions", "SchemaRegistry", "Transport", "ObjectStorage",
-            "Telemetry", "NodeRuntime", "ControllerNode", "Shard", "KafkaFrontEnd", "OrderedCollections",
+            "Groups", "ShareGroups", "Tiering", "Transactions", "SchemaRegistry", "Transport", "HTTPCalls",
+            "ObjectStorage",
+            "Telemetry", "RegistryClient", "KafkaClient", "NodeRuntime", "ControllerNode", "Shard", "KafkaFrontEnd",
+            "OrderedCollections",
         ]),
     module(
         "BrokerNode", .off,
         [
-            "Primitives", "Cryptography", "WireProtocol", "AdminProtocol", "StorageEngine", "ClusterSecurity",
+            "Primitives", "Cryptography", "KafkaProtocol", "WireProtocol", "AdminProtocol", "StorageEngine",
+            "ClusterSecurity",
             "Settings", "Metadata", "ClusterControl", "Transport", "HTTPCalls", "ObjectStorage", "Telemetry",
-            "NodeRuntime", "ControllerNode", "Shard", "KafkaFrontEnd", "AdminFrontEnd",
+            "KafkaClient", "NodeRuntime", "ControllerNode", "Shard", "KafkaFrontEnd", "AdminFrontEnd",
         ]),
 
     // The schema registry's REST API.
@@ -231,7 +239,8 @@ let modules: [Target] = [
         [
             "CPatterns", "Primitives", "Text", "Cryptography", "RecordBatch", "WireProtocol", "AdminProtocol",
             "ClusterSecurity", "Governance", "Tenancy", "Metering", "Usage", "Ledger", "Adoption", "SchemaRegistry",
-            "DataContracts", "RecordSearch", "TextFiles", "Transport", "HTTPCalls", "TokenCheck", "Markdown",
+            "DataContracts", "RecordSearch", "TextFiles", "Transport", "HTTPCalls", "TokenCheck",
+            "Markdown",
             "Telemetry", "AdminClient", "MyelinClient", "RegistryClient", "Tables", "UsageStore", "PortalAPI",
             "Logging", "OrderedCollections", "Yams",
         ]),
@@ -246,7 +255,8 @@ let modules: [Target] = [
         embed: [
             "Pages/Assets", "Pages/Templates", "Subjects/Accounts/Templates", "Subjects/Adoption/Templates",
             "Subjects/Applications/Snippets", "Subjects/Applications/Templates", "Subjects/Community/Templates",
-            "Subjects/Completeness/Templates", "Subjects/Contracts/Templates", "Subjects/Home/Templates",
+            "Subjects/Completeness/Templates", "Subjects/Contracts/Templates", "Subjects/Erasure/Templates",
+            "Subjects/Home/Templates",
             "Subjects/Ledger/Templates", "Subjects/Lineage/Templates", "Subjects/Notices/Templates",
             "Subjects/Patterns/Templates", "Subjects/Platform/Templates", "Subjects/Products/Templates",
             "Subjects/Records/Templates", "Subjects/Requests/Templates", "Subjects/Retirement/Templates",
@@ -371,7 +381,10 @@ let unitTests: [Target] = [
     tests("RecordSearch", ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordSearch"]),
     tests(
         "Transport",
-        ["CShims", "Primitives", "Certificates", "WireProtocol", "AdminProtocol", "ClusterSecurity", "Transport"]),
+        [
+            "CShims", "COpenSSL", "Primitives", "Certificates", "WireProtocol", "AdminProtocol", "ClusterSecurity",
+            "Transport",
+        ]),
     tests("HTTPRouting", ["Transport", "HTTPRouting", "NIOCore", "NIOPosix"]),
     tests("HTTPCalls", ["Primitives", "Certificates", "Transport", "HTTPRouting", "HTTPCalls"]),
     tests("TokenCheck", ["COpenSSL", "Primitives", "Text", "Cryptography", "ClusterSecurity", "TokenCheck"]),
@@ -387,6 +400,7 @@ let unitTests: [Target] = [
             "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol", "AdminClient",
             "MyelinClient", "TestNode",
         ]),
+    tests("KafkaClient", ["ClusterSecurity", "Transport", "KafkaClient"]),
     tests("TopicLog", ["Primitives", "AdminClient", "MyelinClient", "TopicLog", "TestNode"]),
     tests("AdminPort", ["Text", "ClusterSecurity", "Settings", "Transport", "NodeRuntime", "AdminPort"]),
     tests(
@@ -399,8 +413,10 @@ let unitTests: [Target] = [
         "BrokerNode",
         [
             "Primitives", "RecordBatch", "KafkaProtocol", "KafkaAdminProtocol", "WireProtocol", "AdminProtocol",
-            "StorageEngine", "ClusterSecurity", "Settings", "Metadata", "ClusterControl", "SchemaRegistry", "Transport",
-            "ObjectStorage", "Telemetry", "AdminClient", "NodeRuntime", "AdminPort", "ControllerNode", "Shard",
+            "StorageEngine", "ClusterSecurity", "Settings", "Metadata", "ClusterControl", "Groups", "SchemaRegistry",
+            "Transport",
+            "ObjectStorage", "Telemetry", "AdminClient", "RegistryClient", "NodeRuntime", "AdminPort", "ControllerNode",
+            "Shard",
             "KafkaFrontEnd", "AdminFrontEnd", "BrokerNode", "Simulation", "TestNode",
         ]),
     tests("Tables", ["Primitives", "AdminClient", "MyelinClient", "Tables", "TestNode"]),

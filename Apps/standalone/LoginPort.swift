@@ -3,6 +3,7 @@
 import Composition
 import Foundation
 import Logging
+import Settings
 import Transport
 
 /// The port where applications log in. A node keeps it across restarts, because it is in their settings.
@@ -19,13 +20,16 @@ struct LoginPort {
     ///   - asked: The port to use. With nil or 0, the node's previous port is used if it is free, or else any free one.
     ///   - host: The host that the listener will be on.
     ///   - folder: The data folder. Nothing is written there yet.
-    init(_ asked: UInt16?, on host: String, in folder: String) {
+    ///   - reserved: The node's other ports, which are free only because it does not listen yet.
+    init(_ asked: UInt16?, on host: String, in folder: String, avoiding reserved: Set<Int>) {
         path = folder + "/portal/login.port"
         known = (try? String(contentsOfFile: path, encoding: .utf8)).flatMap { UInt16($0) }
         if let asked, asked > 0 {
             number = asked
         } else {
-            func isFree(_ port: UInt16) -> Bool { NetworkAddress(host: host, port: Int(port)).isFree }
+            func isFree(_ port: UInt16) -> Bool {
+                !reserved.contains(Int(port)) && NetworkAddress(host: host, port: Int(port)).isFree
+            }
             number =
                 known.flatMap { isFree($0) ? $0 : nil }
                 ?? (0..<100).lazy.map { _ in UInt16.random(in: Self.range) }.first(where: isFree) ?? 0
@@ -42,5 +46,13 @@ struct LoginPort {
         try FileManager.default.createDirectory(
             atPath: (path as NSString).deletingLastPathComponent, withIntermediateDirectories: true)
         try Data("\(number)".utf8).write(to: URL(fileURLWithPath: path), options: .atomic)
+    }
+}
+
+extension BrokerSettings {
+    /// The ports that a node with these settings listens on.
+    var ports: Set<Int> {
+        let others = [self[.rpcPort], self[.adminPort], self[.portalPort], self[.registryPort]]
+        return Set(self[.listeners].addresses.map { Int($0.port) } + others.compactMap(\.self))
     }
 }

@@ -65,8 +65,9 @@ struct Standalone: AsyncParsableCommand {
         let folder = try DataFolder(try configuration.settings().dataDirectory)
         defer { folder.removeIfTemporary() }
         var login: LoginPort?
+        let reserved = try configuration.settings().ports
         try LoginListener.add(to: &configuration) { host in
-            let port = LoginPort(loginPort, on: host, in: folder.path)
+            let port = LoginPort(loginPort, on: host, in: folder.path, avoiding: reserved)
             login = port
             return port.number
         }

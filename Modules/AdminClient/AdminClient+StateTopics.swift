@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import AdminProtocol
+public import AdminProtocol
 public import Primitives
 internal import Settings
 public import WireProtocol
@@ -29,8 +29,13 @@ extension AdminClient {
 
     /// The id of an internal topic; nil if it does not exist.
     public func id(of topic: InternalTopic) async throws(RPCError) -> TopicID? {
+        try await description(of: topic)?.topicID
+    }
+
+    /// nil if the topic does not exist.
+    public func description(of topic: InternalTopic) async throws(RPCError) -> Admin.TopicDescription? {
         guard let description = try await describeTopics([topic.name]).first else { return nil }
-        guard let error = description.error else { return description.topicID }
+        guard let error = description.error else { return description }
         guard error.code == .notFound else { throw error }
         return nil
     }

@@ -114,6 +114,54 @@ public enum Admin {
     public static let tierPurge =
         UnaryMethod<TierPurgeRequest, TierPurgeResponse>(0x01a6, "TierPurge", isMutating: true)
 
+    public static let linkStatus = UnaryMethod<LinkStatusRequest, LinkStatusResponse>(0x01b0, "LinkStatus")
+    public static let linkCreate =
+        UnaryMethod<LinkCreateRequest, LinkChangeResponse>(0x01b1, "LinkCreate", isMutating: true)
+    public static let linkAlter =
+        UnaryMethod<LinkAlterRequest, LinkChangeResponse>(0x01b2, "LinkAlter", isMutating: true)
+    public static let linkDelete =
+        UnaryMethod<LinkDeleteRequest, LinkDeleteResponse>(0x01b3, "LinkDelete", isMutating: true)
+    public static let linkForget =
+        UnaryMethod<LinkForgetRequest, LinkForgetResponse>(0x01b4, "LinkForget", isMutating: true)
+    /// What one broker asks the others, to tell how far the mirrors of the whole cluster are.
+    public static let mirrorProgress =
+        UnaryMethod<MirrorProgressRequest, MirrorProgressResponse>(0x01b5, "MirrorProgress")
+
+    /// What a broker asks the keeper of a link.
+    public static let linkDuties = UnaryMethod<LinkDutiesRequest, LinkDutiesResponse>(0x01c0, "LinkDuties")
+    public static let linkDrill =
+        UnaryMethod<LinkDrillRequest, LinkDrillResponse>(0x01c1, "LinkDrill", isMutating: true)
+    /// What the keeper of a link asks the coordinators of groups.
+    public static let linkOffsets = UnaryMethod<LinkOffsetsRequest, LinkOffsetsResponse>(0x01c2, "LinkOffsets")
+    /// What the keeper of a link asks its source. It changes nothing, but is audited.
+    public static let userExport = UnaryMethod<UserExportRequest, UserExportResponse>(0x01c3, "UserExport")
+    /// What the keeper of a link tells its source.
+    public static let copyAnnounce =
+        UnaryMethod<CopyAnnounceRequest, CopyAnnounceResponse>(0x01c4, "CopyAnnounce", isMutating: true)
+    public static let portalReport = UnaryMethod<PortalReportRequest, PortalReportResponse>(0x01c5, "PortalReport")
+
+    public static let linkTakeOver =
+        UnaryMethod<LinkTakeOverRequest, LinkSwitchResponse>(0x01b8, "LinkTakeOver", isMutating: true)
+    public static let linkFailback =
+        UnaryMethod<LinkFailbackRequest, LinkSwitchResponse>(0x01b9, "LinkFailback", isMutating: true)
+    /// What one cluster asks of the other in a takeover or a failback.
+    public static let successionList =
+        UnaryMethod<SuccessionListRequest, SuccessionListResponse>(0x01ba, "SuccessionList")
+    public static let linkSupersede =
+        UnaryMethod<LinkSupersedeRequest, LinkSupersedeResponse>(0x01bb, "LinkSupersede", isMutating: true)
+
+    public static let erasureStart =
+        UnaryMethod<ErasureStartRequest, ErasureResponse>(0x01d0, "ErasureStart", isMutating: true)
+    public static let erasureRepeat =
+        UnaryMethod<ErasureRepeatRequest, ErasureResponse>(0x01d1, "ErasureRepeat", isMutating: true)
+    public static let erasureList = UnaryMethod<ErasureListRequest, ErasureListResponse>(0x01d2, "ErasureList")
+    public static let erasureCertificate =
+        UnaryMethod<ErasureCertificateRequest, ErasureResponse>(0x01d3, "ErasureCertificate")
+    /// What the keeper of a link asks its source, and then tells it.
+    public static let erasureOrders = UnaryMethod<ErasureOrdersRequest, ErasureOrdersResponse>(0x01d4, "ErasureOrders")
+    public static let erasureConfirm =
+        UnaryMethod<ErasureConfirmRequest, ErasureConfirmResponse>(0x01d5, "ErasureConfirm", isMutating: true)
+
     /// Every method above, ascending by id.
     public static let catalogue: [any DeclaredMethod] = [
         clusterInfo, health, doctor, metrics,
@@ -132,6 +180,10 @@ public enum Admin {
         roleAlter, userRotate, auditAppend, authenticate, registry,
         usageStart, usageRecount,
         tierStatus, tierFlush, tierCheck, tierVerify, restorableList, topicRestore, tierPurge,
+        linkStatus, linkCreate, linkAlter, linkDelete, linkForget, mirrorProgress,
+        linkTakeOver, linkFailback, successionList, linkSupersede,
+        linkDuties, linkDrill, linkOffsets, userExport, copyAnnounce, portalReport,
+        erasureStart, erasureRepeat, erasureList, erasureCertificate, erasureOrders, erasureConfirm,
     ]
     public static let methods = catalogue.map(\.descriptor)
 }

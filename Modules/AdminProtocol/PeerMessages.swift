@@ -112,6 +112,8 @@ extension Admin {
         public var timestamp: Timestamp?
         /// Find the first record at or after this offset, and its time.
         public var offset: Offset?
+        /// Find the header of the batch that holds `offset` instead.
+        public var wantsBatchHeader = false
 
         public init() {}
 
@@ -120,6 +122,7 @@ extension Admin {
             try visitor.field(2, "partition", &partition)
             try visitor.field(3, "timestamp", &timestamp)
             try visitor.field(4, "offset", &offset)
+            try visitor.field(5, "wantsBatchHeader", &wantsBatchHeader)
         }
     }
 
@@ -149,6 +152,10 @@ extension Admin {
         public var error: RPCError?
         /// First offset that consumers of committed records do not see yet.
         public var lastStableOffset = Offset(0)
+        /// The header that was asked for; empty if the leader's disk does not have that offset.
+        public var batchHeader = SharedBytes.empty
+        /// nil from a broker of an earlier release.
+        public var logEndOffset: Offset?
 
         public init() {}
 
@@ -159,6 +166,8 @@ extension Admin {
             try visitor.field(4, "timestamp", &timestamp)
             try visitor.field(5, "error", &error)
             try visitor.field(6, "lastStableOffset", &lastStableOffset)
+            try visitor.field(7, "batchHeader", &batchHeader)
+            try visitor.field(8, "logEndOffset", &logEndOffset)
         }
     }
 }

@@ -61,6 +61,8 @@ extension Admin {
         public var error: RPCError?
         /// nil unless the topic is tiered.
         public var tier: TierSummary?
+        /// nil unless a link fills the topic or has filled it. It says nothing of lag or troubles.
+        public var mirror: MirrorStatus?
 
         public init() {}
 
@@ -78,6 +80,7 @@ extension Admin {
             try visitor.field(11, "offlinePartitionCount", &offlinePartitionCount)
             try visitor.field(12, "isRecordCountUpperBound", &isRecordCountUpperBound)
             try visitor.field(13, "tier", &tier)
+            try visitor.field(14, "mirror", &mirror)
         }
     }
 
@@ -138,6 +141,10 @@ extension Admin {
         public var error: RPCError?
         /// nil unless the topic is tiered.
         public var tier: TierSummary?
+        /// nil unless a link fills the topic or has filled it. It says nothing of lag or troubles.
+        public var mirror: MirrorStatus?
+        /// The mirrors that other clusters have of the topic.
+        public var copies: [TopicCopyInfo] = []
 
         public init() {}
 
@@ -150,6 +157,8 @@ extension Admin {
             try visitor.field(6, "configs", &configs)
             try visitor.field(7, "error", &error)
             try visitor.field(8, "tier", &tier)
+            try visitor.field(9, "mirror", &mirror)
+            try visitor.field(10, "copies", &copies)
         }
     }
 

@@ -34,8 +34,13 @@ extension BrokerNode {
             roles: [.broker, .controller], service: methods, catalogue: Admin.methods, security: security,
             limits: limits, connectionLimits: connectionLimits)
         service.listens(at: server.address)
+        observer.eraser.start(with: service)
+        observer.linkKeeper.start(with: service)
         for (index, loop) in shards.loops.enumerated() {
-            loop.execute { [shards] in shards[index].kafka.rpcServer = server }
+            loop.execute { [shards] in
+                shards[index].kafka.rpcServer = server
+                shards[index].kafka.carriedMethods = Set(AdminService.methodsOfLinks.map(\.rawValue))
+            }
         }
         return server
     }

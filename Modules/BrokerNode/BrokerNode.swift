@@ -119,6 +119,7 @@ public final class BrokerNode: Sendable {
     /// this broker once it stops. Returns when the controller lets it go, or after
     /// `myelin.controlled.shutdown.timeout.ms`.
     public func leaveCluster() async {
+        await observer.linkKeeper.stop()
         let home = BrokerShard.controllerShard
         await withCheckedContinuation { (done: CheckedContinuation<Void, Never>) in
             shards.loops[home].execute { [shards] in
@@ -134,7 +135,9 @@ public final class BrokerNode: Sendable {
     /// Answers the requests in progress, makes everything durable, and closes the logs. The caller stops the event
     /// loops.
     public func stop(drainingForMilliseconds milliseconds: Int64 = 5_000) async {
+        await observer.linkKeeper.stop()
         await scrubber.stop()
+        await observer.eraser.stop()
         for listener in listeners { await listener.stopAccepting() }
         for index in shards.loops.indices { try? await shards.run(on: index) { $0.beginDraining() } }
         // The listeners share one connection count, so draining the first waits for all of them.

@@ -102,6 +102,11 @@ struct NodeStart: Sendable {
             shards.addShard(of: identity, limits: limits, disk: disk, entropy: entropy.split(), logger: log)
         }
         try await shards.start()
+        for (index, loop) in shards.loops.enumerated() {
+            try await shards.run(on: index) { [settings] in
+                $0.mirrors.source = NetworkMirrorSource(on: loop, region: settings[.region])
+            }
+        }
         return shards
     }
 
@@ -162,7 +167,7 @@ struct NodeStart: Sendable {
         await withCheckedContinuation { (done: CheckedContinuation<Void, Never>) in
             shards.loops[home].execute { shards[home].openPartitions { done.resume() } }
         }
-        if settings[.cleanerEnabled] { try await shards.startCleaner() }
+        try await shards.startCleaner()
     }
 
     /// Reserves the port of each listener. The kernel refuses clients there until the listener is opened.
@@ -235,7 +240,8 @@ struct NodeStart: Sendable {
         let registration = RegisterBroker(
             id: identity.id, incarnation: identity.incarnation, listeners: advertised, rack: identity.rack,
             cluster: folder.clusterID, directory: folder.directory, previousEpoch: previousEpoch,
-            store: identity.store?.location)
+            store: identity.store?.location, region: identity.settings[.region],
+            storeRegion: identity.settings.regionOfStore)
         try await shards.run(on: BrokerShard.controllerShard) { shard in
             shard.duties?.membership = Membership(shard: shard, registration: registration)
         }

@@ -37,6 +37,8 @@ public enum AlterConfigRefusal: Error, Hashable, Sendable, Codable {
     case duplicateConfig(name: String)
     /// All brokers must agree on the setting, so it can only be set cluster-wide and cannot be removed.
     case agreedByAll(name: String)
+    /// The change would let a mirror be where its present residency does not.
+    case widensMirror(residency: String)
     /// A client metrics subscription needs a name.
     case missingName
     case tooManySubscriptions(countMax: Int)
@@ -83,6 +85,8 @@ public struct AlterConfigs: ControllerCommand {
     public var validateOnly: Bool
     /// The bounds of the broker that took the request; nil stands for the controller's own.
     public var groupBounds: GroupBounds?
+    /// Whether a link asks, which alone may widen the residency of a mirror. nil means false.
+    var isByLink: Bool?
 
     public init(
         _ resources: [(target: ConfigTarget, changes: [Change])], validateOnly: Bool = false,
@@ -106,6 +110,7 @@ public struct AlterConfigs: ControllerCommand {
             for change in changes {
                 if let record = try state.record(of: change, on: resource) { records.append(record) }
             }
+            if isByLink != true { try state.image.checkMirror(resource, after: records) }
             return records
         }
     }
@@ -155,6 +160,7 @@ public struct ReplaceConfigs: ControllerCommand {
                 let change = AlterConfigs.Change(.set, name: config.name, value: config.value)
                 if let record = try state.record(of: change, on: resource) { records.append(record) }
             }
+            try state.image.checkMirror(resource, after: records)
             return records
         }
     }
@@ -170,6 +176,16 @@ extension MetadataImage {
         let known = clientMetricsSubscriptions()
         guard known.contains(name) || known.count < ClientMetricsSubscription.countMax else {
             throw .tooManySubscriptions(countMax: ClientMetricsSubscription.countMax)
+        }
+    }
+
+    fileprivate func checkMirror(_ resource: ConfigResource, after records: [MetadataRecord]) throws(AlterConfigRefusal)
+    {
+        guard case .topic(let name) = resource, topic(named: name).flatMap({ mirror($0.id) })?.state == .mirroring
+        else { return }
+        let wanted = configs(of: resource, after: records).own[Residency.settingName].flatMap(Residency.init)
+        guard (wanted ?? .anywhere).isWithin(residency(of: name)) else {
+            throw .widensMirror(residency: residency(of: name).description)
         }
     }
 
@@ -226,6 +242,7 @@ extension ControllerState {
                     guard violations.isEmpty else { throw .policies(violations) }
                     let (own, changed) = image.configs(of: .topic(topic.name), after: records)
                     do throws(SettingError) {
+                        try ResidencyCheck(draft.image, topic: topic.name, own: own).check(topic, changing: changed)
                         records += try TierSwitch(self, topic: topic.name, own: own)
                             .records(of: topic, changing: changed, using: &entropy)
                     } catch {

@@ -56,8 +56,11 @@ public struct AlterTopics: ControllerCommand {
     public var topics: [Alteration]
     /// Returns the outcome without writing anything.
     public var validateOnly: Bool
+    /// Whether a link asks, which alone may add partitions to a mirror. nil means false.
+    public var isByLink: Bool?
 
-    public init(topics: [Alteration], validateOnly: Bool) {
+    public init(topics: [Alteration], validateOnly: Bool, isByLink: Bool? = nil) {
+        self.isByLink = isByLink
         self.topics = topics
         self.validateOnly = validateOnly
     }
@@ -84,12 +87,14 @@ public struct AlterTopics: ControllerCommand {
         of alteration: Alteration, on state: ControllerState, using entropy: inout Entropy
     ) throws(AlterTopicRefusal) -> [MetadataRecord] {
         guard state.image.topic(named: alteration.name) != nil else { throw .unknownTopic }
-        let configs = AlterConfigs([(ConfigTarget(.topic, name: alteration.name), alteration.changes)])
-            .decide(on: state, using: &entropy)
+        var change = AlterConfigs([(ConfigTarget(.topic, name: alteration.name), alteration.changes)])
+        change.isByLink = isByLink
+        let configs = change.decide(on: state, using: &entropy)
         if case .failure(let refusal)? = configs.outcome.first { throw .configs(refusal) }
         guard let totalCount = alteration.totalCount else { return configs.records }
-        let partitions = CreatePartitions([MorePartitions(topic: alteration.name, totalCount: totalCount)])
-            .decide(on: state, using: &entropy)
+        var growth = CreatePartitions([MorePartitions(topic: alteration.name, totalCount: totalCount)])
+        growth.isByLink = isByLink
+        let partitions = growth.decide(on: state, using: &entropy)
         if case .failure(let refusal)? = partitions.outcome.first { throw .partitions(refusal) }
         return configs.records + partitions.records
     }

@@ -20,12 +20,13 @@ public struct BalancePlanner {
     }
 
     private let image: MetadataImage
-    private let loads: [PartitionID: PartitionLoad]
+    private let loadOf: (PartitionID) -> PartitionLoad?
     /// Brokers that share the load, by id.
     private let candidates: [NodeID]
     /// The brokers that cannot take more replicas.
     private let full: Set<NodeID>
-    private let racks: [NodeID: String]
+    /// The rack of each broker as a number, which is faster to compare than its name. 0 stands for no rack.
+    private let racks: [NodeID: Int]
     /// The load of each broker once all running and planned moves are complete.
     private var brokers: [NodeID: BrokerLoad] = [:]
     /// The mean load of the candidates.
@@ -38,12 +39,20 @@ public struct BalancePlanner {
     ///   - loads: The measured loads. Partitions without one count only toward replica and leader counts.
     ///   - full: Brokers that may lose replicas but not gain any.
     public init(image: MetadataImage, loads: [PartitionLoad] = [], full: Set<NodeID> = []) {
+        let loads = Dictionary(loads.map { ($0.partition, $0) }, uniquingKeysWith: { first, _ in first })
+        self.init(image: image, full: full) { loads[$0] }
+    }
+
+    init(image: MetadataImage, full: Set<NodeID>, loadOf: @escaping (PartitionID) -> PartitionLoad?) {
         self.image = image
         self.full = full
-        self.loads = Dictionary(loads.map { ($0.partition, $0.bounded) }, uniquingKeysWith: { first, _ in first })
+        self.loadOf = { loadOf($0)?.bounded }
         candidates = image.placementCandidates().map(\.id)
-        racks = Dictionary(uniqueKeysWithValues: image.brokers().map { ($0.id, $0.rack ?? "") })
-        for broker in image.brokers() { brokers[broker.id] = load(of: broker.id) }
+        let registered = image.brokers()
+        let names = [""] + registered.compactMap(\.rack)
+        racks = Dictionary(uniqueKeysWithValues: registered.map { ($0.id, names.firstIndex(of: $0.rack ?? "") ?? 0) })
+        for broker in registered { brokers[broker.id] = .zero }
+        for topic in image.topicsByName() { addLoads(of: topic) }
         mean = meanLoad()
     }
 
@@ -121,7 +130,12 @@ extension BalancePlanner {
         BalanceGoal.allCases.reduce(0) { mean[$1] > 0 ? $0 + load(broker, $1) / mean[$1] : $0 }
     }
 
-    private func rackCount(_ replicas: [NodeID]) -> Int { Set(replicas.map { racks[$0] ?? "" }).count }
+    private func rackCount(_ replicas: [NodeID]) -> Int {
+        replicas.indices.count { place in
+            let rack = racks[replicas[place]] ?? 0
+            return !replicas[..<place].contains { racks[$0] ?? 0 == rack }
+        }
+    }
 }
 
 // MARK: Evening out
@@ -133,7 +147,8 @@ extension BalancePlanner {
     private mutating func improve(_ goal: BalanceGoal, upTo moveCountMax: Int) -> Bool {
         let ordered = candidates.sorted { (load($0, goal), $0) < (load($1, goal), $1) }
         for target in ordered where load(target, goal) < mean[goal] && !full.contains(target) {
-            for source in ordered.reversed() where load(source, goal) > mean[goal] {
+            for source in ordered.reversed() where load(source, goal) > mean[goal] && mayGain(from: source, to: target)
+            {
                 let before = moves.count
                 for move in helpfulMoves(for: goal, from: source, to: target) {
                     guard moves.count < moveCountMax, isOff(goal, by: slack(goal) / 2),
@@ -147,6 +162,11 @@ extension BalancePlanner {
             }
         }
         return false
+    }
+
+    /// Whether any move between two brokers can have a gain, which saves a look at all partitions of the source.
+    private func mayGain(from source: NodeID, to target: NodeID) -> Bool {
+        BalanceGoal.allCases.contains { load(source, $0) - load(target, $0) > slack($0) / 2 }
     }
 
     /// Whether any broker is further than `distance` from the mean.
@@ -163,7 +183,7 @@ extension BalancePlanner {
         var found: [(move: Move, worth: Double)] = []
         for id in image.partitions(on: source) {
             guard let replicas = movable(id), let place = replicas.firstIndex(of: source) else { continue }
-            let cost = BrokerLoad(of: loads[id], at: place, in: replicas)
+            let cost = BrokerLoad(of: loadOf(id), at: place, in: replicas)
             guard cost[goal] > 0, let to = exchange(replicas, place, target) else { continue }
             let move = Move(id: id, from: replicas, to: to)
             let gain = gain(of: move, from: source, to: target)
@@ -174,7 +194,7 @@ extension BalancePlanner {
     }
 
     private func gain(of move: Move, from source: NodeID, to target: NodeID) -> Double {
-        let cost = BrokerLoad(of: loads[move.id], at: move.from[0] == source ? 0 : 1, in: move.from)
+        let cost = BrokerLoad(of: loadOf(move.id), at: move.from[0] == source ? 0 : 1, in: move.from)
         return gain(of: move.from.contains(target) ? cost.ofLeading : cost, from: source, to: target)
     }
 
@@ -231,7 +251,7 @@ extension BalancePlanner {
     }
 
     private mutating func addMove(_ move: Move, because reason: BalanceReason) {
-        let load = loads[move.id]
+        let load = loadOf(move.id)
         for (place, broker) in move.from.enumerated() {
             brokers[broker]? -= BrokerLoad(of: load, at: place, in: move.from)
         }
@@ -247,15 +267,13 @@ extension BalancePlanner {
                 bytes: Int64(copyCount) * (load?.bytes ?? 0), reason: reason))
     }
 
-    private func load(of broker: NodeID) -> BrokerLoad {
-        var sum = BrokerLoad.zero
-        for id in image.partitions(on: broker) {
-            guard let replicas = image.partition(id)?.targetReplicas, let place = replicas.firstIndex(of: broker) else {
-                continue
+    private mutating func addLoads(of topic: TopicImage) {
+        for (id, partition) in zip(topic.partitionIDs, topic.partitions) {
+            let (load, replicas) = (loadOf(id), partition.targetReplicas)
+            for (place, broker) in replicas.enumerated() {
+                brokers[broker]? += BrokerLoad(of: load, at: place, in: replicas)
             }
-            sum += BrokerLoad(of: loads[id], at: place, in: replicas)
         }
-        return sum
     }
 
     private func load(_ broker: NodeID, _ goal: BalanceGoal) -> Double { brokers[broker]?[goal] ?? 0 }

@@ -36,8 +36,10 @@ public struct BalanceStep: ControllerCommand {
             return partition.addingReplicas.allSatisfy { image.isActive($0) && !full.contains($0) }
         }
         let room = max(0, max(0, moveCountMax) - inMotion)
-        var planner = BalancePlanner(
-            image: image, loads: loads.isEmpty ? state.sessions.loads(on: image) : loads, full: full)
+        var planner =
+            loads.isEmpty
+            ? BalancePlanner(image: image, full: full, loadOf: state.sessions.load(of:))
+            : BalancePlanner(image: image, loads: loads, full: full)
         let plan = planner.plan(moveCountMax: room, evens: evens)
         guard !validateOnly else { return Decision(plan) }
         var draft = Draft(state)

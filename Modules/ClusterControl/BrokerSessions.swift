@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import HashTreeCollections
 public import Metadata
 public import Primitives
 
@@ -51,7 +52,8 @@ public struct BrokerSessions: Sendable, Equatable {
 
     private var sessions: [NodeID: Session] = [:]
     /// The last reported load of each partition. It outlives a change of leader, since the new one must measure first.
-    private var loads: [PartitionID: PartitionLoad] = [:]
+    /// Every round of decisions changes a copy of the sessions, and a tree copies only the paths that change.
+    private var loads: TreeDictionary<PartitionID, PartitionLoad> = [:]
     /// When this controller became active. Sessions of brokers that have not made contact yet count from here.
     private let start: Instant
     private let timeoutMilliseconds: Int64
@@ -188,6 +190,9 @@ public struct BrokerSessions: Sendable, Equatable {
 
     /// How many replicas the broker's limit of open files allows; `.max` if it has not reported that.
     func replicaCountMax(of broker: NodeID) -> Int { sessions[broker]?.replicaCountMax ?? .max }
+
+    /// The last reported load of a partition.
+    func load(of partition: PartitionID) -> PartitionLoad? { loads[partition] }
 
     /// The reported loads, sorted by partition.
     ///

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Metadata
+internal import Settings
 
 // One line for the operator, with a remedy where that is not obvious.
 
@@ -25,6 +26,9 @@ extension RegisterBrokerRefusal: CustomStringConvertible {
         case .noStore: "the cluster has tiered topics, and this broker has no object store: set myelin.store.url"
         case .otherStore(let other, let store):
             "the cluster has tiered topics, and broker \(other) keeps them in \(store): set myelin.store.url to that"
+        case .otherRegion(let other, let region):
+            "broker \(other) is in region \(region), and a cluster has one region: set myelin.region to that"
+        case .residency(let problem): problem.description
         case .copiedDirectory(let other):
             "the data folder is a copy of broker \(other)'s: start with an empty folder"
         case .clockSkew(let milliseconds, let limit):

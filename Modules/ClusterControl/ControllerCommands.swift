@@ -14,5 +14,9 @@ public enum ControllerCommands {
         RegisterBroker.self, RemoveTiers.self, RemoveTopics.self, ReplaceConfigs.self, ReportLoss.self,
         RestoreTopic.self, RotateScramCredential.self,
         TestPolicies.self, UnregisterBroker.self, UpdateFeatures.self,
+        AlterLink.self, AnnounceCopies.self, NoteCopiedItems.self, RaiseGenerations.self, ReportMirrors.self,
+        StartMirrors.self,
+        Supersede.self, TakeOver.self,
+        OrderErasure.self, ReportErasure.self,
     ]
 }

@@ -26,6 +26,8 @@ public enum CreatePartitionsRefusal: Error, Hashable, Sendable, Codable {
     case duplicate
     /// The topic is internal. Its partition count determines the coordinators, so it can never change.
     case isInternal
+    /// The topic is a mirror, whose partitions are those of its source.
+    case isMirror
     /// Partitions can only be added.
     case notMore(current: Int, asked: Int32)
     case tooManyPartitions(Int, limit: Int)
@@ -48,6 +50,8 @@ public struct CreatePartitions: ControllerCommand {
     public var topics: [MorePartitions]
     /// Returns the outcome without writing anything.
     public var validateOnly: Bool
+    /// Whether a link asks, for its mirrors. nil means false.
+    var isByLink: Bool?
 
     public init(_ topics: [MorePartitions], validateOnly: Bool = false) {
         self.topics = topics
@@ -65,6 +69,8 @@ public struct CreatePartitions: ControllerCommand {
         for request in topics {
             do throws(CreatePartitionsRefusal) {
                 guard nameCounts[request.topic] == 1 else { throw .duplicate }
+                let mirror = state.image.topic(named: request.topic).flatMap { state.image.mirror($0.id) }
+                guard mirror?.state != .mirroring || isByLink == true else { throw .isMirror }
                 let records = try state.newPartitions(request, besides: partitionCount, using: &entropy)
                 if let excess = quotas.excess(adding: records.count, to: request.topic) { throw .tenantIsFull(excess) }
                 quotas.add(records.count, to: request.topic)

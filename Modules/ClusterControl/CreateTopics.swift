@@ -186,7 +186,11 @@ struct TopicPlan {
             topic.name, partitionCount: replicas.count, replicationFactor: replicas[0].count, overrides)
         if let violations, !violations.isEmpty { throw .policies(violations) }
         let id = state.image.freshTopicID(using: &entropy)
-        let tier = TierSwitch(state, topic: topic.name, own: Dictionary(uniqueKeysWithValues: overrides))
+        let own = Dictionary(uniqueKeysWithValues: overrides)
+        do { try ResidencyCheck(state.image, topic: topic.name, own: own).checkCreation() } catch {
+            throw .config(error)
+        }
+        let tier = TierSwitch(state, topic: topic.name, own: own)
         if tier.isOn {
             do { try tier.checkSwitchingOn() } catch { throw .config(error) }
             let folder = folder ?? TierFolder(name: topic.name, id: TopicID.random(using: &entropy))

@@ -60,11 +60,15 @@ struct Draft {
     /// - Parameter departure: `.unclean` counts as `.clean` for topics whose acknowledgements wait for the disk.
     mutating func relieve(_ brokers: [NodeID], because departure: Departure) {
         let cachesByDefault = departure == .unclean && image.mayCacheWrites(byDefault: cachesWrites)
+        let leaving = Set(brokers)
         for id in image.partitions(on: brokers) {
             let isDurable = departure == .unclean && !(image.cachesWrites(id.topic) ?? cachesByDefault)
             let departure = isDurable ? .clean : departure
             change(id) { change in
-                for broker in brokers { change.remove(broker, because: departure) }
+                // A rack has many brokers, and a partition has few replicas.
+                for broker in change.before.replicas where leaving.contains(broker) {
+                    change.remove(broker, because: departure)
+                }
             }
         }
     }

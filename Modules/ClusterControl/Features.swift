@@ -17,9 +17,9 @@ public enum Features {
     /// credentials, roles and access rules. Level 5 adds topic policies. Level 6 adds the settings of schema
     /// validation. Level 7 adds quotas of tenants. Level 8 adds access rules that are bound to a topic, and a user's
     /// second credential. Level 9 adds the consumer protocol, share groups and the settings of groups. Level 10
-    /// adds the tier.
+    /// adds the tier. Level 11 adds links, residency and erasure.
     /// A level can be lowered as long as nothing that it added is in use.
-    public static let metadata = FeatureRange(name: "myelin.metadata", levelMin: 1, levelMax: 10)
+    public static let metadata = FeatureRange(name: "myelin.metadata", levelMin: 1, levelMax: 11)
     /// From this level of `metadata` on a cluster may have several brokers.
     static let clusterLevel: Int16 = 2
     /// From this level of `metadata` on there may be client quotas and subscriptions to metrics of clients.
@@ -38,6 +38,8 @@ public enum Features {
     public static let groupLevel: Int16 = 9
     /// From this level of `metadata` on topics may be tiered.
     public static let tierLevel: Int16 = 10
+    /// From this level of `metadata` on there may be links, and topics may have a residency and be erased from.
+    public static let linkLevel: Int16 = 11
 
     /// The transaction protocol version (KIP-890). At level 2, Produce adds partitions implicitly and every end of a
     /// transaction raises the producer's epoch. Brokers also serve clients that do not use this level.
@@ -73,6 +75,9 @@ extension MetadataImage {
     /// Whether every broker understands the records of consumer-protocol groups and share groups, and their settings.
     public var allowsNewGroups: Bool { featureLevel(Features.metadata.name) >= Features.groupLevel }
 
+    /// Whether links, mirrors, residency and erasure orders may be written.
+    public var allowsLinks: Bool { featureLevel(Features.metadata.name) >= Features.linkLevel }
+
     /// The features that are on, as Kafka's clients are told: the stored ones and those that they imply, by name.
     public func announcedFeatures() -> [(name: String, level: Int16)] {
         let implied = allowsNewGroups ? Features.implied.map { (name: $0.name, level: $0.levelMax) } : []
@@ -85,10 +90,21 @@ extension MetadataImage {
         if !allowsNewGroups, name == TopicKey<Bool>.takesDeadLetters.name {
             throw .levelTooLow(name: name, level: level, needed: Features.groupLevel)
         }
+        if !allowsLinks, Self.personalDataSettingNames.contains(name) {
+            throw .levelTooLow(name: name, level: level, needed: Features.linkLevel)
+        }
         guard level < Features.validationLevel, schemaValidationSettings.contains(where: { $0.name == name }) else {
             return
         }
         throw .levelTooLow(name: name, level: level, needed: Features.validationLevel)
+    }
+
+    private static let personalDataSettingNames = [
+        TopicKey<Residency>.residency.name, TopicKey<ErasureSubject>.erasureSubject.name,
+    ]
+
+    private var hasPersonalDataSettings: Bool {
+        configs.values.contains { entries in Self.personalDataSettingNames.contains { entries[$0] != nil } }
     }
 
     private var hasValidationSettings: Bool {
@@ -97,6 +113,7 @@ extension MetadataImage {
 
     /// Whether the image holds anything that metadata level `level` cannot represent.
     fileprivate func hasFacts(above level: Int16) -> Bool {
+        if level < Features.linkLevel, hasLinks || hasErasures || hasPersonalDataSettings { return true }
         if level < Features.tierLevel, hasTiers { return true }
         if level < Features.tierLevel, tenantQuotas().keys.contains(where: { $0.key == .tieredBytes }) { return true }
         if level < Features.groupLevel, !configuredGroups().isEmpty { return true }

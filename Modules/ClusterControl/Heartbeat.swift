@@ -128,7 +128,25 @@ public struct FenceBrokers: ControllerCommand {
 
     public var brokers: [NodeID]
 
+    /// The partitions that one step of fencing may change. The controller answers no heartbeat during a step, and the
+    /// step's records must fit into one log entry.
+    public static let partitionCountMax = 10_000
+
     public init(_ brokers: [NodeID]) { self.brokers = brokers }
+
+    /// Fences as many of `brokers`, from the first on, as have at most `partitionCountMax` partitions together.
+    ///
+    /// A broker is fenced together with all its partitions, so the first one is taken however many it has. A broker
+    /// that adds no partition is taken too: replicas that leave in one step all stay eligible.
+    public init(firstOf brokers: [NodeID], on image: MetadataImage, partitionCountMax: Int = partitionCountMax) {
+        var changing = Set(brokers.first.map { image.partitions(on: $0) } ?? [])
+        let countMax = max(partitionCountMax, changing.count)
+        let others = brokers.dropFirst().prefix { broker in
+            changing.formUnion(image.partitions(on: broker))
+            return changing.count <= countMax
+        }
+        self.brokers = Array(brokers.prefix(1 + others.count))
+    }
 
     /// The brokers that were fenced, in request order.
     public typealias Outcome = [NodeID]

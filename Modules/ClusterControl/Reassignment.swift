@@ -127,7 +127,9 @@ extension PartitionImage {
     /// Replicas without those that a reassignment brings.
     public var settledReplicas: [NodeID] { replicas.filter { !addingReplicas.contains($0) } }
     /// Replicas as they will be when the reassignment is complete.
-    public var targetReplicas: [NodeID] { replicas.filter { !removingReplicas.contains($0) } }
+    public var targetReplicas: [NodeID] {
+        removingReplicas.isEmpty ? replicas : replicas.filter { !removingReplicas.contains($0) }
+    }
 }
 
 public enum DrainBrokerRefusal: Error, Hashable, Sendable, Codable {

@@ -69,6 +69,7 @@ extension CreatePartitionsRefusal: CustomStringConvertible {
         switch self {
         case .unknownTopic(let name): "there is no topic '\(name)'"
         case .duplicate: "the request names the topic more than once"
+        case .isMirror: "the topic is a mirror: add the partitions at its source, and they follow"
         case .isInternal: "the topic is internal: the number of its partitions cannot change"
         case .notMore(let current, let asked):
             "the topic has \(current) partitions and \(asked) were requested: partitions can only be added"
@@ -101,6 +102,8 @@ extension AlterConfigRefusal: CustomStringConvertible {
         case .nullValue(let name): "\(name) has no value"
         case .duplicateResource: "the request names the resource more than once"
         case .duplicateConfig(let name): "\(name) is changed more than once"
+        case .widensMirror(let residency):
+            "the topic is a mirror, and stays in \(residency): change myelin.residency at the source of its link"
         case .agreedByAll(let name):
             "\(name) is one value for all brokers: change it for all of them (broker \"\"); it cannot be removed"
         case .missingName: "a subscription to client metrics needs a name"

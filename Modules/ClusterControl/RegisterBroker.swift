@@ -25,6 +25,10 @@ public enum RegisterBrokerRefusal: Error, Hashable, Sendable, Codable {
     case noStore
     /// The cluster has tiered topics, and this running broker has another object store.
     case otherStore(of: NodeID, store: String)
+    /// This running broker is in another region.
+    case otherRegion(of: NodeID, region: String)
+    /// A topic of the cluster must not be where the broker or its object store is.
+    case residency(ResidencyProblem)
 }
 
 /// Registers a broker, for the first time or after a restart.
@@ -50,12 +54,15 @@ public struct RegisterBroker: ControllerCommand {
     public var time: Timestamp
     /// The URL of the broker's object store, in one spelling; nil if it has none.
     public var store: String?
+    /// The regions of the broker and of its object store; nil where none is set.
+    public var region: String?
+    public var storeRegion: String?
 
     public init(
         id: NodeID, incarnation: IncarnationID, listeners: [BrokerListener], rack: String? = nil,
         features: [FeatureRange] = Features.supported, rpc: RPCEndpoint? = nil, cluster: ClusterID? = nil,
         directory: IncarnationID? = nil, previousEpoch: BrokerEpoch? = nil, time: Timestamp = .none,
-        store: String? = nil
+        store: String? = nil, region: String? = nil, storeRegion: String? = nil
     ) {
         self.id = id
         self.incarnation = incarnation
@@ -68,6 +75,8 @@ public struct RegisterBroker: ControllerCommand {
         self.previousEpoch = previousEpoch
         self.time = time
         self.store = store
+        self.region = region
+        self.storeRegion = storeRegion
     }
 
     /// The epoch of this registration. Registering one incarnation twice gives the same epoch and writes nothing.
@@ -91,7 +100,8 @@ public struct RegisterBroker: ControllerCommand {
             id: id, epoch: epoch, incarnation: incarnation, listeners: listeners, rack: rack,
             features: features.sorted { $0.name < $1.name }, isFenced: isFenced, rpc: rpc, directory: directory,
             isDraining: known?.isDraining ?? false,
-            followsOrderlyStop: known.map { departure(of: $0) == .clean } ?? false, store: store)
+            followsOrderlyStop: known.map { departure(of: $0) == .clean } ?? false, store: store,
+            region: region?.lowercased(), storeRegion: store == nil ? nil : storeRegion?.lowercased())
     }
 
     /// Moves the restarted broker's leaderships to others. At metadata level 1 it keeps them, with the new leader epoch
@@ -116,7 +126,20 @@ public struct RegisterBroker: ControllerCommand {
 extension RegisterBroker {
     private func refusal(on state: ControllerState) -> RegisterBrokerRefusal? {
         listenerRefusal ?? identityRefusal(on: state) ?? clockRefusal(on: state) ?? featureRefusal(on: state.image)
-            ?? storeRefusal(on: state)
+            ?? storeRefusal(on: state) ?? regionRefusal(on: state)
+    }
+
+    /// A broker without a region may join while no topic has a residency, so that a rolling restart can set one.
+    private func regionRefusal(on state: ControllerState) -> RegisterBrokerRefusal? {
+        for other in state.image.brokers() where other.id != id && !other.isInControlledShutdown {
+            guard let theirs = other.region, theirs != region?.lowercased() ?? theirs else { continue }
+            if state.sessions.isLive(other.id, other.epoch, at: state.now) {
+                return .otherRegion(of: other.id, region: theirs)
+            }
+        }
+        return state.image.residencyProblem(of: record(BrokerEpoch(0), after: nil, isFenced: true)).map {
+            .residency($0)
+        }
     }
 
     /// Compares with running brokers only, so that a stopped cluster can move to a copy of its store.

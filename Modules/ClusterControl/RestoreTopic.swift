@@ -54,12 +54,18 @@ public struct RestoreTopic: ControllerCommand {
     public typealias Outcome = Result<CreatedTopic, RestoreRefusal>
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
-        let known = state.image.tier(inFolder: folder.id)
-        if let owner = known?.topic.flatMap({ state.image.topic($0) }) {
+        var last = lastEpoch
+        switch folderState(on: state.image) {
+        case .live(let id)?:
+            guard let owner = state.image.topic(id) else { return Decision(.failure(.discarded)) }
             return Decision(.failure(.inUse(by: owner.name)))
+        case .retired(let retirement)?:
+            guard retirement.remains != nil else { return Decision(.failure(.discarded)) }
+            last = max(last, retirement.leaderEpoch)
+        case nil:
+            guard !isDeleted else { return Decision(.failure(.discarded)) }
+            last = max(last, .zero)
         }
-        if isDeleted || known != nil, known?.retirement?.remains == nil { return Decision(.failure(.discarded)) }
-        let last = max(lastEpoch, known?.retirement?.leaderEpoch ?? .zero)
         let epoch = LeaderEpoch(Int32(clamping: Int64(last.rawValue) + Int64(Self.epochGap)))
         var plan = TopicPlan(state, ignoresPolicies: ignoresPolicies)
         var created: CreatedTopic
@@ -79,4 +85,8 @@ public struct RestoreTopic: ControllerCommand {
         }
         return Decision(.success(created), records: records)
     }
+
+    /// Not inlined: the optimizer of Swift 6.3 crashes ("Found ownership error") if `decide` reads the `TierImage`.
+    @inline(never)
+    private func folderState(on image: MetadataImage) -> TierState? { image.tier(inFolder: folder.id)?.state }
 }

@@ -45,6 +45,9 @@ extension BrokerShard {
             case .unsupportedVersion(.apiVersions, let header):
                 apiVersionsUnsupported(header, on: connection, slot: slot)
             case .unsupportedVersion: connection.reject(.unsupportedVersion)
+            case .unknownAPI(let header)
+            where header.apiKey == CarriedCall.apiKey && frame.count <= otherRequestByteCountMax:
+                try carriedCall(frame, on: connection, slot: slot)
             case .unknownAPI: connection.reject(.unknownAPI)
             }
         } catch {

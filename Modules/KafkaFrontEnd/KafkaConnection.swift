@@ -61,6 +61,8 @@ package final class KafkaConnection: FrameHandler {
     private var muteTimer: TimerID?
     /// Frames that were already read when the connection was muted. They are processed when it is unmuted.
     private var heldBack: Deque<SharedBytes> = []
+    /// Present while the client is throttled, and for a short time after that.
+    private var turnBudget: TurnBudget?
     /// The cached quotas of the most recent client id, valid for one quota generation.
     private var rates: (clientID: String, generation: UInt64, rates: ClientRates?)?
     /// The client's software name and version (KIP-511), for metrics and listings.
@@ -70,8 +72,9 @@ package final class KafkaConnection: FrameHandler {
     let listener: KafkaListener?
     var decisions = AccessDecisions()
     var shareSessions: [OpenShareSession.Name: OpenShareSession] = [:]
-    /// Valid while `routeGeneration` is that of the `KafkaService`.
+    /// Both kinds of routes are valid while `routeGeneration` is that of the `KafkaService`.
     var routes: [ProduceRoute] = []
+    var topicRoutes = TopicRoutes()
     var routeGeneration: UInt64 = 0
     /// The client's identity, as far as it has been authenticated.
     package private(set) var client = ClientIdentity(host: "", listener: "")
@@ -129,6 +132,7 @@ package final class KafkaConnection: FrameHandler {
         } else {
             shard.serve(frame, on: self, slot: slot)
         }
+        if turnBudget != nil { spendTurn(byteCount: frame.count) }
         if slots.count >= Self.unansweredCountMax || unansweredByteCount >= shard.limits.connectionRequestByteCountMax {
             pause()
         }
@@ -157,6 +161,8 @@ package final class KafkaConnection: FrameHandler {
         unmute()
     }
 
+    func forgetRoutes() { (routes, topicRoutes) = ([], TopicRoutes()) }
+
     /// Ends the connection because of what it sent.
     func reject(_ reason: RejectReason) {
         shard.kafka.metrics.count(reason)
@@ -170,7 +176,7 @@ package final class KafkaConnection: FrameHandler {
     }
 
     private func resumeIfPossible() {
-        guard isPaused, mutedUntil == nil, slots.count <= Self.unansweredCountMax / 2,
+        guard isPaused, mutedUntil == nil, heldBack.isEmpty, slots.count <= Self.unansweredCountMax / 2,
             unansweredByteCount <= shard.limits.connectionRequestByteCountMax / 2
         else { return }
         isPaused = false
@@ -186,7 +192,8 @@ package final class KafkaConnection: FrameHandler {
         login.succeed(until: milliseconds.map { shard.now.advanced(byMilliseconds: $0) })
         self.client = client
         if let loginTimer { shard.cancel(loginTimer) }
-        (loginTimer, rates, routes) = (nil, nil, [])
+        (loginTimer, rates) = (nil, nil)
+        forgetRoutes()
         shard.kafka.loggedInConnections[ObjectIdentifier(self)] = self
         (stream as? FrameConnection)?.trust()
     }
@@ -221,7 +228,17 @@ package final class KafkaConnection: FrameHandler {
     /// Stops processing requests for a time. Those already in progress are answered.
     func mute(forNanoseconds nanoseconds: Int64) {
         guard stream != nil else { return }
-        mute(until: Instant(nanoseconds: shard.now.nanoseconds + min(nanoseconds, Self.muteNanosecondsMax)))
+        let deadline = Instant(nanoseconds: shard.now.nanoseconds + min(nanoseconds, Self.muteNanosecondsMax))
+        turnBudget = TurnBudget(throttledUntil: max(deadline, mutedUntil ?? deadline))
+        mute(until: deadline)
+    }
+
+    /// Counts a request of a recently throttled client, and pauses the connection if that ends its turn.
+    private func spendTurn(byteCount: Int) {
+        guard stream != nil, turnBudget?.spend(byteCount: byteCount) == true else { return }
+        let now = shard.now
+        guard turnBudget?.hasExpired(at: now) == false else { return turnBudget = nil }
+        mute(until: Instant(nanoseconds: now.nanoseconds + TurnBudget.pauseNanoseconds))
     }
 
     private func mute(until deadline: Instant) {
@@ -237,7 +254,10 @@ package final class KafkaConnection: FrameHandler {
     func reviewMute() {
         let now = shard.now
         let wait = rates(ofClient: rates?.clientID)?.waitNanoseconds(at: now) ?? 0
-        guard wait > 0 else { return unmute() }
+        guard wait > 0 else {
+            turnBudget = TurnBudget(throttledUntil: now)
+            return unmute()
+        }
         mutedUntil = nil
         mute(forNanoseconds: wait)
     }
@@ -249,7 +269,7 @@ package final class KafkaConnection: FrameHandler {
         muteTimer = nil
         shard.kafka.mutedConnections[ObjectIdentifier(self)] = nil
         guard stream != nil else { return heldBack = [] }
-        // Any of these requests may mute the connection again.
+        // Any of these requests may mute the connection again, for its quota or because its turn ends.
         while mutedUntil == nil, let frame = heldBack.popFirst() { received(frame) }
         resumeIfPossible()
     }

@@ -31,7 +31,7 @@ package final class KafkaService: ShardFrontEnd {
     package internal(set) var metrics = RequestMetrics()
     var writer = ByteWriter(capacity: 64 << 10)
     var routedRequests = RoutedRequests()
-    /// Incremented whenever anything changes that a `ProduceRoute` remembers.
+    /// Incremented whenever anything changes that a `ProduceRoute` or `TopicRoutes` remembers.
     var routeGeneration: UInt64 = 0
     var sessions: FetchSessions
     package internal(set) var shareSessionCount = 0
@@ -47,12 +47,15 @@ package final class KafkaService: ShardFrontEnd {
     /// Limits a decompressed telemetry push to four times the maximum push size.
     private(set) lazy var telemetryDecompressor = Decompressor(
         limits: DecompressionLimits(outputBytesMax: 4 * shard.limits.telemetryByteCountMax))
-    /// Incremented whenever access rules, roles or credentials change.
+    /// Incremented whenever access rules, roles or credentials change, or what `fence` refuses.
     var securityGeneration: UInt64 = 0
+    var fence = ResidencyFence()
     /// The connections whose clients have authenticated.
     var loggedInConnections: [ObjectIdentifier: KafkaConnection] = [:]
     /// The broker's RPC server, whose callers log in with the same passwords.
     package weak var rpcServer: RPCServer?
+    /// The ids of the admin methods that a Kafka connection may carry to `rpcServer`.
+    package var carriedMethods: Set<UInt16> = []
     /// Connections that are not read because of a quota.
     var mutedConnections: [ObjectIdentifier: KafkaConnection] = [:]
     /// The topics that are being created automatically, each with the requests that wait for it.
@@ -106,6 +109,7 @@ package final class KafkaService: ShardFrontEnd {
             securityGeneration += 1
             shard.reviewLogins()
         }
+        if fence.follow(shard.image, shard.configs.settings) { securityGeneration += 1 }
         if changes.hasQuotas { quotasChanged() }
     }
 

@@ -32,7 +32,7 @@ final class ProduceRoute {
     }
 }
 
-/// The requests of a shard's connections that came by a route and wait for their append.
+/// The requests that came by a route and wait for their append.
 struct RoutedRequests {
     fileprivate struct Request {
         let connection: KafkaConnection
@@ -43,22 +43,32 @@ struct RoutedRequests {
         let arrival: Instant
     }
 
-    private var requests: [Request?] = []
+    fileprivate enum Waiter {
+        case request(Request)
+        /// One of this shard's partitions in a request for many, which any shard may have received.
+        case part(of: AppendOutcomes, position: Int)
+    }
+
+    private var waiters: [Waiter?] = []
     private var freePlaces: [Int] = []
 
-    fileprivate mutating func add(_ request: consuming Request) -> Int {
+    mutating func add(partAt position: Int, of outcomes: AppendOutcomes) -> Int {
+        add(.part(of: outcomes, position: position))
+    }
+
+    fileprivate mutating func add(_ waiter: consuming Waiter) -> Int {
         guard let place = freePlaces.popLast() else {
-            requests.append(request)
-            return requests.count - 1
+            waiters.append(waiter)
+            return waiters.count - 1
         }
-        requests[place] = request
+        waiters[place] = waiter
         return place
     }
 
-    fileprivate mutating func remove(at place: Int) -> Request {
-        guard let request = requests[place].take() else { preconditionFailure("request \(place) is answered twice") }
+    fileprivate mutating func remove(at place: Int) -> Waiter {
+        guard let waiter = waiters[place].take() else { preconditionFailure("request \(place) is answered twice") }
         freePlaces.append(place)
-        return request
+        return waiter
     }
 }
 
@@ -82,7 +92,8 @@ extension BrokerShard {
     /// - Returns: False, having done nothing, for every other request.
     func serveByRoute(_ frame: SharedBytes, on connection: KafkaConnection, slot: UInt64) -> Bool {
         if connection.routeGeneration != kafka.routeGeneration {
-            (connection.routes, connection.routeGeneration) = ([], kafka.routeGeneration)
+            connection.forgetRoutes()
+            connection.routeGeneration = kafka.routeGeneration
         }
         for route in connection.routes {
             guard let match = route.pattern.match(frame) else { continue }
@@ -90,10 +101,10 @@ extension BrokerShard {
             let arrival = route.rates == nil ? roundTime.now : now
             guard match.index >= 0, match.index < route.partitionCount, connection.login.admits(.produce, at: arrival)
             else { return false }
-            let place = kafka.routedRequests.add(
-                .init(
-                    connection: connection, route: route, slot: slot, correlationID: match.correlationID,
-                    index: match.index, arrival: arrival))
+            let request = RoutedRequests.Request(
+                connection: connection, route: route, slot: slot, correlationID: match.correlationID,
+                index: match.index, arrival: arrival)
+            let place = kafka.routedRequests.add(.request(request))
             charge(frame.count, to: route.rates, of: connection)
             append(match, by: route, of: connection, place: place)
             _ = route.rates?.request?.use(Double(now.nanoseconds - arrival.nanoseconds), at: now)
@@ -106,15 +117,19 @@ extension BrokerShard {
         _ match: ProducePattern.Match, by route: ProduceRoute, of connection: KafkaConnection, place: Int
     ) {
         let id = PartitionID(topic: route.topic, index: PartitionIndex(match.index))
-        let records = records(
-            match.records, to: .known(id), in: route.request, version: route.version, rates: route.rates,
-            of: connection)
-        append(records, to: id, place: place)
+        let terms = terms(of: route.request, version: route.version, rates: route.rates, of: connection)
+        append(terms.records(match.records, to: .known(id)), to: id, place: place)
     }
 
     /// Answers the request at `place` among the routed requests.
     func answerRouted(at place: Int, _ result: Result<ProducedBatch, ProduceFailure>) {
-        let asked = kafka.routedRequests.remove(at: place)
+        switch kafka.routedRequests.remove(at: place) {
+        case .request(let asked): answer(asked, result)
+        case .part(let outcomes, let position): outcomes.set(result, at: position)
+        }
+    }
+
+    private func answer(_ asked: RoutedRequests.Request, _ result: Result<ProducedBatch, ProduceFailure>) {
         let (route, now) = (asked.route, roundTime.now)
         guard case .success(let batch) = result, route.request.acks != 0,
             route.rates?.waitNanoseconds(at: now) ?? 0 == 0

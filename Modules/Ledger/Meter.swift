@@ -9,13 +9,15 @@ public enum Meter: String, Codable, CaseIterable, Sendable {
     /// What topics hold in the object store, counted once.
     case tieredStorage
     case partitions
+    /// The bytes that links copy into a tenant's mirrors.
+    case linkTraffic
     /// The bytes that other tenants read from a tenant's topics. Their price is credited to the owner.
     case reuse
 
     /// What the meter counts.
     public var unit: String {
         switch self {
-        case .bytesIn, .bytesOut, .replicatedBytes, .crossRackBytes, .reuse: "bytes"
+        case .bytesIn, .bytesOut, .replicatedBytes, .crossRackBytes, .linkTraffic, .reuse: "bytes"
         case .requests: "requests"
         case .storage, .tieredStorage: "byte-hours"
         case .partitions: "partition-seconds"
@@ -25,7 +27,7 @@ public enum Meter: String, Codable, CaseIterable, Sendable {
     /// The units that a price can be given for. The first applies if a rate names none.
     public var pricingUnits: [PricingUnit] {
         switch self {
-        case .bytesIn, .bytesOut, .replicatedBytes, .crossRackBytes, .reuse: [.gibibyte]
+        case .bytesIn, .bytesOut, .replicatedBytes, .crossRackBytes, .linkTraffic, .reuse: [.gibibyte]
         case .requests: [.millionRequests]
         case .storage, .tieredStorage: [.gibibyteMonth, .gibibyteHour]
         case .partitions: [.partitionHour]
@@ -43,6 +45,7 @@ public enum Meter: String, Codable, CaseIterable, Sendable {
         case .storage: "Storage"
         case .tieredStorage: "Storage in the object store"
         case .partitions: "Partitions"
+        case .linkTraffic: "Data copied from other clusters"
         case .reuse: "Credit for data that other tenants read"
         }
     }
@@ -95,9 +98,10 @@ extension TenantFlow {
         func book(_ meter: Meter, _ quantity: Int64, to payer: String) {
             if quantity > 0 { body(payer, meter, quantity) }
         }
-        book(.bytesIn, use.written.byteCount, to: payer)
+        book(flow.isMirrored ? .linkTraffic : .bytesIn, use.written.byteCount, to: payer)
         book(.bytesOut, use.read.byteCount, to: payer)
-        book(.requests, use.written.requestCount + use.read.requestCount, to: payer)
+        // The size of a link's requests is not the tenant's choice.
+        book(.requests, (flow.isMirrored ? 0 : use.written.requestCount) + use.read.requestCount, to: payer)
         book(.replicatedBytes, use.replicatedByteCount, to: payer)
         book(.crossRackBytes, use.crossRackByteCount, to: payer)
         book(.storage, use.storedByteHours, to: payer)

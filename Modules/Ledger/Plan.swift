@@ -17,17 +17,20 @@ public struct Plan: Codable, Hashable, Sendable {
         self.rates = rates
     }
 
-    /// A meter without a rate is free, except that the object store then costs a quarter of the disks' price. A plan
-    /// from before there was a tier would otherwise let tenants store without limit for nothing.
+    /// A meter without a rate is free, with two exceptions: the object store costs a quarter of the disks' price, and
+    /// link traffic costs what writing does. A plan from before there were tiers and links would give both away.
     public var effectiveRates: [Rate] {
-        guard !rates.contains(where: { $0.meter == .tieredStorage }),
-            let index = rates.firstIndex(where: { $0.meter == .storage })
-        else { return rates }
-        let tiers = rates[index].tiers.map {
-            Rate.Tier(from: $0.from, price: UnitPrice(billionths: $0.price.billionths / 4))
-        }
         var all = rates
-        all.insert(Rate(.tieredStorage, per: rates[index].unit, tiers: tiers), at: index + 1)
+        func imply(_ meter: Meter, from model: Meter, dividedBy divisor: Int64) {
+            guard !all.contains(where: { $0.meter == meter }), let index = all.firstIndex(where: { $0.meter == model })
+            else { return }
+            let tiers = all[index].tiers.map {
+                Rate.Tier(from: $0.from, price: UnitPrice(billionths: $0.price.billionths / divisor))
+            }
+            all.insert(Rate(meter, per: all[index].unit, tiers: tiers), at: index + 1)
+        }
+        imply(.tieredStorage, from: .storage, dividedBy: 4)
+        imply(.linkTraffic, from: .bytesIn, dividedBy: 1)
         return all
     }
 

@@ -48,7 +48,7 @@ public struct PortalServer: Sendable {
             service.messenger.portal = address
             let worker = PortalWorker(service: service, messenger: service.messenger)
             let jobs =
-                [.health, .storeProbe, .lateAudit, .provisioning(Subject.all.flatMap(\.provisionedRows))]
+                [.health, .standby, .storeProbe, .lateAudit, .provisioning(Subject.all.flatMap(\.provisionedRows))]
                 + Subject.all.flatMap(\.jobs)
             return PortalServer(
                 listener: listener, store: store, service: service, work: Task { await worker.run(jobs) })

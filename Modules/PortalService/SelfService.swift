@@ -2,6 +2,7 @@
 
 package import Logging
 package import Tenancy
+internal import Transport
 internal import UsageStore
 
 /// What accounts do with the portal, whether through the API or the pages.
@@ -54,5 +55,10 @@ package struct SelfService: Sendable {
                 field: "environment", "is not known to this portal", validValue: environments[0].name)
         }
         return found
+    }
+
+    /// What a notice's path ends with, so that its page shows this environment.
+    func pageQuery(for environment: ClusterEnvironment) -> String {
+        environment.name == environments[0].name ? "" : "?environment=\(environment.name.formEncoded)"
     }
 }

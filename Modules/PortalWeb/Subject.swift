@@ -10,7 +10,9 @@ package import PortalService
 package struct Subject: Sendable {
     /// In the order of the OpenAPI document.
     package static let all: [Subject] = [
-        .home, .accounts, .tenants, .notices, .webhooks, .applications, .topics, .tier, .records, .groups, .schemas,
+        .home, .accounts, .tenants, .notices, .webhooks, .applications, .topics, .tier, .regions, .residency, .erasure,
+        .records,
+        .groups, .schemas,
         .requests, .usage, .ledger, .lineage, .retirement, .completeness, .products, .contracts, .useCases, .patterns,
         .community, .search, .adoption, .platform,
     ]

@@ -8,6 +8,8 @@ public enum InternalTopic: String, Sendable, CaseIterable, Codable {
     case audit = "__audit"
     /// Committed offsets and members of consumer groups.
     case consumerOffsets = "__consumer_offsets"
+    /// The orders of erasure with their certificates, by id.
+    case erasures = "__erasures"
     /// What unclean elections lost, with one key per election. The newest record of a key is valid.
     case lossManifest = "__loss_manifest"
     /// The portal's rows: accounts, tenants, requests, statements.
@@ -33,7 +35,7 @@ public enum InternalTopic: String, Sendable, CaseIterable, Codable {
 
     public var writer: Writer {
         switch self {
-        case .audit, .consumerOffsets, .lossManifest, .transactionState, .usage: .brokers
+        case .audit, .consumerOffsets, .erasures, .lossManifest, .transactionState, .usage: .brokers
         case .portal, .portalUsage, .schemas: .service
         }
     }

@@ -25,7 +25,7 @@ public struct BatchBuilder: Sendable {
     /// Can be changed until the batch is built, because a client knows the sequence number only when it sends.
     public var producer: BatchProducer
     public let isTransactional: Bool
-    private var isControl = false
+    var isControl = false
     private var records: ByteWriter
     private var fields = ByteWriter()
     private var baseTimestamp = Timestamp.none

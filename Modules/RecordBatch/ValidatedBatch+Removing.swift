@@ -34,10 +34,18 @@ extension ValidatedBatch {
 
     private var withoutRecords: Batch {
         var header = header
-        header.attributes &= ~BatchHeader.codecMask
+        header.maxTimestamp = maxTimestamp
+        return .withoutRecords(header)
+    }
+}
+
+extension Batch {
+    /// The batch without its records. Unlike one that compaction has emptied, it is still a part of its transaction.
+    public static func withoutRecords(_ original: BatchHeader) -> Batch {
+        var header = original
+        header.attributes &= ~(BatchHeader.codecMask | BatchHeader.deleteHorizonBit)
         // A base timestamp of −1 would say that compaction has emptied the batch.
         header.baseTimestamp = max(header.baseTimestamp, Timestamp(0))
-        header.maxTimestamp = maxTimestamp
         header.recordCount = 0
         return Batch(header, payload: .empty)
     }

@@ -71,8 +71,7 @@ extension RegistryClient {
     }
 
     /// All elements of a list, asked for in pages that fit an answer over RPC even with the longest names.
-    private func list(_ path: [String], query: [(String, String)]) async throws -> [JSONValue] {
-        let pageSize = 1_000
+    func list(_ path: [String], query: [(String, String)], pageSize: Int = 1_000) async throws -> [JSONValue] {
         var elements: [JSONValue] = []
         while true {
             let paging = [("offset", "\(elements.count)"), ("limit", "\(pageSize)")]

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import AdminClient
-internal import AdminProtocol
+package import AdminProtocol
 public import HTTPCalls
 internal import Primitives
 internal import SchemaRegistry
@@ -13,9 +13,12 @@ internal import WireProtocol
 ///
 /// Calls throw `RegistryRefusal` for the registry's own no, and whatever the connection throws otherwise.
 public struct RegistryClient: Sendable {
-    private typealias Send = @Sendable (Admin.RegistryRequest) async throws -> Admin.RegistryResponse
+    package typealias Send = @Sendable (Admin.RegistryRequest) async throws -> Admin.RegistryResponse
 
     private let send: Send
+
+    /// Asks by any way that carries requests to a broker's registry.
+    package init(send: @escaping Send) { self.send = send }
 
     /// Asks the brokers that `admin` asks, as the same user.
     public init(_ admin: AdminClient) { send = { try await admin.registry($0) } }

@@ -26,6 +26,14 @@ public struct RegistryDump: Sendable {
         }
     }
 
+    /// Keeps what a registry answers for a subject or a context, unless that is only the default.
+    mutating func set(_ config: SubjectConfig?, _ mode: SubjectMode?, of subject: SubjectName) {
+        // These two scopes answer with the defaults where nothing is set.
+        let isWidest = subject == ContextName.default.scope || subject == ContextName.global.scope
+        configs[subject] = isWidest && config == .initial ? nil : config
+        modes[subject] = isWidest && mode == .readWrite ? nil : mode
+    }
+
     /// Sorted, so that equal registries give equal documents. The empty subject is the default context.
     public var json: JSONValue {
         func entries<Value>(_ values: [SubjectName: Value], _ members: (Value) -> JSONValue) -> JSONValue {
@@ -66,11 +74,8 @@ extension RegistryClient {
         }
         var dump = RegistryDump()
         for (subject, part) in zip(subjects, parts) {
-            // These two scopes answer with the defaults where nothing is set.
-            let isWidest = subject == ContextName.default.scope || subject == ContextName.global.scope
             dump.versions += part.versions
-            dump.configs[subject] = isWidest && part.config == .initial ? nil : part.config
-            dump.modes[subject] = isWidest && part.mode == .readWrite ? nil : part.mode
+            dump.set(part.config, part.mode, of: subject)
         }
         return dump
     }

@@ -17,7 +17,7 @@ extension InternalTopic {
         switch self {
         case .consumerOffsets: settings[.offsetsTopicPartitions]
         case .transactionState: settings[.transactionTopicPartitions]
-        case .audit, .lossManifest, .portal, .portalUsage, .schemas, .usage: 1
+        case .audit, .erasures, .lossManifest, .portal, .portalUsage, .schemas, .usage: 1
         }
     }
 
@@ -25,7 +25,7 @@ extension InternalTopic {
     public func replicaCount(_ settings: BrokerSettings, brokerCount: Int) -> Int {
         let wanted =
             switch self {
-            case .audit, .consumerOffsets, .lossManifest, .usage: settings[.offsetsTopicReplicationFactor]
+            case .audit, .consumerOffsets, .erasures, .lossManifest, .usage: settings[.offsetsTopicReplicationFactor]
             case .transactionState: settings[.transactionTopicReplicationFactor]
             case .portal, .portalUsage, .schemas: Self.serviceReplicaCount
             }
@@ -47,7 +47,7 @@ extension InternalTopic {
         case .audit: return retained(days: 365) + segments(of: .offsetsTopicSegmentBytes)
         // A month that is not yet closed can be read again whole.
         case .usage: return retained(days: 45) + segments(of: .offsetsTopicSegmentBytes)
-        case .consumerOffsets, .lossManifest: return compacted + segments(of: .offsetsTopicSegmentBytes)
+        case .consumerOffsets, .erasures, .lossManifest: return compacted + segments(of: .offsetsTopicSegmentBytes)
         case .transactionState: return compacted + segments(of: .transactionTopicSegmentBytes)
         // An index that was offline for less than a day finds every tombstone that it has missed.
         case .portal: return compacted + [("delete.retention.ms", "86400000"), inSyncMin]

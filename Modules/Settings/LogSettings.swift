@@ -27,8 +27,8 @@ let logSettings: [SettingDefinition] = [
         "log.retention.check.interval.ms", .long, default: "300000", .atLeast(1), .milliseconds,
         meaning: "Interval of the check for segments that are past their retention."),
     SettingDefinition(
-        "myelin.journal.bytes", .int, default: "33554432", .between(0, 268_435_456), .bytes,
-        meaning: "Size of each shard's journal, through which small appends share one durable write. 0 turns it off."),
+        "myelin.journal.bytes", .int, default: "268435456", .between(0, 268_435_456), .bytes,
+        meaning: "Most that a shard's journal grows to. Through it, small appends share one write. 0 turns it off."),
     SettingDefinition(
         "myelin.scrub.interval.ms", .long, default: "604800000", .atLeast(100), .milliseconds,
         meaning: "Time between the starts of two scrubs. A scrub verifies all stored bytes."),

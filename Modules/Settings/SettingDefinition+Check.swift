@@ -51,6 +51,8 @@ extension SettingDefinition {
             case .oneOf(let values): values.contains(text)
             case .oneOfInAnyCase(let values): values.contains(text.lowercased())
             case .shareOffsetReset: ShareOffsetReset.read(text) != nil
+            case .region: Residency.isRegion(text)
+            case .erasureSubject: ErasureSubject.read(text) != nil
             case .nonEmpty: !text.isEmpty
             case .beginning(let beginnings): beginnings.contains { text.hasPrefix($0) && text != $0 }
             case .principals: SuperUsers.read(text) != nil
@@ -68,6 +70,7 @@ extension SettingDefinition {
             case .someOf(let values): elements.allSatisfy(values.contains)
             case .oneOrMoreOf(let values): !elements.isEmpty && elements.allSatisfy(values.contains)
             case .nonEmpty: !elements.isEmpty
+            case .residency: Residency.read(value) != nil
             case .oneElement: elements.count == 1
             case .listeners: ListenerAddress.parse(elements) != nil
             case .listenerProtocols: ListenerProtocols(parsing: elements) != nil

@@ -54,6 +54,12 @@ public enum AllowedValues: Hashable, Sendable, Codable {
     case applicationTopicName
     /// Text that reads as a `ShareOffsetReset`.
     case shareOffsetReset
+    /// The name of a region.
+    case region
+    /// A list that reads as a `Residency`.
+    case residency
+    /// Text that reads as an `ErasureSubject`.
+    case erasureSubject
 }
 
 /// What a number counts.
@@ -173,6 +179,9 @@ extension AllowedValues: CustomStringConvertible {
             values.map { $0.isEmpty ? "empty" : $0 }.joined(separator: ", ")
         case .oneOrMoreOf(let values): "one or more of \(values.joined(separator: ", "))"
         case .shareOffsetReset: "earliest, latest, or by_duration: with a duration such as PT2H"
+        case .region: "the name of a region, of letters, digits, '.', '_' and '-'"
+        case .residency: "names of regions, or their beginnings followed by '*', such as eu-*"
+        case .erasureSubject: "key, or header:NAME"
         case .someOf(let values): "any of \(values.joined(separator: ", "))"
         case .nonEmpty: "text that is not empty"
         case .beginning(let beginnings): "text that begins with \(beginnings.joined(separator: " or "))"

@@ -21,6 +21,7 @@ public enum SettingError: Error, Hashable, Sendable, Codable {
     /// The value must be lower than that of another setting.
     case notBelow(name: String, value: Int64, other: String, otherValue: Int64)
     case tier(TierProblem)
+    case residency(ResidencyProblem)
 }
 
 extension SettingError: CustomStringConvertible {
@@ -43,6 +44,7 @@ extension SettingError: CustomStringConvertible {
         case .notBelow(let name, let value, let other, let otherValue):
             "\(name) is \(value) and must be lower than \(other), which is \(otherValue)"
         case .tier(let problem): problem.description
+        case .residency(let problem): problem.description
         }
     }
 }

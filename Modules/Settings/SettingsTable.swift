@@ -21,7 +21,7 @@ public struct SettingsTable: Sendable {
     public static let broker = SettingsTable(
         nodeSettings + networkSettings + clusterSettings + logSettings + cleanerSettings + topicDefaultSettings
             + groupSettings + transactionSettings + securitySettings + registrySettings + portalSettings
-            + portalMailSettings + usageSettings + groupProtocolSettings + tierSettings)
+            + portalMailSettings + usageSettings + groupProtocolSettings + tierSettings + regionSettings)
 
     /// Settings of topics.
     public static let topic = SettingsTable(topicSettings)

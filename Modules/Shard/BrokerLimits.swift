@@ -21,6 +21,8 @@ package struct BrokerLimits: Sendable {
     package var connectionRequestByteCountMax = 16 << 20
     /// A connection that was paused because of its output reads again below this.
     package var resumeOutputByteCount = 1 << 20
+    /// The most partitions that begin a segment in one round of a shard. Each takes as long as dozens of appends.
+    package var rollCountMax = 4
     /// `replica.lag.time.max.ms`.
     var replicaLagMilliseconds: Int64 = 5_000
     /// The interval between retention checks.

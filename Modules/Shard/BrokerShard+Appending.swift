@@ -84,6 +84,7 @@ extension BrokerShard {
         guard let partition = partitions[id] else { return reply(.failure(.notLeader)) }
         guard let acks = records.acks else { return reply(.failure(.invalidAcks)) }
         guard !partition.settings.isInternal else { return reply(.failure(.internalTopic)) }
+        if let state = partition.readOnlyState { return reply(.failure(.readOnly(state))) }
         if let failure = refusal(of: acks, by: partition) { return reply(.failure(failure)) }
         if let excess = storageExcess(of: partition.topic) { return reply(.failure(.tenantIsFull(excess))) }
         let (now, wall) = roundTime

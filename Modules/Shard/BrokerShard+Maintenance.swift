@@ -6,12 +6,15 @@ internal import NodeRuntime
 package import Primitives
 package import StorageEngine
 
+/// Whether retention is moving a partition's log start, and whether it was asked for again meanwhile.
+enum RetentionProgress {
+    case idle, moving, movingAndDue
+}
+
 extension BrokerShard {
     static let openingPauseMin: Int64 = 100
     /// The interval between checks for free space while the disk is full.
     static let spaceCheckMilliseconds: Int64 = 500
-    /// A checkpoint is written once recovery after a crash would have to scan more bytes than this.
-    static let checkpointByteCount: Int64 = 128 << 20
 
     /// Starts the periodic tasks: retention, checkpoints and the expiry of producers.
     private func startMaintenance() {
@@ -38,24 +41,30 @@ extension BrokerShard {
     }
 
     private func maintain(_ partition: Partition) {
-        let wall = wallClock
         // Purge first: on a full disk the other steps may fail until space is freed.
         purge(partition)
-        let bound = tierWriter.retentionBound(of: partition)
-        let startMin = tierWriter[partition.id]?.logStartMin ?? .zero
+        partition.withLog { $0.expireProducers(at: wallClock) }
+        if partition.retention == .idle { applyRetention(to: partition) } else { partition.retention = .movingAndDue }
+        checkpointer.consider(partition)
+    }
+
+    private func applyRetention(to partition: Partition) {
+        let decision = partition.log.retention(at: wallClock, below: tierWriter.retentionBound(of: partition))
+        let start = max(decision.newLogStart, tierWriter[partition.id]?.logStartMin ?? .zero)
+        guard !decision.isEmpty || start > partition.log.logStartOffset else { return }
+        let disk = disk(toWrite: partition)
         do throws(LogFault) {
-            try partition.withLog { log throws(LogFault) in
-                log.expireProducers(at: wall)
-                if log.logStartOffset < startMin { try log.advanceLogStart(to: startMin, at: wall, on: disk) }
-                let decision = log.retention(at: wall, below: bound)
-                if !decision.isEmpty {
-                    try log.remove(decision, at: wall, on: disk)
-                    metrics.removed(decision)
-                }
-            }
-        } catch { noteFault(error) }
-        purge(partition)
-        checkpointIfDue(partition)
+            try partition.withLog { log throws(LogFault) in try log.rollIfRemoved(by: decision, on: disk) }
+        } catch { return noteFault(error) }
+        partition.retention = .moving
+        checkpointer.advanceStart(of: partition, to: start) { [self] hasMoved in
+            // A start that the tier has moved can leave more for retention to remove.
+            let isDue = partition.retention == .movingAndDue || hasMoved && start > decision.newLogStart
+            partition.retention = .idle
+            if hasMoved { metrics.removed(decision) }
+            guard partitions[partition.id] === partition else { return }
+            if isDue { maintainSoon([partition.id]) } else { purge(partition) }
+        }
     }
 
     /// Deletes the files of removed segments once `file.delete.delay.ms` has passed, or at once on a full disk.
@@ -75,15 +84,6 @@ extension BrokerShard {
 
     /// The size of the removed segments that wait for `purge`. On a full disk they are deleted first.
     package var removedByteCount: Int64 { partitions.values.reduce(0) { $0 + $1.log.removedByteCount(on: disk) } }
-
-    /// Writes a checkpoint if recovery would otherwise have too much to scan.
-    func checkpointIfDue(_ partition: Partition) {
-        guard partition.log.byteCountBeyondCheckpoint > Self.checkpointByteCount else { return }
-        do throws(LogFault) {
-            // Under load this only captures the state. The checkpoint stays due, so a later call writes it.
-            try partition.writeCheckpoint(on: disk)
-        } catch { noteFault(error) }
-    }
 
     // MARK: Faults
 
@@ -230,6 +230,7 @@ extension BrokerShard {
     package func openPartitions(then done: @escaping () -> Void) {
         askAll({ shard, reply in
             shard.openAssignedPartitions()
+            shard.synchronizer.createJournal()
             // Purge the segments that the previous process removed. A full disk also needs retention now.
             for partition in shard.partitions.values { shard.purge(partition) }
             if shard.directory == .full { shard.maintainSoon(shard.partitions.keys) }
@@ -298,7 +299,7 @@ extension BrokerShard {
             partition.wakeWatchers()
             if case .failed = partition.log.state { isClean = false }
             do throws(LogFault) {
-                try partition.close(on: disk)
+                try partition.close(on: blockingDisk)
             } catch {
                 isClean = false
                 logger.error("\(partition.folder) was not closed cleanly: \(error)")
@@ -326,7 +327,7 @@ extension BrokerShard {
         guard let epoch = duties?.membership?.epoch else { return }
         duties?.membership = nil
         do throws(DiskFault) {
-            try CleanShutdown.leave(epoch, on: disk)
+            try CleanShutdown.leave(epoch, on: blockingDisk)
         } catch {
             logger.error("the clean shutdown cannot be recorded: \(error.operation) failed with error \(error.errno)")
         }
@@ -334,15 +335,6 @@ extension BrokerShard {
 }
 
 extension Partition {
-    /// Writes a checkpoint, which limits how much recovery scans and how long committed records stay unreadable.
-    fileprivate func writeCheckpoint(on disk: any Disk) throws(LogFault) {
-        let committed = highWatermark
-        try withLog { log throws(LogFault) in
-            log.committedOffset = committed
-            _ = try log.writeCheckpoint(on: disk)
-        }
-    }
-
     /// Makes everything durable and closes the log.
     fileprivate func close(on disk: any Disk) throws(LogFault) {
         let (committed, isWhole) = (highWatermark, !mustAskPeers)

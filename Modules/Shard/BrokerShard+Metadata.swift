@@ -36,6 +36,8 @@ extension BrokerShard {
         askAll({ shard, reply in reply(shard.apply(publication)) }) { [self] (_: [Void]) in
             if publication.delta.brokers.contains(where: isDeparting) { duties?.membership?.acknowledgeDeparture() }
             wakeTierJanitor()
+            if image.hasOpenErasures { duties?.erasuresAreOpen?() }
+            duties?.metadataPublished?(image)
         }
     }
 
@@ -87,6 +89,7 @@ extension BrokerShard {
             reassign(partition, image)
         }
         tierWriter.follow(publication.delta, reconfigured: reconfigured)
+        mirrors.follow(publication.delta)
         if isRegistered, !wasRegistered { deleteDepartedReplicas() }
         removeDeleted()
     }
@@ -95,6 +98,8 @@ extension BrokerShard {
     func follow(_ changes: ClientRuleChanges) {
         if changes.hasSecurity { authorizer?.image = image.security }
         if changes.hasQuotas { limitTenants() }
+        let erased = erasureFilter.follow(image)
+        if !erased.isEmpty { tierReader.forget(erased) }
         frontEnd?.metadataChanged(changes)
     }
 
@@ -140,7 +145,7 @@ extension BrokerShard {
             let wasHere = disk.exists(folder)
             let log = try PartitionLog(
                 opening: folder, of: id, configuration: settings.log,
-                at: wallClock, on: disk)
+                at: wallClock, on: blockingDisk)
             metrics.recovered(log.recovery)
             let partition = Partition(id: id, topic: topic, node: node.id, log: log, settings: settings)
             partition.repairer = repairer
@@ -230,13 +235,13 @@ extension BrokerShard {
         guard !markedDeleted.isEmpty else { return }
         let folders = markedDeleted
         markedDeleted = []
-        do throws(DiskFault) {
-            try disk.synchronizeDirectory("")
-        } catch {
-            // The next start removes them.
-            return noteFault(.disk(error))
+        let ticket = nextTicket()
+        awaitDisk(ticket) { [self] outcome in
+            // After a fault, the next start removes them.
+            if case .failed(let fault) = outcome { return noteFault(.disk(fault)) }
+            for folder in folders { removeFolder(folder) }
         }
-        for folder in folders { removeFolder(folder) }
+        disk.submitSynchronize(paths: [""], then: nil, ticket: ticket)
     }
 
     /// Removes what is left of a deleted partition, off this thread.

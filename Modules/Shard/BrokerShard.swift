@@ -18,7 +18,10 @@ package final class BrokerShard {
     @usableFromInline package let index: Int
     package let node: BrokerIdentity
     package let limits: BrokerLimits
+    /// In a debug build, a blocking synchronize on this disk traps.
     package let disk: any Disk
+    /// The same disk, for the rare work that does wait for it. docs/internals/recovery.md lists it.
+    package let blockingDisk: any Disk
     let driver: any ShardDriver
     package let logger: EventLog
     /// Present on `controllerShard` only.
@@ -52,6 +55,7 @@ package final class BrokerShard {
     var producerIDs: Range<Int64> = 0..<0
     var producerIDWaiters: [(Result<ProducerID, ProducerIDRefusal>) -> Void] = []
     let codecs = CodecWorkspace()
+    var erasureFilter = ErasureFilter()
     /// The tenants that are over their storage quota.
     var fullTenants: [String: StorageExcess] = [:]
     /// Checks access rules. If nil, every client may do everything.
@@ -62,6 +66,7 @@ package final class BrokerShard {
     package internal(set) var usage: ShardMeter?
     package private(set) lazy var replicator = Replicator(shard: self)
     private(set) lazy var synchronizer = Synchronizer(shard: self, secrets: secrets)
+    package private(set) lazy var checkpointer = Checkpointer(shard: self)
     private(set) lazy var lossReports = LossReports(shard: self)
     package private(set) lazy var repairer = Repairer(shard: self)
     private(set) lazy var catchUpDriver = CatchUpDriver(shard: self)
@@ -69,6 +74,7 @@ package final class BrokerShard {
     package private(set) lazy var manifests = ManifestCache(shard: self)
     package private(set) lazy var tierWriter = TierWriter(shard: self)
     private(set) lazy var tierReader = TierReader(shard: self)
+    package private(set) lazy var mirrors = Mirrors(shard: self)
 
     private let secrets: Entropy
     private var timers = Timers()
@@ -78,6 +84,8 @@ package final class BrokerShard {
     private var dirty: [Partition] = []
     /// A spare buffer that is swapped with `dirty`, so that a round does not allocate.
     private var writing: [Partition] = []
+    /// The partitions whose staged appends begin a segment. A round writes only a few of them.
+    private(set) var rolling = Deque<Partition>()
     /// See `roundTime`.
     private var knownTime: (now: Instant, wall: Timestamp)?
     /// The topics deleted since the start. Producers may mistake a new topic of the same name for the old one.
@@ -104,7 +112,12 @@ package final class BrokerShard {
         self.index = index
         self.node = node
         self.limits = limits
-        self.disk = disk
+        #if DEBUG
+            self.disk = GuardedDisk(disk)
+        #else
+            self.disk = disk
+        #endif
+        blockingDisk = disk
         self.driver = driver
         self.entropy = entropy
         self.logger = logger
@@ -242,13 +255,16 @@ extension BrokerShard {
     /// then flushes each connection that has output, once.
     package func endRound() {
         duties?.turnController(on: self)
+        var rollsLeft = limits.rollCountMax
         repeat {
-            writeDirtyPartitions()
+            writeDirtyPartitions(rollsLeft: &rollsLeft)
             replicator.endRound()
             // A response may let its connection go on to a request that stages or wakes more.
             while let watch = wokenWatches.popLast() { watch.read() }
+            checkpointer.endRound()
             synchronizer.endRound()
         } while !dirty.isEmpty || !wokenWatches.isEmpty
+        if !rolling.isEmpty { driver.wake(at: now.advanced(byMilliseconds: 1)) }
         disk.flushSubmissions()
         for target in outboxes.indices where outboxes[target].isUrgent {
             driver.post(outboxes[target].take(), to: target)
@@ -270,6 +286,7 @@ extension BrokerShard {
         for coordinatorDriver in transactions.sorted(by: { $0.key < $1.key }).map(\.value) { coordinatorDriver.stop() }
         for partition in partitions.values { partition.wakeWatchers() }
         tierWriter.drain()
+        mirrors.drain()
     }
 
     /// Drops all pending callbacks after the loop has ended. This releases what they retain, including this shard.
@@ -278,12 +295,14 @@ extension BrokerShard {
         (diskWaiters, producerIDWaiters) = ([:], [])
         outboxes = Array(repeating: Outbox(), count: node.shardCount)
         (partitions, groups, transactions, lossLedgers) = ([:], [:], [:], [:])
-        (dirty, wokenWatches, awaited) = ([], [], [])
+        (dirty, rolling, wokenWatches, awaited) = ([], [], [], [])
         synchronizer.abandon()
+        checkpointer.abandon()
         queues.abandon()
         manifests.abandon()
         tierWriter.abandon()
         tierReader.abandon()
+        mirrors.abandon()
         discards = []
         frontEnd?.abandon()
         (auditing, usage) = (nil, nil)
@@ -292,21 +311,30 @@ extension BrokerShard {
         repairer.reader = nil
     }
 
-    private func writeDirtyPartitions() {
+    private func writeDirtyPartitions(rollsLeft: inout Int) {
         // A reply may stage more appends, as a group coordinator's does. The next pass writes those.
-        while !dirty.isEmpty {
+        repeat {
             swap(&dirty, &writing)
             for partition in writing {
-                let now = roundTime.now
-                knownTime = nil
-                let fault = partition.writeStaged(on: disk, at: now)
-                if let fault { noteFault(fault) }
-                note(diskRefuses: fault?.isRefusal == true, partition.id)
-                synchronizer.consider(partition)
-                watchDeadlines(of: partition)
+                if partition.log.hasStagedRoll { rolling.append(partition) } else { write(partition) }
             }
             writing.removeAll(keepingCapacity: true)
-        }
+            while rollsLeft > 0, let partition = rolling.popFirst() {
+                rollsLeft -= 1
+                write(partition)
+            }
+        } while !dirty.isEmpty
+    }
+
+    private func write(_ partition: Partition) {
+        guard partition.hasStaged else { return }
+        let now = roundTime.now
+        knownTime = nil
+        let fault = partition.writeStaged(on: disk(toWrite: partition), at: now)
+        if let fault { noteFault(fault) }
+        note(diskRefuses: fault?.isRefusal == true, partition.id)
+        synchronizer.consider(partition)
+        watchDeadlines(of: partition)
     }
 
     /// The interval between checks for requests that have timed out.
@@ -333,6 +361,9 @@ extension BrokerShard {
 // MARK: Disk and time
 
 extension BrokerShard {
+    /// After a failed write, the log waits until what that left behind is durably gone.
+    func disk(toWrite partition: Partition) -> any Disk { partition.log.mustCut ? blockingDisk : disk }
+
     func nextTicket() -> DiskTicket {
         lastTicket += 1
         return DiskTicket(lastTicket)

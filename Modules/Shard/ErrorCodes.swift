@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import KafkaProtocol
+internal import Metadata
 internal import Primitives
 internal import RecordBatch
 internal import StorageEngine
@@ -23,7 +24,9 @@ extension ProduceFailure {
         case .controlBatch, .invalidRecords: .invalidRecord
         case .coordinator(let code): code
         case .internalTopic: .invalidTopicException
-        case .tenantIsFull: .policyViolation
+        // A takeover ends within seconds, and every client retries this code.
+        case .readOnly(.takingOver): .notEnoughReplicas
+        case .tenantIsFull, .readOnly: .policyViolation
         case .refused(let refusal): refusal.kafkaCode
         case .storage, .directory: .kafkaStorageError
         case .timedOut: .requestTimedOut
@@ -40,6 +43,9 @@ extension ProduceFailure {
         case .invalidRecords(let invalid): invalid.message
         case .validationUndecided(let reason): reason
         case .tenantIsFull(let excess): excess.message
+        case .readOnly(.mirroring): "the topic is a mirror: write to its source, or promote it"
+        case .readOnly(.takingOver): "the topic is taking over from its source"
+        case .readOnly: "the topic's mirror in another cluster has taken over: write to that cluster"
         case .noTransactionalID: "the batch is part of a transaction, and the request names no transactional id"
         case .controlBatch: "only brokers write control batches"
         case .internalTopic: "only the broker writes to this topic"

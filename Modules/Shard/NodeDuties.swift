@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import ControllerNode
+package import Metadata
 internal import Primitives
 internal import StorageEngine
 
@@ -14,6 +15,12 @@ package final class NodeDuties {
     package var membership: Membership?
     /// Present if `log.cleaner.enable` is true.
     package internal(set) var cleaner: Cleaner?
+    /// Called when every shard has applied new metadata. It wakes the keeper of links.
+    package var metadataPublished: ((MetadataImage) -> Void)?
+    /// Reads and writes for compaction and erasure.
+    package internal(set) var cleanerWorker: (any CompactionWorker)?
+    /// Called after each publication of metadata that has an open order of erasure.
+    package var erasuresAreOpen: (() -> Void)?
     /// The contents and health of the data folder.
     var logDirectory: LogDirectory?
     /// Removes the objects of deleted topics. Made when the first of them appears.
@@ -37,5 +44,8 @@ package final class NodeDuties {
     }
 
     /// Releases everything that refers to the shard.
-    func abandon() { (membership, controllerPort, controller, cleaner, tierJanitor) = (nil, nil, nil, nil, nil) }
+    func abandon() {
+        (cleanerWorker, erasuresAreOpen) = (nil, nil)
+        (membership, controllerPort, controller, cleaner, tierJanitor) = (nil, nil, nil, nil, nil)
+    }
 }

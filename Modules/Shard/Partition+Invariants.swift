@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import DequeModule
 internal import Primitives
 internal import Replication
 internal import StorageEngine
@@ -9,7 +10,9 @@ extension BrokerShard {
     ///
     /// - Parameter thoroughly: See `PartitionLog.checkInvariants`.
     package func checkInvariants(thoroughly: Bool) {
-        for partition in partitions.values { partition.checkInvariants(thoroughly: thoroughly) }
+        for partition in partitions.values where !rolling.contains(where: { $0 === partition }) {
+            partition.checkInvariants(thoroughly: thoroughly)
+        }
         synchronizer.checkInvariants()
         queues.checkInvariants()
     }

@@ -139,17 +139,22 @@ extension BrokerShard {
                 tierReader.leave(at: target.fetchOffset, of: partition.id)
             }
         }
-        let request = LocatedRead(
+        var request = LocatedRead(
             partition: partition, target: target, reader: reader, byteCountMax: byteCountMax, minOneBatch: minOneBatch,
             read: read)
-        locate(request, reply: reply)
+        guard !erasureFilter.isEmpty, let filter = erasureFilter.filter(of: partition.id, from: target.fetchOffset)
+        else {
+            return locate(request, reply: reply)
+        }
+        (request.reader.needsBytes, request.byteCountMax) = (true, min(byteCountMax, ErasureFilter.byteCountMax))
+        locate(request) { reply($0.flatMap(filter)) }
     }
 
     private struct LocatedRead {
         let partition: Partition
         let target: FetchTarget
-        let reader: RecordReader
-        let byteCountMax: Int
+        var reader: RecordReader
+        var byteCountMax: Int
         let minOneBatch: Bool
         var read: PartitionRead
         /// How many more times the read is retried after it finds damaged bytes.

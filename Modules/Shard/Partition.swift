@@ -92,6 +92,12 @@ package final class Partition {
     /// Present from the partition's first commit to the tier.
     package internal(set) var tierPointer: TierPointer?
     var isRestartingAtTier = false
+    /// The state of the topic's mirror while it refuses producers. `noteMirror` copies it from the metadata.
+    var readOnlyState: Mirror.State?
+    /// Whether the shard has scheduled the cut of a failback.
+    var isCutDue = false
+    /// The epoch of the latest cut that the log was seen to obey since it was opened.
+    var obeyedCutEpoch = LeaderEpoch.none
     /// The latest object that a reader could not get although the store works.
     var tierReadFault: (fault: TierFault, at: Instant)?
     private var replicated: [Replicated] = []
@@ -109,6 +115,9 @@ package final class Partition {
     var isQueuedForJournal = false
     /// Whether the shard has scheduled the deletion of this partition's removed segments.
     var isPurgeDue = false
+    var retention = RetentionProgress.idle
+    /// Whether compaction or an erasure is rewriting the log or the tier. Only one of them may at a time.
+    var isRewriting = false
     /// What was written since the node started, duplicates not counted, for metrics.
     private(set) var appendedByteCount: UInt64 = 0
     private(set) var appendedRecordCount: UInt64 = 0
@@ -162,6 +171,8 @@ extension Partition {
         reply: ProduceReply
     ) {
         guard isLeader else { return reply(.failure(.notLeader)) }
+        // The batch may have waited for a coordinator or for its validation since the shard accepted it.
+        if let readOnlyState { return reply(.failure(.readOnly(readOnlyState))) }
         let appended: Appended
         do {
             appended = try log.append(
@@ -211,6 +222,18 @@ extension Partition {
             Staged(
                 batch: produced(appended, .none), nextOffset: appended.lastOffset.next, byteCount: 0, recordCount: 0,
                 terms: terms, reply: reply))
+    }
+
+    /// Stages the batches that `append` adds to a mirror's log, like the `append` for one batch.
+    func stageMirrored<Failure>(
+        _ append: (inout PartitionLog) throws(Failure) -> MirroredAppend?, _ terms: AppendTerms, reply: ProduceReply
+    ) throws(Failure) {
+        let batch = ProducedBatch(baseOffset: log.logEndOffset, logAppendTime: .none, logStartOffset: startOffset)
+        let copied = try append(&log)
+        staged.append(
+            Staged(
+                batch: batch, nextOffset: log.logEndOffset, byteCount: copied?.byteCount ?? 0,
+                recordCount: copied?.recordCount ?? 0, terms: terms, reply: reply))
     }
 
     /// Whether the round has staged something that is not yet written.

@@ -2,6 +2,7 @@
 
 internal import Groups
 package import KafkaProtocol
+package import Metadata
 package import Primitives
 package import RecordBatch
 package import StorageEngine
@@ -28,6 +29,8 @@ package enum ProduceFailure: Error, Sendable {
     case coordinator(ErrorCode)
     /// The topic is internal, and only brokers write to it.
     case internalTopic
+    /// The topic is a mirror, or its mirror has taken over from it.
+    case readOnly(Mirror.State)
     /// Another broker leads the partition, or it has no leader.
     case notLeader
     /// The client asked for `acks=all`, and too few replicas are in sync. Nothing was written.
@@ -52,7 +55,7 @@ extension ProduceFailure {
         case .unknownPartition, .unknownTopicID, .partitionGone, .notLeader, .shuttingDown: .leadershipLost
         case .notEnoughReplicas, .validationUndecided: .notEnoughReplicas
         case .invalid, .malformed, .invalidAcks, .unauthorized, .noTransactionalID, .controlBatch, .coordinator,
-            .internalTopic, .invalidRecords, .tenantIsFull:
+            .internalTopic, .invalidRecords, .tenantIsFull, .readOnly:
             .recordsTooLarge
         case .refused, .storage, .directory: .storageFailed
         }

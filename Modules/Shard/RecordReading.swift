@@ -31,7 +31,7 @@ extension BrokerShard {
     }
 
     /// Copies the batch that holds `offset`; empty at the high watermark.
-    private func readBatch(
+    package func readBatch(
         of partition: Partition, from offset: Offset, attemptsLeft: Int = 8, until deadline: Instant? = nil,
         reply: @escaping (Result<SharedBytes, RecordReadFailure>) -> Void
     ) {

@@ -48,17 +48,19 @@ package final class ShardSet: @unchecked Sendable {
         }
     }
 
+    /// The worker is there even without `log.cleaner.enable`, because erasure needs it.
     package func startCleaner() async throws {
         try await run(on: BrokerShard.controllerShard) { [self] shard in
             let worker = CleanerWorker(
                 shards: self, dataDirectory: shard.node.dataDirectory,
                 bytesPerSecondMax: shard.node.settings[.cleanerBytesPerSecondMax])
-            shard.startCleaner(with: worker)
+            shard.duties?.cleanerWorker = worker
+            if shard.node.settings[.cleanerEnabled] { shard.startCleaner(with: worker) }
         }
     }
 
     package func stopCleaner() async {
-        let worker = try? await run(on: BrokerShard.controllerShard) { $0.duties?.cleaner?.worker }
+        let worker = try? await run(on: BrokerShard.controllerShard) { $0.duties?.cleanerWorker }
         await worker?.stop()
     }
 

@@ -10,21 +10,36 @@ internal import StorageEngine
 /// Makes what the partitions of a shard have written durable.
 ///
 /// A partition with little to make durable shares one write of the journal with the others. One with much synchronizes
-/// its own file. A partition that no request waits for is left alone until a sweep.
+/// its own file; what counts as much grows with the number of partitions that wait for the disk. A partition that no
+/// request waits for is left alone until a sweep.
 /// - SeeAlso: docs/decisions/0004-group-commit.md; docs/decisions/0031-journal.md
 final class Synchronizer {
     /// How long the journal is not used after one of its writes has failed.
     private static let pauseMilliseconds: Int64 = 60_000
+
+    /// How many files catch up with the journal at once. All of them together would hold up the journal's own writes.
+    private static let catchUpCountMax = 8
+
+    /// How often, and how long, `renewJournal` looks whether the files have become durable.
+    private static let renewalCheckMilliseconds: Int64 = 5
+    private static let renewalCheckCountMax = 6_000
 
     private unowned let shard: BrokerShard
     /// Nil if `myelin.journal.bytes` is 0.
     private var journal: Journal?
     private var isJournalPaused = false
     private var isJournalBusy = false
+    /// Whether the journal takes no more entries, because it is about to be replaced.
+    private var isJournalEnding = false
     /// The partitions that wait for the next write of the journal.
     private var queued = Deque<Partition>()
     /// The partitions that rely on the journal, oldest position first. An entry is stale once its log has moved on.
     private var dependents = Deque<(partition: Partition, position: Int64)>()
+
+    private var catchUpCount = 0
+    /// The partitions that requests wait for in this round, and those whose files or entries are being synchronized.
+    private var waitingCount: Int { considered.count + queued.count + busyCount }
+    private var busyCount = 0
 
     /// The partitions to consider at the end of the round.
     private var due: [Partition] = []
@@ -41,6 +56,8 @@ final class Synchronizer {
         journal = byteCount == 0 ? nil : Journal(shard: shard.index, byteCount: byteCount, entropy: secrets)
     }
 
+    private var isJournalOpen: Bool { !isJournalPaused && !isJournalEnding }
+
     /// When the oldest operation in flight began, or nil if there is none.
     var oldestStart: Instant? { starts.values.min() }
 
@@ -48,6 +65,12 @@ final class Synchronizer {
     func consider(_ partition: Partition) {
         if partition.needsSynchronize { due.append(partition) }
     }
+
+    /// Makes what `partition` has written durable now, although no request may wait for it.
+    func hurry(_ partition: Partition) { begin(partition) }
+
+    /// Creates the journal's file before a request needs it. After a fault, the first write tries again.
+    func createJournal() { try? journal?.createFile(on: shard.blockingDisk) }
 
     func endRound() {
         if !due.isEmpty {
@@ -69,7 +92,9 @@ final class Synchronizer {
 
     private func begin(_ partition: Partition) {
         guard partition.needsSynchronize, !partition.isQueuedForJournal else { return }
-        guard !isJournalPaused, journal?.suits(partition.log) == true else { return synchronizeFile(of: partition) }
+        guard isJournalOpen, journal?.suits(partition.log, among: waitingCount) == true else {
+            return synchronizeFile(of: partition)
+        }
         partition.isQueuedForJournal = true
         queued.append(partition)
     }
@@ -99,43 +124,64 @@ final class Synchronizer {
 
     // MARK: Files
 
-    private func synchronizeFile(of partition: Partition) {
+    private func synchronizeFile(of partition: Partition, isCatchingUp: Bool = false) {
         let ticket = shard.nextTicket()
         let disk = shard.disk
-        guard start(partition, { log throws(LogFault) in try log.beginSynchronize(on: disk, ticket: ticket) }) else {
-            return
-        }
+        guard start(partition, { $0.beginSynchronize(on: disk, ticket: ticket) }) else { return }
+        if isCatchingUp { catchUpCount += 1 }
         awaitDisk(ticket) { [self] fault in
-            shard.metrics.failedSynchronizeCount += fault == nil ? 0 : 1
+            if isCatchingUp { catchUpCount -= 1 }
             finish(partition, ticket, fault)
-            if let fault { shard.noteFault(.failed(fault)) }
+            if let fault { note(fault, of: partition) }
             releaseJournal()
+            if fault == nil { catchUp() }
+        }
+    }
+
+    private func note(_ fault: DiskFault, of partition: Partition) {
+        // A name cannot be opened while the process lacks descriptors, or after its partition was deleted.
+        switch (fault.operation, partition.log.state) {
+        case (.open, .closed): break
+        case (.open, .open): shard.noteFault(.disk(fault))
+        default:
+            shard.metrics.failedSynchronizeCount += 1
+            shard.noteFault(.failed(fault))
         }
     }
 
     private func start(_ partition: Partition, _ operation: (inout PartitionLog) throws(LogFault) -> Bool) -> Bool {
-        do throws(LogFault) { return try partition.beginSynchronize(operation) } catch {
+        do throws(LogFault) {
+            guard try partition.beginSynchronize(operation) else { return false }
+            busyCount += 1
+            return true
+        } catch {
             shard.noteFault(error)
             return false
         }
     }
 
-    private func awaitDisk(_ ticket: DiskTicket, _ done: @escaping (DiskFault?) -> Void) {
+    /// Waits for a synchronize, which counts as a stall of the disk if it takes too long.
+    ///
+    /// - Parameter isMeasured: Whether the metrics of synchronizes, which are about records, count it.
+    func awaitDisk(_ ticket: DiskTicket, isMeasured: Bool = true, _ done: @escaping (DiskFault?) -> Void) {
         precondition(starts[ticket] == nil, "ticket \(ticket) is in flight already")
         let start = shard.now
         starts[ticket] = start
         shard.awaitDisk(ticket) { [self] outcome in
             starts[ticket] = nil
-            shard.metrics.synchronized(afterNanoseconds: shard.roundTime.now.nanoseconds - start.nanoseconds)
+            let nanoseconds = shard.roundTime.now.nanoseconds - start.nanoseconds
+            if isMeasured { shard.metrics.synchronized(afterNanoseconds: nanoseconds) }
             if case .failed(let fault) = outcome { done(fault) } else { done(nil) }
         }
     }
 
     private func finish(_ partition: Partition, _ ticket: DiskTicket, _ fault: DiskFault?) {
         precondition(!partition.needsSynchronize, "\(partition.folder) did not wait for ticket \(ticket)")
+        busyCount -= 1
         partition.synchronizeCompleted(ticket, fault: fault)
-        consider(partition)
-        shard.checkpointIfDue(partition)
+        // Descriptors that are missing now would be missing in an immediate second attempt too.
+        if fault?.operation == .open { sweepLater(partition) } else { consider(partition) }
+        shard.checkpointer.consider(partition)
     }
 
     // MARK: The journal
@@ -153,7 +199,9 @@ final class Synchronizer {
                 sweepLater(partition)
             }
         }
-        do throws(DiskFault) { try journal?.submit(ticket: ticket, on: shard.disk) } catch {
+        // The file is still to be created only if `createJournal` has failed.
+        let disk = journal?.hasFile == true ? shard.disk : shard.blockingDisk
+        do throws(DiskFault) { try journal?.submit(ticket: ticket, on: disk) } catch {
             return journalWritten(members, ticket, error)
         }
         guard !members.isEmpty else { return }
@@ -162,10 +210,12 @@ final class Synchronizer {
     }
 
     private func add(_ partition: Partition, _ ticket: DiskTicket) -> Bool {
-        let (disk, before) = (shard.disk, partition.log.journalPosition)
-        guard !isJournalPaused,
-            start(partition, { log throws(LogFault) in try journal?.add(&log, ticket: ticket, on: disk) == true })
-        else { return false }
+        guard isJournalOpen else { return false }
+        let (disk, before, count) = (shard.disk, partition.log.journalPosition, waitingCount + 1)
+        let isAdded = start(partition) { log throws(LogFault) in
+            try journal?.add(&log, among: count, ticket: ticket, on: disk) == true
+        }
+        guard isAdded else { return false }
         if before == nil, let position = partition.log.journalPosition { dependents.append((partition, position)) }
         return true
     }
@@ -175,9 +225,14 @@ final class Synchronizer {
         if let fault { pauseJournal(after: fault) } else { shard.metrics.journalWriteCount += 1 }
         for partition in members { finish(partition, ticket, fault) }
         releaseJournal()
+        catchUp()
+    }
+
+    /// Synchronizes the files that keep the oldest part of the ring in use.
+    private func catchUp() {
         for (partition, position) in dependents {
-            guard journal?.isBehind(position) == true else { break }
-            if partition.log.journalPosition == position { synchronizeFile(of: partition) }
+            guard catchUpCount < Self.catchUpCountMax, journal?.isBehind(position) == true else { break }
+            if partition.log.journalPosition == position { synchronizeFile(of: partition, isCatchingUp: true) }
         }
     }
 
@@ -197,6 +252,31 @@ final class Synchronizer {
         shard.schedule(afterMilliseconds: Self.pauseMilliseconds) { [self] in isJournalPaused = false }
         // A submission that fails at once does so at the end of a round, so the files need another one.
         shard.schedule(afterMilliseconds: 0) {}
+    }
+
+    /// Has every partition that relies on the journal synchronize its own file, and then begins an empty journal.
+    ///
+    /// - Parameter reply: Gets nil, or why the journal is still the old one.
+    func renewJournal(checksLeft: Int = renewalCheckCountMax, reply: @escaping (String?) -> Void) {
+        releaseJournal()
+        isJournalEnding = (isJournalBusy || !dependents.isEmpty) && checksLeft > 0 && !shard.isDraining
+        guard !isJournalEnding else {
+            for (partition, position) in dependents where partition.log.journalPosition == position {
+                synchronizeFile(of: partition)
+            }
+            shard.schedule(afterMilliseconds: Self.renewalCheckMilliseconds) { [self] in
+                renewJournal(checksLeft: checksLeft - 1, reply: reply)
+            }
+            return
+        }
+        guard !isJournalBusy, dependents.isEmpty else {
+            return reply("the journal of shard \(shard.index) has records that their partitions cannot make durable")
+        }
+        do throws(DiskFault) { try journal?.renew(on: shard.blockingDisk) } catch {
+            return reply("the journal of shard \(shard.index) cannot be replaced (error \(error.errno))")
+        }
+        createJournal()
+        reply(nil)
     }
 
     // MARK: Invariants

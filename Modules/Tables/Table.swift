@@ -3,7 +3,7 @@
 public import AdminClient
 internal import FoundationEssentials
 public import MyelinClient
-internal import Primitives
+public import Primitives
 internal import Synchronization
 internal import TopicLog
 
@@ -34,10 +34,12 @@ public final class Table: Sendable {
     ///
     /// - Parameters:
     ///   - admin: Creates the topic when the first row is written.
+    ///   - find: Returns what identifies the topic's history, or nil if there is no topic. The index is built anew when
+    ///     that changes. The default is the topic's id.
     ///   - report: Receives the reason why the topic cannot be read, once for each outage or new reason.
     public init(
         _ settings: TableSettings, client: MyelinClient, admin: AdminClient,
-        report: @escaping @Sendable (String) -> Void
+        find: (@Sendable () async throws -> TopicID?)? = nil, report: @escaping @Sendable (String) -> Void
     ) throws {
         guard let topic = InternalTopic(rawValue: settings.topic) else {
             preconditionFailure("\(settings.topic) is not an internal topic")
@@ -52,7 +54,7 @@ public final class Table: Sendable {
         following.watchMilliseconds = settings.watchMilliseconds
         follower = TopicFollower(
             topic, into: TableCopy(index, markMilliseconds: settings.watchMilliseconds), client: client,
-            settings: following, find: { try await admin.id(of: topic) })
+            settings: following, find: find ?? { try await admin.id(of: topic) })
         writer = TopicWriter(
             topic, client: client, appendMilliseconds: settings.changeMilliseconds,
             waitingCountMax: Self.waitingCountMax)
@@ -95,6 +97,9 @@ public final class Table: Sendable {
         let deadline = ContinuousClock.now + .milliseconds(settings.changeMilliseconds)
         try await reach(try await end(), until: deadline)
     }
+
+    /// Finds out now, rather than within `watchMilliseconds`, whether the topic was replaced.
+    public func lookUp() async throws { try await follower.lookUp() }
 
     // MARK: Changing
 

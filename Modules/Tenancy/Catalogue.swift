@@ -7,9 +7,12 @@ public struct TopicSighting: Hashable, Sendable {
     public var id: TopicID
     /// The topic's `myelin.owner` setting.
     public var owner: String?
+    /// The id of the topic that this one mirrors, or has mirrored.
+    public var sourceID: TopicID?
 
-    public init(id: TopicID, owner: String? = nil) {
+    public init(id: TopicID, owner: String? = nil, sourceID: TopicID? = nil) {
         self.id = id
+        self.sourceID = sourceID
         self.owner = owner
     }
 }
@@ -34,8 +37,10 @@ extension Draft {
     ///   - sighting: Nil if the cluster has no such topic.
     ///   - seen: The row as it was before the portal asked the cluster. If it stands for another topic by now, the
     ///     sighting may be older than the row, and changes nothing.
+    ///   - takeover: Identifies the takeover by which the environment has passed to its present cluster, if it has.
     public mutating func note(
-        _ sighting: TopicSighting?, of name: String, in environment: String, seen: OwnedTopic?
+        _ sighting: TopicSighting?, of name: String, in environment: String, seen: OwnedTopic?,
+        takeover: TopicID? = nil
     ) throws {
         let topic = try find(OwnedTopic.self, OwnedTopic.id(environment, name))
         guard topic?.topicID == seen?.topicID, topic?.createdAt == seen?.createdAt, topic?.state != .removing
@@ -43,12 +48,21 @@ extension Draft {
         guard let sighting else {
             // A topic that is yet to be created or restored is not lost.
             let isRestoring = try retirements(of: name, in: environment).contains { $0.step == .restoring }
-            if seen?.state == .ready, topic?.state == .ready, !isRestoring { try uncatalogTopic(name, in: environment) }
+            guard let topic, seen?.state == .ready, topic.state == .ready, !isRestoring else { return }
+            if try !leaveBehind(topic, after: takeover) { try uncatalogTopic(name, in: environment) }
             return
         }
-        if let topic, topic.topicID ?? sighting.id == sighting.id { return try bind(topic, to: sighting.id) }
+        if let topic, topic.topicID ?? sighting.id == sighting.id {
+            return try bind(topic, to: sighting.id, after: takeover)
+        }
+        if let topic, topic.topicID == sighting.sourceID {
+            return try bind(carry(topic, to: sighting.id), to: sighting.id, after: takeover, isMoved: true)
+        }
         try uncatalogTopic(name, in: environment)
-        try catalogTopic(name, id: sighting.id, owner: sighting.owner, in: environment)
+        try catalogTopic(name, owner: sighting.owner, in: environment)
+        if let topic = try find(OwnedTopic.self, OwnedTopic.id(environment, name)) {
+            try bind(topic, to: sighting.id, after: takeover)
+        }
     }
 
     /// Makes a row for a topic that was found in the cluster.
@@ -67,7 +81,7 @@ extension Draft {
             topic.maskedFields = lost.maskedFields
         }
         put(topic)
-        if let id { try bind(topic, to: id) }
+        if let id { try bind(topic, to: id, after: nil) }
     }
 
     /// Removes the row of a topic that the cluster no longer has, and ends its grants, requests and retirement.
@@ -92,12 +106,17 @@ extension Draft {
     }
 
     /// Records which topic a row and its grants stand for. A topic without an owner goes to the tenant of its name.
-    private mutating func bind(_ known: OwnedTopic, to id: TopicID) throws {
+    ///
+    /// - Parameter isMoved: Whether the stored row has another id than `known`.
+    private mutating func bind(
+        _ known: OwnedTopic, to id: TopicID, after takeover: TopicID?, isMoved: Bool = false
+    ) throws {
         var topic = known
-        (topic.topicID, topic.restoredFolder) = (id, nil)
+        (topic.topicID, topic.restoredFolder, topic.isLeftBehind) = (id, nil, nil)
+        topic.seenAfter = takeover ?? topic.seenAfter
         topic.give(
             to: try topic.tenant.isEmpty ? claimant(ofTopic: topic.name, in: topic.environment) ?? "" : topic.tenant)
-        guard topic != known else { return }
+        guard topic != known || isMoved else { return }
         put(topic)
         if let lost = try find(LostTopic.self, topic.id) { delete(lost) }
         try passAccess(to: topic)
@@ -127,6 +146,7 @@ extension Rows {
         let known = try all(OwnedTopic.self, where: "environment", is: environment)
         let outdated = try known.filter { topic in
             guard topic.state == .ready else { return false }
+            if topic.isLeftBehind == true { return ids[topic.name] != nil }
             if topic.topicID == nil || topic.topicID != ids[topic.name] { return true }
             return try topic.tenant.isEmpty && claimant(ofTopic: topic.name, in: environment) != nil
         }

@@ -46,13 +46,15 @@ public struct ApprovalRequest: Row {
         case access(TopicAccess)
         /// A topic that breaks the cluster's policies, with the list of violations.
         case topic(OwnedTopic, violations: [String])
+        /// A mirror of a topic in another environment.
+        case copy(RegionCopy)
     }
 
     public enum State: String, Codable, CaseIterable, Sendable { case open, approved, rejected, revoked, expired }
 
     public var id: String
     public var subject: Subject
-    /// Copies of the requested access's members, for the indexes. Nil if the request is for a topic.
+    /// Copies of the requested access's members, for the indexes. A request for a copy has only `topic`.
     public var topic, product, application: String?
     /// The tenant of the person who asks.
     public var tenant: String
@@ -89,6 +91,7 @@ extension Draft {
             throw TenancyRefusal.conflict("the application or the topic is being deleted")
         }
         try requireNoRetirement(of: owned)
+        if operation == .write { try requireNoMirror(owned, so: "ask to write to that") }
         let access = TopicAccess(
             environment: environment, topic: topic, topicID: owned.topicID, application: application.user,
             operation: operation, request: id,
@@ -115,11 +118,17 @@ extension Draft {
             throw TenancyRefusal.alreadyExists("access", name: "\(application.user) to \(access.target)")
         }
         if let waiting { throw TenancyRefusal.alreadyExists("open request", name: waiting.id) }
-        var request = ApprovalRequest(
+        let request = ApprovalRequest(
             id: access.request, subject: .access(access), topic: access.topic, product: access.product,
             application: application.user, tenant: application.tenant, decider: decider,
             purpose: try text(purpose, "purpose", countMax: 1_000, example: "Reports of the day's sales"),
             createdBy: account.email, createdAt: now)
+        return try submit(request, by: account)
+    }
+
+    /// Stores a new request. It is approved at once if the account decides on it, and otherwise its deciders are told.
+    mutating func submit(_ new: ApprovalRequest, by account: Account) throws -> ApprovalRequest {
+        var request = new
         put(request)
         if try decides(request, account) { try approve(&request, by: account, reason: nil) }
         if request.state == .open { try tellDeciders(of: request) }
@@ -134,13 +143,10 @@ extension Draft {
         var topic = try plannedTopic(plan, of: tenant, in: environment, by: account)
         topic.exception = id
         let reason = try text(plan.reason ?? "", "reason", countMax: 1_000, example: "", isOptional: true)
-        var request = ApprovalRequest(
+        let request = ApprovalRequest(
             id: id, subject: .topic(topic, violations: violations), tenant: tenant, decider: "",
             purpose: reason.isEmpty ? topic.description : reason, createdBy: account.email, createdAt: now)
-        put(request)
-        if account.isPlatformAdmin { try approve(&request, by: account, reason: nil) }
-        if request.state == .open { try tellDeciders(of: request) }
-        return request
+        return try submit(request, by: account)
     }
 
     public mutating func approve(_ id: String, reason: String?, by account: Account) throws -> ApprovalRequest {
@@ -155,16 +161,17 @@ extension Draft {
         return request
     }
 
-    /// Revokes a granted access or withdraws an open request. The caller must be a decider of the request, or at least
-    /// a developer in the requesting tenant.
+    /// Revokes a granted access or copy, or withdraws an open request.
     public mutating func revoke(_ id: String, reason: String?, by account: Account) throws -> ApprovalRequest {
         guard var request = try find(ApprovalRequest.self, id), try sees(request, account) else {
             throw TenancyRefusal.notFound("request", name: id)
         }
-        guard try decides(request, account) || role(of: account, in: request.tenant) ?? .viewer >= .developer else {
-            throw TenancyRefusal.forbidden(needs: "the role 'developer' in tenant '\(request.tenant)'")
+        guard try mayEnd(request, account) else {
+            let (role, tenant) = request.isGrantedCopy ? ("admin", request.decider) : ("developer", request.tenant)
+            throw TenancyRefusal.forbidden(needs: "the role '\(role)' in tenant '\(tenant)'")
         }
-        guard request.state == .open || request.state == .approved && request.access != nil else {
+        guard request.state == .open || request.state == .approved && request.access != nil || request.isGrantedCopy
+        else {
             throw TenancyRefusal.conflict("request '\(id)' is \(request.state.rawValue): there is nothing to revoke")
         }
         try end(&request, .revoked, by: account, reason: reason)
@@ -210,6 +217,9 @@ extension Draft {
                 throw TenancyRefusal.alreadyExists("topic", name: topic.name)
             }
             put(topic)
+        case .copy(let copy):
+            try check(copy)
+            put(copy)
         }
         try settle(&request, .approved, by: account, reason: reason)
     }
@@ -240,7 +250,7 @@ extension Draft {
         throw TenancyRefusal.conflict("topic '\(topic.name)' is being retired, so nobody gets new access to it")
     }
 
-    /// Ends a request, and the access that it led to.
+    /// Ends a request, and the access or the copy that it led to.
     mutating func end(
         _ request: inout ApprovalRequest, _ state: ApprovalRequest.State, by account: Account?, reason: String?
     ) throws {
@@ -248,6 +258,7 @@ extension Draft {
             access.ask(for: .removing)
             put(access)
         }
+        try endCopy(of: request)
         try settle(&request, state, by: account, reason: reason)
     }
 
@@ -292,7 +303,7 @@ extension Draft {
 }
 
 extension ApprovalRequest {
-    /// The requested access; nil if the request is for a topic.
+    /// The requested access; nil if the request is for a topic or a copy.
     public var access: TopicAccess? {
         guard case .access(let access) = subject else { return nil }
         return access
@@ -300,12 +311,22 @@ extension ApprovalRequest {
 
     /// Whether the request is for an access that is open or granted. Its two tenants then exist.
     var isLive: Bool { access != nil && (state == .open || state == .approved) }
+    public var isGrantedCopy: Bool { copy != nil && state == .approved }
 }
 
 extension Rows {
     public func decides(_ request: ApprovalRequest, _ account: Account) throws -> Bool {
         guard !request.decider.isEmpty else { return account.isPlatformAdmin }
-        return try role(of: account, in: request.decider, of: request, at: request.decidedAt) == .admin
+        // A granted copy passes on with its topic, also to a tenant that is younger than the decision.
+        let time = request.isGrantedCopy ? nil : request.decidedAt
+        return try role(of: account, in: request.decider, of: request, at: time) == .admin
+    }
+
+    /// The deciders may end a request, and so may the developers of the tenant that has asked. Only the deciders end a
+    /// granted copy, because other tenants may read it by then.
+    public func mayEnd(_ request: ApprovalRequest, _ account: Account) throws -> Bool {
+        try decides(request, account)
+            || !request.isGrantedCopy && role(of: account, in: request.tenant) ?? .viewer >= .developer
     }
 
     /// A request is visible to its author, the members of the author's tenant, and its deciders.

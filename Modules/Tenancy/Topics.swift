@@ -25,6 +25,10 @@ public struct OwnedTopic: ProvisionedRow {
     public var topicID: TopicID?
     /// The folder of the object store that the topic is being restored from; nil once it has its id.
     public var restoredFolder: TopicID?
+    /// The takeover after which the portal has last seen the topic in its cluster; nil if there was none.
+    public var seenAfter: TopicID?
+    /// True while the topic exists only in the cluster from which this one has taken over.
+    public var isLeftBehind: Bool?
     /// The owning tenant; empty if unknown.
     public var tenant: String
     /// The tenant that the name points to, if another one owns the topic.
@@ -51,6 +55,7 @@ public struct OwnedTopic: ProvisionedRow {
 
     public mutating func takeNotes(from current: OwnedTopic) {
         (trouble, topicID) = (current.trouble, topicID ?? current.topicID)
+        (seenAfter, isLeftBehind) = (current.seenAfter, current.isLeftBehind)
     }
 
     mutating func give(to owner: String) {
@@ -103,6 +108,7 @@ extension Draft {
             throw TenancyRefusal.invalid(field: "partitions", "has to be from 1 to 10000", validValue: "6")
         }
         try Self.check(settings: plan.settings, of: tenant)
+        try checkResidency(plan.settings[Residency.settingName], ofTopicClassified: plan.classification)
         let topic = OwnedTopic(
             environment: environment, name: name, tenant: tenant,
             description: try text(plan.description, "description", countMax: 1_000, example: "", isOptional: true),
@@ -168,6 +174,7 @@ extension Draft {
                 createdBy: account.email, createdAt: now)
         guard topic.state != .removing else { throw TenancyRefusal.conflict("topic '\(name)' is being deleted") }
         let former = topic.tenant
+        if former != tenant, try followsSource(topic) { try requireNoMirror(topic, so: "it has the same owner") }
         if former != tenant { try endRetirement(of: topic, because: "its owner has changed") }
         topic.give(to: tenant)
         topic.settings["myelin.owner"] = nil
@@ -187,10 +194,18 @@ extension Draft {
     ) throws -> OwnedTopic {
         var topic = try ownedTopic(name, in: environment, for: account, as: .developer)
         guard topic.state != .removing else { throw TenancyRefusal.conflict("topic '\(name)' is being deleted") }
+        try check(edit, ofMirror: topic)
         if let description = edit.description {
             topic.description = try text(description, "description", countMax: 1_000, example: "", isOptional: true)
         }
-        if let classification = edit.classification { topic.classification = classification }
+        let residency = edit.settings[Residency.settingName]
+        // A topic that is older than the platform's rule can still be changed in other respects.
+        let classification = edit.classification ?? topic.classification
+        let present = live?[Residency.settingName] ?? topic.residency ?? ""
+        if classification != topic.classification || residency ?? present != present {
+            try checkResidency(residency ?? present, ofTopicClassified: classification)
+        }
+        topic.classification = classification
         if let fields = edit.maskedFields { topic.maskedFields = try Self.checked(masks: fields) }
         try Self.check(settings: edit.settings, of: topic.tenant)
         if let setting = KeepForEver.settingThatEndsHistory(in: edit.settings, over: live ?? topic.settings),
@@ -212,6 +227,7 @@ extension Draft {
     /// Starts deleting a topic, with its records and all access to it.
     public mutating func deleteTopic(_ name: String, in environment: String, by account: Account) throws -> OwnedTopic {
         let topic = try ownedTopic(name, in: environment, for: account, as: .admin)
+        try requireNoMirror(topic, so: "its link would make it again: end the request for the copy, or ask an operator")
         try endRestoring(of: name, in: environment)
         return try remove(topic, by: account)
     }

@@ -21,6 +21,14 @@ public struct Flow: Hashable, Sendable {
         self.principal = principal
         self.use = use
     }
+
+    /// Whether a link has copied the written records from another cluster. Brokers name that writer `link:NAME`.
+    public var isMirrored: Bool { principal.link != nil }
+}
+
+extension String {
+    /// The link that a principal stands for; nil for a user.
+    var link: String? { hasPrefix("link:") ? String(dropFirst("link:".count)) : nil }
 }
 
 /// The readings of all meters.

@@ -26,7 +26,7 @@ struct CommandTests {
                 Set(topics[0].allKeys as? [String] ?? []) == [
                     "name", "topicId", "isInternal", "partitionCount", "replicationFactor", "recordCount", "byteCount",
                     "cleanupPolicy", "underReplicatedPartitionCount", "offlinePartitionCount",
-                    "isRecordCountUpperBound",
+                    "isRecordCountUpperBound", "mirror",
                 ])
             #expect(topics[0]["byteCount"] as? Int == 300)
         }

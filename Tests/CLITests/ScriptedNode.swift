@@ -42,6 +42,8 @@ final class ScriptedNode: Sendable {
         var flushes: [[Admin.TierPartition]] = []
         var flushed: [[PartitionIndex]] = []
         var restores: [Admin.TopicRestoreRequest] = []
+        var links = ScriptedLinks()
+        var erasures = ScriptedErasures()
     }
 
     private let group: ShardLoopGroup
@@ -123,6 +125,8 @@ final class SharedState: Sendable {
         service.on(Admin.groupOffsetReset) { [self] request, _ in reset(request) }
         registerCluster(in: &service)
         registerTier(in: &service)
+        registerLinks(in: &service)
+        registerErasure(in: &service)
         return service
     }
 

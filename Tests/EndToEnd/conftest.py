@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 
 import itertools
-from contextlib import closing
+from contextlib import ExitStack, closing
 
 import pytest
 from cluster import Cluster
+from links import Site
 from node import Node
 from object_store import Bucket, S3Server
 
@@ -73,6 +74,27 @@ def own_cluster():
     yield make
     for one in clusters:
         one.close()
+
+
+@pytest.fixture(scope="module")
+def source():
+    """The source of a file's links, in the region eu-west."""
+    with closing(Site("eu-west")) as site:
+        yield site.start()
+
+
+@pytest.fixture(scope="module")
+def target():
+    """The target of a file's links, in the region eu-north."""
+    with closing(Site("eu-north")) as site:
+        yield site.start()
+
+
+@pytest.fixture
+def own_site():
+    """Makes sites that a test may change for good."""
+    with ExitStack() as sites:
+        yield lambda *region, **options: sites.enter_context(closing(Site(*region, **options))).start()
 
 
 @pytest.fixture(scope="module")

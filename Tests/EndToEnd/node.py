@@ -29,6 +29,8 @@ class Node:
         self.owns_data = data is None
         self.data = Path(data or tempfile.mkdtemp(prefix="myelin-test-"))
         self.kafka_port, self.rpc_port, self.admin_port, self.portal_port, self.registry_port = free_ports(5)
+        # The node would choose one by chance, which another test may have claimed.
+        self.login_port, = free_ports(1)
         self.settings = dict(settings or {})
         self.arguments = list(arguments or [])
         self.wrapper = list(wrapper or [])
@@ -56,7 +58,7 @@ class Node:
         return [
             *self.wrapper, str(BINARIES / "myelin-standalone"), "--data", str(self.data), *kafka,
             "--rpc-port", str(self.rpc_port), "--admin-port", str(self.admin_port), "--portal-port", str(self.portal_port),
-            "--registry-port", str(self.registry_port), *settings, *self.arguments,
+            "--registry-port", str(self.registry_port), "--login-port", str(self.login_port), *settings, *self.arguments,
         ]
 
     def start(self, seconds=30):
@@ -114,7 +116,7 @@ class Node:
         if self.owns_data:
             shutil.rmtree(self.data, ignore_errors=True)
         # The Kafka port stays claimed, because a client that a test has not closed goes on calling it.
-        release(self.rpc_port, self.admin_port, self.portal_port, self.registry_port)
+        release(self.rpc_port, self.admin_port, self.portal_port, self.registry_port, self.login_port)
 
     def resident_kibibytes(self, at_peak=False):
         for line in Path(f"/proc/{self.process.pid}/status").read_text().splitlines():

@@ -15,6 +15,7 @@ from test_durability import read_all
 from test_records import produce
 
 KAFKA_STORAGE_ERROR = 56
+NOT_LEADER_OR_FOLLOWER = 6
 
 
 def command(*words):
@@ -162,9 +163,11 @@ def test_a_failed_synchronize_acknowledges_nothing(mounts, tmp_path, topic):
                 code, offset = wire.produce(connection, topic, wire.batch([wire.record(os.urandom(500_000))]))
                 acknowledged.append(offset) if code == 0 else failed.append(code)
             assert set(failed) == {KAFKA_STORAGE_ERROR}
-            # A second synchronize would succeed and prove nothing: the partition stays out of service.
+            # A second synchronize would succeed and prove nothing: the partition stays out of service. The node also
+            # gives up leading it, with its next heartbeat.
             for _ in range(3):
-                assert wire.produce(connection, topic, wire.batch([wire.record(b"x")]))[0] == KAFKA_STORAGE_ERROR
+                code, _ = wire.produce(connection, topic, wire.batch([wire.record(b"x")]))
+                assert code in (KAFKA_STORAGE_ERROR, NOT_LEADER_OR_FOLLOWER)
         assert acknowledged == list(range(len(acknowledged)))
         node.says(f"{topic}-0")
         assert node.process.poll() is None

@@ -116,13 +116,14 @@ def test_the_journal_restores_what_a_power_cut_took_from_the_segments(own_node, 
     node = own_node(settings={"myelin.disk.mechanism": mechanism})
     create(node, topic, 3)
     producer = Producer({"bootstrap.servers": node.bootstrap, "acks": "all", "linger.ms": 0})
-    # One record at a time, so that every partition has joined the journal with its first.
+    # One record at a time: the first of each partition goes to its own file, and the others to the journal.
     for number in range(30):
         producer.produce(topic, str(number), partition=number % 3)
         assert producer.flush(10) == 0
     node.kill()
     for segment in node.data.glob(f"{topic}-*/*.log"):
-        os.truncate(segment, 0)
+        length = int.from_bytes(segment.read_bytes()[8:12])
+        os.truncate(segment, 12 + length)
     node.start()
     node.says("bytes were restored from the journal")
     for partition in range(3):

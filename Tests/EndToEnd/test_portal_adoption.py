@@ -315,8 +315,6 @@ def test_a_reader_stops_and_the_curve_outlives_the_portals_folder(company, tmp_p
     company.shows({})
     until(lambda: any({"stage": 4, "links": 3}.items() <= figures.items() for figures in stored_figures()[-1:]))
     node.stop()
-    # The folder also remembers the port at which the applications log in.
-    node.arguments += ["--login-port", company.till.config["bootstrap.servers"].rpartition(":")[2]]
     shutil.rmtree(node.data / "portal")
     shift_clock(node, datetime.now(UTC) + timedelta(days=31), tmp_path)
     node.start()

@@ -154,6 +154,12 @@ class World:
         assert answer.status_code == 202, answer.text
         return answer.json()["request"]
 
+    def _erasure(self):
+        topic = self._made("topics", partitions=1, settings={"myelin.erasure.subject": "key"})
+        answer = self.admin.post("erasures", {"topic": topic, "subjects": ["ann"]})
+        assert answer.status_code == 202, answer.text
+        return answer.json()["id"]
+
     def thing(self, name, path, actor):
         """What a path names, with all that it needs."""
         if path.endswith("/access") and name in ("topic", "product"):
@@ -198,6 +204,7 @@ class World:
             "application": lambda: new_key(self.admin, self.tenant)["name"],
             "topic": lambda: self._topic(self.admin, self.tenant),
             "group": self._group,
+            "erasure": self._erasure,
             "product": lambda: self._product(self.admin, self.tenant, self.lasting_topic),
             "name": lambda: self._made("use-cases"),
             "pattern": self._pattern,
@@ -239,6 +246,8 @@ def body_of(document, operation, world):
         body["partitions"] = 1_000
     if reference.endswith("Deprecation"):
         body = {"until": "2099-12-31"}
+    if "subjects" in body:
+        body["topic"] = world.lasting_topic
     if "about" in body:
         body["about"] = {"kind": "topic", "name": world.foreign_topic}
     if "reply" in body:
@@ -255,6 +264,9 @@ def body_of(document, operation, world):
         body["state"] = "closed"
     if reference.endswith("NewRecord"):
         body["value"] = "1"
+    if "residency" in body:
+        # This node is in no region.
+        body["residency"] = ""
     if "oldPassword" in body:
         body["oldPassword"] = "not this one"
     return body
@@ -385,6 +397,7 @@ FORMS_WITHOUT_ROUTE = {
 }
 COMMANDS_WITHOUT_ROUTE = {
     "portal recover": "It is for the day when no account can sign in, so it writes to the cluster.",
+    "link create": "Its --portal names no portal: it has the link copy the portal's rows.",
 }
 
 

@@ -113,6 +113,14 @@ def test_without_a_data_folder_a_temporary_one_is_used_and_removed(tmp_path):
         node.close()
 
 
+def test_the_login_port_that_a_node_chose_stays_after_a_restart(own_node):
+    node = own_node(arguments=["--login-port", "0"])
+    port = (node.data / "portal" / "login.port").read_text()
+    node.stop()
+    node.start()
+    assert f"127.0.0.1:{port}" in node.says("is ready")
+
+
 def test_a_port_of_zero_takes_any_free_one(own_node):
     node = Node()
     node.kafka_port = 0

@@ -162,6 +162,19 @@ def test_journals_of_version_1_restore_their_records_with_another_number_of_shar
         assert values == [str(number) for number in range(partition, 30, 3)]
 
 
+def test_links_takeovers_and_erasures_of_level_11_open_whole(own_node, tmp_path):
+    unpack(RELEASED / "links-11.tar.zst", tmp_path / "data")
+    node = own_node(data=tmp_path / "data")
+    (link,) = json.loads(node.myelin("link", "status", "--output", "json").stdout)["links"]
+    assert {(one["topic"], one["state"], one["generation"]) for one in link["mirrors"]} == {
+        ("copied", "mirroring", 0), ("orders", "writable", 1)}
+    node.kcat("-P", "-t", "orders", "-X", "enable.idempotence=true", input="today")
+    assert node.kcat("-C", "-t", "orders", "-e", "-f", "%o %s,").stdout == "0 mirrored,5 after,6 today,"
+    assert node.kcat("-C", "-t", "copied", "-e").stdout.split() == ["mirrored"]
+    (order,) = json.loads(node.myelin("erase", "status", "--output", "json").stdout)["erasures"]
+    assert "orders" in node.myelin("erase", "certificate", order["id"]).stdout
+
+
 @pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.name)
 def test_the_data_of_a_released_cluster_opens_whole(release):
     cluster = Cluster()
@@ -237,8 +250,6 @@ class Visitor:
 @pytest.mark.parametrize("has_indexes", [True, False], ids=["indexes", "topics-only"])
 def test_the_accounts_keys_bills_and_schemas_of_a_release_are_whole(own_node, tmp_path, has_indexes):
     unpack(WITH_PORTAL / "standalone.tar.zst", tmp_path)
-    # The node chooses a free port for logins, since another test may have the stored one.
-    (tmp_path / "data" / "portal" / "login.port").unlink()
     for file in [] if has_indexes else list(tmp_path.glob("data/portal/*.sqlite*")):
         file.unlink()
     # At a later date the node would close the month and drop the usage reports.

@@ -20,8 +20,8 @@ from test_cluster_clients import produce
 DASHBOARD = ROOT / "infra" / "grafana" / "myelin-overview.json"
 CONFIGURATION = ROOT / "infra" / "prometheus" / "prometheus.yml"
 ALERTS = ROOT / "infra" / "prometheus" / "alerts.yml"
-# Nothing is refused, cut, failed or tiered while these tests run.
-QUIET = ("rejected", "_cut_", "myelin_store_", "myelin_tier_", 'error!="NONE"')
+# Nothing is refused, cut, failed, tiered or mirrored while these tests run.
+QUIET = ("rejected", "_cut_", "myelin_store_", "myelin_tier_", "myelin_mirror_", "myelin_link_", 'error!="NONE"')
 
 
 class Prometheus:

@@ -53,6 +53,24 @@ struct PricingTests {
         #expect(try found == [nil, Rate(.tieredStorage, per: .gibibyteHour, [0: "0.25", 5: "0.1"]), own])
     }
 
+    @Test("link traffic costs what writing does unless the plan has a price for it")
+    func linkPrice() throws {
+        let (writes, own) = (try Rate(.bytesIn, [0: "1", 5: "0.4"]), try Rate(.linkTraffic, [0: "0"]))
+        let found = [[], [writes], [writes, own]].map { Plan(name: "p", rates: $0).rate(of: .linkTraffic) }
+        #expect(try found == [nil, Rate(.linkTraffic, [0: "1", 5: "0.4"]), own])
+    }
+
+    @Test("the owner of a mirror pays for link traffic and replication, and not for writes or requests")
+    func linkTraffic() {
+        var use = Consumption()
+        (use.written, use.replicatedByteCount) = (Traffic(byteCount: 700, recordCount: 7, requestCount: 2), 1_400)
+        let flow = Flow(day: month.days.lowerBound, topic: "pay.orders", principal: "link:eu.west", use: use)
+        let readings = [TenantFlow(environment: "us", flow: flow, owner: "pay", user: "")].readings
+        let moved = Meter.allCases.compactMap { meter in readings["pay"].map { (meter, $0[meter]) } }.filter { $1 > 0 }
+        #expect(Array(readings.keys) == ["pay"])
+        #expect(Dictionary(uniqueKeysWithValues: moved) == [.linkTraffic: 700, .replicatedBytes: 1_400])
+    }
+
     @Test("keeping for ever costs every replica's disk, or the object store once and the newest records on disks")
     func storageOutlook() {
         var topic = TopicGrowth(

@@ -315,6 +315,20 @@ struct SessionTests {
         #expect(deciding[partition].partitionEpoch == PartitionEpoch(1))
     }
 
+    @Test("a step of fencing takes the first broker, and more while their partitions stay within the bound")
+    func fencedInSteps() throws {
+        var deciding = try Deciding(brokers: [(1, nil), (2, nil), (3, nil), (4, nil)])
+        let topics: [(String, [Int32])] = [("a", [1, 2]), ("b", [1, 2]), ("c", [3]), ("d", [4])]
+        for (name, replicas) in topics {
+            let assignment = ReplicaAssignment(partition: PartitionIndex(0), brokers: replicas.map { NodeID($0) })
+            _ = try deciding.run(CreateTopics([NewTopic(name: name, assignment: [assignment])]))
+        }
+        let all = deciding.image.brokers().map(\.id)
+        let counts = (1...4).map { FenceBrokers(firstOf: all, on: deciding.image, partitionCountMax: $0).brokers.count }
+        #expect(counts == [2, 2, 3, 4])
+        #expect(FenceBrokers(firstOf: [], on: deciding.image).brokers.isEmpty)
+    }
+
     @Test("a broker can ask to be fenced, and comes back with its next heartbeat")
     func wantsFence() throws {
         var deciding = try Deciding(brokers: [(1, nil), (2, nil)])

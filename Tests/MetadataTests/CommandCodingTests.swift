@@ -29,7 +29,9 @@ private let account = ReplicaAccount(
     ], leftOutProducerCount: 3)
 
 /// One of every command, with every field at a value of its own.
-private let commands: [any ControllerCommand] = [
+private let commands = clusterCommands + sampleLinkCommands
+
+private let clusterCommands: [any ControllerCommand] = [
     AllocateProducerIDs(broker: one, epoch: epoch),
     AlterAccessEntries(
         adding: [sampleEntry, sampleEntry], boundTo: [nil, partitionID.topic],
@@ -55,6 +57,8 @@ private let commands: [any ControllerCommand] = [
                 partition: partitionID, leaderEpoch: LeaderEpoch(2), partitionEpoch: PartitionEpoch(3),
                 inSyncReplicas: [.init(one, epoch: epoch), .init(NodeID(2))])
         ]),
+    OrderErasure(sampleOrder, validateOnly: true),
+    ReportErasure("3f", .confirmed(sampleProgress.confirmations[0], places: sampleProgress.places, limits: ["Disks."])),
     AlterPolicies(setting: [samplePolicy], removing: ["names"], validateOnly: true),
     AlterRoles([.init("auditors", .user("ann"), isMember: true)], validateOnly: true),
     AlterScramCredentials(
@@ -195,6 +199,7 @@ private let settingErrors: [SettingError] =
         .unknown(name: "n", nearest: nil), .unknown(name: "n", nearest: "m"),
         .malformed(name: "n", value: "v", kind: .double), .readOnly(name: "n"), .notAList(name: "n"),
         .missing(name: "n"), .tier(.noStore(broker: 1)), .tier(.disableWithoutDelete),
+        .residency(ResidencyProblem(topic: "t", .anywhere, .copy(cluster: "c", link: "l", region: nil))),
     ] + allowedValues.map { .notAllowed(name: "n", value: "v", allowed: $0) }
 
 @Suite("commands and outcomes between nodes")
@@ -230,6 +235,7 @@ struct CommandCodingTests {
             #expect("\(refusal)".contains(" "))
         }
         for refusal in refusals { try check(refusal) }
+        for refusal in sampleLinkRefusals { try check(refusal) }
     }
 
     @Test("every outcome of a success travels as JSON")

@@ -11,7 +11,9 @@ import Testing
 let topicID = TopicID(high: 0x0102_0304_0506_4708, low: 0x890a_0b0c_0d0e_0f10)
 
 /// One record of every type, fields at unusual values.
-let sampleRecords: [(name: String, record: MetadataRecord)] = [
+let sampleRecords = clusterRecords + sampleLinkRecords
+
+private let clusterRecords: [(name: String, record: MetadataRecord)] = [
     ("topic-created", .topicCreated(TopicRecord(name: "payments", id: topicID))),
     (
         "partition-created",
@@ -137,6 +139,9 @@ let sampleRecords: [(name: String, record: MetadataRecord)] = [
     ("tier-deleted", .tierSet(sampleFolder, retired(leaving: sampleRemains))),
     ("tier-discarded", .tierSet(sampleFolder, retired(leaving: nil))),
     ("tier-committed", .tierCommitted(folder: sampleFolder.id, PartitionIndex(2), samplePointer)),
+    ("erasure-order-set", .erasure(.orderSet(sampleOrder))),
+    ("erasure-progress-set", .erasure(.progressSet(id: sampleOrder.id, sampleProgress))),
+    ("erasure-order-removed", .erasure(.orderRemoved(id: sampleOrder.id))),
     ("tier-removed", .tierRemoved(folder: sampleFolder.id)),
 ]
 

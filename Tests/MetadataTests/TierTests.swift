@@ -11,7 +11,7 @@ private let on = ["remote.storage.enable": "true"]
 private let off = ["remote.storage.enable": "false", "remote.log.delete.on.disable": "true"]
 
 extension Deciding {
-    fileprivate init(stores: [String?], level: Int16 = Features.tierLevel) throws {
+    init(stores: [String?], level: Int16 = Features.tierLevel) throws {
         try self.init(brokers: [], level: level)
         for (place, store) in stores.enumerated() {
             _ = try register(Int32(place + 1), store: store).get()
@@ -25,7 +25,7 @@ extension Deciding {
         return try run(registration)
     }
 
-    fileprivate mutating func create(_ name: String = "t", _ configs: [String: String] = on) throws
+    mutating func create(_ name: String = "t", _ configs: [String: String] = ["remote.storage.enable": "true"]) throws
         -> CreateTopics.Outcome.Element
     {
         let configs = configs.map { NewTopic.Config(name: $0.key, value: $0.value) }
@@ -38,7 +38,7 @@ extension Deciding {
     }
 
     /// The first commit of partition 0 of the topic `t`.
-    fileprivate func firstCommit() throws -> TierCommit {
+    func firstCommit() throws -> TierCommit {
         let topic = try #require(image.topic(named: "t"))
         let pointer = TierPointer(
             epoch: topic.partitions[0].leaderEpoch, sequence: 1, manifestByteCount: 100, start: Offset(5),
@@ -49,7 +49,7 @@ extension Deciding {
 
     /// Runs a command, and compares the two ways to a delta and the image with its snapshot.
     @discardableResult
-    fileprivate mutating func checked<Command: ControllerCommand>(
+    mutating func checked<Command: ControllerCommand>(
         _ command: Command, changing tiers: [PartitionID]? = nil
     ) throws -> Command.Outcome {
         var (recorder, chance, before) = (MetadataDeltaRecorder(from: image), entropy, image)

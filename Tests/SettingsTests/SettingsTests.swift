@@ -51,7 +51,10 @@ struct SettingsTableTests {
             remote.log.copy.disable remote.log.delete.on.disable remote.storage.enable retention.bytes retention.ms
             segment.bytes segment.index.bytes segment.jitter.ms segment.ms unclean.leader.election.enable
             """.split(whereSeparator: \.isWhitespace).map(String.init)
-        let ours = ["myelin.owner", "myelin.tier.piece.bytes", "myelin.tier.upload.interval.ms", "write.caching"]
+        let ours = [
+            "myelin.erasure.subject", "myelin.owner", "myelin.residency", "myelin.tier.piece.bytes",
+            "myelin.tier.upload.interval.ms", "write.caching",
+        ]
         let others = ours + schemaValidationSettings.map(\.name)
         #expect(SettingsTable.topic.definitions.map(\.name) == (names + others).sorted())
     }

@@ -57,12 +57,14 @@ public final class SimulatedDisk: Disk {
 
     private enum Submission {
         case synchronize(file: Int, path: String, through: Int, DiskTicket)
+        indirect case paths([String], then: Submission?, DiskTicket)
         case read(file: Int, path: String, position: Int64, count: Int, DiskTicket)
         case remove(String, DiskTicket)
 
         var ticket: DiskTicket {
             switch self {
             case .synchronize(_, _, _, let ticket), .read(_, _, _, _, let ticket), .remove(_, let ticket): ticket
+            case .paths(_, _, let ticket): ticket
             }
         }
     }
@@ -303,7 +305,8 @@ public final class SimulatedDisk: Disk {
         if let index = flushed.firstIndex(where: { $0.ticket == ticket }) {
             delivered.append(finish(flushed.remove(at: index)))
         }
-        if case .failed(let fault)? = delivered.first(where: { $0.ticket == ticket })?.outcome { throw fault }
+        let outcome = delivered.first { $0.ticket == ticket }?.outcome
+        if case .failed(let fault)? = outcome, fault.operation != .open { throw fault }
     }
 
     /// Moves what operations up to `last` wrote, and nothing written since.
@@ -326,10 +329,18 @@ public final class SimulatedDisk: Disk {
     // MARK: Submitted operations
 
     public func submitSynchronize(_ file: FileID, ticket: DiskTicket) {
+        submitted.append(beginSynchronize(file, ticket))
+    }
+
+    public func submitSynchronize(paths: [String], then file: FileID?, ticket: DiskTicket) {
+        submitted.append(.paths(paths, then: file.map { beginSynchronize($0, ticket) }, ticket))
+    }
+
+    private func beginSynchronize(_ file: FileID, _ ticket: DiskTicket) -> Submission {
         let handle = opened(file)
         precondition(synchronizing[file] == nil, "two synchronizes of file \(file.rawValue) in flight")
         synchronizing[file] = ticket
-        submitted.append(.synchronize(file: handle.file, path: handle.path, through: operationCount, ticket))
+        return .synchronize(file: handle.file, path: handle.path, through: operationCount, ticket)
     }
 
     public func submitRead(_ file: FileID, at position: Int64, count: Int, ticket: DiskTicket) {
@@ -362,12 +373,24 @@ public final class SimulatedDisk: Disk {
         }
     }
 
+    /// Finishes what was submitted last, ahead of all else, and delivers no completion for it.
+    func finishLatestSubmission() -> DiskFault? {
+        let completion = finish(submitted.removeLast())
+        synchronizing = synchronizing.filter { $0.value != completion.ticket }
+        return if case .failed(let fault) = completion.outcome { fault } else { nil }
+    }
+
     private func finish(_ submission: Submission) -> DiskCompletion {
         switch submission {
         case .synchronize(let file, let path, let through, let ticket):
             return complete(ticket) { () throws(DiskFault) in
                 try synchronize(file: file, path, through: through)
                 return .synchronized
+            }
+        case .paths(let paths, let last, let ticket):
+            return complete(ticket) { () throws(DiskFault) in
+                for path in paths { try synchronize(path: path) }
+                return last.map { finish($0).outcome } ?? .synchronized
             }
         case .read(let file, let path, let position, let count, let ticket):
             return complete(ticket) { () throws(DiskFault) in
@@ -383,6 +406,13 @@ public final class SimulatedDisk: Disk {
                 return .removed
             }
         }
+    }
+
+    private func synchronize(path: String) throws(DiskFault) {
+        guard (try? names.directory(path)) == nil else { return try synchronizeDirectory(path) }
+        let file = try open(path, .read)
+        defer { close(file) }
+        try synchronize(file)
     }
 
     private func complete(

@@ -11,8 +11,10 @@ struct InvariantTests {
     private static func journaled() throws -> JournalFixture {
         var fixture = JournalFixture(logCount: 1, journalByteCount: 64 << 10, on: SimulatedDisk(seed: 1))
         try fixture.open()
-        try fixture.write("first", to: 0)
-        try fixture.endRound()
+        for value in ["key", "first"] {
+            try fixture.write(value, to: 0)
+            try fixture.endRound()
+        }
         return fixture
     }
 

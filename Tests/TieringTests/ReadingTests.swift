@@ -142,6 +142,22 @@ struct ReadingTests {
         #expect(slow.loads == 16 && slow.atOnce <= 2)
     }
 
+    @Test("after an erasure no reader gets a range from before it, not even one that was being loaded")
+    func forgetting() throws {
+        let (piece, id, now) = (try SamplePiece(), partition(0), time(0))
+        var cache = RangeCache(capacity: 64 << 20)
+        var loads: [RangeCache.Load] = []
+        for offset in [Offset(0), Offset(8)] {
+            cache.demand(piece.range(from: offset), in: folder, for: offset, of: id, at: now)
+            while let load = cache.nextLoad(at: now) { loads.append(load) }
+        }
+        cache.loaded(loads[0], try piece.get(loads[0].range), at: now)
+        #expect(cache.isLoaded(Offset(0), of: id))
+        cache.forget([id.topic])
+        cache.loaded(loads[1], try piece.get(loads[1].range), at: now)
+        #expect(!cache.isLoaded(Offset(0), of: id) && !cache.isLoaded(Offset(8), of: id) && cache.byteCount == 0)
+    }
+
     @Test("more consumers than the memory has room for all get through, at about the same time")
     func fairness() throws {
         let (ends, loadCount, _) = try consume(count: 12, capacity: 1 << 20, pause: 10)

@@ -220,3 +220,38 @@ struct TierCompactionTests {
         #expect(throws: TierCompaction.Fault.self) { try tier.compact() }
     }
 }
+
+@Suite("erasure from the tier")
+struct TierErasureTests {
+    @Test("only the subject's records before the end go, and aborted ones stay hidden", arguments: 1...4)
+    func erases(seed: UInt64) throws {
+        var tier = CompactedTier(seed: seed)
+        while !tier.tail.isEmpty { tier.upload(batchCount: 5) }
+        var rule = ErasureRule(header: nil, key: 1, hashes: [ErasureRule.hash(of: [3], under: 1)])
+        rule.end = Offset(tier.end.rawValue * 3 / 4)
+        func stays(_ record: Record) -> Bool { record.key != [3] || record.offset >= rule.end }
+        let (before, old) = (try tier.stored(), tier.manifest.pieces)
+
+        var (pass, results): (_, [PieceEntry]) = (TierErasure(of: old, rule), [])
+        steps: while true {
+            switch try pass.step() {
+            case .working: break
+            case .needs(let piece): pass.receive(tier.objects[piece.name] ?? .empty)
+            case .rewrote(.unchanged(let piece)): results.append(piece)
+            case .rewrote(.new(let builder, let time)):
+                results.append(tier.store(builder, aborted: pass.aborted, at: time))
+            case .finished: break steps
+            }
+        }
+        tier.commit { if !$0.swap(in: results) { Issue.record("the results do not fit") } }
+
+        let after = try tier.stored()
+        #expect(after.aborted == before.aborted && tier.manifest.pieces.map(\.offsets) == old.map(\.offsets))
+        #expect(
+            pass.counts.removedRecordCount > 0 && results.contains(where: old.contains) && results.count < old.count)
+        for aborted in [[], tier.aborted] {
+            let expected = try tier.consume(before.batches, aborted: aborted).filter(stays)
+            #expect(try tier.consume(after.batches, aborted: aborted) == expected)
+        }
+    }
+}

@@ -12,6 +12,11 @@ struct RunPlan: Sendable {
         TrapNotice.running(seed)
         return Run(seed: seed, scene: scene, without: without)
     }
+
+    /// No seed draws the scene `links`. Unless the plan names a scene, every tenth seed runs in that one too.
+    func parts(for seed: UInt64) -> [RunPlan] {
+        scene == nil && seed.isMultiple(of: 10) ? [self, RunPlan(scene: .links, without: without)] : [self]
+    }
 }
 
 /// What a batch of runs reached.
@@ -52,16 +57,18 @@ struct Batch {
         let start = ContinuousClock.now
         let plan = plan
         var next: UInt64? = seeds.lowerBound
-        await withTaskGroup(of: Run.self) { group in
+        await withTaskGroup(of: [Run].self) { group in
             func launch() {
                 guard let seed = next, summary.failed == nil, deadline.map({ $0 > .now }) ?? true else { return }
                 next = seed < seeds.upperBound ? seed + 1 : nil
-                group.addTask { Self.checked(seed, plan) }
+                group.addTask { plan.parts(for: seed).map { Self.checked(seed, $0) } }
             }
             for _ in 0..<jobs { launch() }
-            for await run in group {
-                summary.add(run)
-                if run.seed % Self.replayInterval == 0 { summary.replayedCount += 1 }
+            for await runs in group {
+                for run in runs {
+                    summary.add(run)
+                    if run.seed % Self.replayInterval == 0 { summary.replayedCount += 1 }
+                }
                 launch()
             }
         }

@@ -44,8 +44,12 @@ struct Simulator: AsyncParsableCommand {
     @Option(help: "A file of seeds that once failed, to be run first.")
     var regressions: String?
 
+    @OptionGroup(title: "A large cluster")
+    var large: ScaleOptions
+
     func run() async throws {
         Hashing.fix()
+        if large.scale { return try large.run(seed: seed) }
         let plan = RunPlan(scene: scene, without: without.faults)
         if options { return Console.show(SwarmOptions(seed: replay ?? seed, scene: scene, without: without.faults)) }
         if let replay { return try Console.replay(plan.run(replay)) { plan.run(replay) } }

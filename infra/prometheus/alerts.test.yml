@@ -332,3 +332,57 @@ tests:
             value: 1
           - labels: ALERTS{alertname="MyelinTierDamaged",alertstate="firing",instance="b2",severity="critical"}
             value: 1
+  - name: a source that stays away for changing reasons raises one alert, and one that restarts raises none
+    interval: 1m
+    input_series:
+      - {series: 'myelin_mirror_stopped_partitions{instance="b1",link="east",cause="unreachable"}', values: '4 4 0x28'}
+      - {series: 'myelin_mirror_stopped_partitions{instance="b1",link="east",cause="login-refused"}', values: '0 0 4x28'}
+      - {series: 'myelin_mirror_lag_seconds{instance="b1",link="east",topic="orders"}', values: '0+60x30'}
+      - {series: 'myelin_link_duty_failing{instance="b2",link="east",duty="groups"}', values: '1x30'}
+      - {series: 'myelin_link_lacks{instance="b2",link="east",duty="groups"}', values: '0x30'}
+      - {series: 'myelin_mirror_stopped_partitions{instance="b1",link="west",cause="unreachable"}', values: '0 4 4 0x27'}
+    promql_expr_test:
+      - {eval_time: 2m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+      - eval_time: 4m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples: &stopped
+          - labels: ALERTS{alertname="MyelinMirrorStopped",alertstate="firing",link="east",severity="critical"}
+            value: 1
+      - {eval_time: 30m, expr: 'ALERTS{alertstate="firing"}', exp_samples: *stopped}
+  - name: a link that is behind, skips records, lacks schemas and fails its drill, beside one that catches up
+    interval: 1m
+    input_series:
+      - {series: 'myelin_mirror_lag_seconds{instance="b1",link="east",topic="orders"}', values: '0+60x30'}
+      - {series: 'myelin_mirror_skipped_offsets_total{instance="b1",link="east"}', values: '0x20 70x9'}
+      - {series: 'myelin_link_duty_failing{instance="b2",link="east",duty="schemas"}', values: '0x30'}
+      - {series: 'myelin_link_lacks{instance="b2",link="east",duty="schemas"}', values: '2x30'}
+      - {series: 'myelin_link_drill_passed{instance="b2",link="east"}', values: '1x20 0x9'}
+      - {series: 'myelin_mirror_lag_seconds{instance="b1",link="west",topic="orders"}', values: '0+60x12 0x17'}
+      - {series: 'myelin_link_drill_passed{instance="b2",link="west"}', values: '1x30'}
+    promql_expr_test:
+      - {eval_time: 14m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+      - eval_time: 25m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - labels: ALERTS{alertname="MyelinMirrorBehind",alertstate="firing",link="east",severity="warning"}
+            value: 1
+          - labels: ALERTS{alertname="MyelinMirrorSkipped",alertstate="firing",link="east",severity="warning"}
+            value: 1
+          - labels: ALERTS{alertname="MyelinStandbyIncomplete",alertstate="firing",link="east",duty="schemas",severity="warning"}
+            value: 1
+          - labels: ALERTS{alertname="MyelinDrillFailed",alertstate="firing",link="east",severity="warning"}
+            value: 1
+  - name: an erasure that waits for a broker, and grows old meanwhile
+    interval: 1m
+    input_series:
+      - {series: 'myelin_erasure_held_up_orders{instance="b1"}', values: '1x90'}
+      - {series: 'myelin_erasure_oldest_order_age_seconds{instance="b1"}', values: '169200+60x90'}
+    promql_expr_test:
+      - {eval_time: 50m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+      - eval_time: 70m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - labels: ALERTS{alertname="MyelinErasureHeldUp",alertstate="firing",severity="warning"}
+            value: 1
+          - labels: ALERTS{alertname="MyelinErasureOverdue",alertstate="firing",severity="warning"}
+            value: 1

@@ -169,6 +169,69 @@ groups:
           summary: >-
             {{ $labels.instance }} has found an object of the tier missing or damaged, and its consumers may wait there. Its log
             names the object, and 'myelin tier verify' tells whether the damage is in the store.
+
+  - name: myelin-links
+    rules:
+      - alert: MyelinMirrorStopped
+        # Not by cause, because a source that comes and goes changes it, and the wait would begin anew each time.
+        expr: sum by (cluster, link) (myelin_mirror_stopped_partitions) > 0
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            Link {{ $labels.link }} copies nothing for {{ $value }} partitions, so a failover would lose ever more.
+            'myelin link status {{ $labels.link }}' gives the cause and the remedy.
+      - alert: MyelinMirrorBehind
+        expr: >-
+          max by (cluster, link) (myelin_mirror_lag_seconds) > 300
+          unless sum by (cluster, link) (myelin_mirror_stopped_partitions) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            A mirror of link {{ $labels.link }} is {{ $value | humanizeDuration }} behind its source, or the link is paused.
+            'myelin link status {{ $labels.link }}' names it. Look at the network, and at the link's quota at the source.
+      - alert: MyelinMirrorSkipped
+        expr: sum by (cluster, link) (increase(myelin_mirror_skipped_offsets_total[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The source of link {{ $labels.link }} deleted records before they were copied. The brokers' logs name the
+            offsets. Let the source keep its records longer than the link may be away.
+      - alert: MyelinStandbyIncomplete
+        expr: >-
+          max by (cluster, link, duty) (myelin_link_duty_failing + myelin_link_lacks) > 0
+          unless on (cluster, link) sum by (cluster, link) (myelin_mirror_stopped_partitions) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Link {{ $labels.link }} has not copied all of its source's {{ $labels.duty }}, which a takeover would lack.
+            'myelin link status {{ $labels.link }}' says what is missing, and why.
+      - alert: MyelinDrillFailed
+        expr: min by (cluster, link) (myelin_link_drill_passed) == 0
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The last drill of link {{ $labels.link }} has failed. Mend what 'myelin link status {{ $labels.link }}' shows,
+            and run 'myelin link drill {{ $labels.link }}' again.
+
+  - name: myelin-erasure
+    rules:
+      - alert: MyelinErasureHeldUp
+        expr: max by (cluster) (myelin_erasure_held_up_orders) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $value }} erasures wait for a broker that is away or cannot go on. 'myelin erase status' says which, and why.
+      - alert: MyelinErasureOverdue
+        expr: max by (cluster) (myelin_erasure_oldest_order_age_seconds) > 2 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            An erasure has no certificate after {{ $value | humanizeDuration }}. 'myelin erase status' says what it waits for.
+
   - name: myelin-clients
     rules:
       - alert: MyelinProduceSlow

@@ -24,8 +24,9 @@ struct MyelinCommand: ParsableCommand {
             """,
         version: "myelin \(releaseVersion)",
         subcommands: [
-            ClusterCommand.self, TopicCommand.self, PartitionCommand.self, TierCommand.self, GroupCommand.self,
-            DeadLetterCommand.self,
+            ClusterCommand.self, TopicCommand.self, PartitionCommand.self, TierCommand.self, LinkCommand.self,
+            EraseCommand.self,
+            GroupCommand.self, DeadLetterCommand.self,
             TransactionCommand.self, SchemaCommand.self,
             AccessCommand.self, UserCommand.self, RoleCommand.self, QuotaCommand.self,
             PolicyCommand.self, AuditCommand.self, PortalGroup.self, TenantCommand.self, ApplicationCommand.self,

@@ -23,6 +23,7 @@ struct KnownNames: Sendable {
     var users: [String] = []
     var roles: [String] = []
     var policies: [String] = []
+    var links: [String] = []
     var subjects: [String] = []
     var profiles: [String] = []
     var tenants: [String] = []
@@ -54,6 +55,9 @@ struct KnownNames: Sendable {
         names.policies = await policies?.map(\.name) ?? []
         if arguments.prefix(3).contains(where: ["schema", "produce"].contains) {
             names.subjects = (try? await RegistryClient(client).subjects())?.map(\.rawValue) ?? []
+        }
+        if arguments.prefix(2).contains("link") {
+            names.links = (try? await client.linkStatus(.with { $0.skipsProgress = true }))?.links.map(\.name) ?? []
         }
         await client.close()
         return names
@@ -91,6 +95,7 @@ extension CompletionKind {
     static var users: CompletionKind { .custom { _, _, _ in KnownNames.current.users } }
     static var roles: CompletionKind { .custom { _, _, _ in KnownNames.current.roles } }
     static var policies: CompletionKind { .custom { _, _, _ in KnownNames.current.policies } }
+    static var links: CompletionKind { .custom { _, _, _ in KnownNames.current.links } }
     static var subjects: CompletionKind { .custom { _, _, _ in KnownNames.current.subjects } }
     static var tenants: CompletionKind { .custom { _, _, _ in KnownNames.current.tenants } }
     static var applications: CompletionKind { .custom { _, _, _ in KnownNames.current.applications } }

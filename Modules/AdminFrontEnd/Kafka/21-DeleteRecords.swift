@@ -82,31 +82,28 @@ extension BrokerShard {
     /// - Parameter reply: Gets the new start. In a tiered partition it comes once the metadata has that start.
     func trim(_ partition: Partition, below offset: Int64, reply: @escaping (Result<Offset, ErrorCode>) -> Void) {
         let checked = trimTarget(in: partition, below: offset)
-        guard case .success(let target) = checked, partition.isTiered else {
-            return reply(checked.flatMap { trimLog(of: partition, below: $0) })
-        }
+        guard case .success(let target) = checked else { return reply(checked) }
+        guard partition.isTiered else { return trimLog(of: partition, below: target, reply: reply) }
         guard let leader = tierWriter[partition.id] else { return reply(.failure(.notLeaderOrFollower)) }
         leader.advanceStart(to: target, until: now.advanced(byMilliseconds: Self.trimMilliseconds)) { [self] result in
             switch result {
-            case .success: reply(trimLog(of: partition, below: target).map { _ in partition.startOffset })
+            case .success: trimLog(of: partition, below: target) { reply($0.map { _ in partition.startOffset }) }
             case .failure(.notLeader): reply(.failure(.notLeaderOrFollower))
             case .failure: reply(.failure(.requestTimedOut))
             }
         }
     }
 
-    private func trimLog(of partition: Partition, below target: Offset) -> Result<Offset, ErrorCode> {
-        // Skip the checkpoint, which waits for the disk, if the log start does not move.
-        guard target > partition.log.logStartOffset else { return .success(partition.log.logStartOffset) }
-        do throws(LogFault) {
-            try partition.withLog { log throws(LogFault) in
-                try log.advanceLogStart(to: target, at: wallClock, on: disk)
-            }
+    private func trimLog(
+        of partition: Partition, below target: Offset, reply: @escaping (Result<Offset, ErrorCode>) -> Void
+    ) {
+        guard target > partition.log.logStartOffset else { return reply(.success(partition.log.logStartOffset)) }
+        checkpointer.advanceStart(of: partition, to: target) { [self] hasMoved in
+            // Only a leader tells the other replicas of its start.
+            guard partition.isLeader else { return reply(.failure(.notLeaderOrFollower)) }
+            guard hasMoved else { return reply(.failure(.kafkaStorageError)) }
             maintainSoon([partition.id])
-            return .success(partition.log.logStartOffset)
-        } catch {
-            noteFault(error)
-            return .failure(.kafkaStorageError)
+            reply(.success(partition.log.logStartOffset))
         }
     }
 
@@ -116,6 +113,7 @@ extension BrokerShard {
         guard partition.settings.deletes || !partition.settings.compacts else { return .failure(.policyViolation) }
         let target = offset == -1 ? partition.highWatermark : Offset(offset)
         guard target >= .zero, target <= partition.highWatermark else { return .failure(.offsetOutOfRange) }
+        guard mirrors.allowsTrim(of: partition, below: target) else { return .failure(.policyViolation) }
         return .success(target)
     }
 }

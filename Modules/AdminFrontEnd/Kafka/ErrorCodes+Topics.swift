@@ -24,7 +24,7 @@ extension CreatePartitionsRefusal {
         switch self {
         case .unknownTopic: .unknownTopicOrPartition
         case .duplicate: .invalidRequest
-        case .notMore, .isInternal: .invalidPartitions
+        case .notMore, .isInternal, .isMirror: .invalidPartitions
         case .tooManyPartitions, .clusterIsFull, .brokerIsFull, .tenantIsFull, .policies: .policyViolation
         case .tooFewBrokers: .invalidReplicationFactor
         case .assignmentCount, .invalidAssignment: .invalidReplicaAssignment
@@ -38,7 +38,7 @@ extension AlterConfigRefusal {
         case .unsupportedResource, .duplicateResource, .invalidBrokerID, .unknownBroker: .invalidRequest
         case .unknownTopic: .unknownTopicOrPartition
         case .illegalTopicName: .invalidTopicException
-        case .setting, .nullValue, .duplicateConfig, .agreedByAll: .invalidConfig
+        case .setting, .nullValue, .duplicateConfig, .agreedByAll, .widensMirror: .invalidConfig
         case .missingName, .invalidGroupID: .invalidRequest
         case .tooManySubscriptions, .tooManyGroups, .policies: .policyViolation
         case .levelTooLow: .unsupportedVersion

@@ -22,6 +22,10 @@ package final class NodeObserver: Sendable {
 
     /// The connections to the other brokers, shared with the admin service.
     let peers: PeerBrokers
+    /// Runs the duties of this broker's links, and has their last results.
+    package let linkKeeper = LinkKeeper()
+    /// Does this broker's part of erasures.
+    package let eraser = Eraser()
     private let node: NodeID
     private let shards: ShardSet
     private let scrubber: Scrubber
@@ -63,9 +67,13 @@ package final class NodeObserver: Sendable {
         }
         var set = MetricSet()
         add(numbers, to: &set)
+        LinkNumbers.add(numbers.map(\.links), duties: linkKeeper.reports(), to: &set)
         lag.add(to: &set, at: shards.loops[0].wallClock)
         clientMetrics.add(to: &set, at: shards.loops[0].now)
         scrub.add(to: &set, at: shards.loops[0].wallClock)
+        if let image = await shards.value(of: BrokerShard.controllerShard, by: deadline, { $0.image }) {
+            eraser.add(to: &set, from: image, at: shards.loops[0].wallClock)
+        }
         addCertificates(to: &set, at: shards.loops[0].wallClock)
         let unanswered = lag.unansweredShards.union(fresh.indices.filter { fresh[$0] == nil })
         set.add(Int64(unanswered.count), to: MetricCatalogue.unansweredShards)

@@ -35,6 +35,7 @@ struct ShardNumbers: Sendable {
     /// Present on the shard that looks after compaction.
     let cleaner: CleanerNumbers?
     let tenants: [TenantNumbers]
+    let links: LinkNumbers
     var partitions: [PartitionNumbers] = []
     var groups: [GroupNumbers] = []
     var transactions: [TransactionNumbers] = []
@@ -97,6 +98,6 @@ extension BrokerShard {
             strayByteCount: strays.values.reduce(0, +),
             replication: replicator.metrics, moveRate: index == Self.controllerShard ? configs.settings.moveRate : nil,
             cleaner: (duties?.cleaner).map { CleanerNumbers(counts: $0.counts, uncleanable: $0.schedule.uncleanable) },
-            tenants: tenantNumbers)
+            tenants: tenantNumbers, links: LinkNumbers(self))
     }
 }

@@ -283,6 +283,9 @@ extension Doctor {
         facts.view.image.losses().map { loss in
             let place = facts.view.place(of: loss.partition)
             let age = facts.view.wallClock.rawValue - loss.time.rawValue
+            guard loss.cause != .failback else {
+                return failbackFinding(loss, at: place, isNews: age < Self.lossNewsMilliseconds)
+            }
             let ended = loss.isComplete && loss.lost == nil
             return finding(
                 .losses, age < Self.lossNewsMilliseconds && !ended ? .warning : .info, "partition \(place)",

@@ -51,6 +51,8 @@ enum DoctorCheck: String, CaseIterable, Sendable {
     case objectStore = "object-store"
     case storeSetup = "store-setup"
     case tierUploads = "tier-uploads"
+    case stoppedMirrors = "stopped-mirrors"
+    case standby
 
     /// Whether the check covers the whole cluster and runs once, on the broker that was asked. Every broker runs the
     /// other checks for itself.
@@ -58,7 +60,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
         switch self {
         case .offlinePartitions, .underReplicatedPartitions, .quorum, .fencedBrokers, .unreachableBrokers,
             .underMinInSync, .singleCopies, .unevenReplication, .losses, .clockSkew, .leaderBalance, .caseTwins,
-            .deadLetterTopics, .storeSetup:
+            .deadLetterTopics, .storeSetup, .stoppedMirrors, .standby:
             true
         case .logDirectory, .metadataLog, .unopenedPartitions, .damagedPartitions, .scrub, .uncleanablePartitions,
             .groupCoordinators, .transactionCoordinators, .openTransactions, .diskSpace, .syncLatency, .diskMechanism,
@@ -88,7 +90,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
         case .scrub, .uncleanablePartitions, .openTransactions, .syncLatency, .diskMechanism, .strayFolders,
             .groupLag, .blockedGroups, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl, .singleCopies,
             .unevenReplication, .losses, .clockSkew, .leaderBalance, .loginSettings, .registryLogin, .caseTwins,
-            .deadLetterTopics, .objectStore, .storeSetup, .tierUploads:
+            .deadLetterTopics, .objectStore, .storeSetup, .tierUploads, .stoppedMirrors, .standby:
             false
         }
     }
@@ -98,6 +100,7 @@ extension DoctorCheck {
     /// Whether the check has to read records.
     var readsRecords: Bool { self == .groupLag || self == .clock }
     var isOfTier: Bool { self == .objectStore || self == .storeSetup || self == .tierUploads }
+    var isOfLinks: Bool { self == .stoppedMirrors || self == .standby }
 }
 
 /// Turns facts into findings. Each finding says what is wrong, why it matters, and what to do.
@@ -158,6 +161,8 @@ struct Doctor {
         case .objectStore: objectStore()
         case .storeSetup: storeSetup()
         case .tierUploads: tierUploads()
+        case .stoppedMirrors: stoppedMirrors()
+        case .standby: standby()
         }
     }
 

@@ -80,6 +80,8 @@ struct DoctorFacts: Sendable {
     var acknowledgedAt: Timestamp?
     /// nil if no topic is tiered, or no check needs it.
     var tier: TierFacts?
+    /// Empty if no check needs them.
+    var links: [Admin.LinkStatus] = []
 
     /// Whether no controller is active. Leaders and in-sync sets are then known only as of `acknowledgedAt`.
     var isMetadataStale: Bool { if case .failure? = quorum { true } else { false } }
@@ -106,7 +108,8 @@ extension AdminService {
                 DoctorFacts(
                     view: view, shards: shards, scrub: scrub, scrubIntervalMilliseconds: interval,
                     freeByteCount: shard.freeByteCount, strays: shard.strays,
-                    diskChoice: (shard.disk as? FileDisk)?.choice, controllerFault: shard.duties?.controller?.fault,
+                    diskChoice: (shard.blockingDisk as? FileDisk)?.choice,
+                    controllerFault: shard.duties?.controller?.fault,
                     acknowledgedAt: shard.duties?.membership?.acknowledgedAt.map {
                         shard.wallClock.advanced(byMilliseconds: -shard.now.milliseconds(since: $0))
                     }))

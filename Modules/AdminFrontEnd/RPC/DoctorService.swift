@@ -32,9 +32,10 @@ extension AdminService {
         async let others =
             localOnly ? [:] : examinations(by: own, in: await image(), withinMilliseconds: milliseconds)
         async let tier = checks.contains(where: \.isOfTier) ? tierFacts() : nil
+        async let links = checks.contains(where: \.isOfLinks) && !localOnly ? everyLink() : []
         var facts = await doctorFacts(deep: checks.contains(where: \.readsRecords), localOnly: localOnly)
         if checks.contains(.blockedGroups) { facts.obstacles = await obstaclesHere() }
-        facts.tier = await tier
+        (facts.tier, facts.links) = await (tier, links)
         let doctor = Doctor(facts: facts, countsByBroker: countsByBroker)
         let wanted = checks.filter { !($0.isOfCluster && localOnly) }
         return Diagnosis(doctor: doctor, checks: wanted, others: await others)
@@ -179,6 +180,8 @@ extension DoctorCheck {
         case .objectStore: "The object store answers."
         case .storeSetup: "The brokers share one object store, which keeps what they write."
         case .tierUploads: "Uploads keep up."
+        case .stoppedMirrors: "No mirror has stopped."
+        case .standby: "No link lacks anything of its source."
         }
     }
 }

@@ -4,6 +4,7 @@ internal import AdminProtocol
 internal import ClusterControl
 internal import Metadata
 internal import Primitives
+internal import RecordBatch
 internal import Shard
 internal import StorageEngine
 internal import WireProtocol
@@ -18,31 +19,39 @@ struct PartitionQuestion: Hashable, Sendable {
     var offset: Offset?
     /// Whether the search from `offset` may wait for the object store.
     var waitsForStore = true
+    /// Find the header of the batch that holds `offset` instead.
+    var wantsBatchHeader = false
 }
 
 /// What the leader of a partition said of it.
 struct PartitionAnswer: Sendable {
     let logStartOffset: Offset
     let highWatermark: Offset
+    let logEndOffset: Offset
     /// The records below this offset are final, because no transaction there can still be aborted.
     let lastStableOffset: Offset
     /// The offset of the first record at or after the requested time or offset, or nil if there is none.
     var offset: Offset?
     /// The timestamp of the first record at or after the requested offset, or nil if there is none.
     var timestamp: Timestamp?
+    /// The header that was asked for, of a batch with a valid checksum; empty if the disk does not have that offset.
+    var batchHeader = SharedBytes.empty
 
     init(_ partition: Partition) {
         logStartOffset = partition.startOffset
         highWatermark = partition.highWatermark
+        logEndOffset = partition.log.writtenOffset
         lastStableOffset = partition.lastStableOffset
     }
 
     init(_ answer: Admin.OffsetAnswer) {
         logStartOffset = answer.logStartOffset
         highWatermark = answer.highWatermark
+        logEndOffset = answer.logEndOffset ?? answer.highWatermark
         lastStableOffset = answer.lastStableOffset
         offset = answer.offset
         timestamp = answer.timestamp
+        batchHeader = answer.batchHeader
     }
 }
 
@@ -134,6 +143,17 @@ extension BrokerShard {
         guard let offset = question.offset, offset < partition.highWatermark else {
             return reply(.success(PartitionAnswer(partition)))
         }
+        if question.wantsBatchHeader {
+            guard offset >= partition.log.logStartOffset else { return reply(.success(PartitionAnswer(partition))) }
+            return readBatch(of: partition, from: offset) { found in
+                reply(
+                    found.map { bytes in
+                        var answer = PartitionAnswer(partition)
+                        answer.batchHeader = (try? BatchHeader(parsing: bytes))?.encoded ?? .empty
+                        return answer
+                    })
+            }
+        }
         // If the offset has been trimmed away, start at the log start.
         let start = max(partition.startOffset, offset)
         firstRecord(in: partition, from: start, waitsForStore: question.waitsForStore) { found in
@@ -151,6 +171,7 @@ extension PartitionQuestion {
     fileprivate init(_ lookup: Admin.OffsetLookup) {
         self.init(
             topic: lookup.topic, partition: lookup.partition, timestamp: lookup.timestamp, offset: lookup.offset)
+        wantsBatchHeader = lookup.wantsBatchHeader
     }
 }
 
@@ -161,6 +182,7 @@ extension Admin.OffsetLookup {
         partition = question.partition
         timestamp = question.timestamp
         offset = question.offset
+        wantsBatchHeader = question.wantsBatchHeader
     }
 }
 
@@ -171,9 +193,11 @@ extension Admin.OffsetAnswer {
         case .success(let answer):
             logStartOffset = answer.logStartOffset
             highWatermark = answer.highWatermark
+            logEndOffset = answer.logEndOffset
             lastStableOffset = answer.lastStableOffset
             offset = answer.offset
             timestamp = answer.timestamp
+            batchHeader = answer.batchHeader
         case .failure(let error): self.error = error
         }
     }

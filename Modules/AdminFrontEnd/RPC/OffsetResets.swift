@@ -173,7 +173,7 @@ extension AdminService {
         }
     }
 
-    private func ensureOffsetsTopic() async throws(RPCError) {
+    func ensureOffsetsTopic() async throws(RPCError) {
         let isThere = await ask { $1($0.hasOffsetsTopic) }
         guard !isThere else { return }
         if case .failure(let refusal) = try await command(EnsureInternalTopic(.consumerOffsets)) {

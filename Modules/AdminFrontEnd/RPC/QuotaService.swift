@@ -48,7 +48,7 @@ extension QuotaEntity {
     /// The type of entity that our RPC has besides Kafka's.
     private static let tenantType = "tenant"
 
-    fileprivate init(_ parts: [Admin.QuotaEntityPart]) throws(RPCError) {
+    init(_ parts: [Admin.QuotaEntityPart]) throws(RPCError) {
         do throws(QuotaFilterRefusal) {
             try self.init(kafkaParts: parts.filter { $0.type != Self.tenantType }.map { ($0.type, $0.name) })
         } catch {

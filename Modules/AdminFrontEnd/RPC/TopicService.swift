@@ -46,6 +46,7 @@ extension AdminService {
             $0.recordCount =
                 isWhole ? known.reduce(0) { $0 + $1.highWatermark.distance(from: $1.logStartOffset) } : -1
             $0.tier = Admin.TierSummary(of: topic, in: view)
+            $0.mirror = Admin.MirrorStatus(of: topic.id, in: view.image)
             $0.cleanupPolicy = view.configs.topicEntry("cleanup.policy", of: name)?.value ?? ""
             $0.underReplicatedPartitionCount = Int32(
                 zip(topic.partitions, states).count { partition, state in partition.isUnderReplicated || state == nil })
@@ -72,6 +73,8 @@ extension AdminService {
                     $0.isInternal = topic.isInternal
                     $0.replicationFactor = topic.replicationFactor
                     $0.tier = Admin.TierSummary(of: topic, in: view)
+                    $0.mirror = Admin.MirrorStatus(of: topic.id, in: view.image)
+                    $0.copies = Admin.TopicCopyInfo.list(view.image.copies(of: topic.id), in: view.image)
                     $0.partitions = topic.partitions.indices.map { view.info(topic, $0) }
                     $0.configs = view.configs.topicEntries(of: name).map { Admin.ConfigEntry($0) }
                 }

@@ -80,7 +80,7 @@ extension AdminService {
                     $0.logStartOffset = answer.logStartOffset
                     switch answer.result {
                     case .success(let offset): $0.logStartOffset = offset
-                    case .failure(let code): $0.error = RPCError(trim, answer, code)
+                    case .failure(let code): $0.error = RPCError(trim, answer, code, in: image)
                     }
                 }
             }
@@ -112,9 +112,14 @@ extension RPCError {
         return partition.isOffline ? .leaderless(trim.topic, trim.partition) : .ledElsewhere(trim.topic, trim.partition)
     }
 
-    fileprivate init(_ trim: Admin.PartitionTrim, _ answer: TrimAnswer, _ code: ErrorCode) {
+    fileprivate init(_ trim: Admin.PartitionTrim, _ answer: TrimAnswer, _ code: ErrorCode, in image: MetadataImage) {
         let place = "\(trim.topic)-\(trim.partition)"
+        let mirror = image.topic(named: trim.topic).flatMap { image.mirror($0.id) }
         switch code {
+        case .policyViolation where mirror?.state == .mirroring:
+            self.init(
+                kafka: code, "\(place) is a mirror, and can be trimmed only as far as its source",
+                remedy: "Trim the topic at the source first.")
         case .policyViolation:
             self.init(
                 kafka: code, "\(place) is compacted and keeps the last record of each key",

@@ -163,7 +163,8 @@ extension QuorumController {
         let expired = speculation.sessions.expired(on: image, at: time.now)
         guard !expired.isEmpty else { return }
         isFencing = true
-        submit(FenceBrokers(expired)) { [weak self] result in
+        // The remaining brokers follow when this step is committed, so that heartbeats are answered in between.
+        submit(FenceBrokers(firstOf: expired, on: image)) { [weak self] result in
             guard let self else { return }
             isFencing = false
             if case .success(let fenced) = result, !fenced.isEmpty {

@@ -289,10 +289,7 @@ extension QuorumStore {
     private mutating func submitSynchronize() -> Bool {
         guard synchronizeTicket == nil, log.needsSynchronize else { return false }
         let ticket = nextTicket()
-        do throws(LogFault) { guard try log.beginSynchronize(on: disk, ticket: ticket) else { return false } } catch {
-            if case .disk(let fault) = error { self.fault = fault }
-            return false
-        }
+        guard log.beginSynchronize(on: disk, ticket: ticket) else { return false }
         synchronizeTicket = ticket
         disk.flushSubmissions()
         return true

@@ -10,6 +10,7 @@ public enum PolicySubject: Hashable, Sendable {
     /// The tenant that owns a topic. In a name pattern, `{tenant}` stands for it.
     public static let owner = PolicySubject.setting("myelin.owner")
     static let cleanupPolicy = PolicySubject.setting("cleanup.policy")
+    static let residency = PolicySubject.setting(Residency.settingName)
     static let isTiered = PolicySubject.setting("remote.storage.enable")
     static let isCopyDisabled = PolicySubject.setting("remote.log.copy.disable")
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
+
 /// Rules that the platform's operators set for topics.
 public struct TopicPolicy: Hashable, Sendable, Codable {
     /// The name shown in error messages.
@@ -132,6 +134,9 @@ extension PolicyRule {
             if let number, number >= min ?? .min, number <= max ?? .max { return nil }
             let isAbove = number ?? .min > max ?? .max
             return (isAbove ? max : min ?? max).map(subject.text(of:))
+        case .oneOf(let values) where subject == .residency:
+            let widest = Residency(values.joined(separator: ",")) ?? .anywhere
+            return Residency(value ?? "")?.isWithin(widest) == true ? nil : widest.description
         case .oneOf(let values):
             let allowed = Set(values.map { $0.lowercased() })
             let elements = (value ?? "").lowercased().split(separator: ",").map { String($0) }

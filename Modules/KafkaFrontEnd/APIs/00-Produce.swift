@@ -6,10 +6,31 @@ internal import Primitives
 internal import Shard
 internal import StorageEngine
 
+/// What all partitions of a produce request have in common.
+struct ProduceTerms: Sendable {
+    fileprivate let acks: RequiredAcks?
+    fileprivate let timeoutMilliseconds: Int64
+    fileprivate let transactionalID: String?
+    fileprivate let version: Int16
+    fileprivate let client: ClientIdentity?
+    fileprivate let principal: String
+    let requestRate: SharedRate?
+
+    func records(_ bytes: SharedBytes?, to resolved: ResolvedPartition, expectedEnd: Offset? = nil) -> ProducedRecords {
+        ProducedRecords(
+            resolved: resolved, bytes: bytes, acks: acks, expectedEnd: expectedEnd,
+            timeoutMilliseconds: timeoutMilliseconds, transactionalID: transactionalID, version: version,
+            client: client, principal: principal, requestRate: requestRate)
+    }
+}
+
 extension BrokerShard {
-    /// The general path. Most requests name one partition, and after the first they take a `ProduceRoute` instead.
+    /// The general path. After a connection's first request to a topic, requests for one partition take a
+    /// `ProduceRoute` instead, and those for many take its `TopicRoutes`.
     func produce(_ request: ProduceRequest, _ context: RequestContext) {
         charge(context.byteCount, to: context.rates, of: context.connection)
+        if produceByTopicRoutes(request, context) { return }
+        let terms = terms(of: request, version: context.version, rates: context.rates, of: context.connection)
         let gate = gate(for: context)
         defer { gate?.tell() }
         let refusal = request.transactionalID.flatMap { gate?.refusal(.write, .transactionalID, $0) }
@@ -18,14 +39,14 @@ extension BrokerShard {
             let refusal = refusal ?? gate?.refusal(.write, topic: topic.name, topic.topicID)
             for partition in topic.partitionData {
                 let resolved = refusal.map { .refused($0) } ?? resolve(partition.index, of: topic, context)
-                let records = records(
+                let records = terms.records(
                     partition.records, to: resolved,
-                    expectedEnd: partition.expectedEndOffset == -1 ? nil : Offset(partition.expectedEndOffset),
-                    in: request, version: context.version, rates: context.rates, of: context.connection)
+                    expectedEnd: partition.expectedEndOffset == -1 ? nil : Offset(partition.expectedEndOffset))
                 items.append((records.resolved.id, records))
             }
         }
         if items.count == 1, let id = items[0].id { addRoute(for: request, to: id, context) }
+        if items.count > 1 { addTopicRoutes(for: request, context) }
         append(items) { [self] answers in answerProduce(request, answers, context) }
     }
 
@@ -36,14 +57,13 @@ extension BrokerShard {
         if wait > 0 { connection.mute(forNanoseconds: wait) }
     }
 
-    func records(
-        _ bytes: SharedBytes?, to resolved: ResolvedPartition, expectedEnd: Offset? = nil, in request: ProduceRequest,
-        version: Int16, rates: ClientRates?, of connection: KafkaConnection
-    ) -> ProducedRecords {
-        ProducedRecords(
-            resolved: resolved, bytes: bytes, acks: RequiredAcks(rawValue: request.acks), expectedEnd: expectedEnd,
-            timeoutMilliseconds: Int64(max(0, request.timeoutMs)), transactionalID: request.transactionalID,
-            version: version, client: authorizer == nil ? nil : connection.client,
+    func terms(
+        of request: ProduceRequest, version: Int16, rates: ClientRates?, of connection: KafkaConnection
+    ) -> ProduceTerms {
+        ProduceTerms(
+            acks: RequiredAcks(rawValue: request.acks), timeoutMilliseconds: Int64(max(0, request.timeoutMs)),
+            transactionalID: request.transactionalID, version: version,
+            client: authorizer == nil ? nil : connection.client,
             principal: usage == nil ? "" : connection.client.principal.name, requestRate: rates?.request)
     }
 

@@ -3,6 +3,7 @@
 internal import ClusterSecurity
 internal import Governance
 internal import KafkaProtocol
+internal import Metadata
 internal import Primitives
 internal import Shard
 internal import StorageEngine
@@ -110,6 +111,11 @@ final class LongPoll {
             }
         }
         gate?.tell()
+        guard let destination = shard.kafka.fence.destination(of: context) else { return }
+        let barred = shard.topics(addresses.lazy.compactMap(\.id?.topic), barredFrom: destination, context)
+        for (place, address) in addresses.enumerated() where address.id.map({ barred.contains($0.topic) }) == true {
+            addresses[place] = .refused(destination.refusalCode)
+        }
     }
 
     /// From version 11 on, a consumer can send its rack and read from a follower (KIP-392).
@@ -220,6 +226,12 @@ final class LongPoll {
         shard.respond(response, records: answer.records, to: context)
     }
 
+    /// A link's bytes are metered at its target, and it is none of the topic's consumers. Any client can take a link's
+    /// client id, so the login must also have a right that no team's application has.
+    private var isByLink: Bool {
+        context.clientID?.hasPrefix(Link.clientIDPrefix) == true && shard.allows(context.connection.client, .describe)
+    }
+
     private func add(
         _ target: FetchTarget, at address: ResolvedPartition, _ outcome: Outcome, to answer: inout FetchAnswer
     ) {
@@ -243,7 +255,7 @@ final class LongPoll {
             }
             if answer.hasRoom(for: read.records.byteCount) {
                 records = read.records
-                if records.byteCount > 0, let id = address.id {
+                if records.byteCount > 0, !isByLink, let id = address.id {
                     shard.usage?.sent(
                         target.fetchOffset..<read.nextOffset, byteCount: records.byteCount, of: id,
                         to: context.connection.client, in: request.rackID)

@@ -73,8 +73,12 @@ final class SharePoll {
     private func readable(_ partitions: [PartitionID]) -> [PartitionID] {
         let gate = shard.gate(for: context)
         defer { gate?.tell() }
+        let barred = shard.kafka.fence.destination(of: context).map {
+            shard.topics(partitions.lazy.map(\.topic), barredFrom: $0, context)
+        }
         return partitions.filter { id in
-            guard let failure = shard.shareFailure(of: id, at: gate) else { return true }
+            let refusal = barred?.contains(id.topic) == true ? ShareFailure(.topicAuthorizationFailed) : nil
+            guard let failure = shard.shareFailure(of: id, at: gate) ?? refusal else { return true }
             withdraw(id)
             entries[id, default: Entry()].failure = failure
             return false

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import ClusterSecurity
-internal import KafkaProtocol
+package import KafkaProtocol
 internal import Primitives
 internal import Shard
 
@@ -83,7 +83,7 @@ package struct AuditedEnd: Sendable {
 }
 
 extension ErrorCode {
-    fileprivate var isAuthorizationFailure: Bool {
+    package var isAuthorizationFailure: Bool {
         switch self {
         case .topicAuthorizationFailed, .groupAuthorizationFailed, .clusterAuthorizationFailed,
             .transactionalIDAuthorizationFailed:

@@ -43,9 +43,12 @@ struct Login {
         if isProved, expiresAt == nil { return true }
         switch api {
         case .apiVersions, .saslHandshake, .saslAuthenticate: return true
-        default: return isProved && expiresAt.map { now < $0 } ?? true
+        default: return isValid(at: now)
         }
     }
+
+    /// Whether the client has logged in, or need not, and its session has not ended.
+    func isValid(at now: Instant) -> Bool { isProved && expiresAt.map { now < $0 } ?? true }
 }
 
 /// The result of one SASL message, with the bytes to send to the client.

@@ -43,12 +43,15 @@ public struct BrokerRecord: Hashable, Sendable {
     public var followsOrderlyStop: Bool
     /// The URL of the broker's object store; nil if it has none.
     public var store: String?
+    /// The regions of the broker and of its object store, in lower case; nil where none is set.
+    public var region: String?
+    public var storeRegion: String?
 
     public init(
         id: NodeID, epoch: BrokerEpoch, incarnation: IncarnationID, listeners: [BrokerListener], rack: String? = nil,
         features: [FeatureRange] = [], isFenced: Bool = true, rpc: RPCEndpoint? = nil,
         directory: IncarnationID? = nil, isInControlledShutdown: Bool = false, isDraining: Bool = false,
-        followsOrderlyStop: Bool = false, store: String? = nil
+        followsOrderlyStop: Bool = false, store: String? = nil, region: String? = nil, storeRegion: String? = nil
     ) {
         self.id = id
         self.epoch = epoch
@@ -63,6 +66,8 @@ public struct BrokerRecord: Hashable, Sendable {
         self.isDraining = isDraining
         self.followsOrderlyStop = followsOrderlyStop
         self.store = store
+        self.region = region
+        self.storeRegion = storeRegion
     }
 
     /// Whether the broker may lead and be in sync: it is neither fenced nor shutting down.

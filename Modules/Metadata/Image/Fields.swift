@@ -36,6 +36,9 @@ struct FieldWriter {
         writer.writeUTF8(value)
     }
 
+    /// A list whose elements have their text in field 1.
+    mutating func texts(_ number: UInt32, _ values: [String]) { elements(number, values) { $1.text(1, $0) } }
+
     mutating func bytes(_ number: UInt32, _ value: [UInt8]) {
         begin(number, byteCount: value.count)
         writer.writeBytes(value)
@@ -142,6 +145,16 @@ struct FieldReader {
 
     func bytes(_ number: UInt32) throws(DecodeError) -> [UInt8] {
         try read(number) { reader throws(DecodeError) in try reader.readBytes(count: reader.remaining).array }
+    }
+
+    func texts(_ number: UInt32) throws(DecodeError) -> [String] {
+        try elements(number) { fields throws(DecodeError) in try fields.text(1) }
+    }
+
+    /// A text that names a case of an enum.
+    func word<Word: RawRepresentable<String>>(_ number: UInt32) throws(DecodeError) -> Word {
+        guard let word = Word(rawValue: try text(number)) else { throw invalid(number, 0) }
+        return word
     }
 
     func optionalText(_ number: UInt32) throws(DecodeError) -> String? { has(number) ? try text(number) : nil }

@@ -20,6 +20,7 @@ extension LossManifest {
             fields.integer(2, group.committedOffset.rawValue)
         }
         fields.integerUnlessZero(13, leftOutGroupCount)
+        if let cause { fields.text(14, cause.rawValue) }
     }
 
     init(reading fields: FieldReader) throws(DecodeError) {
@@ -35,11 +36,12 @@ extension LossManifest {
             TouchedGroup(group: try fields.text(1), committedOffset: Offset(try fields.integer(2, default: nil)))
         }
         leftOutGroupCount = try fields.integer(13)
+        if fields.has(14) { cause = try fields.word(14) as Cause }
     }
 }
 
 extension ReplicaAccount {
-    fileprivate func write(into fields: inout FieldWriter) {
+    func write(into fields: inout FieldWriter) {
         fields.integer(1, replica.rawValue)
         fields.integer(2, from.rawValue)
         fields.integer(3, end.rawValue)
@@ -56,7 +58,7 @@ extension ReplicaAccount {
         fields.integerUnlessZero(8, leftOutProducerCount)
     }
 
-    fileprivate init(reading fields: FieldReader) throws(DecodeError) {
+    init(reading fields: FieldReader) throws(DecodeError) {
         self.init(
             replica: NodeID(try fields.integer(1, default: nil)), from: Offset(try fields.integer(2, default: nil)),
             end: Offset(try fields.integer(3, default: nil)), recordCount: try fields.integer(4),

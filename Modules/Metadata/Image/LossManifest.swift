@@ -12,6 +12,13 @@ public struct LossManifest: Hashable, Sendable, Codable {
     /// The maximum number of groups listed.
     public static let groupCountMax = 1_000
 
+    public enum Cause: String, Sendable, Codable {
+        /// A failback has cut the log, after it had saved the committed records. Its manifest is complete at once.
+        case failback
+    }
+
+    /// nil for an unclean election.
+    public var cause: Cause?
     public var partition: PartitionID
     /// The epoch that the election began. Together with the partition it identifies the manifest.
     public var leaderEpoch: LeaderEpoch
@@ -213,6 +220,8 @@ extension FixedWidthInteger {
 extension MetadataImage {
     /// The election that may have lost records of `epoch`: the first unclean one after it.
     public func loss(of partition: PartitionID, endingEpoch epoch: LeaderEpoch) -> LossManifest? {
-        losses(of: partition).filter { $0.leaderEpoch > epoch }.min { $0.leaderEpoch < $1.leaderEpoch }
+        losses(of: partition).filter { $0.leaderEpoch > epoch && $0.cause == nil }.min {
+            $0.leaderEpoch < $1.leaderEpoch
+        }
     }
 }

@@ -26,6 +26,9 @@ extension MetadataDelta {
             .filter { old.losses(of: $0) != new.losses(of: $0) }.sorted()
         tiers = Set((old.tiers() + new.tiers()).compactMap(\.topic)).flatMap { new.topic($0)?.partitionIDs ?? [] }
             .filter { new.hasOtherTier($0, than: old) }.sorted()
+        links = Set((old.links() + new.links()).map(\.name)).filter { old.link(named: $0) != new.link(named: $0) }
+            .sorted()
+        mirrors = new.topicsByName().map(\.id).filter { new.hasOtherMirror($0, than: old) }.sorted()
         quotas = Set(old.quotas().map(\.entity)).union(new.quotas().map(\.entity))
             .filter { old.hasOtherQuotas($0, than: new) }.sorted()
         hasOtherSecurity = old.security != new.security

@@ -36,6 +36,10 @@ public struct MetadataDelta: Hashable, Sendable {
     public internal(set) var losses: [PartitionID] = []
     /// Existing partitions whose pointer or folder in the tier changed, sorted.
     public internal(set) var tiers: [PartitionID] = []
+    /// Links that were added, removed or changed, by name.
+    public internal(set) var links: [String] = []
+    /// Existing topics whose mirror, or the state of one of its partitions, changed.
+    public internal(set) var mirrors: [TopicID] = []
     /// Entities whose own quotas changed.
     public internal(set) var quotas: [QuotaEntity] = []
     /// Whether access rules, roles or credentials changed.
@@ -49,6 +53,7 @@ public struct MetadataDelta: Hashable, Sendable {
     public var isEmpty: Bool {
         removedTopics.isEmpty && topics.isEmpty && configs.isEmpty && brokers.isEmpty && features.isEmpty
             && losses.isEmpty && tiers.isEmpty && quotas.isEmpty && !hasOtherSecurity && !hasOtherPolicies
+            && links.isEmpty && mirrors.isEmpty
     }
 }
 
@@ -67,6 +72,8 @@ public struct MetadataDeltaRecorder: Sendable {
     /// Folders whose state was touched, and partitions whose pointer was, under the id of their folder.
     private var folders: Set<TopicID> = []
     private var pointers: [TopicID: Set<PartitionIndex>] = [:]
+    private var links: Set<String> = []
+    private var mirrors: Set<TopicID> = []
     private var quotas: Set<QuotaEntity> = []
     private var hasOtherSecurity = false
 
@@ -104,6 +111,8 @@ public struct MetadataDeltaRecorder: Sendable {
         delta.features = features.filter { old.featureLevel($0) != image.featureLevel($0) }.sorted()
         delta.losses = losses.filter { old.losses(of: $0) != image.losses(of: $0) }.sorted()
         delta.tiers = touchedInTiers().filter { image.hasOtherTier($0, than: old) }.sorted()
+        delta.links = links.filter { old.link(named: $0) != image.link(named: $0) }.sorted()
+        delta.mirrors = mirrors.filter { image.hasOtherMirror($0, than: old) }.sorted()
         delta.hasOtherSecurity = hasOtherSecurity && old.security != image.security
         delta.hasOtherPolicies = old.policies != image.policies
         delta.quotas = quotas.filter { old.hasOtherQuotas($0, than: image) }.sorted()
@@ -130,6 +139,11 @@ public struct MetadataDeltaRecorder: Sendable {
         case .tierSet(let folder, _): folders.insert(folder.id)
         case .tierCommitted(let folder, let index, _): pointers[folder, default: []].insert(index)
         case .tierRemoved(let folder): folders.insert(folder)
+        // Shards compare the few open orders themselves.
+        case .erasure: break
+        case .link(.linkSet(let link)): links.insert(link.name)
+        case .link(.linkRemoved(let name)): links.insert(name)
+        case .link(let record): if let topic = record.topic { mirrors.insert(topic) }
         }
     }
 

@@ -57,6 +57,10 @@ extension MetadataImage {
             guard tier(inFolder: folder) != nil else { throw .tierUnknown(folder: folder) }
             tierCatalog.byFolder[folder]?.pointersByIndex[index] = pointer
         case .tierRemoved(let folder): tierCatalog.remove(folder)
+        case .link(let record):
+            if let id = record.topic, topic(id) == nil { throw .topicUnknown(id) }
+            linkCatalog.replay(record)
+        case .erasure(let record): erasureCatalog.replay(record)
         }
     }
 
@@ -149,6 +153,7 @@ extension MetadataImage {
         capitalizedNames.remove(topic.name)
         security.removeEntries(boundTo: id, named: topic.name)
         lossesByTopic[id] = nil
+        linkCatalog.remove(topic: id)
         countPartitions(-topic.partitions.count, of: topic.name)
         for (position, partition) in topic.partitions.enumerated() {
             index(PartitionID(topic: id, index: PartitionIndex(Int32(position))), from: partition, to: nil)

@@ -85,6 +85,8 @@ public struct MetadataImage: Equatable, Sendable {
     /// Partitions by `TopicNamespace.tenant(of:)`, derived from the topics.
     var partitionCountsByTenant: TreeDictionary<String, Int> = [:]
     var tierCatalog = TierCatalog()
+    var linkCatalog = LinkCatalog()
+    var erasureCatalog = ErasureCatalog()
     /// Access rules, roles and credentials.
     public internal(set) var security = SecurityImage()
     /// The topic policies, sorted by name.

@@ -36,6 +36,17 @@ private enum RecordType: UInt32 {
     case tierSet = 27
     case tierCommitted = 28
     case tierRemoved = 29
+    case linkSet = 30
+    case linkRemoved = 31
+    case mirrorSet = 32
+    case mirrorPartitionSet = 33
+    case mirrorRemoved = 34
+    case copySet = 35
+    case copyRemoved = 36
+    case itemsCopied = 37
+    case erasureOrderSet = 38
+    case erasureProgressSet = 39
+    case erasureOrderRemoved = 40
 }
 
 extension MetadataRecord {
@@ -101,6 +112,17 @@ extension MetadataRecord {
         case .tierSet: .tierSet
         case .tierCommitted: .tierCommitted
         case .tierRemoved: .tierRemoved
+        case .erasure(.orderSet): .erasureOrderSet
+        case .erasure(.progressSet): .erasureProgressSet
+        case .erasure(.orderRemoved): .erasureOrderRemoved
+        case .link(.linkSet): .linkSet
+        case .link(.linkRemoved): .linkRemoved
+        case .link(.mirrorSet): .mirrorSet
+        case .link(.mirrorPartitionSet): .mirrorPartitionSet
+        case .link(.mirrorRemoved): .mirrorRemoved
+        case .link(.copySet): .copySet
+        case .link(.copyRemoved): .copyRemoved
+        case .link(.itemsCopied): .itemsCopied
         }
     }
 
@@ -144,6 +166,8 @@ extension MetadataRecord {
             if let limit { fields.number(8, limit) }
             if let tenant = entity.tenant { fields.text(9, tenant) }
         case .security(let record): record.write(into: &fields)
+        case .link(let record): record.write(into: &fields)
+        case .erasure(let record): record.write(into: &fields)
         case .policySet(let policy): policy.write(into: &fields)
         case .policyRemoved(let name): fields.text(1, name)
         case .tierSet(let folder, let state):
@@ -208,6 +232,19 @@ extension MetadataRecord {
             .tierCommitted(
                 folder: try fields.topicID(1), try fields.partitionID().index, try TierPointer(reading: fields))
         case .tierRemoved: .tierRemoved(folder: try fields.topicID(1))
+        case .erasureOrderSet: .erasure(.orderSet(try ErasureOrder(reading: fields)))
+        case .erasureProgressSet: .erasure(.progressSet(id: try fields.text(1), try ErasureProgress(reading: fields)))
+        case .erasureOrderRemoved: .erasure(.orderRemoved(id: try fields.text(1)))
+        case .linkSet: .link(.linkSet(try Link(reading: fields)))
+        case .linkRemoved: .link(.linkRemoved(try fields.text(1)))
+        case .mirrorSet: .link(.mirrorSet(try Mirror(reading: fields)))
+        case .mirrorPartitionSet:
+            .link(.mirrorPartitionSet(try fields.partitionID(), try MirrorPartition(reading: fields)))
+        case .mirrorRemoved: .link(.mirrorRemoved(try fields.topicID(1)))
+        case .copySet: .link(.copySet(try TopicCopy(reading: fields)))
+        case .itemsCopied: .link(.itemsCopied(try CopiedItemsChange(reading: fields)))
+        case .copyRemoved:
+            .link(.copyRemoved(try fields.topicID(1), cluster: try fields.text(2), link: try fields.text(3)))
         }
     }
 }
@@ -354,6 +391,8 @@ extension BrokerRecord {
         fields.flag(12, isDraining)
         fields.flag(13, followsOrderlyStop)
         if let store { fields.text(14, store) }
+        if let region { fields.text(15, region) }
+        if let storeRegion { fields.text(16, storeRegion) }
     }
 
     fileprivate init(reading fields: FieldReader) throws(DecodeError) {
@@ -368,7 +407,8 @@ extension BrokerRecord {
             },
             isFenced: fields.has(7), rpc: fields.has(8) ? try RPCEndpoint(reading: fields) : nil,
             directory: try fields.optionalIncarnation(10), isInControlledShutdown: fields.has(11),
-            isDraining: fields.has(12), followsOrderlyStop: fields.has(13), store: try fields.optionalText(14))
+            isDraining: fields.has(12), followsOrderlyStop: fields.has(13), store: try fields.optionalText(14),
+            region: try fields.optionalText(15), storeRegion: try fields.optionalText(16))
     }
 }
 

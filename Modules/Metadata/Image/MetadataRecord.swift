@@ -42,6 +42,10 @@ public enum MetadataRecord: Hashable, Sendable {
     case tierCommitted(folder: TopicID, PartitionIndex, TierPointer)
     /// The cluster has no more objects in the folder with this id.
     case tierRemoved(folder: TopicID)
+    /// Links, mirrors and copies, which `LinkCatalog` replays.
+    case link(LinkRecord)
+    /// Orders of erasure, which `ErasureCatalog` replays.
+    case erasure(ErasureRecord)
 }
 
 /// A topic's name and id; its partitions follow in records of their own.

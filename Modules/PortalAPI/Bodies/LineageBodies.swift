@@ -80,8 +80,11 @@ package struct LineageNode: APIBody {
     package var name, tenant: String
     /// The number of edges from the topic in the middle; negative upstream.
     package var distance: Int
+    /// Present if it is in another environment than the topic that was asked about.
+    package var environment: String?
 
-    package init(id: String, kind: Kind, name: String, tenant: String, distance: Int) {
+    package init(id: String, kind: Kind, name: String, tenant: String, distance: Int, environment: String? = nil) {
+        self.environment = environment
         self.id = id
         self.kind = kind
         self.name = name
@@ -90,7 +93,8 @@ package struct LineageNode: APIBody {
     }
 
     package static let example = LineageNode(
-        id: "application:reports.daily", kind: .application, name: "reports.daily", tenant: "reports", distance: 1)
+        id: "application:reports.daily", kind: .application, name: "reports.daily", tenant: "reports", distance: 1,
+        environment: "overseas")
 }
 
 /// Points the way that the data goes.
@@ -153,8 +157,14 @@ package struct AffectedConsumer: APIBody {
     /// 1 for a direct consumer.
     package var hops: Int
     package var lastSeen: Moment
+    /// Present if it is in another environment than the topic that was asked about.
+    package var environment: String?
 
-    package init(application: String, tenant: String, reads: String, groups: [String], hops: Int, lastSeen: Moment) {
+    package init(
+        application: String, tenant: String, reads: String, groups: [String], hops: Int, lastSeen: Moment,
+        environment: String? = nil
+    ) {
+        self.environment = environment
         self.application = application
         self.tenant = tenant
         self.reads = reads
@@ -165,15 +175,20 @@ package struct AffectedConsumer: APIBody {
 
     package static let example = AffectedConsumer(
         application: "reports.daily", tenant: "reports", reads: "payments.orders", groups: ["reports.totals"], hops: 1,
-        lastSeen: .example)
+        lastSeen: .example, environment: "overseas")
 }
 
 package struct AffectedTopic: APIBody {
     package var name, tenant, writtenBy: String
     package var hops: Int
     package var lastSeen: Moment
+    /// Present if it is in another environment than the topic that was asked about.
+    package var environment: String?
 
-    package init(name: String, tenant: String, writtenBy: String, hops: Int, lastSeen: Moment) {
+    package init(
+        name: String, tenant: String, writtenBy: String, hops: Int, lastSeen: Moment, environment: String? = nil
+    ) {
+        self.environment = environment
         self.name = name
         self.tenant = tenant
         self.writtenBy = writtenBy
@@ -182,7 +197,8 @@ package struct AffectedTopic: APIBody {
     }
 
     package static let example = AffectedTopic(
-        name: "reports.totals", tenant: "reports", writtenBy: "reports.daily", hops: 1, lastSeen: .example)
+        name: "reports.totals", tenant: "reports", writtenBy: "reports.daily", hops: 1, lastSeen: .example,
+        environment: "overseas")
 }
 
 package struct AffectedTenant: APIBody {

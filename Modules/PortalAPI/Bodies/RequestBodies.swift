@@ -65,6 +65,8 @@ package struct RequestView: APIBody {
     package var expires: Moment?
     /// Rules that the new topic would break.
     package var violations: [String]?
+    /// Where a copy of the topic is to be, and the region that its cluster names; only in a request for a copy.
+    package var copyEnvironment, copyRegion: String?
     package var tenant, purpose, createdBy: String
     package var createdAt: Moment
     /// Whether the request waits for the caller's decision.
@@ -77,7 +79,8 @@ package struct RequestView: APIBody {
         id: String, request: String, environment: String, state: ApprovalRequest.State, topic: String,
         product: String? = nil, application: String? = nil, operation: TopicAccess.Operation? = nil,
         expires: Moment? = nil,
-        violations: [String]? = nil, tenant: String, purpose: String, createdBy: String, createdAt: Moment,
+        violations: [String]? = nil, copyEnvironment: String? = nil, copyRegion: String? = nil, tenant: String,
+        purpose: String, createdBy: String, createdAt: Moment,
         awaitsMe: Bool, decidedBy: String? = nil, decidedAt: Moment? = nil, reason: String? = nil
     ) {
         self.id = id
@@ -90,6 +93,7 @@ package struct RequestView: APIBody {
         self.operation = operation
         self.expires = expires
         self.violations = violations
+        (self.copyEnvironment, self.copyRegion) = (copyEnvironment, copyRegion)
         self.tenant = tenant
         self.purpose = purpose
         self.createdBy = createdBy
@@ -103,7 +107,8 @@ package struct RequestView: APIBody {
     package static let example = RequestView(
         id: "fJ2bx7Kq", request: "fJ2bx7Kq", environment: "production", state: .open, topic: "payments.orders",
         product: "payments.sales", application: "reports.daily",
-        operation: .read, expires: .example, violations: ["has to be at most 12"], tenant: "reports",
+        operation: .read, expires: .example, violations: ["has to be at most 12"], copyEnvironment: "overseas",
+        copyRegion: "us-east", tenant: "reports",
         purpose: "Reports of the day's sales", createdBy: "ann@example.com", createdAt: .example, awaitsMe: false,
         decidedBy: "bob@example.com", decidedAt: .example, reason: "Agreed with Ann")
     package static let schemaName = "Request"

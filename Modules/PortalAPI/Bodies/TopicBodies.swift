@@ -23,13 +23,15 @@ package struct NewTopic: APIBody {
     package var keepForEver: Bool?
     /// Serves only for the `storageCost` of a check.
     package var expectedBytesPerDay: Int64?
+    /// The regions where the topic and its copies may be. It stands for the setting `myelin.residency`.
+    package var residency: String?
 
     package init(
         name: String, partitions: Int32? = nil, settings: [String: SettingText]? = nil, description: String? = nil,
         classification: OwnedTopic.Classification? = nil, maskedFields: [String]? = nil, environment: String? = nil,
-        reason: String? = nil, keepForEver: Bool? = nil, expectedBytesPerDay: Int64? = nil
+        reason: String? = nil, keepForEver: Bool? = nil, expectedBytesPerDay: Int64? = nil, residency: String? = nil
     ) {
-        (self.keepForEver, self.expectedBytesPerDay) = (keepForEver, expectedBytesPerDay)
+        (self.keepForEver, self.expectedBytesPerDay, self.residency) = (keepForEver, expectedBytesPerDay, residency)
         self.reason = reason
         self.name = name
         self.partitions = partitions
@@ -43,7 +45,7 @@ package struct NewTopic: APIBody {
     package static let example = NewTopic(
         name: "orders", partitions: 6, settings: ["retention.ms": "604800000"], description: "Orders as they come in",
         classification: .internal, maskedFields: ["email"], environment: "production",
-        reason: "The law demands ten years", keepForEver: false, expectedBytesPerDay: 5_000_000_000)
+        reason: "The law demands ten years", keepForEver: false, expectedBytesPerDay: 5_000_000_000, residency: "eu-*")
     package static let rules: [String: JSONValue] = [
         "name": ["pattern": "^[a-z][a-z0-9._-]{0,119}[a-z0-9]$"], "reason": .text(1_000), "description": .text(1_000),
         "partitions": ["minimum": 1, "maximum": 10_000], "maskedFields": ["maxItems": 100],
@@ -120,13 +122,15 @@ package struct TopicChange: APIBody {
     package var keepForEver: Bool?
     /// Serves only for the `storageCost` of a check.
     package var expectedBytesPerDay: Int64?
+    /// The regions where the topic and its copies may be; empty for anywhere.
+    package var residency: String?
 
     package init(
         description: String? = nil, classification: OwnedTopic.Classification? = nil, maskedFields: [String]? = nil,
         partitions: Int32? = nil, settings: [String: SettingText]? = nil, keepForEver: Bool? = nil,
-        expectedBytesPerDay: Int64? = nil
+        expectedBytesPerDay: Int64? = nil, residency: String? = nil
     ) {
-        (self.keepForEver, self.expectedBytesPerDay) = (keepForEver, expectedBytesPerDay)
+        (self.keepForEver, self.expectedBytesPerDay, self.residency) = (keepForEver, expectedBytesPerDay, residency)
         self.description = description
         self.classification = classification
         self.maskedFields = maskedFields
@@ -136,7 +140,8 @@ package struct TopicChange: APIBody {
 
     package static let example = TopicChange(
         description: "Orders as they come in", classification: .personal, maskedFields: ["email"], partitions: 12,
-        settings: ["retention.ms": "86400000"], keepForEver: false, expectedBytesPerDay: 5_000_000_000)
+        settings: ["retention.ms": "86400000"], keepForEver: false, expectedBytesPerDay: 5_000_000_000,
+        residency: "eu-*")
     package static let rules: [String: JSONValue] = [
         "description": .text(1_000), "partitions": ["minimum": 1, "maximum": 10_000], "maskedFields": ["maxItems": 100],
     ]
@@ -234,14 +239,17 @@ package struct TopicDetails: APIBody {
     package var activity: TopicActivityView?
     /// Absent unless the topic is being retired.
     package var isRetiring: Bool?
+    /// The regions where the topic and its copies may be; absent for anywhere.
+    package var residency: String?
 
     package init(
         name: String, tenant: String, owner: String, contact: String, description: String,
         classification: OwnedTopic.Classification, maskedFields: [String], environment: String,
         state: ProvisioningState, role: TenantRole? = nil, live: LiveView? = nil, access: [AccessView],
-        unmatchedMaskedFields: [String]? = nil, activity: TopicActivityView? = nil, isRetiring: Bool? = nil
+        unmatchedMaskedFields: [String]? = nil, activity: TopicActivityView? = nil, isRetiring: Bool? = nil,
+        residency: String? = nil
     ) {
-        (self.activity, self.isRetiring) = (activity, isRetiring)
+        (self.activity, self.isRetiring, self.residency) = (activity, isRetiring, residency)
         self.unmatchedMaskedFields = unmatchedMaskedFields
         self.name = name
         self.tenant = tenant
@@ -261,7 +269,7 @@ package struct TopicDetails: APIBody {
         name: "payments.orders", tenant: "payments", owner: "payments", contact: "#payments",
         description: "Orders as they come in", classification: .internal, maskedFields: ["email"],
         environment: "production", state: .ready, role: .developer, live: .example, access: [.example],
-        unmatchedMaskedFields: ["emial"], activity: .example, isRetiring: true)
+        unmatchedMaskedFields: ["emial"], activity: .example, isRetiring: true, residency: "eu-*")
 }
 
 package struct LiveView: APIBody {

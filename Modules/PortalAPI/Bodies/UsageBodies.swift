@@ -38,6 +38,8 @@ package struct UsageTotal: Codable, Sendable {
     package var partitionHours: Double
     /// In the object store. Portals of earlier releases leave it out.
     package var tieredByteHours: Int64? = 0
+    /// What links have copied from other clusters; not part of `bytesIn`. Portals of earlier releases leave it out.
+    package var linkBytes: Int64? = 0
 
     package init(
         bytesIn: Int64, bytesOut: Int64, recordsIn: Int64, recordsOut: Int64, requestsIn: Int64, requestsOut: Int64,
@@ -57,13 +59,13 @@ package struct UsageTotal: Codable, Sendable {
         self.partitionHours = partitionHours
     }
 
-    package init(_ use: Consumption) {
+    package init(_ use: Consumption, linkBytes: Int64 = 0) {
         (bytesIn, recordsIn, requestsIn) = (use.written.byteCount, use.written.recordCount, use.written.requestCount)
         (bytesOut, recordsOut, requestsOut) = (use.read.byteCount, use.read.recordCount, use.read.requestCount)
         (replicatedBytes, crossRackBytes) = (use.replicatedByteCount, use.crossRackByteCount)
         (storedByteHours, partitionSeconds) = (use.storedByteHours, use.partitionSeconds)
         partitionHours = Double(use.partitionSeconds) / 3_600
-        tieredByteHours = use.tieredByteHours
+        (tieredByteHours, self.linkBytes) = (use.tieredByteHours, linkBytes)
     }
 }
 
@@ -76,6 +78,8 @@ package struct UsageItem: Codable, Sendable {
     package var partitionHours: Double
     /// In the object store. Portals of earlier releases leave it out.
     package var tieredByteHours: Int64? = 0
+    /// What links have copied from other clusters; not part of `bytesIn`. Portals of earlier releases leave it out.
+    package var linkBytes: Int64? = 0
 
     package init(
         day: Day? = nil, environment: String, topic: String, application: String, owner: String, payer: String,

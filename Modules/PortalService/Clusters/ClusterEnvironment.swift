@@ -25,6 +25,8 @@ package struct ClusterEnvironment: Sendable {
     let monitor: HealthMonitor
     let surveys = Surveys()
     let groupMemory = GroupMemory()
+    let linkMemory = LinkMemory()
+    let erasureMemory = ErasureMemory()
     /// Bootstrap addresses for the native client.
     package let rpcAddresses: String
     package let rpcUsesTLS: Bool

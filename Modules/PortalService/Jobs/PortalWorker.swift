@@ -23,12 +23,18 @@ package struct PortalWorker: Sendable {
     }
 
     /// Runs `body` at an interval, and logs an error only when it differs from the previous one.
-    func repeating(_ work: String, seconds: Int, _ body: () async throws -> Void) async {
+    ///
+    /// - Parameter waitsForTakeover: Whether the work rests while the portal stands by.
+    func repeating(_ work: String, seconds: Int, waitsForTakeover: Bool = true, _ body: () async throws -> Void) async {
         var told = ""
         while !Task.isCancelled {
             do {
+                if waitsForTakeover { try store.standing.check() }
                 try await body()
                 told = ""
+            } catch is StandingBy {
+                try? await Task.sleep(for: .seconds(1))
+                continue
             } catch {
                 guard !Task.isCancelled else { return }
                 if told != "\(error)" { service.logger.warning("\(error)", metadata: ["work": "\(work)"]) }

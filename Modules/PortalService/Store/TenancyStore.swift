@@ -13,6 +13,7 @@ package import Tenancy
 package struct TenancyStore: Sendable {
     private let table: Table
     private let monitor: HealthMonitor
+    let standing = Standing()
     /// The request's `Idempotency-Key` and `If-Match` conditions; nil if it has none.
     var terms: ChangeTerms?
 
@@ -20,15 +21,37 @@ package struct TenancyStore: Sendable {
 
     /// Begins to follow the table in the environment's cluster, which need not answer yet.
     package init(_ settings: TableSettings, in environment: ClusterEnvironment, logger: Logger) async throws {
-        table = try Table(settings, client: environment.client, admin: environment.admin) { logger.warning("\($0)") }
+        table = try Table(
+            settings, client: environment.client, admin: environment.admin,
+            find: { [standing] in try await standing.find(with: environment.admin) },
+            report: { logger.warning("\($0)") })
         monitor = environment.monitor
         await table.start()
     }
 
     package func close() async { await table.close() }
 
+    /// - Throws: `StandingBy` while a link fills the rows, so that no job or request acts on them.
     package func read<Value: Sendable>(_ body: @escaping @Sendable (StoredRows) throws -> Value) async throws -> Value {
+        try await readWhileStandingBy { [standing] in
+            try standing.check()
+            return try body($0)
+        }
+    }
+
+    func readWhileStandingBy<Value: Sendable>(
+        _ body: @escaping @Sendable (StoredRows) throws -> Value
+    ) async throws -> Value {
         try await table.read { try body(StoredRows(rows: $0)) }
+    }
+
+    /// Ends the standby if this cluster has taken over, and returns whether it did.
+    func resumeIfWritable() async throws -> Bool {
+        try await table.lookUp()
+        guard !standing.isReadOnly else { return false }
+        try await table.catchUp()
+        standing.release()
+        return standing.hold == nil
     }
 
     /// Waits until reads see every change that any portal has made so far.
@@ -38,9 +61,11 @@ package struct TenancyStore: Sendable {
     package func change<Answer: Sendable>(
         _ decide: @escaping @Sendable (inout Draft<StoredRows>) throws -> Answer
     ) async throws -> Answer {
+        try standing.check()
         let decide = terms?.applied(to: decide) ?? decide
-        let (answer, keys) = try await monitor.whileWritable { [table] in
+        let (answer, keys) = try await monitor.whileWritable { [table, standing] in
             try await table.change { rows in
+                try standing.check()
                 var draft = Draft(StoredRows(rows: rows), at: .now)
                 let answer = try decide(&draft)
                 try draft.endTenures(since: StoredRows(rows: rows))

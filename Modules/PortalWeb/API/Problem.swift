@@ -69,6 +69,7 @@ extension Problem {
         case is ReusedKey:
             self.init(
                 .unprocessableContent, "another request was sent with this Idempotency-Key: take a new one for each")
+        case let hold as StandingBy: self.init(.serviceUnavailable, "\(hold)", headers: ["retry-after": "5"])
         case let trouble as ClusterTrouble:
             self.init(.serviceUnavailable, "\(trouble)", headers: ["retry-after": "5"])
         case let refusal as RegistryRefusal where refusal.status == 404: self.init(.notFound, refusal.message)

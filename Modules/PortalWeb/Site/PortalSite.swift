@@ -39,6 +39,10 @@ package struct PortalSite: Sendable {
         limits.connectionCountMax = 2_000
         // The encoding of a form can triple the size of a contract.
         limits.uploadByteCountsMax = ["\(APIServer.prefix)contracts": 1 << 20, "\(PagePath.importContract)": 1 << 20]
+        // An erasure names up to 10,000 people.
+        for path in ["\(APIServer.prefix)erasures", "\(PagePath.erasures)"] {
+            limits.uploadByteCountsMax[path] = 2 << 20
+        }
         return try await HTTPListener.bind(
             host: host, port: port, limits: limits, tls: tls, refuse: Self.refuse, logger: service.logger,
             responder: router.buildResponder())

@@ -131,7 +131,7 @@ package final class Membership {
         }
         if isFirst {
             do throws(DiskFault) {
-                try CleanShutdown.withdraw(from: shard.disk)
+                try CleanShutdown.withdraw(from: shard.blockingDisk)
             } catch {
                 return refuse(Refusal(description: "the data folder cannot be used: \(error)"))
             }

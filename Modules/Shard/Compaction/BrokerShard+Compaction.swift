@@ -35,12 +35,28 @@ extension BrokerShard {
         reply: @escaping (CompactionOutcome) -> Void
     ) {
         guard let partition = partitions[id], !isDraining else { return reply(.gone) }
+        guard !partition.isRewriting else { return reply(.nothing) }
+        partition.isRewriting = true
+        let reply = { (outcome: CompactionOutcome) in
+            partition.isRewriting = false
+            reply(outcome)
+        }
         guard partition.compactsLocally else {
             guard let leader = tierWriter[id] else { return reply(.gone) }
-            return TierCompactor(for: leader, limits: limits, reply: reply).start()
+            return TierCompactor(for: leader, .compaction(limits), reply: reply).start()
         }
+        guard partition.log.compactionNeedsCheckpoint else { return compact(partition, with: worker, limits, reply) }
+        checkpointer.write(partition) { [self] in compact(partition, with: worker, limits, reply) }
+    }
+
+    private func compact(
+        _ partition: Partition, with worker: any CompactionWorker, _ limits: CompactionLimits,
+        _ reply: @escaping (CompactionOutcome) -> Void
+    ) {
         aborted(in: partition) { [self] found in
-            guard partitions[id] === partition, partition.compactsLocally, !isDraining else { return reply(.gone) }
+            guard partitions[partition.id] === partition, partition.compactsLocally, !isDraining else {
+                return reply(.gone)
+            }
             switch found {
             case .success(let aborted): begin(partition, aborted, with: worker, limits, reply: reply)
             case .failure(.disk(let fault)): reply(.failed(.log(.disk(fault))))
@@ -81,15 +97,6 @@ extension BrokerShard {
     ) throws(CompactionTrouble) -> LogCompaction? {
         var generator = SystemRandomNumberGenerator()
         let secret: (UInt64, UInt64) = (generator.next(), generator.next())
-        do throws(LogFault) {
-            try partition.withLog { log throws(LogFault) in
-                // While a synchronize is in flight this only captures the checkpoint. A later attempt writes it.
-                if log.compactionNeedsCheckpoint { _ = try log.writeCheckpoint(on: disk) }
-            }
-        } catch {
-            noteFault(error)
-            throw CompactionTrouble.log(error)
-        }
         let bound = partition.lastStableOffset
         do throws(CompactionFault) {
             return try partition.withLog { log throws(CompactionFault) in
@@ -129,7 +136,7 @@ extension BrokerShard {
         }
     }
 
-    private func note(_ damage: LogDamage, in partition: Partition) {
+    func note(_ damage: LogDamage, in partition: Partition) {
         do throws(DiskFault) {
             try partition.withLog { log throws(DiskFault) in try log.note(damage, on: disk) }
         } catch { noteFault(.disk(error)) }
@@ -139,7 +146,7 @@ extension BrokerShard {
     private func exchange(_ segment: CleanedSegment, in partition: Partition) -> CompactionOutcome? {
         do throws(LogFault) {
             let isDone = try partition.withLog { log throws(LogFault) in
-                try log.replace(with: segment, at: wallClock, on: disk)
+                try log.replace(with: segment, at: wallClock, on: blockingDisk)
             }
             purge(partition)
             return isDone ? nil : .nothing
@@ -151,7 +158,7 @@ extension BrokerShard {
 
     private func finish(_ job: CompactionJob, in partition: Partition) -> CompactionOutcome {
         do throws(LogFault) {
-            try partition.withLog { log throws(LogFault) in try log.finish(job.pass, on: disk) }
+            try partition.withLog { log throws(LogFault) in try log.finish(job.pass, on: blockingDisk) }
             return .finished(job.pass.counts)
         } catch {
             noteFault(error)

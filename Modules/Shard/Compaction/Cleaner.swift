@@ -11,7 +11,7 @@ internal import StorageEngine
 /// It runs on the controller's shard. Each pass belongs to its partition's shard, and the worker does the I/O.
 package final class Cleaner {
     private unowned(safe) let shard: BrokerShard
-    let worker: any CompactionWorker
+    private let worker: any CompactionWorker
     package private(set) var schedule: CleanerSchedule
     package private(set) var counts = CleanerCounts()
     private let backoffMilliseconds: Int64

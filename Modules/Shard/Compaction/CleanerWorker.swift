@@ -7,7 +7,7 @@ internal import StorageEngine
 internal import Synchronization
 internal import Transport
 
-/// Carries compaction out: one thread with a disk of its own, so that no shard waits for it.
+/// Carries compaction and erasure out: one thread with a disk of its own, so that no shard waits for it.
 final class CleanerWorker: CompactionWorker, @unchecked Sendable {
     // Proof of @unchecked: `disk` and `throttle` are touched on `queue` only; the rest is constant or a lock.
     private let shards: ShardSet
@@ -23,7 +23,7 @@ final class CleanerWorker: CompactionWorker, @unchecked Sendable {
         throttle = CleanerThrottle(bytesPerSecondMax: bytesPerSecondMax)
     }
 
-    func advance(_ job: CompactionJob, for shard: Int, then: @escaping @Sendable (BrokerShard, CompactionStep) -> Void)
+    func advance(_ job: any CleanerJob, for shard: Int, then: @escaping @Sendable (BrokerShard, CompactionStep) -> Void)
     {
         queue.async { [self] in
             let step = run(job)
@@ -31,7 +31,7 @@ final class CleanerWorker: CompactionWorker, @unchecked Sendable {
         }
     }
 
-    func abandon(_ job: CompactionJob) {
+    func abandon(_ job: any CleanerJob) {
         queue.async { [self] in
             if let disk { job.abandon(on: disk) }
         }
@@ -47,13 +47,13 @@ final class CleanerWorker: CompactionWorker, @unchecked Sendable {
         }
     }
 
-    private func run(_ job: CompactionJob) -> CompactionStep {
+    private func run(_ job: any CleanerJob) -> CompactionStep {
         let disk: FileDisk
         do throws(DiskFault) { disk = try openedDisk() } catch { return .failed(.noDisk(error)) }
         while !isStopping.load(ordering: .relaxed) {
-            let before = job.pass.counts.byteCount
+            let before = job.byteCount
             let step = job.step(on: disk)
-            throttle.spend(job.pass.counts.byteCount - before) { isStopping.load(ordering: .relaxed) }
+            throttle.spend(job.byteCount - before) { isStopping.load(ordering: .relaxed) }
             if let step { return step }
         }
         job.abandon(on: disk)
@@ -67,10 +67,6 @@ final class CleanerWorker: CompactionWorker, @unchecked Sendable {
         disk = opened
         return opened
     }
-}
-
-extension CompactionCounts {
-    fileprivate var byteCount: Int64 { readByteCount + writtenByteCount }
 }
 
 /// Spreads compaction's bytes over time (`log.cleaner.io.max.bytes.per.second`).

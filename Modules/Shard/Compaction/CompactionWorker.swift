@@ -3,27 +3,38 @@
 internal import Primitives
 package import StorageEngine
 
-/// Does the reading and writing of compaction for the shards: a thread in production, events in the simulator.
+/// Does the I/O of compaction and erasure for the shards: a thread in production, events in the simulator.
 package protocol CompactionWorker: Sendable {
     /// Runs a pass until it has a result for the shard, and then calls `then` on that shard.
-    func advance(_ job: CompactionJob, for shard: Int, then: @escaping @Sendable (BrokerShard, CompactionStep) -> Void)
+    func advance(_ job: any CleanerJob, for shard: Int, then: @escaping @Sendable (BrokerShard, CompactionStep) -> Void)
     /// Closes and removes the unfinished output of a pass.
-    func abandon(_ job: CompactionJob)
+    func abandon(_ job: any CleanerJob)
     /// Stops the current pass within a few steps, and returns once the worker no longer uses the data folder.
     func stop() async
 }
 
+/// Work on files that is handed back and forth between a shard and the worker.
+package protocol CleanerJob: AnyObject, Sendable {
+    /// Read and written so far.
+    var byteCount: Int64 { get }
+
+    /// Does a bounded piece of the work, blocking on the disk.
+    ///
+    /// - Returns: Nil while there is nothing to report to the shard.
+    func step(on disk: any Disk) -> CompactionStep?
+    func abandon(on disk: any Disk)
+}
+
 /// A compaction pass that is handed back and forth between its partition's shard and the worker.
-package final class CompactionJob: @unchecked Sendable {
+package final class CompactionJob: CleanerJob, @unchecked Sendable {
     // Proof of @unchecked: `advance` hands the job to the worker and the answer hands it back. Only the side that holds
     // the job touches it.
     private(set) var pass: LogCompaction
 
     init(_ pass: LogCompaction) { self.pass = pass }
 
-    /// Does a bounded piece of the pass, blocking on the disk.
-    ///
-    /// - Returns: Nil while there is nothing to report to the shard.
+    package var byteCount: Int64 { pass.counts.byteCount }
+
     package func step(on disk: any Disk) -> CompactionStep? {
         do throws(CompactionFault) {
             switch try pass.step(on: disk) {

@@ -37,6 +37,7 @@ struct LossDocument: Encodable {
     }
 
     var version = 1
+    var cause: String?
     var topic: String
     var topicId: String
     var partition: Int32
@@ -58,6 +59,7 @@ struct LossDocument: Encodable {
     var isComplete: Bool
 
     init(_ loss: LossManifest, topic: String) {
+        cause = loss.cause?.rawValue
         self.topic = topic
         topicId = loss.partition.topic.description
         partition = loss.partition.index.rawValue

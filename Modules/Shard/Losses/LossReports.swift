@@ -149,7 +149,7 @@ extension Partition {
 
     var isMatched: Bool { follower?.isMatched ?? false }
 
-    fileprivate func account(from start: Offset, on disk: any Disk) throws(DiskFault) -> ReplicaAccount {
+    func account(from start: Offset, on disk: any Disk) throws(DiskFault) -> ReplicaAccount {
         let found = try withLog { log throws(DiskFault) in
             try log.describeDiscarding(from: start, producerCountMax: ReplicaAccount.producerCountMax, on: disk)
         }

@@ -18,7 +18,7 @@ enum SavedReports {
             writer.writeBytes(report)
         }
         do {
-            let disk = shard.disk
+            let disk = shard.blockingDisk
             let opened = try disk.open(temporary, .createOrOpen)
             defer { disk.close(opened) }
             try disk.truncate(opened, to: 0)

@@ -51,6 +51,24 @@ struct ReadBatches {
     }
 }
 
+extension BrokerShard {
+    /// Reads what a consumer would get from a partition that this shard leads.
+    func readBatches(
+        of partition: Partition, from offset: Offset, byteCountMax: Int, committed: Bool,
+        reply: @escaping (Result<ReadBatches, ReadFailure>) -> Void
+    ) {
+        let byteCountMax = min(byteCountMax, Self.coldByteCountMax)
+        let id = partition.id
+        let target = FetchTarget(topic: .id(id.topic), index: id.index, fetchOffset: offset, byteCountMax: byteCountMax)
+        var reader = RecordReader(
+            mayReadFollower: false, readsCommitted: committed, rack: nil, deadline: busyDiskDeadline)
+        reader.needsBytes = true
+        read(partition, target, for: reader, byteCountMax: byteCountMax, minOneBatch: true) {
+            reply($0.map { ReadBatches($0, from: offset) })
+        }
+    }
+}
+
 extension PartitionRead {
     fileprivate func hasAborted(_ header: BatchHeader) -> Bool {
         header.isTransactional

@@ -36,7 +36,7 @@ extension SharePartitionDriver {
             guard let (records, end) = found else { return fail("the log cannot be read") }
             let (batches, count) = letters(for: records, of: runs, in: topic)
             shard.storeDeadLetters(
-                batches, in: topic, from: key.partition.index, for: client, as: client.principal.name
+                batches, in: topic, from: key.partition, for: client, as: client.principal.name
             ) { [self] failure in
                 if let failure { return fail("topic '\(topic)' \(failure.reason)") }
                 shard.queues.totals.deadLetterCount += count

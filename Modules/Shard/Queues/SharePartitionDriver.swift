@@ -105,15 +105,7 @@ final class SharePartitionDriver {
         from offset: Offset, byteCountMax: Int, committed: Bool,
         reply: @escaping (Result<ReadBatches, ReadFailure>) -> Void
     ) {
-        let byteCountMax = min(byteCountMax, BrokerShard.coldByteCountMax)
-        let id = key.partition
-        let target = FetchTarget(topic: .id(id.topic), index: id.index, fetchOffset: offset, byteCountMax: byteCountMax)
-        var reader = RecordReader(
-            mayReadFollower: false, readsCommitted: committed, rack: nil, deadline: shard.busyDiskDeadline)
-        reader.needsBytes = true
-        shard.read(partition, target, for: reader, byteCountMax: byteCountMax, minOneBatch: true) {
-            reply($0.map { ReadBatches($0, from: offset) })
-        }
+        shard.readBatches(of: partition, from: offset, byteCountMax: byteCountMax, committed: committed, reply: reply)
     }
 
     /// - Parameter saved: Called later if there are records. They may be sent if it gets nil.

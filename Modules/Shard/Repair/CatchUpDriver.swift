@@ -174,7 +174,7 @@ final class CatchUpDriver {
         ask(round, peer, start..<end, byteCountMax: Self.pieceByteCountMax) { [self] bytes in
             do throws(LogFault) {
                 try round.partition.withLog { log throws(LogFault) in
-                    try log.resetDiscarding(to: start, after: history, on: shard.disk)
+                    try log.resetDiscarding(to: start, after: history, on: shard.blockingDisk)
                 }
             } catch {
                 shard.noteFault(error)
@@ -207,11 +207,11 @@ final class CatchUpDriver {
     private func appendCopied(_ bytes: SharedBytes, into partition: Partition) -> CopyOutcome {
         let before = partition.log.writtenOffset
         do {
-            let next = try partition.beginInside(bytes, at: before, at: shard.wallClock, on: shard.disk)
+            let next = try partition.beginInside(bytes, at: before, at: shard.wallClock, on: shard.blockingDisk)
             guard next == before else { return next == nil ? .unfit : .taken }
             try partition.withLog { log in
                 _ = try log.appendReplicated(bytes, at: shard.wallClock)
-                try log.writeStaged(on: shard.disk)
+                try log.writeStaged(on: shard.blockingDisk)
             }
         } catch let fault as LogFault {
             shard.noteFault(fault)
@@ -313,7 +313,7 @@ extension BrokerShard {
         }
         guard let hole = holes.map(\.offsets.lowerBound).min() else { return }
         let cut = max(hole, log.logStartOffset)
-        try partition.withLog { log throws(LogFault) in try log.truncateDiscarding(from: cut, on: disk) }
+        try partition.withLog { log throws(LogFault) in try log.truncateDiscarding(from: cut, on: blockingDisk) }
         partition.discarded()
         // The truncated records may have been acknowledged, so they must be recovered before this replica leads.
         partition.mustAskPeers = true

@@ -239,7 +239,7 @@ package final class Repairer {
     ) -> Result<LogDamage?, MendRefusal> {
         do throws(MendRefusal) {
             let left = try partition.withLog { log throws(MendRefusal) in
-                try log.mend(damage, with: bytes, on: shard.disk)
+                try log.mend(damage, with: bytes, on: shard.blockingDisk)
             }
             metrics.mendedByteCount += UInt64(bytes.count)
             damagedPartitions[partition.id]?.told = partition.log.damages

@@ -52,7 +52,7 @@ extension BrokerShard {
         do throws(LogFault) {
             let history = LogHistory(producers: producers, lastEpoch: pointer.lastEpoch)
             try partition.withLog { log throws(LogFault) in
-                try log.resetDiscarding(to: pointer.end, after: history, on: disk)
+                try log.resetDiscarding(to: pointer.end, after: history, on: blockingDisk)
             }
         } catch {
             partition.discarded()

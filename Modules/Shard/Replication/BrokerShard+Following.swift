@@ -73,17 +73,25 @@ extension BrokerShard {
             let hadStaged = partition.hasStaged
             let wasMatched = partition.isMatched
             let logStart = partition.log.logStartOffset
-            try partition.replicate(
-                append.header, append.batches, producers: append.producers, at: wallClock, on: disk,
+            let leadersStart = try partition.replicate(
+                append.header, append.batches, producers: append.producers, at: wallClock, on: blockingDisk,
                 mayDiscard: { lossReports.mayDiscard($0, of: partition, in: epoch) }, reply: reply)
             replicator.metrics.receivedByteCount += UInt64(append.batches.count)
             if !wasMatched, partition.isMatched { lossReports.becomeDue() }
             if partition.log.logStartOffset > logStart { maintainSoon([partition.id]) }
+            if let leadersStart { follow(logStart: leadersStart, in: partition) }
             if !hadStaged, partition.hasStaged { markDirty(partition) }
             markAwaited(partition)
         } catch {
             noteFault(error)
             reply(.failed)
+        }
+    }
+
+    private func follow(logStart start: Offset, in partition: Partition) {
+        guard !checkpointer.isAdvancingStart(of: partition, to: start) else { return }
+        checkpointer.advanceStart(of: partition, to: start) { [self] hasMoved in
+            if hasMoved { maintainSoon([partition.id]) }
         }
     }
 
@@ -96,7 +104,7 @@ extension BrokerShard {
         else { return }
         let start = partition.log.logStartOffset
         guard lossReports.mayDiscard(.restart(at: start), of: partition, in: epoch) else { return }
-        try partition.withLog { log throws(LogFault) in try log.resetDiscarding(to: start, on: disk) }
+        try partition.withLog { log throws(LogFault) in try log.resetDiscarding(to: start, on: blockingDisk) }
         partition.discarded()
         (partition.mustAskPeers, partition.isDoubtful, partition.unmendableIn) = (true, false, nil)
         logger.notice(

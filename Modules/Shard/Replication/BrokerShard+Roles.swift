@@ -15,8 +15,10 @@ extension BrokerShard {
     /// Takes the role that the metadata gives to a replica of this shard.
     func assign(_ image: PartitionImage, to partition: Partition) {
         noteTier(of: partition)
+        noteMirror(of: partition)
         // A leader's frame may have brought a later epoch than the metadata has so far.
         guard image.leaderEpoch >= partition.leaderEpoch else { return }
+        if isRegistered, maybeBeginCut(partition, in: image.leaderEpoch) { return }
         if image.leader == node.id, isRegistered {
             if partition.isLeader, partition.leaderEpoch == image.leaderEpoch {
                 reassign(partition, image)
@@ -29,7 +31,9 @@ extension BrokerShard {
     }
 
     private func lead(_ partition: Partition, _ image: PartitionImage) {
-        let isUnclean = self.image.losses(of: partition.id).contains { $0.leaderEpoch == image.leaderEpoch }
+        let isUnclean = self.image.losses(of: partition.id).contains {
+            $0.leaderEpoch == image.leaderEpoch && $0.cause == nil
+        }
         // An unclean election does not compare logs, so another live replica may have more records.
         if isUnclean, !partition.isLeader, partition.uncleanEpoch < image.leaderEpoch {
             (partition.mustAskPeers, partition.uncleanEpoch) = (true, image.leaderEpoch)
@@ -59,6 +63,7 @@ extension BrokerShard {
         markAwaited(partition)
         coordinate(partition)
         tierWriter.follow(partition)
+        mirrors.follow(partition)
         lossReports.becomeDue()
     }
 
@@ -106,6 +111,7 @@ extension BrokerShard {
         if partition.topic == OffsetsTopic.name { groups.removeValue(forKey: partition.id.index)?.stop() }
         queues.stopLeading(partition)
         tierWriter.forget(partition.id)
+        mirrors.forget(partition.id)
         lossLedgers.removeValue(forKey: partition.id)?.stop()
         if partition.topic == TransactionStateTopic.name {
             transactions.removeValue(forKey: partition.id.index)?.stop()
@@ -131,7 +137,7 @@ extension BrokerShard {
             let ledger = LossLedger(partition: partition, shard: self)
             lossLedgers[partition.id] = ledger
             ledger.load()
-        case .audit, .portal, .portalUsage, .schemas, .usage, nil: break
+        case .audit, .erasures, .portal, .portalUsage, .schemas, .usage, nil: break
         }
     }
 }

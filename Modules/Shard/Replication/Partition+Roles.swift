@@ -39,20 +39,27 @@ extension Partition {
     /// - Parameters:
     ///   - producers: The snapshot that came with an order to restart.
     ///   - mayDiscard: Whether the log may be truncated as decided. If not, the leader tries again later.
+    /// - Returns: The leader's log start, if the caller has to move this log's start there.
     func replicate(
         _ header: AppendHeader, _ batches: SharedBytes, producers: SharedBytes?, at wall: Timestamp, on disk: any Disk,
         mayDiscard: (FollowerDecision) -> Bool, reply: @escaping (AppendAnswer) -> Void
-    ) throws(LogFault) {
+    ) throws(LogFault) -> Offset? {
         noteComparison(header)
         let decision = try carryOut(header, producers: producers, on: disk, mayDiscard)
         switch decision {
-        case .answer(let answer): reply(answer)
+        case .answer(let answer):
+            reply(answer)
+            return nil
         case .append(let offset):
             agreed(with: header)
-            try follow(logStart: header.logStart, at: wall, on: disk)
+            let start = try follow(logStart: header.logStart, at: wall, on: disk)
             try forgetStranger(before: batches, on: disk)
-            guard let next = try beginInside(batches, at: offset, at: wall, on: disk) else { return reply(.failed) }
-            appendReplicated(FollowerReplica.batches(in: batches, from: next), header, at: wall, reply: reply)
+            if let next = try beginInside(batches, at: offset, at: wall, on: disk) {
+                appendReplicated(FollowerReplica.batches(in: batches, from: next), header, at: wall, reply: reply)
+            } else {
+                reply(.failed)
+            }
+            return start
         case .cut, .restart: preconditionFailure("\(decision) was carried out")
         }
     }
@@ -111,11 +118,14 @@ extension Partition {
         }
     }
 
-    /// Advances the log start to the leader's.
-    private func follow(logStart: Offset, at wall: Timestamp, on disk: any Disk) throws(LogFault) {
+    /// Advances the log start to the leader's if no record stays, because the batches of this append have to find the
+    /// log empty. Otherwise returns the new start for the `Checkpointer`, which does not block.
+    private func follow(logStart: Offset, at wall: Timestamp, on disk: any Disk) throws(LogFault) -> Offset? {
         let start = min(logStart, log.writtenOffset)
-        guard start > log.logStartOffset else { return }
+        guard start > log.logStartOffset else { return nil }
+        guard start == log.writtenOffset else { return start }
         try withLog { log throws(LogFault) in try log.advanceLogStart(to: start, at: wall, on: disk) }
+        return nil
     }
 }
 

@@ -54,7 +54,7 @@ extension BrokerShard {
     ///   - principal: The name of the user that usage and lineage show as the writer.
     ///   - done: Gets nil when every in-sync replica has all batches.
     func storeDeadLetters(
-        _ batches: [SharedBytes], in topic: String, from source: PartitionIndex, for client: ClientIdentity?,
+        _ batches: [SharedBytes], in topic: String, from source: PartitionID, for client: ClientIdentity?,
         as principal: String, then done: @escaping (DeadLetterFailure?) -> Void
     ) {
         let finish = { (failure: DeadLetterFailure?) in
@@ -72,7 +72,7 @@ extension BrokerShard {
     }
 
     private func deadLetterPartition(
-        of topic: String, from source: PartitionIndex, for client: ClientIdentity?
+        of topic: String, from source: PartitionID, for client: ClientIdentity?
     ) throws(DeadLetterFailure) -> PartitionID {
         // The right comes first, so that the answer does not tell whether another tenant's topic exists.
         if let authorizer, let client, !authorizer.grants(client, .write, .topic, topic) {
@@ -83,7 +83,16 @@ extension BrokerShard {
         }
         guard let found = image.topic(named: topic) else { throw DeadLetterFailure(reason: "does not exist") }
         if let defect = configs.defect(ofDeadLetterTopic: topic) { throw DeadLetterFailure(reason: defect) }
-        return PartitionID(topic: found.id, index: PartitionIndex(source.rawValue % Int32(found.partitions.count)))
+        let residency = image.topic(source.topic).map { image.residency(of: $0.name) } ?? .anywhere
+        guard image.residency(of: topic).isWithin(residency) else {
+            let reason = "needs a \(Residency.settingName) within \(residency)"
+            if let client {
+                audit(AuditEvent("Produce", by: client, at: wallClock, on: ["topic:\(topic)"], .denied, detail: reason))
+            }
+            throw DeadLetterFailure(reason: reason)
+        }
+        return PartitionID(
+            topic: found.id, index: PartitionIndex(source.index.rawValue % Int32(found.partitions.count)))
     }
 
     private func send(

@@ -143,7 +143,8 @@ final class SchemaAdmission {
             case .divided(let invalid, let letters, let rest):
                 // The letters go first: once the rest is stored, a retry is acknowledged without another check.
                 shard.storeDeadLetters(
-                    letters, in: settings.deadLetterTopic ?? "", from: job.partition, for: arrival.records.client,
+                    letters, in: settings.deadLetterTopic ?? "", from: arrival.partition.id,
+                    for: arrival.records.client,
                     as: arrival.records.principal
                 ) { failure in
                     if failure == nil { checks.count(invalid, asDeadLetters: true) }

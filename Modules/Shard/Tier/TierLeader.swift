@@ -63,6 +63,8 @@ package final class TierLeader {
     package internal(set) var uploadDueSince: Instant?
 
     var garbage: GarbageQueue
+    /// Until then garbage is deleted sooner than `file.delete.delay.ms` says, because an erasure waits for it.
+    var hurriesUntil = Instant(nanoseconds: .min)
     /// Present while a sweep is under way: the last path that it has listed, or the folder's prefix.
     var sweepPosition: String?
     /// The names that a rewrite has taken for its pieces.
@@ -98,7 +100,8 @@ package final class TierLeader {
 
     /// Runs once in each `remote.log.manager.task.interval.ms`.
     func tick() {
-        garbage.graceMilliseconds = partition.settings.log.fileDeleteDelayMilliseconds
+        let delay = partition.settings.log.fileDeleteDelayMilliseconds
+        garbage.graceMilliseconds = shard.now < hurriesUntil ? min(delay, Self.hurriedGraceMilliseconds) : delay
         failOverdueRequests()
         resendProposal()
         watchBacklog()

@@ -135,6 +135,8 @@ extension BrokerShard {
             return reply(.failure(.coordinator(.invalidRequest)))
         }
         if let failure = refusal(of: .all, by: partition) { return reply(.failure(failure)) }
+        // A producer can add a mirror to its transaction, but cannot write to it. Its coordinator must not wait.
+        guard !partition.belongsToSource else { return reply(.success(())) }
         let coordinatorDriver = groups[partition.id.index].flatMap { partition.topic == OffsetsTopic.name ? $0 : nil }
         // A replay in progress would see the marker twice, or miss it.
         if let coordinatorDriver, !coordinatorDriver.isLoaded {

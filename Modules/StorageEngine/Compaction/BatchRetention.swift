@@ -55,6 +55,8 @@ package struct BatchRetention: Sendable {
         _ batch: Batch, with codecs: CompactionCodecs
     ) throws(RecordsError) -> Verdict {
         let header = batch.header
+        // A replica that copies this log later needs the reset as long as any batch before it is left.
+        guard !header.isProducerReset else { return .keep }
         let endsNothing = try transactions.markerIsFree(batch, with: codecs)
         guard endsNothing, header.lastOffset <= lastMapped else { return .keep }
         guard !header.isEmpty else { return isLastOfProducer(header) ? .keep : .drop }

@@ -18,6 +18,8 @@ public struct CleanedSegment: Sendable {
     let aborted: [AbortedTransaction]
     /// The log's revision when the pass began. It prevents records that were truncated since then from coming back.
     let revision: Int
+    /// Whether every batch and marker of the sources is still there, so that their producer snapshots stay true.
+    var keepsMarkers = false
 }
 
 /// Writes the files of one cleaned segment alongside the originals, which keep serving reads.

@@ -114,7 +114,7 @@ extension PartitionLog {
         let log = path(LogFiles.name(cleaned.baseOffset, LogFiles.log))
         let swap = path(LogFiles.swapName(cleaned.baseOffset, exchange: exchangeCount + 1))
         do throws(DiskFault) {
-            try removeSnapshots(before: cleaned.nextOffset, on: disk)
+            if !cleaned.keepsMarkers { try removeSnapshots(before: cleaned.nextOffset, on: disk) }
             try disk.rename(log + LogFiles.cleaned, to: swap)
             do throws(DiskFault) {
                 try writeReplacing(checkpoint, on: disk)
@@ -183,7 +183,7 @@ extension PartitionLog {
 
     private mutating func writeReplacing(_ checkpoint: LogCheckpoint, on disk: any Disk) throws(DiskFault) {
         // A checkpoint captured earlier lists only the old segments.
-        capturedCheckpoint = nil
+        pendingCheckpoint = nil
         try LogFiles.replace(path(LogFiles.checkpoint), with: checkpoint.encoded, on: disk)
         try synchronizeFolder(on: disk)
         exchangeCount = checkpoint.exchangeCount

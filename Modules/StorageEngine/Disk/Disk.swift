@@ -134,6 +134,12 @@ public protocol Disk: AnyObject {
     // Submitted operations.
     /// - Precondition: at most one synchronize of a file is in flight.
     func submitSynchronize(_ file: FileID, ticket: DiskTicket)
+    /// Synchronizes the files and directories at `paths` in order, and then `file`. It stops at the first fault.
+    ///
+    /// The paths are opened off this thread. If the fault is of `.open`, that path was not synchronized at all, so the
+    /// caller may try again.
+    /// - Precondition: at most one synchronize of `file` is in flight.
+    func submitSynchronize(paths: [String], then file: FileID?, ticket: DiskTicket)
     /// Writes `pieces` and makes them durable, which completes as `.synchronized`. It counts as a synchronize of the
     /// file, and bypasses the page cache where it can.
     /// - Precondition: `position` and the total size are multiples of 4,096.

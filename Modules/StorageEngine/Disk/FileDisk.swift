@@ -17,6 +17,8 @@ public final class FileDisk: Disk {
     private let engine: any SubmissionEngine
     /// Removes files on its own thread. Unlinking gibibytes takes milliseconds, and io_uring would use a thread too.
     private let remover: WorkerPool
+    /// Synchronizes by path, which takes an open, a sync and a close for each. io_uring would use threads too.
+    private let pathWorkers: WorkerPool
     private var files: [FileID: OpenFile] = [:]
     /// A second descriptor, opened for direct and synchronous writes, of each file that has had a durable write.
     private var directFiles: [FileID: OpenFile] = [:]
@@ -35,6 +37,7 @@ public final class FileDisk: Disk {
         self.choice = choice
         self.engine = engine
         remover = WorkerPool(threadCountMax: 1, signal: engine.signal)
+        pathWorkers = WorkerPool(threadCountMax: Self.threadCountMax, signal: engine.signal)
     }
 
     public var mechanism: String { engine.mechanism }
@@ -183,10 +186,11 @@ public final class FileDisk: Disk {
             // Clear the signal first, so that any operation finishing from now on sets it again.
             engine.signal.clear()
             engine.takeFinished(into: &finished)
+            pathWorkers.takeFinished(into: &finished)
             if let done = finished.first(where: { $0.submission.synchronizes(file) }) {
                 // Set the signal again, because the disk's owner has yet to collect these completions.
                 engine.signal.set()
-                if case .failed(let fault) = done.outcome { throw fault }
+                if case .failed(let fault) = done.outcome, fault.operation != .open { throw fault }
                 return
             }
             engine.signal.wait()
@@ -198,6 +202,14 @@ public final class FileDisk: Disk {
     public func submitSynchronize(_ file: FileID, ticket: DiskTicket) {
         precondition(synchronizing.insert(file).inserted, "two synchronizes of file \(file.rawValue) in flight")
         engine.submit(Submission(ticket: ticket, work: .synchronize(opened(file))))
+    }
+
+    public func submitSynchronize(paths: [String], then file: FileID?, ticket: DiskTicket) {
+        if let file {
+            precondition(synchronizing.insert(file).inserted, "two synchronizes of file \(file.rawValue) in flight")
+        }
+        let work = Submission.Work.synchronizePaths(paths.map(checkedDirectory), root: root, then: file.map(opened))
+        pathWorkers.submit(Submission(ticket: ticket, work: work))
     }
 
     public func submitDurableWrite(
@@ -243,9 +255,11 @@ public final class FileDisk: Disk {
         engine.signal.clear()
         engine.takeFinished(into: &finished)
         remover.takeFinished(into: &finished)
+        pathWorkers.takeFinished(into: &finished)
         for one in finished {
             switch one.submission.work {
             case .synchronize(let file), .durableWrite(let file, _, _): synchronizing.remove(file.id)
+            case .synchronizePaths(_, _, let file): if let file { synchronizing.remove(file.id) }
             case .read(_, _, let buffer): readByteCount -= buffer.count
             case .remove: break
             }

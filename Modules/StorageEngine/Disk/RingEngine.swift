@@ -124,8 +124,8 @@ import Primitives
             let count = UInt32(min(buffer.count - slot.done, 1 << 30))
             return unsafe myelin_ring_push_read(
                 ring, file.descriptor, buffer.base + slot.done, count, position + Int64(slot.done), token)
-        case .remove:
-            preconditionFailure("a removal given to the ring, which would need one operation per name")
+        case .remove, .synchronizePaths:
+            preconditionFailure("work on paths was given to the ring, which would need operations for each name")
         }
     }
 
@@ -182,8 +182,8 @@ import Primitives
             return requeue(slot)
         case .read(let file, _, _):
             outcome = .failed(DiskFault(.read, target: file.path, errno: -result))
-        case .remove:
-            preconditionFailure("a removal came back from the ring")
+        case .remove, .synchronizePaths:
+            preconditionFailure("work on paths came back from the ring")
         }
         finished.append(Finished(submission: slot.submission, outcome: outcome))
     }

@@ -6,6 +6,8 @@ import Primitives
 struct Submission: Sendable {
     enum Work: Sendable {
         case synchronize(OpenFile)
+        /// `root` is the directory that the paths start from.
+        case synchronizePaths([String], root: OpenFile, then: OpenFile?)
         /// The file is open for synchronous writes.
         case durableWrite(OpenFile, position: Int64, bytes: SharedBytes)
         case read(OpenFile, position: Int64, buffer: ReadBuffer)
@@ -19,6 +21,7 @@ struct Submission: Sendable {
     func synchronizes(_ id: FileID) -> Bool {
         switch work {
         case .synchronize(let file), .durableWrite(let file, _, _): file.id == id
+        case .synchronizePaths(_, _, let file): file?.id == id
         case .read, .remove: false
         }
     }
@@ -29,6 +32,10 @@ struct Submission: Sendable {
             switch work {
             case .synchronize(let file):
                 try SystemCalls.synchronize(file)
+                return .synchronized
+            case .synchronizePaths(let paths, let root, let file):
+                for path in paths { try SystemCalls.synchronize(path, below: root.descriptor) }
+                if let file { try SystemCalls.synchronize(file) }
                 return .synchronized
             case .durableWrite(let file, let position, let bytes):
                 try SystemCalls.write([bytes], to: file, at: position)

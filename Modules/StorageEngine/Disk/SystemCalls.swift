@@ -70,6 +70,14 @@ enum SystemCalls {
         guard fdatasync(file.descriptor) == 0 else { throw synchronizeFault(file, errno: errno) }
     }
 
+    /// Synchronizes a file or a directory by its name.
+    static func synchronize(_ path: String, below root: Int32) throws(DiskFault) {
+        let descriptor = unsafe openat(root, path, O_RDONLY | O_CLOEXEC)
+        guard descriptor >= 0 else { throw DiskFault(.open, target: path, errno: errno) }
+        defer { _ = close(descriptor) }
+        guard fsync(descriptor) == 0 else { throw DiskFault(.synchronize, target: path, errno: errno) }
+    }
+
     /// Evicts the file's pages from the page cache after a failed synchronize. The kernel marks them clean although
     /// they were not written, so the next reader would trust data that is not on disk.
     static func synchronizeFault(_ file: OpenFile, errno: Int32) -> DiskFault {

@@ -12,8 +12,11 @@ package import Primitives
 /// A position counts all bytes ever written, so it keeps growing when the ring wraps.
 /// - SeeAlso: docs/decisions/0031-journal.md
 package struct Journal {
-    /// A log with more to make durable synchronizes its own file, because writing the bytes twice would take longer.
+    /// The journal writes every byte a second time. That pays while an entry is no larger than this for each log that
+    /// would otherwise have a synchronize of its own in flight.
     package static let entryByteCountMax: Int64 = 96 << 10
+    /// A log with more to make durable synchronizes its own file, however many others wait.
+    package static let crowdedEntryByteCountMax: Int64 = 256 << 10
     /// A log synchronizes its own file once this much of it is durable only in the journal. Its appends wait meanwhile.
     static let backlogByteCountMax: Int64 = 1 << 20
     static let recordByteCountMax = 1 << 20
@@ -23,46 +26,58 @@ package struct Journal {
     private static let zeros = SharedBytes([UInt8](repeating: 0, count: Int(growthByteCount)))
 
     private let path: String
-    private let capacity: Int64
+    private var capacity: Int64
+    private let capacityMax: Int64
     /// The size limit of one record, and the room that must be free before one is begun.
     private let recordLimit: Int64
     private var entropy: Entropy
     private var file: FileID?
     private var fileByteCount: Int64 = 0
     private var record = JournalRecord()
-    /// Whether a log has made its key for the current record. That blocks on the disk, so only one may.
-    private var hasMadeKey = false
+    /// The position that lies at the start of the file.
+    private var lapStart: Int64 = 0
+    /// How often in this lap a log has begun to rely on the journal. Each time costs a synchronize of its file later.
+    private var joinCount: Int64 = 0
     /// Where the next record goes.
     package private(set) var position: Int64 = 0
     /// No log relies on anything before this position.
     private var tail: Int64 = 0
 
-    /// The file is created by the first `submit`.
+    /// The file is created by `createFile`, or else by the first `submit`.
     ///
     /// - Parameters:
-    ///   - byteCount: Raised to four blocks if it is less.
+    ///   - byteCount: The most that the ring grows to. Raised to four blocks if it is less.
+    ///   - firstByteCount: The size of a new ring. It doubles if it is too short for the number of logs.
     ///   - entropy: The source of the keys. Clients must not be able to predict it.
-    package init(shard: Int, byteCount: Int64, entropy: Entropy) {
+    package init(shard: Int, byteCount: Int64, startingWith firstByteCount: Int64 = 32 << 20, entropy: Entropy) {
         let block = Int64(DiskBlock.byteCount)
         path = "shard-\(shard)\(Self.currentSuffix)"
-        capacity = max(4, byteCount / block) * block
+        capacityMax = max(4, byteCount / block) * block
+        capacity = min(capacityMax, firstByteCount)
         recordLimit = min(Int64(Self.recordByteCountMax), capacity / 4 / block * block)
         self.entropy = entropy
     }
 
     // MARK: Writing
 
-    private var entryLimit: Int64 { min(Self.entryByteCountMax, recordLimit / 2) }
+    private func entryLimit(among waitingCount: Int) -> Int64 {
+        min(Self.entryByteCountMax * Int64(max(1, waitingCount)), Self.crowdedEntryByteCountMax, recordLimit / 2)
+    }
 
     /// Whether the journal is the better way to make `log` durable now.
-    package func suits(_ log: borrowing PartitionLog) -> Bool {
+    ///
+    /// - Parameter waitingCount: The number of logs that wait for the disk, this one included.
+    package func suits(_ log: borrowing PartitionLog, among waitingCount: Int = 1) -> Bool {
         guard position + recordLimit - tail <= capacity, let range = log.unjournaledRange else { return false }
-        return range.upperBound - range.lowerBound <= entryLimit
+        return range.upperBound - range.lowerBound <= entryLimit(among: waitingCount)
             && log.unsynchronizedByteCount < Self.backlogByteCountMax && log.journalPosition.map(isBehind) != true
     }
 
     /// Whether the current record has room for any entry.
-    package var hasRoom: Bool { Int64(record.byteCount + JournalRecord.entryOverheadMax) + entryLimit <= recordLimit }
+    package var hasRoom: Bool {
+        let entryLimit = min(Self.crowdedEntryByteCountMax, recordLimit / 2)
+        return Int64(record.byteCount + JournalRecord.entryOverheadMax) + entryLimit <= recordLimit
+    }
 
     /// Adds what `log` has written since it was last durable to the current record. Like `beginSynchronize`, this
     /// occupies the log until it is told the outcome of `ticket`.
@@ -70,15 +85,13 @@ package struct Journal {
     /// - Returns: False if the log must synchronize its own file instead.
     /// - Throws: `.disk` if nothing was added; `.failed` if the log is out of service.
     package mutating func add(
-        _ log: inout PartitionLog, ticket: DiskTicket, on disk: any Disk
+        _ log: inout PartitionLog, among waitingCount: Int = 1, ticket: DiskTicket, on disk: any Disk
     ) throws(LogFault) -> Bool {
-        guard hasRoom, suits(log) else { return false }
-        if log.journalKey == nil {
-            guard !hasMadeKey else { return false }
-            hasMadeKey = true
-            try log.joinJournal(key: entropy.next(), on: disk)
-        }
+        guard hasRoom, suits(log, among: waitingCount) else { return false }
+        if log.journalKey == nil { try log.joinJournal(key: entropy.next(), on: disk) }
+        let isJoining = log.journalPosition == nil
         guard let entry = log.beginJournaling(at: position, ticket: ticket, on: disk) else { return false }
+        if isJoining { joinCount += 1 }
         record.add(entry)
         return true
     }
@@ -87,10 +100,10 @@ package struct Journal {
     ///
     /// - Throws: If the write was not submitted. Like a write that fails later, this damages no earlier record.
     package mutating func submit(ticket: DiskTicket, on disk: any Disk) throws(DiskFault) {
-        defer { (record, hasMadeKey) = (JournalRecord(), false) }
+        defer { record = JournalRecord() }
         guard !record.isEmpty else { return }
         let file = try openedFile(on: disk)
-        let start = position % capacity
+        let start = position - lapStart
         let end = start + Int64(record.byteCount.roundedUp(to: DiskBlock.byteCount))
         precondition(end <= capacity, "a record ends at \(end) in a ring of \(capacity) bytes")
         precondition(position + end - start - tail <= capacity, "the record at \(position) overwrites \(tail)")
@@ -101,10 +114,29 @@ package struct Journal {
             fileByteCount = paddedEnd
         }
         let padding = Self.zeros.slice(from: 0, count: Int(paddedEnd - start) - record.byteCount)
-        // A record never wraps, so the ring begins again as soon as the largest one would not fit.
-        position += (end + recordLimit > capacity ? capacity : end) - start
+        position += end - start
+        // A record never wraps, so the lap ends as soon as the largest one would not fit.
+        if end + recordLimit > capacity { endLap() }
         try disk.submitDurableWrite(record.pieces + [padding], to: file, at: start, ticket: ticket)
     }
+
+    /// Goes back to the start of the file. If the logs had to synchronize their files for every few entries, and none
+    /// needs the previous lap, the ring doubles instead.
+    private mutating func endLap() {
+        let isTooShort = joinCount * Self.crowdedEntryByteCountMax > capacity
+        let longer = min(capacity * 2, capacityMax)
+        if isTooShort, tail >= lapStart, longer >= capacity + recordLimit {
+            capacity = longer
+        } else {
+            lapStart += capacity
+            (position, joinCount) = (lapStart, 0)
+        }
+    }
+
+    package var hasFile: Bool { file != nil }
+
+    /// Durably creates the file, unless it is open. Blocks on the disk.
+    package mutating func createFile(on disk: any Disk) throws(DiskFault) { _ = try openedFile(on: disk) }
 
     private mutating func openedFile(on disk: any Disk) throws(DiskFault) -> FileID {
         if let file { return file }
@@ -138,6 +170,14 @@ package struct Journal {
         try disk.remove(path)
     }
 
+    /// Durably deletes the file, and begins an empty ring. No log may rely on the journal, and no write be in flight.
+    package mutating func renew(on disk: any Disk) throws(DiskFault) {
+        if let opened = file.take() { disk.close(opened) }
+        (fileByteCount, position, tail, lapStart, joinCount) = (0, 0, 0, 0, 0)
+        if disk.exists(path) { try disk.remove(path) }
+        try disk.synchronizeDirectory("")
+    }
+
     // MARK: Invariants
 
     /// Traps if the ring contradicts itself. The simulator and tests call this after each round.
@@ -145,7 +185,7 @@ package struct Journal {
         precondition(tail <= position, "\(path): the tail \(tail) is ahead of \(position)")
         precondition(position - tail <= capacity, "\(path): \(tail)..<\(position) is in use of \(capacity) bytes")
         precondition(position.isMultiple(of: Int64(DiskBlock.byteCount)), "\(path): \(position) begins no block")
-        precondition(position % capacity + recordLimit <= capacity, "\(path): a record at \(position) could wrap")
+        precondition(position - lapStart + recordLimit <= capacity, "\(path): a record at \(position) could wrap")
         precondition(fileByteCount <= capacity, "\(path) has \(fileByteCount) bytes for a ring of \(capacity)")
         precondition(record.isEmpty, "\(path): a record of \(record.byteCount) bytes was not submitted")
     }

@@ -19,22 +19,22 @@ extension PartitionLog {
         return segments[active].safeByteCount..<segments[active].byteCount
     }
 
-    /// Durably creates the key file, without which `Journal.replay` ignores the entries of this log.
+    /// Creates the key file, without which `Journal.replay` ignores the entries of this log. The next synchronize of
+    /// the log's own file makes it durable.
     mutating func joinJournal(key: UInt64, on disk: any Disk) throws(LogFault) {
         do throws(DiskFault) {
             disk.close(try disk.open(path(LogFiles.name(ofKey: key)), .createOrOpen))
         } catch { throw .disk(error) }
-        try makeNamesDurable(on: disk)
-        journalKey = key
+        (journalKey, journalKeyIsDurable) = (key, false)
     }
 
     /// Takes the unjournaled bytes from the page cache, for the record at `position`.
     ///
-    /// - Returns: Nil, and nothing has begun, if the bytes are not at hand or the segment's name is not durable yet.
+    /// - Returns: Nil, and nothing has begun, if the bytes are not at hand or a name is not durable yet.
     mutating func beginJournaling(at position: Int64, ticket: DiskTicket, on disk: any Disk) -> JournalEntry? {
         let active = segments.count - 1
         guard let key = journalKey, let range = unjournaledRange, let file = segments[active].file,
-            segments[active].nameIsDurable,
+            journalKeyIsDurable, segments[active].nameIsDurable,
             let bytes = try? disk.readJustWritten(file, at: range.lowerBound, count: range.count),
             bytes.count == range.count
         else { return nil }

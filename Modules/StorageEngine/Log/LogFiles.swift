@@ -7,6 +7,8 @@ enum LogFiles {
     static let partitionMetadata = "partition.metadata"
     static let leaderEpochs = "leader-epoch-checkpoint"
     static let checkpoint = "checkpoint"
+    /// A checkpoint that a submitted synchronize is making durable.
+    static let nextCheckpoint = "checkpoint.next" + temporary
     static let log = ".log"
     static let index = ".index"
     static let timeIndex = ".timeindex"

@@ -34,6 +34,8 @@ struct Staging: Sendable {
     /// An immutable copy of `stamps` as of the last write.
     var writtenStamps = SharedBytes.empty
     var pieces: [SharedBytes] = []
+    /// The producers before each staged producer reset, the latest last.
+    var forgotten: [ProducerStates] = []
     /// Segment and position the next batch would get.
     var segment: Offset = .zero
     var position: Int64 = 0
@@ -41,6 +43,7 @@ struct Staging: Sendable {
 
     mutating func removeAll() {
         entries.removeAll(keepingCapacity: true)
+        if !forgotten.isEmpty { forgotten = [] }
         stamps.reset()
         writtenStamps = .empty
         pieces.removeAll(keepingCapacity: true)
@@ -85,15 +88,22 @@ extension PartitionLog {
     /// Whether `writeStaged` has something to do.
     public var hasStaged: Bool { !staging.entries.isEmpty }
 
+    /// Whether writing the staged batches begins a segment, which creates several files.
+    public var hasStagedRoll: Bool { hasStaged && staging.segment > segments[segments.count - 1].baseOffset }
+
     func check(_ header: BatchHeader, epoch: LeaderEpoch) throws(AppendRefusal) {
+        try checkWritable(in: epoch)
+        let byteCountMax = min(configuration.segmentByteCountMax, Int64(Int32.max))
+        guard Int64(header.totalByteCount) <= byteCountMax else {
+            throw .batchTooLarge(byteCount: header.totalByteCount, segmentByteCountMax: byteCountMax)
+        }
+    }
+
+    func checkWritable(in epoch: LeaderEpoch) throws(AppendRefusal) {
         switch state {
         case .open: break
         case .failed(let fault): throw .failed(fault)
         case .closed: throw .closed
-        }
-        let byteCountMax = min(configuration.segmentByteCountMax, Int64(Int32.max))
-        guard Int64(header.totalByteCount) <= byteCountMax else {
-            throw .batchTooLarge(byteCount: header.totalByteCount, segmentByteCountMax: byteCountMax)
         }
         guard epoch >= epochs.latest else { throw .staleLeaderEpoch(current: epochs.latest, received: epoch) }
     }
@@ -122,6 +132,10 @@ extension PartitionLog {
         let before = header.hasProducer ? producers.note(header, marker, at: header.baseOffset, wroteAt: now) : nil
         // A filler means that the leader compacted batches away, and their producer state with them.
         if header.isFiller { producers.hasForgotten = true }
+        if header.isProducerReset {
+            staging.forgotten.append(producers)
+            producers.reset()
+        }
         staging.entries.append(
             Staging.Entry(
                 header: header, stampStart: stampStart, stampByteCount: stampByteCount,
@@ -201,6 +215,7 @@ extension PartitionLog {
     public mutating func discardStaged() {
         for entry in staging.entries.reversed() {
             if entry.header.hasProducer { producers.undo(entry.header, entry.producerBefore) }
+            if entry.header.isProducerReset { producers = staging.forgotten.removeLast() }
             if entry.beganEpoch { epochs.forgetLatest() }
         }
         logEndOffset = writtenOffset
@@ -283,8 +298,9 @@ extension PartitionLog {
         let active = segments.count - 1
         let marked = min(end + DurabilityMark.reachByteCount, configuration.segmentByteCountMax)
         guard max(end, marked) > segments[active].reservedByteCount, let file = segments[active].file else { return }
-        let step = min(
-            max(reservationStep * 2, configuration.preallocationByteCountMin), configuration.preallocationByteCountMax)
+        // A step has room for several writes of this size.
+        let wanted = max(reservationStep * 2, 4 * (end - segments[active].byteCount))
+        let step = min(max(wanted, configuration.preallocationByteCountMin), configuration.preallocationByteCountMax)
         let generous = max(end, min(segments[active].reservedByteCount + step, configuration.segmentByteCountMax))
         do throws(DiskFault) {
             try disk.allocate(file, size: generous)

@@ -42,21 +42,18 @@ extension PartitionLog {
         return age != .none && age.advanced(byMilliseconds: retention) < now
     }
 
-    /// Takes the decided segments out of service: the log start moves durably, then files get the suffix `.deleted`.
-    public mutating func remove(_ decision: RetentionDecision, at now: Timestamp, on disk: any Disk) throws(LogFault) {
-        guard !decision.isEmpty else { return }
-        try settle(on: disk)
+    /// Begins a new segment if the decision removes the active one, unless batches are staged for that.
+    package mutating func rollIfRemoved(by decision: RetentionDecision, on disk: any Disk) throws(LogFault) {
+        try checkInService()
+        guard !hasStaged, decision.segments.contains(segments[segments.count - 1].baseOffset) else { return }
         do throws(DiskFault) {
-            if decision.segments.contains(segments[segments.count - 1].baseOffset) {
-                try beginSegment(at: logEndOffset, snapshot: ProducerSnapshot.encode(producers), on: disk)
-            }
+            try beginSegment(at: logEndOffset, snapshot: ProducerSnapshot.encode(producers), on: disk)
         } catch { throw fault(error) }
-        try advanceLogStart(to: decision.newLogStart, at: now, on: disk)
     }
 
     /// Durably advances the log start offset (DeleteRecords). It never moves backwards or past `logEndOffset`.
     ///
-    /// Segments that lie wholly before it are taken out of service.
+    /// Segments that lie wholly before it are taken out of service. Blocks on the disk; `beginCheckpoint` does not.
     public mutating func advanceLogStart(to offset: Offset, at now: Timestamp, on disk: any Disk) throws(LogFault) {
         try settle(on: disk)
         let before = (logStartOffset, epochs)
@@ -66,6 +63,11 @@ extension PartitionLog {
             (logStartOffset, epochs) = before
             throw error
         }
+        try dropSegmentsBeforeStart(at: now, on: disk)
+    }
+
+    /// - Precondition: The stored checkpoint has the log's start.
+    mutating func dropSegmentsBeforeStart(at now: Timestamp, on disk: any Disk) throws(LogFault) {
         do throws(DiskFault) {
             while segments.count > 1, segments[0].nextOffset <= logStartOffset { try dropFirst(at: now, on: disk) }
         } catch { throw .disk(error) }
@@ -118,76 +120,4 @@ extension PartitionLog {
             removedFiles.removeFirst()
         }
     }
-}
-
-// MARK: Checkpoints
-
-extension PartitionLog {
-    /// Bytes that recovery would have to scan after a crash now.
-    public var byteCountBeyondCheckpoint: Int64 { max(0, byteCount - checkpointByteCount) }
-
-    /// Writes indexes, epochs, producers and the recovery point, so that recovery scans only what follows.
-    ///
-    /// If some records are not yet durable, one call captures the state and a later call writes it once they are. This
-    /// way a checkpoint never waits for record data.
-    /// - Returns: Whether a checkpoint was written.
-    @discardableResult
-    public mutating func writeCheckpoint(on disk: any Disk) throws(LogFault) -> Bool {
-        try checkInService()
-        if let captured = capturedCheckpoint {
-            guard captured.endOffset <= durableOffset else { return false }
-            capturedCheckpoint = nil
-            try write(captured, on: disk)
-            return true
-        }
-        guard !hasStaged, writtenOffset != checkpointOffset else { return false }
-        let captured = try capture(isClean: false, on: disk)
-        guard durableOffset == writtenOffset else {
-            capturedCheckpoint = captured
-            return false
-        }
-        try write(captured, on: disk)
-        return true
-    }
-
-    /// - Precondition: nothing is staged and all is durable.
-    mutating func writeCheckpointNow(isClean: Bool, on disk: any Disk) throws(LogFault) {
-        precondition(!hasStaged && durableOffset == writtenOffset, "\(durableOffset) durable of \(logEndOffset)")
-        capturedCheckpoint = nil
-        try write(capture(isClean: isClean, on: disk), on: disk)
-    }
-
-    private mutating func capture(isClean: Bool, on disk: any Disk) throws(LogFault) -> LogCheckpoint {
-        do throws(DiskFault) { try storeIndex(ofSegment: segments.count - 1, on: disk) } catch { throw .disk(error) }
-        return LogCheckpoint(
-            partition: partition, isClean: isClean, logStartOffset: logStartOffset,
-            segments: segments.filter { $0.nextOffset > logStartOffset || $0.nextOffset == writtenOffset }.map {
-                .init(
-                    baseOffset: $0.baseOffset, nextOffset: $0.nextOffset, byteCount: $0.byteCount,
-                    largestTimestamp: $0.largestTimestamp, firstAppend: $0.firstAppend,
-                    entryCounts: $0.storedEntryCounts ?? .init(offsets: .max, times: .max),
-                    aborted: $0.abortedSummary ?? .unknown)
-            }, epochs: epochs.entries, damages: damages, producers: ProducerSnapshot.encode(producers),
-            cleanedOffset: cleanedOffset, exchangeCount: exchangeCount,
-            committedOffset: min(committedOffset, writtenOffset), unlearnedOffset: unlearnedOffset)
-    }
-
-    private mutating func write(_ checkpoint: LogCheckpoint, on disk: any Disk) throws(LogFault) {
-        if !folderIsDurable { try makeNamesDurable(on: disk) }
-        do throws(DiskFault) {
-            // This file is only for Kafka's tools; recovery takes the epochs from the checkpoint.
-            try LogFiles.overwrite(
-                path(LogFiles.leaderEpochs), with: LeaderEpochs.fileText(of: checkpoint.epochs), on: disk)
-            try LogFiles.replace(path(LogFiles.checkpoint), with: checkpoint.encoded, on: disk)
-            try synchronizeFolder(on: disk)
-        } catch { throw fault(error) }
-        (checkpointOffset, checkpointIsClean) = (checkpoint.endOffset, checkpoint.isClean)
-        checkpointCommittedOffset = checkpoint.committedOffset
-        checkpointByteCount = checkpoint.segments.reduce(0) { $0 + $1.byteCount }
-    }
-}
-
-extension LogCheckpoint {
-    /// The recovery point.
-    var endOffset: Offset { segments.last?.nextOffset ?? logStartOffset }
 }

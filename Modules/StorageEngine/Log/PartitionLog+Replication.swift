@@ -39,7 +39,7 @@ extension PartitionLog {
     /// Replaces an emptied marker with an abort marker if its transaction is still open here. The leader empties a
     /// marker once it has no records of the transaction, but a replica that was offline for longer than
     /// `delete.retention.ms` still has some. Without a marker its last stable offset would never advance.
-    private func restoringMarker(_ batch: Batch) -> Batch {
+    func restoringMarker(_ batch: Batch) -> Batch {
         let header = batch.header
         guard header.isControl, header.isEmpty, let producer = producers.state(of: header.producerID),
             producer.transactionStart != nil
@@ -58,7 +58,8 @@ extension PartitionLog {
         var position = 0
         var (next, epoch) = (logEndOffset, epochs.latest)
         while position < bytes.count {
-            let stored = try checkedBatch(in: bytes, at: position)
+            let stored: Batch
+            do { stored = try Self.checkedBatch(in: bytes, at: position) } catch { throw .malformed(error) }
             let batch = stored.rest(from: next)
             let header = batch.header
             guard header.baseOffset == next else { throw .notContiguous(expected: next, received: header.baseOffset) }
@@ -75,28 +76,26 @@ extension PartitionLog {
         return found
     }
 
-    private func checkedBatch(in bytes: SharedBytes, at position: Int) throws(ReplicatedAppendRefusal) -> Batch {
-        do throws(DecodeError) {
-            let batch = try Batch(parsing: bytes, at: position)
-            do throws(DecodeError) { try batch.verifyChecksum() } catch {
-                throw DecodeError(error.reason, at: position + error.position)
-            }
-            // The checksum does not cover the base offset, and recovery would not find a batch with an impossible one.
-            guard batch.header.baseOffset >= .zero, batch.header.baseOffset <= LogFiles.offsetMax else {
-                throw DecodeError(.invalidValue(batch.header.baseOffset.rawValue), at: position)
-            }
-            guard batch.header.lastOffsetDelta >= 0, batch.header.recordCount >= 0 else {
-                throw DecodeError(.invalidValue(Int64(batch.header.lastOffsetDelta)), at: position + 23)
-            }
-            return batch
-        } catch { throw .malformed(error) }
+    static func checkedBatch(in bytes: SharedBytes, at position: Int) throws(DecodeError) -> Batch {
+        let batch = try Batch(parsing: bytes, at: position)
+        do throws(DecodeError) { try batch.verifyChecksum() } catch {
+            throw DecodeError(error.reason, at: position + error.position)
+        }
+        // The checksum does not cover the base offset, and recovery would not find a batch with an impossible one.
+        guard batch.header.baseOffset >= .zero, batch.header.baseOffset <= LogFiles.offsetMax else {
+            throw DecodeError(.invalidValue(batch.header.baseOffset.rawValue), at: position)
+        }
+        guard batch.header.lastOffsetDelta >= 0, batch.header.recordCount >= 0 else {
+            throw DecodeError(.invalidValue(Int64(batch.header.lastOffsetDelta)), at: position + 23)
+        }
+        return batch
     }
 }
 
 extension Batch {
     /// Trims a filler to start at `offset`, because the leader's filler may span this replica's log end. Returns any
     /// other batch unchanged.
-    fileprivate func rest(from offset: Offset) -> Batch {
+    func rest(from offset: Offset) -> Batch {
         guard header.isFiller, header.baseOffset < offset, header.nextOffset > offset else { return self }
         return .filler(offset..<header.nextOffset, leaderEpoch: header.partitionLeaderEpoch)
     }

@@ -16,36 +16,46 @@ extension PartitionLog {
 
     /// Submits a synchronize of the oldest file with bytes that are not durable.
     ///
-    /// Once per segment, this first blocks to make the new file's name durable. For a new folder, two more blocking
-    /// calls make its name and its topic id durable.
+    /// The same submission first makes new names durable: those of the segment, the journal's key and the folder.
     /// - Returns: False, without submitting, if a synchronize is in flight or everything is durable. After a segment
     ///   roll the closed file goes first, so call again after each completion.
-    /// - Throws: `.disk` if nothing was started and the call can be retried; `.failed` if the log is out of service.
-    public mutating func beginSynchronize(on disk: any Disk, ticket: DiskTicket) throws(LogFault) -> Bool {
+    public mutating func beginSynchronize(on disk: any Disk, ticket: DiskTicket) -> Bool {
         let number = firstUnsettled
         guard case .open = state, synchronizing == nil, !segments[number].isDurable else { return false }
         guard let file = segments[number].file else { preconditionFailure("a segment with unsynced bytes has no file") }
-        if !segments[number].nameIsDurable { try makeNamesDurable(on: disk) }
+        let hasNewNames = !segments[number].nameIsDurable || journalKey != nil && !journalKeyIsDurable
         synchronizing = Synchronizing(
             ticket: ticket, segment: segments[number].baseOffset, byteCount: segments[number].byteCount,
-            offset: segments[number].nextOffset)
-        disk.submitSynchronize(file, ticket: ticket)
+            offset: segments[number].nextOffset, coversNames: hasNewNames, journalKey: journalKey)
+        if hasNewNames {
+            disk.submitSynchronize(paths: pathsOfNames, then: file, ticket: ticket)
+        } else {
+            disk.submitSynchronize(file, ticket: ticket)
+        }
         return true
     }
+
+    /// What has to be synchronized for the names in the folder to be durable. A new folder adds its topic id and its
+    /// own name.
+    var pathsOfNames: [String] { folderIsDurable ? [folder] : [path(LogFiles.partitionMetadata), folder, ""] }
 
     /// Handles the completion of the synchronize submitted with `ticket`. A fault fails the log until it is reopened.
     ///
     /// A failed synchronize is never retried: the system forgets which bytes it lost, so a second call would succeed. A
-    /// failed write of the journal loses nothing, and the log then needs a synchronize again.
+    /// failed write of the journal or a lack of descriptors loses nothing, and the log then needs a synchronize again.
     public mutating func synchronizeCompleted(_ ticket: DiskTicket, fault: DiskFault?) {
         guard let done = synchronizing, done.ticket == ticket else { return }
         synchronizing = nil
         guard case .open = state else { return }
         if let fault {
-            if !done.isJournaled { state = .failed(fault) }
+            if !done.isJournaled, !fault.isOutOfDescriptors { state = .failed(fault) }
             return
         }
         guard let number = segments.firstIndex(where: { $0.baseOffset == done.segment }) else { return }
+        if done.coversNames {
+            (folderIsDurable, segments[number].nameIsDurable) = (true, true)
+            if journalKey != nil, journalKey == done.journalKey { journalKeyIsDurable = true }
+        }
         // Compaction may have made the segment smaller meanwhile.
         let covered = min(done.byteCount, segments[number].byteCount)
         if done.isJournaled {
@@ -67,13 +77,15 @@ extension PartitionLog {
     ///   finds.
     mutating func makeNamesDurable(on disk: any Disk) throws(LogFault) {
         do throws(DiskFault) {
-            if !folderIsDurable {
-                let file = try disk.open(path(LogFiles.partitionMetadata), .read)
+            for name in pathsOfNames {
+                guard name == path(LogFiles.partitionMetadata) else {
+                    try disk.synchronizeDirectory(name)
+                    continue
+                }
+                let file = try disk.open(name, .read)
                 defer { disk.close(file) }
                 try disk.synchronize(file)
             }
-            try disk.synchronizeDirectory(folder)
-            if !folderIsDurable { try disk.synchronizeDirectory("") }
         } catch {
             // The open failed, so no synchronize was attempted and a retry is safe.
             guard !error.isOutOfDescriptors else { throw .disk(error) }

@@ -59,6 +59,8 @@ public struct PartitionLog: Sendable {
     var synchronizing: Synchronizing?
     /// The number in the name of the folder's key file; nil while the journal has no valid entry of this log.
     var journalKey: UInt64?
+    /// Whether the key file's name is on stable storage. The log uses the journal only from then on.
+    var journalKeyIsDurable = false
     /// See `journalPosition`.
     var journalStart: Int64 = 0
     /// Whether the folder's name and its topic id are on stable storage. No record is durable before they are.
@@ -66,9 +68,9 @@ public struct PartitionLog: Sendable {
     /// The size of the latest space reservation. It grows while the partition is busy.
     var reservationStep: Int64 = 0
     /// A failed write may have left bytes after the last batch; they must go before the next write.
-    var mustCut = false
-    /// A checkpoint captured before all its records were durable. A later `writeCheckpoint` writes it.
-    var capturedCheckpoint: LogCheckpoint?
+    package internal(set) var mustCut = false
+    /// A checkpoint on its way to the disk. Any other change of the stored checkpoint abandons it.
+    var pendingCheckpoint: PendingCheckpoint?
     /// The recovery point of the last checkpoint, and how many bytes of the log lie before it.
     var checkpointOffset: Offset = .zero
     var checkpointByteCount: Int64 = 0
@@ -82,7 +84,7 @@ public struct PartitionLog: Sendable {
     /// During recovery, the end position of the durability mark after the last batch; 0 if there is no mark.
     var markEnd: Int64 = 0
     /// Incremented by every truncation and repair, which invalidates earlier findings about the files.
-    var revision = 0
+    package internal(set) var revision = 0
     /// Every record below this offset has been through a compaction pass.
     var cleanedOffset: Offset = .zero
     /// The number of times that a cleaned segment has replaced its sources.
@@ -106,6 +108,9 @@ public struct PartitionLog: Sendable {
         var offset: Offset
         /// Whether the write in flight goes to the journal, and not to the segment's file.
         var isJournaled = false
+        /// Whether the names in the folder are synchronized first, and the key that is among them.
+        var coversNames = false
+        var journalKey: UInt64?
     }
 
     /// Opens the folder, creating it if absent, and recovers from a crash if necessary.

@@ -267,6 +267,12 @@ struct ProducerStates: Sendable {
         while count > countMax, slot != Self.nowhere { slot = forgetUnlessOpen(slot) }
     }
 
+    /// Forgets the producers of another cluster. The log knows every producer that comes afterwards.
+    mutating func reset() {
+        evict(downTo: 0)
+        hasForgotten = false
+    }
+
     /// Forgets producers that have written nothing since `time`, except those with an open transaction.
     mutating func expire(before time: Timestamp) {
         var slot = oldest

@@ -365,7 +365,7 @@ public enum MetricCatalogue {
             shardBacklog,
             unansweredShards,
             foldedSeries, suppressedLogLines,
-        ] + queues + tier + process
+        ] + queues + erasure + tier + links + process
 
     /// What every node exports about its process.
     public static let process = [

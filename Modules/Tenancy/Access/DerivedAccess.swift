@@ -12,7 +12,8 @@ public struct DerivedAccess: Sendable {
     fileprivate(set) var users: Set<String> = []
     /// The rules that are the portal's to remove although they are bound to no topic.
     fileprivate(set) var removable: Set<AccessControlEntry> = []
-    /// The topics that are being deleted. Their rules stay until the cluster removes them, and are not added again.
+    /// The topics that are being deleted, or that a takeover has left behind. Their rules stay until the cluster
+    /// removes them, and are not added again.
     fileprivate(set) var endingTopics: Set<TopicID> = []
 }
 
@@ -27,7 +28,8 @@ extension Rows {
         let taken = Dictionary(grouping: topicNamed.values, by: \.takenFrom)
         let grantsOf = Dictionary(grouping: grants, by: \.application)
         var access = DerivedAccess()
-        access.endingTopics = Set(topics.filter { $0.state == .removing }.compactMap(\.topicID))
+        access.endingTopics = Set(
+            topics.filter { $0.state == .removing || $0.isLeftBehind == true }.compactMap(\.topicID))
         for application in applications {
             let (user, tenant) = (application.user, application.tenant)
             let grants = grantsOf[user] ?? []
@@ -58,12 +60,13 @@ extension Rows {
 
 extension OwnedTopic {
     /// An application may do everything with its tenant's topics, but delete only those that an application could
-    /// have made. Every developer can get a key, so none changes the settings of a topic that is kept for ever.
+    /// have made. Every developer can get a key, so none changes the settings of a topic that is kept for ever,
+    /// or that has a residency.
     fileprivate func rules(forOwner user: String, with claims: [NameClaim]) -> [AccessRule] {
         let isMadeByApplication = createdBy.isEmpty && NameClaim.tenant(ofTopic: name) == tenant
         return rules(.allow, claims.cover(self) ? [] : [.all], to: user)
             + rules(.deny, isMadeByApplication ? [] : [.delete], to: user)
-            + rules(.deny, KeepForEver.hasHistory(settings) ? [.alterConfigs] : [], to: user)
+            + rules(.deny, KeepForEver.hasHistory(settings) || residency != nil ? [.alterConfigs] : [], to: user)
     }
 
     /// The application's prefix covers the topic, so all that the present owner has not granted is denied.

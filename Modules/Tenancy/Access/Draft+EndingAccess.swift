@@ -6,7 +6,9 @@ internal import Primitives
 extension Draft {
     mutating func endAccess(to topic: OwnedTopic, because reason: String, by account: Account?) throws {
         let scope = AccessScope(environment: topic.environment, topic: topic.name)
-        for var request in try liveRequests(in: scope) { try end(&request, .revoked, by: account, reason: reason) }
+        for var request in try liveRequests(in: scope) + openRequests(forCopiesOf: topic) {
+            try end(&request, .revoked, by: account, reason: reason)
+        }
         try updateProducts(of: topic)
     }
 
@@ -39,11 +41,12 @@ extension Draft {
                 put(grant)
             }
         }
+        try passCopies(to: topic)
         try updateProducts(of: topic)
     }
 
     /// The requests for single topics that are open or granted, as this draft has left them.
-    private func liveRequests(in scope: AccessScope) throws -> [ApprovalRequest] {
+    func liveRequests(in scope: AccessScope) throws -> [ApprovalRequest] {
         try (grants(in: scope).map(\.request) + openRequests(in: scope).map(\.id))
             .compactMap { try find(ApprovalRequest.self, $0) }.filter { $0.isLive && $0.product == nil }
     }

@@ -46,6 +46,9 @@ public struct NoticeType: RawRepresentable, Codable, Hashable, Sendable, CustomS
         case .replied: "New reply"
         case .answerAccepted: "Answer accepted"
         case .postHidden: "Post hidden"
+        case .copyStopped: "Copy stopped"
+        case .erasureOrdered: "People are being erased"
+        case .erasureCertified: "Erasure certified"
         case .test: "Test"
         default: "Notice"
         }

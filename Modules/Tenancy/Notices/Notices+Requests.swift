@@ -33,12 +33,14 @@ extension ApprovalRequest {
         switch subject {
         case .access(let access): access.target
         case .topic(let topic, _): topic.name
+        case .copy(let copy): copy.topic
         }
     }
 
     public var noticeKey: String { "request/\(id)" }
 
     fileprivate var wish: String {
+        if let copy { return "a copy of \(topicName) in \(copy.route.place)" }
         guard let access else { return "the topic \(topicName) as an exception to the policies" }
         return
             "\(access.application) to \(access.operation.rawValue) \(product == nil ? "" : "the product ")\(topicName)"

@@ -13,6 +13,7 @@ extension Draft {
         baseline: Retirement.Baseline, by account: Account
     ) throws -> Retirement {
         let topic = try ownedTopic(name, in: environment, for: account, as: .admin)
+        try requireNoMirror(topic, so: "it cannot be retired by itself")
         try schedule.check()
         guard topic.state == .ready else { throw TenancyRefusal.conflict("topic '\(name)' is being changed") }
         // Rules that an earlier retirement has yet to remove would pass for the operator's, and stay for ever.

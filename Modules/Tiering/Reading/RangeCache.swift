@@ -33,6 +33,8 @@ public struct RangeCache: Sendable {
         var hasConsumer = false
         /// Whether a consumer has read past the range, or the search that needed it has got it.
         var isSpent = false
+        /// Whether the range was forgotten while it was being loaded, so that no reader may get it.
+        var isForgotten = false
 
         var byteCount: Int { RangeCache.cost(of: load.range) }
     }
@@ -175,6 +177,7 @@ public struct RangeCache: Sendable {
 
     public mutating func loaded(_ load: Load, _ batches: VerifiedBatches, at now: Instant) {
         let index = index(of: load)
+        guard !slots(of: load.partition)[index].isForgotten else { return remove(load) }
         partitions[load.partition]?.slots[index].offsets = batches.offsets
         partitions[load.partition]?.slots[index].content = (batches, now)
         arrived.append(load)
@@ -186,6 +189,14 @@ public struct RangeCache: Sendable {
     public mutating func dropReplaced(at offset: Offset, of id: PartitionID, by piece: PieceEntry) {
         for slot in slots(of: id) where slot.content != nil && slot.offsets.contains(offset) {
             if slot.load.range.piece.name != piece.name { remove(slot.load) }
+        }
+    }
+
+    /// Drops all ranges of these topics, including those that are yet to arrive.
+    public mutating func forget(_ topics: Set<TopicID>) {
+        for id in partitions.keys.sorted() where topics.contains(id.topic) {
+            for slot in slots(of: id) where slot.content != nil { remove(slot.load) }
+            for index in slots(of: id).indices { partitions[id]?.slots[index].isForgotten = true }
         }
     }
 

@@ -38,17 +38,26 @@ extension SharedBytes {
     /// - Returns: nil if the file is too short or cannot be read.
     init?(ofFile descriptor: Int32, at position: Int64, count: Int) {
         var done = 0
-        let bytes = unsafe SharedBytes(count: count) { target in
-            while done < count {
-                // Proof: `done` < `count`, which is the size of `target`.
-                let rest = unsafe UnsafeMutableRawBufferPointer(rebasing: target[done...])
-                let got = unsafe pread(descriptor, rest.baseAddress, rest.count, off_t(position) + off_t(done))
-                if got < 0, errno == EINTR { continue }
-                guard got > 0 else { return }
-                done += got
-            }
-        }
+        let bytes = unsafe SharedBytes(count: count) { done = unsafe $0.fill(fromFile: descriptor, at: position) }
         guard done == count else { return nil }
         self = bytes
+    }
+}
+
+extension UnsafeMutableRawBufferPointer {
+    /// Fills this memory with a file's bytes from `position` on.
+    ///
+    /// - Returns: The number of bytes read, which is less than `count` if the file is too short or cannot be read.
+    func fill(fromFile descriptor: Int32, at position: Int64) -> Int {
+        var done = 0
+        while done < count {
+            // Proof: `done` < `count`, which is the size of this memory.
+            let rest = unsafe UnsafeMutableRawBufferPointer(rebasing: self[done...])
+            let got = unsafe pread(descriptor, rest.baseAddress, rest.count, off_t(position) + off_t(done))
+            if got < 0, errno == EINTR { continue }
+            guard got > 0 else { break }
+            done += got
+        }
+        return done
     }
 }

@@ -9,8 +9,6 @@ import Synchronization
 
 /// Turns accepted channels into `FrameConnection`s.
 final class FrameAcceptor: Sendable {
-    private static let lastID = Atomic<UInt64>(0)
-
     let loops: [ShardLoop]
     let ledger: ConnectionLedger
     let tls: TLSContext?
@@ -30,19 +28,11 @@ final class FrameAcceptor: Sendable {
     func setUp(_ channel: any Channel) throws {
         let loop = shardLoop(of: channel.eventLoop)
         let connection = FrameConnection(
-            id: ConnectionID(Self.lastID.add(1, ordering: .relaxed).newValue), loop: loop,
+            id: .next(), loop: loop,
             peer: NetworkAddress(channel.remoteAddress) ?? .unknown,
             local: NetworkAddress(channel.localAddress) ?? .unknown, ledger: ledger)
         let receiver = FrameReceiver(loop: loop)
-        if let tls {
-            // Encrypted and decrypted bytes need separate buffers, so the socket gets its own receiver.
-            try channel.syncOptions?.setOption(.recvAllocator, value: FrameReceiver(loop: loop))
-            let handler = TLSHandler(tls, role: .server, receiver: receiver)
-            connection.tls = handler
-            try channel.pipeline.syncOperations.addHandler(handler)
-        } else {
-            try channel.syncOptions?.setOption(.recvAllocator, value: receiver)
-        }
+        try connection.attach(to: channel, receiver, tls: tls, role: .server)
         let handler = FrameChannelHandler(connection: connection, receiver: receiver, makeHandler: makeHandler)
         try channel.pipeline.syncOperations.addHandler(handler)
     }
@@ -52,6 +42,24 @@ final class FrameAcceptor: Sendable {
             preconditionFailure("a channel runs on none of the \(loops.count) loops of its group")
         }
         return loop
+    }
+}
+
+extension ConnectionID {
+    private static let last = Atomic<UInt64>(0)
+
+    static func next() -> ConnectionID { ConnectionID(last.add(1, ordering: .relaxed).newValue) }
+}
+
+extension FrameConnection {
+    /// Has `channel` deliver its bytes in the buffers of `receiver`, through TLS if there is a context.
+    func attach(to channel: any Channel, _ receiver: FrameReceiver, tls context: TLSContext?, role: TLSRole) throws {
+        // Encrypted and decrypted bytes need separate buffers, so with TLS the socket gets its own receiver.
+        try channel.syncOptions?.setOption(.recvAllocator, value: context == nil ? receiver : FrameReceiver(loop: loop))
+        guard let context else { return }
+        let handler = TLSHandler(context, role: role, receiver: receiver)
+        tls = handler
+        try channel.pipeline.syncOperations.addHandler(handler)
     }
 }
 

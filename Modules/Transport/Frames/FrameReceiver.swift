@@ -16,6 +16,9 @@ final class FrameReceiver: RecvByteBufferAllocator, @unchecked Sendable {
     static let firstReadByteCount = 512
 
     let loop: ShardLoop
+    /// Whether a size prefix reserves the whole frame's memory, so that no byte moves after the first read. That is
+    /// for the answers of a server that this end has chosen.
+    private let trustsSizes: Bool
     private var isFirstRead = true
     private var partial: ByteBuffer?
     /// The size of the partial frame, prefix included; 4 while the prefix itself is incomplete.
@@ -27,7 +30,7 @@ final class FrameReceiver: RecvByteBufferAllocator, @unchecked Sendable {
     /// Whether a read dropped the partial frame's buffer by returning nothing. The stream is unusable after that.
     private(set) var hasLostBytes = false
 
-    init(loop: ShardLoop) { self.loop = loop }
+    init(loop: ShardLoop, trustsSizes: Bool = false) { (self.loop, self.trustsSizes) = (loop, trustsSizes) }
 
     func buffer(allocator: ByteBufferAllocator) -> ByteBuffer {
         if hasLentPartial { hasLostBytes = true }
@@ -54,6 +57,12 @@ final class FrameReceiver: RecvByteBufferAllocator, @unchecked Sendable {
     /// Records that NIO has returned the buffer. The handler now owns its bytes.
     func readCompleted() { hasLentPartial = false }
 
+    /// Takes back the result of `buffer(allocator:)` after a read that added nothing to it.
+    func takeBack(_ buffer: consuming ByteBuffer) {
+        if hasLentPartial { partial = consume buffer } else { loop.receiveBuffers.give(buffer) }
+        hasLentPartial = false
+    }
+
     /// Keeps the beginning of a frame of `frameByteCount` bytes until the next read.
     func holdPartialFrame(_ buffer: consuming ByteBuffer, frameByteCount: Int) {
         partial = consume buffer
@@ -65,7 +74,7 @@ final class FrameReceiver: RecvByteBufferAllocator, @unchecked Sendable {
         let arrived = buffer.readableBytes
         let missing = frameByteCount - arrived
         precondition(missing > 0, "\(arrived) bytes of a frame of \(frameByteCount) are complete")
-        let room = min(missing, max(4 * arrived, Self.readByteCountMax))
+        let room = trustsSizes ? missing : min(missing, max(4 * arrived, Self.readByteCountMax))
         let isReady = buffer.modifyIfUniquelyOwned { buffer in
             if buffer.writableBytes >= room { return true }
             guard buffer.capacity >= arrived + room else { return false }

@@ -13,7 +13,7 @@ public final class RPCServer: Sendable {
     /// Where it listens; the real port when 0 was asked for.
     public let address: NetworkAddress
     private let channel: any Channel
-    private let loops: [ShardLoop]
+    let loops: [ShardLoop]
     private let ledger: ConnectionLedger
     private let connections: RPCServerConnections
 
@@ -67,6 +67,9 @@ public final class RPCServer: Sendable {
             throw ListenerFault(error, at: reserved.address)
         }
     }
+
+    var service: RPCService { connections.service }
+    var security: RPCServerSecurity { connections.security }
 
     /// Connections open now. Callable from anywhere.
     public var connectionCount: Int { ledger.openCount }
@@ -138,8 +141,8 @@ extension RecvByteBufferAllocator where Self == AdaptiveRecvByteBufferAllocator 
 /// The connections of a server, by loop.
 final class RPCServerConnections: Sendable {
     private let loops: [ShardLoop]
-    private let service: RPCService
-    private let security: RPCServerSecurity
+    let service: RPCService
+    let security: RPCServerSecurity
     private let makeConnection: @Sendable (Instant) -> RPCConnection
     private let links: [LoopLinks]
 

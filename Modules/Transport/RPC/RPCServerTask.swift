@@ -16,6 +16,11 @@ public struct RPCContext: Sendable {
     /// When the caller stops waiting; pass it on to whatever the handler waits for.
     public let deadline: Instant
 
+    /// The context of a call that came by another way than an RPC connection.
+    init(of client: ClientIdentity, deadline: Instant) {
+        (peer, self.client, featureLevel, self.deadline) = (Hello(), client, .first, deadline)
+    }
+
     init(_ call: RPCCall) {
         peer = call.peer
         client = call.client
@@ -30,15 +35,16 @@ enum RPCServerTask {
     ///
     /// The task of an abandoned call counts until it ends. A connection's own limit forgets such a call at once, so
     /// callers could otherwise abandon calls faster than handlers notice.
-    private static let countMax = 1_000
+    static let countMax = 1_000
+    static let overloaded = RPCError(
+        .overloaded, "\(countMax) calls are worked on already", remedy: "Try again in a moment.")
 
     static func run<Response: Message>(
         _ call: RPCCall, _ body: @escaping @Sendable (RPCInbox) async throws -> Response
     ) {
         let loop = call.loop
         guard loop.handlerTaskCount.load(ordering: .relaxed) < countMax else {
-            return call.fail(
-                RPCError(.overloaded, "\(countMax) calls are worked on already", remedy: "Try again in a moment."))
+            return call.fail(overloaded)
         }
         loop.handlerTaskCount.add(1, ordering: .relaxed)
         let inbox = RPCInbox { call.taken($0) }

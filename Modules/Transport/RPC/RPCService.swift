@@ -14,6 +14,8 @@ public struct RPCService: Sendable {
     typealias Handler = @Sendable (RPCCall) -> Void
 
     private(set) var handlers: [MethodID: (handler: Handler, method: MethodDescriptor)] = [:]
+    /// The `async` handlers of unary methods, which need no connection.
+    private(set) var unary: [MethodID: @Sendable (Payload, RPCContext) async throws -> Payload] = [:]
     /// The methods that have a handler.
     public var methods: [MethodDescriptor] { handlers.values.map(\.method).sorted { $0.id < $1.id } }
 
@@ -39,19 +41,19 @@ public struct RPCService: Sendable {
         _ body: @escaping @Sendable (Request, RPCContext) async throws -> Response
     ) {
         let afterChange = method.descriptor.isMutating ? afterChange : nil
-        raw(method) { call in
-            RPCServerTask.run(call) { _ in
-                let (request, context): (Request, RPCContext) = (try call.decodedRequest(), RPCContext(call))
-                guard let afterChange else { return try await body(request, context) }
-                let result: Result<Response, any Error>
-                do { result = .success(try await body(request, context)) } catch { result = .failure(error) }
-                await afterChange(
-                    RPCChange(
-                        method: method.descriptor, client: context.client, request: request,
-                        result: result.map { $0 as any Message }.mapError { RPCError(endingCall: $0) }))
-                return try result.get()
-            }
+        let answer: @Sendable (Payload, RPCContext) async throws -> Response = { payload, context in
+            let request: Request = try payload.decodedRequest()
+            guard let afterChange else { return try await body(request, context) }
+            let result: Result<Response, any Error>
+            do { result = .success(try await body(request, context)) } catch { result = .failure(error) }
+            await afterChange(
+                RPCChange(
+                    method: method.descriptor, client: context.client, request: request,
+                    result: result.map { $0 as any Message }.mapError { RPCError(endingCall: $0) }))
+            return try result.get()
         }
+        raw(method) { call in RPCServerTask.run(call) { _ in try await answer(call.request, RPCContext(call)) } }
+        unary[method.id] = { Payload(try await answer($0, $1)) }
     }
 
     /// One request, items to the caller, one response.
@@ -62,7 +64,7 @@ public struct RPCService: Sendable {
     ) {
         raw(method) { call in
             RPCServerTask.run(call) { _ in
-                try await body(try call.decodedRequest(), RPCItemWriter(call), RPCContext(call))
+                try await body(try call.request.decodedRequest(), RPCItemWriter(call), RPCContext(call))
             }
         }
     }
@@ -75,7 +77,7 @@ public struct RPCService: Sendable {
     ) {
         raw(method) { call in
             RPCServerTask.run(call) { inbox in
-                try await body(try call.decodedRequest(), RPCItems(inbox), RPCContext(call))
+                try await body(try call.request.decodedRequest(), RPCItems(inbox), RPCContext(call))
             }
         }
     }
@@ -90,7 +92,7 @@ public struct RPCService: Sendable {
         raw(method) { call in
             RPCServerTask.run(call) { inbox in
                 try await body(
-                    try call.decodedRequest(), RPCItems(inbox), RPCItemWriter(call), RPCContext(call))
+                    try call.request.decodedRequest(), RPCItems(inbox), RPCItemWriter(call), RPCContext(call))
             }
         }
     }
@@ -104,10 +106,10 @@ public struct RPCChange: Sendable {
     public let result: Result<any Message, RPCError>
 }
 
-extension RPCCall {
+extension Payload {
     fileprivate func decodedRequest<Request: Message>() throws(RPCError) -> Request {
         do throws(DecodeError) {
-            return try request.decoded()
+            return try decoded()
         } catch {
             throw RPCError(.invalidRequest, "the \(Request.name) does not decode: \(error)")
         }

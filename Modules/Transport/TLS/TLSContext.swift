@@ -65,7 +65,7 @@ public final class TLSContext: Sendable {
     private var files: TLSFiles { state.withLock { $0.files } }
 
     func makeSession(_ role: TLSRole) -> TLSSession {
-        TLSSession(files, role: role, clientCertificates: settings.clientCertificates)
+        TLSSession(files, role: role, settings: settings)
     }
 
     /// Reads the files again while they differ from those in use. Unusable files can become usable without a change:

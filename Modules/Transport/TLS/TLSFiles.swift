@@ -22,18 +22,22 @@ internal import Certificates
             unsafe SSL_CTX_set_ciphersuites(context, suites.current) == 1
             && SSL_CTX_set_cipher_list(context, suites.older) == 1
         precondition(isUsable, "OpenSSL lacks \(suites.current), \(suites.older): \(OpenSSLErrors.take())")
-        if let path = settings.certificatePath { try prove(by: path, keyPath: settings.keyPath ?? path, settings) }
+        if let chain = try PEM(settings.certificatePath, or: settings.inline.certificate, "certificate") {
+            try prove(by: chain, key: try PEM(settings.keyPath, or: settings.inline.key, "key") ?? chain, settings)
+        }
         try trust(settings)
         if let path = settings.revocationPath { try revoke(path) }
     }
 
     deinit { unsafe SSL_CTX_free(context) }
 
-    private func prove(by path: String, keyPath: String, _ settings: TLSSettings) throws(TLSFault) {
-        guard unsafe try Self.load(path, { unsafe myelin_tls_use_chain(context, $0) }) == 1 else {
+    private func prove(by chain: PEM, key: PEM, _ settings: TLSSettings) throws(TLSFault) {
+        let (path, keyPath) = (chain.name, key.name)
+        guard unsafe OpenSSLText.read(chain.text, { unsafe myelin_tls_use_chain(context, $0) }) == 1 else {
             throw .noCertificate(path: path)
         }
-        switch unsafe try Self.load(keyPath, { unsafe myelin_tls_use_key(context, $0, settings.keyPassword ?? "") }) {
+        switch unsafe OpenSSLText.read(key.text, { unsafe myelin_tls_use_key(context, $0, settings.keyPassword ?? "") })
+        {
         case 0: throw .noKey(path: keyPath)
         case -1: throw .keyOfAnother(keyPath: keyPath, certificatePath: path)
         default: break
@@ -50,14 +54,14 @@ internal import Certificates
 
     private func trust(_ settings: TLSSettings) throws(TLSFault) {
         defer { ERR_clear_error() }
-        guard let path = settings.trustPath else {
+        guard let authorities = try PEM(settings.trustPath, or: settings.inline.trust, "list of authorities") else {
             // The system's public authorities must not be trusted to identify clients.
             guard settings.clientCertificates == .none else { throw .noAuthority }
             unsafe SSL_CTX_set_default_verify_paths(context)
             return
         }
-        guard unsafe try Self.load(path, { unsafe myelin_tls_trust(context, $0) }) == 1 else {
-            throw .noCertificate(path: path)
+        guard unsafe OpenSSLText.read(authorities.text, { unsafe myelin_tls_trust(context, $0) }) == 1 else {
+            throw .noCertificate(path: authorities.name)
         }
         let isTrusted = unsafe myelin_tls_trust_intermediates(SSL_CTX_get_cert_store(context)) == 1
         precondition(isTrusted, "OpenSSL has no memory")
@@ -65,7 +69,8 @@ internal import Certificates
 
     private func revoke(_ path: String) throws(TLSFault) {
         let store = unsafe SSL_CTX_get_cert_store(context)
-        guard unsafe try Self.load(path, { unsafe myelin_tls_add_revocations(store, $0) }) == 1 else {
+        guard unsafe OpenSSLText.read(try PEMFile.read(path), { unsafe myelin_tls_add_revocations(store, $0) }) == 1
+        else {
             throw .noRevocationList(path: path)
         }
         unsafe myelin_tls_check_revocation(store)
@@ -83,10 +88,22 @@ internal import Certificates
                 && X509_CRL_get0_by_cert(list, &entry, certificate) == 1
         }
     }
+}
 
-    /// Lends `use` a `BIO` with the file's text, and returns its result.
-    private static func load(_ path: String, _ use: (OpaquePointer) -> Int32) throws(TLSFault) -> Int32 {
-        unsafe OpenSSLText.read(try PEMFile.read(path), use)
+/// PEM text, and the name that errors give it.
+private struct PEM {
+    let name: String
+    let text: String
+
+    /// The inline text if there is one, else the file's; nil if there is neither.
+    init?(_ path: String?, or inline: String?, _ noun: String) throws(TLSFault) {
+        if let inline {
+            (name, text) = ("the inline \(noun)", inline)
+        } else if let path {
+            (name, text) = (path, try PEMFile.read(path))
+        } else {
+            return nil
+        }
     }
 }
 

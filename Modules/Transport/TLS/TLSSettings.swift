@@ -7,6 +7,13 @@ public struct TLSSettings: Hashable, Sendable {
         case none, requested, required
     }
 
+    /// PEM text that takes the place of a file.
+    public struct Inline: Hashable, Sendable {
+        public var certificate: String?
+        public var key: String?
+        public var trust: String?
+    }
+
     /// The file with this end's certificate, the intermediate certificates and usually the key; nil for a client
     /// without a certificate.
     public var certificatePath: String?
@@ -17,6 +24,9 @@ public struct TLSSettings: Hashable, Sendable {
     public var trustPath: String?
     /// Revocation lists of the trusted authorities.
     public var revocationPath: String?
+    public var inline = Inline()
+    /// Whether a client demands that the server's certificate names the host that it has connected to.
+    public var checksServerName = true
     /// Whether a server asks its clients for a certificate.
     public var clientCertificates = ClientCertificates.none
     /// `TLSv1.2`, `TLSv1.3`.

@@ -17,7 +17,9 @@ public struct LineageEdge: Hashable, Sendable {
 
     /// Whether the user stands for one program. Any number of unrelated clients may be anonymous or unknown, so what
     /// they read says nothing about what they write.
-    public var isOneApplication: Bool { !principal.isEmpty && principal != "ANONYMOUS" }
+    public var isOneApplication: Bool { !principal.isEmpty && principal != "ANONYMOUS" && link == nil }
+    /// The link that has written the records into a mirror; nil for a user.
+    public var link: String? { principal.link }
 
     /// What went over this edge in the given flows.
     public func traffic(in flows: [Flow]) -> Traffic {

@@ -50,13 +50,16 @@ private enum Caller: String, CaseIterable {
 }
 
 /// Methods that tell a client only what it may see.
-private let everybody: Set = ["ConfigList", "GroupList", "Registry", "TransactionList"]
+private let everybody: Set = [
+    "ConfigList", "CopyAnnounce", "GroupList", "Registry", "SuccessionList", "TransactionList",
+    "ErasureCertificate", "ErasureConfirm", "ErasureOrders",
+]
 
 /// Methods that need something of the topics, groups and transactional ids that a request names. All others are about the cluster.
 private let aboutResources: Set = [
     "TopicList", "TopicDescribe", "TopicCreate", "TopicAlter", "TopicDelete", "TopicTrim", "PartitionList",
     "GroupDescribe", "GroupLag", "GroupOffsetReset", "GroupDelete", "ConfigDescribe", "ConfigAlter", "ConfigExplain",
-    "TransactionDescribe", "TransactionAbort", "TierStatus", "TierFlush",
+    "TransactionDescribe", "TransactionAbort", "TierStatus", "TierFlush", "ErasureList", "ErasureStart",
 ]
 
 /// Gives every text of a request the name `orders`, every list an element, and asks for a rehearsal.

@@ -87,25 +87,13 @@ func writtenFolder(_ kind: Int) throws -> Folder {
         _ = try log.append(batch(number), epoch: LeaderEpoch(Int32(number / 8)), at: now)
         try log.writeStaged(on: disk)
         guard kind == 1, number == 15 else { continue }
-        try synchronize(&log, on: disk)
+        try log.synchronize(on: disk)
         _ = try log.writeCheckpoint(on: disk)
     }
     if kind == 3 {
-        try synchronize(&log, on: disk)
+        try log.synchronize(on: disk)
         try log.advanceLogStart(to: Offset(20), at: now, on: disk)
     }
     if kind >= 2 { try log.close(on: disk) }
     return try Folder(on: disk)
-}
-
-/// Synchronizes until nothing is missing, as a node does.
-func synchronize(_ log: inout PartitionLog, on disk: SimulatedDisk) throws {
-    var number: UInt64 = 1
-    while try log.beginSynchronize(on: disk, ticket: DiskTicket(number)) {
-        disk.flushSubmissions()
-        var completions: [DiskCompletion] = []
-        disk.takeCompletions(into: &completions)
-        for completion in completions { log.synchronizeCompleted(completion.ticket, fault: nil) }
-        number += 1
-    }
 }

@@ -97,7 +97,7 @@ func append(to log: inout PartitionLog, on disk: SimulatedDisk) throws -> Offset
         require(appended.baseOffset == start + Int64(2 * number), "\(appended) after \(start)")
         try log.writeStaged(on: disk)
     }
-    try synchronize(&log, on: disk)
+    try log.synchronize(on: disk)
     _ = try log.writeCheckpoint(on: disk)
     checkOffsets(log)
     require(log.durableOffset == start + 6, "durable \(log.durableOffset) after \(start + 6) was written")

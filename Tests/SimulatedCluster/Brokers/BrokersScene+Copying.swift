@@ -52,13 +52,4 @@ extension BrokersScene {
                 topic: $0.name, partition: OffsetsTopic.partition(of: group, count: Int32($0.partitions.count)))
         }
     }
-
-    func id(of partition: TopicPartition) -> PartitionID? {
-        image.topic(named: partition.topic).map { PartitionID(topic: $0.id, index: partition.partition) }
-    }
-
-    func leadingReplica(of partition: TopicPartition) -> Partition? {
-        guard let id = id(of: partition), let leader = image.partition(id)?.leader else { return nil }
-        return replica(id, at: leader)
-    }
 }

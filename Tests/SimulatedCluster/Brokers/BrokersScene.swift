@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import AdminFrontEnd
 import ClusterControl
 import Consensus
 import ControllerNode
 import Metadata
-import NodeRuntime
 import Primitives
 import RecordBatch
 import Replication
@@ -15,15 +13,11 @@ import Simulation
 import StorageEngine
 import WireProtocol
 
-#if canImport(Glibc)
-    import Glibc
-#endif
-
 /// Brokers and controllers as they run, and clients that produce, consume and run the `Workload`s in Kafka's protocol.
 ///
 /// Nothing of them is replaced but sockets, threads and the disk. So they are held to what their clients see, and to what
 /// their logs hold in the end.
-package final class BrokersScene: Scene, ControllerHost {
+package final class BrokersScene: Scene, BrokerHost {
     static let topic = "payments"
 
     package let world: World
@@ -32,10 +26,9 @@ package final class BrokersScene: Scene, ControllerHost {
     private let metadata: MetadataChecker
     private let durability: DurabilityChecker
     let ids: [NodeID]
-    private var brokerMachines: [Machine] = []
-    private var brokers: [NodeID: SimulatedBroker] = [:]
+    private(set) var brokerMachines: [Machine] = []
+    var brokers: [NodeID: SimulatedBroker] = [:]
     package var machines: [Machine] { quorum.machines + brokerMachines }
-    /// As of the newest publication of any controller.
     private(set) var image = MetadataImage()
     private var imageEnd = Offset.zero
 
@@ -69,7 +62,8 @@ package final class BrokersScene: Scene, ControllerHost {
     private var producerIDs: Set<ProducerID> = []
     private var audit: LogAudit?
 
-    var settings: BrokerSettings { quorum.settings }
+    var store: SimulatedStore? { tier?.store }
+    var source: LinkedCluster? { nil }
 
     package init(world: World, network: Network) {
         self.world = world
@@ -118,46 +112,8 @@ package final class BrokersScene: Scene, ControllerHost {
         if has(.transactions) { transactions = TransactionWorkload(scene: self) }
         if has(.queues) { queues = QueueWorkload(scene: self) }
         if tiers { tier = TierWorkload(scene: self) }
-        for id in ids { addMachine(id) }
+        brokerMachines = ids.map(makeMachine)
     }
-
-    func has(_ workload: Workload) -> Bool { world.options.workloads.contains(workload) }
-
-    private func addMachine(_ id: NodeID) {
-        let machine = Machine(world: world, network: network, address: address(id))
-        // A half written sector tells nobody that it is one: where a single replica had it, it would be damage for ever.
-        machine.disk.tearsSectors = false
-        machine.start = { [unowned self, unowned machine] process, disk in
-            do throws(DiskFault) {
-                let broker = try SimulatedBroker(process: process, disk: disk, id: id, scene: self)
-                brokers[id] = broker
-                machine.diskCompleted = { broker.diskCompleted() }
-                broker.begin()
-                mayCutPowerSoon(of: machine)
-            } catch { failed(process, error) }
-        }
-        brokerMachines.append(machine)
-    }
-
-    // MARK: Who is where
-
-    func address(_ id: NodeID) -> NodeAddress { NodeAddress(.broker, Int64(id.rawValue)) }
-
-    func broker(at address: NodeAddress) -> SimulatedBroker? {
-        guard let broker = brokers[NodeID(Int32(address.number))], broker.process.isAlive else { return nil }
-        return broker
-    }
-
-    func broker(at process: SimulatedProcess) -> SimulatedBroker? {
-        guard let broker = broker(at: process.address), broker.process === process else { return nil }
-        return broker
-    }
-
-    private func machine(of broker: SimulatedBroker) -> Machine { brokerMachines[Int(broker.id.rawValue) - 1] }
-
-    var running: [SimulatedBroker] { ids.compactMap { broker(at: address($0)) } }
-
-    func anyBroker() -> NodeID { world.streams.workload.pick(ids) }
 
     private var topicID: TopicID? { image.topic(named: Self.topic)?.id }
 
@@ -192,16 +148,6 @@ package final class BrokersScene: Scene, ControllerHost {
         metadata.decides(controller.process.address, in: term)
     }
 
-    /// Has the active controller do something, if there is one.
-    func submit<Command: ControllerCommand>(_ command: Command) -> Bool {
-        guard let leader = quorum.leader else { return false }
-        leader.process.run {
-            leader.controller.submit(command) { _ in }
-            leader.turn()
-        }
-        return true
-    }
-
     // MARK: Brokers
 
     /// After each round of a shard: what its replicas claim.
@@ -229,24 +175,7 @@ package final class BrokersScene: Scene, ControllerHost {
         world.check(producerIDs.insert(id).inserted, "a producer id is given once", "\(id)")
     }
 
-    /// The cluster does not take it; it is started again later.
-    func refused(_ broker: SimulatedBroker, _ reason: String) {
-        world.note("refused", broker.process.address)
-        machine(of: broker).kill()
-    }
-
-    func stopped(_ broker: SimulatedBroker) { machine(of: broker).kill() }
-
     func kill(_ id: NodeID) { brokerMachines[Int(id.rawValue) - 1].kill() }
-
-    func log(of process: SimulatedProcess) -> EventLog {
-        guard getenv("MYELIN_SIMULATION_LOG") != nil else { return .silent }
-        // One thread runs everything.
-        nonisolated(unsafe) let process = process
-        return EventLog { severity, text, _ in
-            print("\(Double(process.world.now / 1000) / 1e6) s \(process.address) \(severity): \(text)")
-        }
-    }
 
     // MARK: Work
 
@@ -288,14 +217,7 @@ package final class BrokersScene: Scene, ControllerHost {
     private func operate() {
         world.after(world.streams.process.span(.milliseconds(200), .seconds(2))) { [self] in
             if topicID == nil { createTopics() }
-            for broker in running where broker.shards.contains(where: \.needsRestart) {
-                world.note("restart", broker.process.address)
-                machine(of: broker).kill()
-            }
-            if world.has(.kill), world.streams.process.chance(1, in: 16) {
-                let broker = world.streams.process.pick(ids)
-                self.broker(at: address(broker))?.process.run { [self] in self.broker(at: address(broker))?.stop() }
-            }
+            restartBrokers()
             if isShortening, world.has(.shortenedFile), shorten() {
                 isShortening = false
                 world.tally[.shortenedFile] += 1
@@ -346,18 +268,6 @@ package final class BrokersScene: Scene, ControllerHost {
         }
     }
 
-    /// Aims a power cut at the short time in which a broker recovers from a crash or from a fault of its disk.
-    private func mayCutPowerSoon(of machine: Machine) {
-        guard world.has(.powerCut), let process = machine.process, world.streams.process.chance(1, in: 4) else {
-            return
-        }
-        world.after(world.streams.process.span(0, 4 * world.options.synchronizeTime)) { [self] in
-            guard process.isAlive, world.has(.powerCut) else { return }
-            world.tally[.powerCut] += 1
-            machine.cutPower()
-        }
-    }
-
     private func reassign() -> Bool {
         guard !partitions.isEmpty else { return false }
         let id = world.streams.workload.pick(partitions)
@@ -379,10 +289,6 @@ package final class BrokersScene: Scene, ControllerHost {
                 let ends = others.map { $0.flatMap { $0.log.damages.isEmpty ? $0.log.durableOffset : nil } ?? .zero }
                 return ends.min().map { (replica, $0) }
             }
-    }
-
-    func replica(_ id: PartitionID, at node: NodeID) -> Partition? {
-        broker(at: address(node))?.shards.lazy.compactMap { $0.partitions[id] }.first
     }
 
     /// Changes bytes of a closed segment on the platter, and has the cache forget them.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Metadata
 import Primitives
 import Shard
 import StorageEngine
@@ -14,7 +15,8 @@ final class DurabilityChecker {
     }
 
     private let world: World
-    private var promises: [Replica: (start: Offset, end: Offset, life: Int)] = [:]
+    private var promises: [Replica: (start: Offset, end: Offset, life: Int, epoch: LeaderEpoch)] = [:]
+    private var cuts: [PartitionID: [LogCut]] = [:]
     private var released: Set<Replica> = []
 
     init(world: World) { self.world = world }
@@ -24,11 +26,17 @@ final class DurabilityChecker {
         released.insert(Replica(node: node, partition: partition))
     }
 
+    /// A failback takes back what replicas have promised about the offsets from its cut on, in earlier epochs.
+    func allow(_ cut: LogCut, of partition: PartitionID) { cuts[partition, default: []].append(cut) }
+
     /// Call this after every round of the partition's shard.
     func observe(_ partition: Partition, at broker: SimulatedBroker) {
         let (replica, life) = (Replica(node: broker.id, partition: partition.id), broker.process.life)
         guard !released.contains(replica) else { return }
-        let promise = promises[replica] ?? (.zero, .zero, life)
+        var promise = promises[replica] ?? (.zero, .zero, life, .none)
+        for cut in cuts[partition.id] ?? [] where promise.epoch < cut.epoch {
+            (promise.start, promise.end) = (min(promise.start, cut.offset), min(promise.end, cut.offset))
+        }
         let start = partition.log.logStartOffset
         if promise.life != life {
             let end = partition.log.damages.map(\.offsets.lowerBound).min() ?? partition.log.writtenOffset
@@ -41,10 +49,10 @@ final class DurabilityChecker {
         }
         // A log that has failed while it began anew comes back empty, at its old start or at the new one.
         if case .failed = partition.log.state, start == partition.log.writtenOffset {
-            return promises[replica] = (promise.start, .zero, life)
+            return promises[replica] = (promise.start, .zero, life, promise.epoch)
         }
         // A truncation that the leader has ordered takes a part of the promise back.
         let end = min(max(promise.end, partition.log.durableOffset), partition.log.writtenOffset)
-        promises[replica] = (start, end, life)
+        promises[replica] = (start, end, life, partition.log.latestEpoch)
     }
 }

@@ -14,12 +14,12 @@ final class KafkaCaller {
     }
 
     private let process: SimulatedProcess
-    private unowned let scene: BrokersScene
+    private unowned let scene: any BrokerHost
     private var known: [Target: NodeID] = [:]
     private var sessions: [NodeID: KafkaSession] = [:]
     private var isWaiting = false
 
-    init(of process: SimulatedProcess, in scene: BrokersScene) {
+    init(of process: SimulatedProcess, in scene: any BrokerHost) {
         (self.process, self.scene) = (process, scene)
         process.ended = { [weak self, unowned process, weak network = scene.network] in
             self?.sessions = [:]

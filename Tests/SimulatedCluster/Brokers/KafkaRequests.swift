@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Groups
+import KafkaAdminProtocol
 import KafkaProtocol
 import Primitives
 import RecordBatch
 
-// The requests that several clients of the scene `brokers` send.
+// The requests that several clients of the scenes `brokers` and `links` send.
 
 extension MetadataRequest {
     init(topic name: String) {
@@ -47,6 +48,16 @@ extension FetchRequest {
         wanted.partitionMaxBytes = byteCountMax
         (topic.topic, topic.partitions) = (partition.topic, [wanted])
         (maxBytes, minBytes, maxWaitMs, topics) = (1 << 20, 1, 300, [topic])
+    }
+}
+
+extension DeleteRecordsRequest {
+    init(_ partition: TopicPartition, below offset: Offset) {
+        self.init()
+        var (topic, wanted) = (DeleteRecordsTopic(), DeleteRecordsPartition())
+        (wanted.partitionIndex, wanted.offset) = (partition.partition.rawValue, offset.rawValue)
+        (topic.name, topic.partitions) = (partition.topic, [wanted])
+        (topics, timeoutMs) = ([topic], 1_500)
     }
 }
 

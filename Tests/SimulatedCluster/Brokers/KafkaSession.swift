@@ -17,7 +17,7 @@ final class KafkaSession {
     /// The broker's end.
     private var stream: SimulatedClientStream?
 
-    init(from client: SimulatedProcess, to broker: NodeID, in scene: BrokersScene) {
+    init(from client: SimulatedProcess, to broker: NodeID, in scene: any BrokerHost) {
         self.client = client
         clientID = "\(client.address)"
         scene.network.connect(

@@ -29,14 +29,8 @@ final class KafkaTrimmer: PartitionClient {
         // One time in four it asks for less than before, which must change nothing.
         let lowest = world.streams.workload.chance(1, in: 4) ? 0 : Int(history.deletableEnd.rawValue)
         let target = Offset(Int64(world.streams.workload.number(in: lowest...max(lowest, Int(limit.rawValue)))))
-        var wanted = DeleteRecordsRequest.DeleteRecordsPartition()
-        (wanted.partitionIndex, wanted.offset) = (partition.partition.rawValue, target.rawValue)
-        var topic = DeleteRecordsRequest.DeleteRecordsTopic()
-        (topic.name, topic.partitions) = (partition.topic, [wanted])
-        var request = DeleteRecordsRequest()
-        (request.topics, request.timeoutMs) = ([topic], 1_500)
         history.willTrim(below: target)
-        ask(request, version: 2, of: leader) { [weak self] response in
+        ask(DeleteRecordsRequest(partition, below: target), version: 2, of: leader) { [weak self] response in
             guard let self, let result = response?.topics.first?.partitions.first, result.errorCode == 0 else { return }
             history.trimmed(below: target, start: Offset(result.lowWatermark), by: process.address)
         }

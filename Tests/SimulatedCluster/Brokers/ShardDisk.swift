@@ -74,6 +74,9 @@ final class ShardDisk: Disk {
     func submitSynchronize(_ file: FileID, ticket: DiskTicket) {
         disk.submitSynchronize(file, ticket: outer(ticket))
     }
+    func submitSynchronize(paths: [String], then file: FileID?, ticket: DiskTicket) {
+        disk.submitSynchronize(paths: paths, then: file, ticket: outer(ticket))
+    }
     func submitRead(_ file: FileID, at position: Int64, count: Int, ticket: DiskTicket) {
         disk.submitRead(file, at: position, count: count, ticket: outer(ticket))
     }

@@ -16,7 +16,7 @@ import WireProtocol
 /// One life of a broker: the shards that `myelin-broker` runs, with their way to the controllers, on one thread.
 final class SimulatedBroker {
     let process: SimulatedProcess
-    unowned let scene: BrokersScene
+    unowned let scene: any BrokerHost
     let id: NodeID
     private let disk: SimulatedDisk
     private let shared: SharedDisk
@@ -35,13 +35,13 @@ final class SimulatedBroker {
     /// Takes the data folder, as a node does at its start.
     ///
     /// - Throws: what the disk did.
-    init(process: SimulatedProcess, disk: SimulatedDisk, id: NodeID, scene: BrokersScene) throws(DiskFault) {
+    init(process: SimulatedProcess, disk: SimulatedDisk, id: NodeID, scene: any BrokerHost) throws(DiskFault) {
         (self.process, self.disk, self.id, self.scene) = (process, disk, id, scene)
         var entropy = process.world.streams.process.split()
         let folder: DataFolderIdentity
         do throws(DataFolderRefusal) {
             folder = try DataFolderIdentity(
-                opening: disk, node: id, cluster: ControllerQuorum.cluster, using: &entropy)
+                opening: disk, node: id, cluster: scene.quorum.cluster, using: &entropy)
         } catch {
             guard case .disk(let fault) = error else { preconditionFailure("\(error)") }
             throw fault
@@ -49,12 +49,12 @@ final class SimulatedBroker {
         let previous = try CleanShutdown.proof(on: disk)
         _ = try StorageEngine.Journal.replay(on: disk)
         let settings = scene.settings
-        let store = scene.tier.map {
+        let store = scene.store.map {
             NodeStore(
-                location: TierWorkload.location, worker: SimulatedStoreWorker(of: process, in: scene, to: $0.store))
+                location: TierWorkload.location, worker: SimulatedStoreWorker(of: process, in: scene, to: $0))
         }
         let identity = BrokerIdentity(
-            id: id, clusterID: ControllerQuorum.cluster.text, incarnation: .random(using: &entropy),
+            id: id, clusterID: scene.quorum.cluster.text, incarnation: .random(using: &entropy),
             rack: "rack\(id)", shardCount: scene.shardCount, dataDirectory: "simulated", hasAdvertisedListeners: true,
             settings: settings, stoppedInOrder: previous != nil, store: store)
         registration = RegisterBroker(
@@ -65,7 +65,9 @@ final class SimulatedBroker {
             ], rack: identity.rack, cluster: folder.clusterID, directory: folder.directory, previousEpoch: previous,
             store: store?.location)
         shared = SharedDisk(disk, shardCount: scene.shardCount)
-        let limits = BrokerLimits(settings)
+        var limits = BrokerLimits(settings)
+        // A scene has few partitions, and some of them should have to wait for their roll.
+        limits.rollCountMax = 1
         let kafka = KafkaService.Shared()
         lanes = shared.views.indices.map { ShardLane(self, index: $0) }
         for (index, view) in shared.views.enumerated() {
@@ -141,6 +143,7 @@ final class SimulatedBroker {
                 shard.replicator.links = SimulatedReplicaLinks(of: self, shard: index)
                 let peers = SimulatedPeers(of: self, shard: index)
                 (shard.repairer.reader, shard.peerCalls) = (peers, peers)
+                shard.mirrors.source = scene.source.map { SimulatedMirrorSource(of: self, shard: index, to: $0) }
             }
         }
         round(on: BrokerShard.controllerShard) { _ in client.start { [unowned self] in open() } }

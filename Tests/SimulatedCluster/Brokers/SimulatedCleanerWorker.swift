@@ -13,7 +13,7 @@ final class SimulatedCleanerWorker: CompactionWorker, @unchecked Sendable {
 
     init(of broker: SimulatedBroker, on disk: SimulatedDisk) { (self.broker, self.disk) = (broker, disk) }
 
-    func advance(_ job: CompactionJob, for shard: Int, then: @escaping @Sendable (BrokerShard, CompactionStep) -> Void)
+    func advance(_ job: any CleanerJob, for shard: Int, then: @escaping @Sendable (BrokerShard, CompactionStep) -> Void)
     {
         broker.process.after(broker.world.streams.process.span(.microseconds(10), .milliseconds(20))) { [self] in
             guard let step = job.step(on: disk) else { return advance(job, for: shard, then: then) }
@@ -21,7 +21,7 @@ final class SimulatedCleanerWorker: CompactionWorker, @unchecked Sendable {
         }
     }
 
-    func abandon(_ job: CompactionJob) { job.abandon(on: disk) }
+    func abandon(_ job: any CleanerJob) { job.abandon(on: disk) }
 
     /// The steps end with their process.
     func stop() {}

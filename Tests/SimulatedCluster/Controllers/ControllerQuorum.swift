@@ -9,10 +9,12 @@ import Simulation
 import StorageEngine
 
 /// What holds controllers to their promises.
-protocol ControllerHost: Scene {
+protocol ControllerHost: AnyObject {
     func published(_ image: MetadataImage, upTo end: Offset, by controller: SimulatedController)
     /// It takes itself for the one that decides.
     func decides(_ controller: SimulatedController, in term: Term)
+    /// Ends a process whose disk has failed.
+    func failed(_ process: SimulatedProcess, _ fault: DiskFault)
 }
 
 /// The controllers of a cluster as they run, each on a machine of its own, some of them not in the quorum yet.
@@ -27,15 +29,18 @@ final class ControllerQuorum {
     private let initial: VoterSet
     private var directories: [IncarnationID] = []
     private var controllers: [NodeID: SimulatedController] = [:]
-    static let cluster = ClusterID("simulated")!
+    let cluster: ClusterID
 
+    /// - Parameter firstID: Nodes of two clusters share one network, so their ids must differ.
     init(
-        world: World, network: Network, voterCount: Int, spareCount: Int, flags: [String: String], limits: RaftLimits
+        world: World, network: Network, voterCount: Int, spareCount: Int, flags: [String: String], limits: RaftLimits,
+        cluster: ClusterID = ClusterID("simulated")!, firstID: Int32 = 1
     ) {
+        self.cluster = cluster
         self.world = world
         self.network = network
         self.limits = limits
-        ids = (1...Int32(voterCount + spareCount)).map { NodeID($0) }
+        ids = (firstID..<firstID + Int32(voterCount + spareCount)).map { NodeID($0) }
         var layers = SettingLayers()
         layers.flags = flags
         do throws(SettingError) { settings = try BrokerSettings(layers) } catch { preconditionFailure("\(error)") }
@@ -76,7 +81,7 @@ final class ControllerQuorum {
     private func member(_ id: NodeID) -> QuorumMember {
         QuorumMember(
             id: id, directory: directories[ids.firstIndex(of: id)!], host: "controller", port: UInt16(id.rawValue),
-            cluster: Self.cluster)
+            cluster: cluster)
     }
 
     private func voter(_ id: NodeID) -> Voter {

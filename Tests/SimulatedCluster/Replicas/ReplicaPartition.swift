@@ -370,7 +370,7 @@ final class ReplicaPartition {
         }
         guard ticket == nil, log.needsSynchronize else { return }
         let next = broker.nextTicket()
-        if try log.beginSynchronize(on: disk, ticket: next) { ticket = next }
+        if log.beginSynchronize(on: disk, ticket: next) { ticket = next }
     }
 
     private func settleStaged(throw fault: LogFault?) {

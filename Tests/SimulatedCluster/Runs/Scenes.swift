@@ -6,6 +6,7 @@ extension SwarmOptions.Scene {
         case .quorum: QuorumScene(world: world, network: network)
         case .controllers: ControllersScene(world: world, network: network)
         case .brokers: BrokersScene(world: world, network: network)
+        case .links: LinksScene(world: world, network: network)
         case .replicas, .transactions, .groups: ReplicaScene(world: world, network: network)
         }
     }

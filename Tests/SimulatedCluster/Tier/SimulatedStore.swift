@@ -118,10 +118,10 @@ extension StoreRequest {
 final class SimulatedStoreWorker: StoreWorker, @unchecked Sendable {
     // Proof of @unchecked: one thread runs everything.
     private let process: SimulatedProcess
-    private unowned let scene: BrokersScene
+    private unowned let scene: any BrokerHost
     private let store: SimulatedStore
 
-    init(of process: SimulatedProcess, in scene: BrokersScene, to store: SimulatedStore) {
+    init(of process: SimulatedProcess, in scene: any BrokerHost, to store: SimulatedStore) {
         (self.process, self.scene, self.store) = (process, scene, store)
     }
 

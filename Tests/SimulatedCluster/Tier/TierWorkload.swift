@@ -11,7 +11,7 @@ import Tiering
 /// Tiers the topics of the scene `brokers` with tiny pieces and local limits, and switches their tiers on and off.
 final class TierWorkload {
     static let location = "simulated"
-    private static let isOn = "remote.storage.enable"
+    static let isOn = "remote.storage.enable"
 
     private unowned let scene: BrokersScene
     let store: SimulatedStore
@@ -34,7 +34,12 @@ final class TierWorkload {
         archive = Archive(scene: scene)
         // Brokers wait by the wall clock for the late uploads of a tier that was switched off.
         switchesOff = world.streams.store.chance(2, in: 3) && !world.options.faults.contains(.wallClockJump)
-        settings = [
+        settings = Self.drawSettings(in: world)
+    }
+
+    /// A topic's settings for its tier, without the switch.
+    static func drawSettings(in world: World) -> [NewTopic.Config] {
+        [
             world.streams.store.pick([
                 .init(name: "local.retention.bytes", value: "1"), .init(name: "local.retention.bytes", value: "8000"),
                 .init(name: "local.retention.ms", value: "1000"),

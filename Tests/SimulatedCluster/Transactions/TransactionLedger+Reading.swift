@@ -4,8 +4,7 @@ import Primitives
 import RecordBatch
 
 extension TransactionLedger {
-    /// Takes the batches of a `read_committed` fetch as clients do: an aborted transaction begins with its first offset
-    /// and ends with its marker.
+    /// Takes the batches of a `read_committed` fetch.
     ///
     /// - Parameters:
     ///   - start: The reader has had the batches before it already.
@@ -15,21 +14,12 @@ extension TransactionLedger {
         _ bytes: SharedBytes, aborted: [(firstOffset: Offset, producer: ProducerID)], showingFrom start: Offset = .zero,
         observe: (BatchHeader, _ isVisible: Bool) -> Void
     ) -> Offset {
-        var coming = aborted.sorted { $0 < $1 }[...]
-        var passedOver: Set<ProducerID> = []
+        var filter = AbortFilter(aborted)
         var (batches, end) = (Batches(bytes), Offset.zero)
         do {
             while let batch = try batches.next() {
-                let header = batch.header
-                while let first = coming.first, first.firstOffset < header.nextOffset {
-                    passedOver.insert(first.producer)
-                    coming.removeFirst()
-                }
-                if header.isControl {
-                    let isAbort = EndTransactionMarker(batch)?.outcome == .aborted
-                    if isAbort { passedOver.remove(header.producerID) }
-                } else if !header.isEmpty {
-                    let isVisible = !header.isTransactional || !passedOver.contains(header.producerID)
+                let (header, isVisible) = (batch.header, filter.shows(batch))
+                if !header.isControl, !header.isEmpty {
                     observe(header, isVisible)
                     if isVisible, header.baseOffset >= start { try show(batch) }
                 }

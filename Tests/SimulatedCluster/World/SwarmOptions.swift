@@ -18,6 +18,8 @@ package struct SwarmOptions: Sendable {
         /// Brokers and controllers as they run: shards, links and repairs around the cores, with clients that speak Kafka's
         /// protocol.
         case brokers
+        /// Two such clusters. One mirrors a topic of the other and takes it over, and the other fails back.
+        case links
     }
 
     package var scene: Scene
@@ -34,12 +36,12 @@ package struct SwarmOptions: Sendable {
     package var synchronizeTime: Nanoseconds
     /// Lost messages of 1000, where `loss` is on.
     package var lostOf1000: Int
-    /// Used by the scene `brokers` only.
+    /// Used by the scenes `brokers` and `links` only.
     package var workloads: Set<Workload>
 
     package init(seed: UInt64, scene: Scene? = nil, without excluded: Set<Fault> = []) {
         var entropy = Entropy(seed: seed ^ 0x6f70_7469_6f6e_73)
-        let drawn = entropy.pick(Scene.allCases)
+        let drawn = entropy.pick(Scene.allCases.filter { $0 != .links })
         self.scene = scene ?? drawn
         // Each is off in a third of the runs, except in one run of eight that has them all.
         let hasAll = entropy.chance(1, in: 8)
@@ -57,9 +59,16 @@ package struct SwarmOptions: Sendable {
         if on.contains(.shortenedFile), !on.contains(.reassignment) {
             workloads.subtract([.compaction, .trimming, .tier])
         }
-        guard self.scene == .brokers, workloads.contains(.tier) else { return }
+        if self.scene == .links {
+            // The story takes about half a minute, and needs both clusters to work for seconds at a time.
+            (disturbed, faultInterval) = (disturbed / 2, max(faultInterval, .seconds(3)))
+            (voterCount, brokerCount) = (min(3, voterCount), 3)
+            workloads.formIntersection([.compaction, .trimming, .tier])
+        }
+        guard self.scene == .brokers || self.scene == .links, workloads.contains(.tier) else { return }
         // A tier grows only while the cluster works for seconds at a time, which makes a second of the run dearer.
-        (disturbed, faultInterval) = (disturbed / 2, max(2 * faultInterval, .seconds(6)))
+        if self.scene == .brokers { disturbed /= 2 }
+        faultInterval = max(2 * faultInterval, .seconds(6))
         faults.formUnion(Set(Fault.ofStore.filter { _ in entropy.chance(2, in: 3) || hasAll }).subtracting(excluded))
     }
 }

@@ -13,7 +13,7 @@ package enum Workload: String, CaseIterable, Sendable {
 /// Something that a workload is meant to reach. A batch of runs that hardly reaches it proves nothing about it.
 package enum Milestone: String, CaseIterable, Sendable {
     case segmentCompacted = "segments compacted"
-    // The others are counted only in the scene `brokers`, by what its clients see.
+    // The others are counted only in the scenes `brokers` and `links`.
     case transactionCommitted = "brokers: transactions committed"
     case abortedBatchSkipped = "brokers: aborted batches skipped"
     case offsetsCommitted = "brokers: offset commits"
@@ -31,6 +31,13 @@ package enum Milestone: String, CaseIterable, Sendable {
     case garbageCollected = "tier: uncommitted objects deleted"
     case tierSwitched = "tier: switched on or off"
     case uncleanLeaderBehindTier = "tier: leaders elected behind it"
+    case promoted = "links: promotions"
+    case failedOver = "links: failovers"
+    case sourceTransactionAborted = "links: open transactions aborted"
+    case producerIDReused = "links: producer ids used by both"
+    case tailSaved = "links: tails saved and cut"
+    case copiedAnew = "links: logs copied anew"
+    case divergenceNoticed = "links: other histories refused"
 
     /// How often a virtual hour of all scenes must reach it, far below what batches reach.
     package var floorPerHour: Int {
@@ -43,6 +50,9 @@ package enum Milestone: String, CaseIterable, Sendable {
         case .abortedReadFromTier, .tierCompacted, .tierTrimmed, .garbageCollected, .tierSwitched: 1
         // One tiered run in ten reaches it, which is too few for a floor.
         case .uncleanLeaderBehindTier: 0
+        case .failedOver, .producerIDReused, .tailSaved: 1
+        // A batch has only a few runs of `links`.
+        case .promoted, .sourceTransactionAborted, .copiedAnew, .divergenceNoticed: 0
         }
     }
 }

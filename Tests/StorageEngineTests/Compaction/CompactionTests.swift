@@ -73,7 +73,8 @@ struct CompactionTests {
     func lateSynchronize() throws {
         var fixture = try CompactionFixture(segmentByteCountMax: 10_000)
         for _ in 0..<5 { try fixture.put([("a", "old")]) }
-        #expect(try fixture.base.begin(7))
+        let began = fixture.base.begin(7)
+        #expect(began)
         try fixture.roll()
         // Maintenance waits for the disk, and so the segment may be compacted.
         try fixture.base.log.advanceLogStart(to: .zero, at: fixture.base.now, on: fixture.disk)

@@ -121,6 +121,21 @@ struct DiskConformanceTests {
         }
     }
 
+    @Test("synchronizes paths and then a file, and says which path it could not open", arguments: DiskKind.allCases)
+    func synchronizesPaths(kind: DiskKind) throws {
+        try kind.withDisk { disk in
+            try disk.createDirectory("d")
+            let file = try disk.open("d/f", .createNew)
+            disk.submitSynchronize(paths: ["d/f", "d", ""], then: nil, ticket: DiskTicket(1))
+            #expect(disk.completions(1)[1]?.isSynchronized == true)
+            disk.submitSynchronize(paths: ["d", "x"], then: file, ticket: DiskTicket(2))
+            // The file's own synchronize never began, so it has lost nothing.
+            try disk.synchronize(file)
+            let fault: DiskFault? = if case .failed(let fault)? = disk.completions(1)[2] { fault } else { nil }
+            #expect(fault == DiskFault(.open, target: "x", errno: ENOENT))
+        }
+    }
+
     // MARK: Bytes
 
     @Test("writes pieces one after the other, empty ones too", arguments: DiskKind.allCases)

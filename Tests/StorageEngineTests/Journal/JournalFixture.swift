@@ -67,7 +67,7 @@ struct JournalFixture {
                 journaledCount += 1
             } else if logs[number].needsSynchronize || logs[number].journalPosition.map(journal.isBehind) == true {
                 ticketCount += 1
-                _ = try logs[number].beginSynchronize(on: disk, ticket: DiskTicket(ticketCount))
+                _ = logs[number].beginSynchronize(on: disk, ticket: DiskTicket(ticketCount))
             }
         }
         try journal.submit(ticket: shared, on: disk)

@@ -10,11 +10,13 @@ import Testing
 struct JournalTests {
     private static let name = "shard-0.v1.journal"
 
-    /// Three logs that have each made their key with a first record.
+    /// Three logs that have each made their key with one record, and have the next in the journal.
     private func started(_ configuration: LogConfiguration = .init()) throws -> JournalFixture {
         let disk = SimulatedDisk(seed: 1, records: true)
         var fixture = JournalFixture(logCount: 3, journalByteCount: 256 << 10, configuration, on: disk)
         try fixture.open()
+        for number in 0..<3 { try fixture.write("key", to: number) }
+        try fixture.endRound()
         for number in 0..<3 {
             try fixture.write("first", to: number)
             try fixture.endRound()
@@ -34,15 +36,16 @@ struct JournalTests {
         for number in 0..<3 { try fixture.write("second of \(number)", to: number) }
         let before = fixture.disk.operationCounts
         try fixture.endRound()
-        #expect(fixture.promisedCounts == [2, 2, 2])
+        #expect(fixture.promisedCounts == [3, 3, 3])
         for kind in [DiskFault.Operation.write, .synchronize] {
             #expect(fixture.disk.operationCounts[kind] == before[kind].map { $0 + 1 })
         }
-        #expect(try fixture.disk.durableBytes(of: fixture.path(of: 1)).isEmpty)
+        let journaledByteCount = fixture.logs.reduce(0) { $0 + $1.unsynchronizedByteCount }
+        #expect(fixture.logs[1].unsynchronizedByteCount > fixture.logs[1].byteCount / 2)
 
         var next = try afterWorstPowerCut(fixture)
-        #expect(try next.open() == Int(fixture.logs.reduce(0) { $0 + $1.byteCount }))
-        for number in 0..<3 { #expect(try next.values(of: number) == ["first", "second of \(number)"]) }
+        #expect(try next.open() == Int(journaledByteCount))
+        for number in 0..<3 { #expect(try next.values(of: number) == ["key", "first", "second of \(number)"]) }
         #expect(try next.disk.list("") == ["orders-0", "orders-1", "orders-2"])
         #expect(try !next.disk.list("orders-0").contains { $0.hasSuffix(".key") })
     }
@@ -51,7 +54,7 @@ struct JournalTests {
     func growth() throws {
         var fixture = JournalFixture(logCount: 3, journalByteCount: 2 << 20, on: SimulatedDisk(seed: 1, records: true))
         try fixture.open()
-        for round in 0..<30 {
+        for round in 0..<33 {
             try fixture.write(String(repeating: "\(round % 10)", count: 18_000), to: round % 3)
             try fixture.endRound()
         }
@@ -67,8 +70,50 @@ struct JournalTests {
         var fixture = try started()
         try fixture.write(String(repeating: "x", count: 100 << 10), to: 0)
         try fixture.endRound()
-        #expect(fixture.journaledCount == 3 && fixture.promisedCounts[0] == 2)
+        #expect(fixture.journaledCount == 3 && fixture.promisedCounts[0] == 3)
         #expect(fixture.logs.map { $0.journalPosition == nil } == [true, false, false])
+    }
+
+    @Test("takes a larger append while other logs wait too, up to a limit")
+    func crowded() throws {
+        var fixture = JournalFixture(logCount: 1, journalByteCount: 8 << 20, on: SimulatedDisk(seed: 1))
+        try fixture.open()
+        try fixture.write(String(repeating: "x", count: 150 << 10), to: 0)
+        #expect([1, 2].map { fixture.journal.suits(fixture.logs[0], among: $0) } == [false, true])
+        try fixture.write(String(repeating: "x", count: 150 << 10), to: 0)
+        #expect(!fixture.journal.suits(fixture.logs[0], among: 1_000))
+    }
+
+    @Test("takes no entry of a log before its key is durable")
+    func keyFirst() throws {
+        var fixture = JournalFixture(logCount: 1, journalByteCount: 256 << 10, on: SimulatedDisk(seed: 1))
+        try fixture.open()
+        try fixture.write("first", to: 0)
+        fixture.disk.plan(.failure(errno: 24), at: 2, of: .open)
+        try fixture.endRound()
+        #expect(fixture.promisedCounts == [0] && fixture.logs[0].state == .open)
+        try fixture.endRound()
+        #expect(fixture.promisedCounts == [1] && fixture.journaledCount == 0)
+        try fixture.write("second", to: 0)
+        try fixture.endRound()
+        #expect(fixture.promisedCounts == [2] && fixture.journaledCount == 1)
+    }
+
+    @Test("doubles a ring that is too short for its logs, and restores from all of it", arguments: [1, 40])
+    func doubling(logCount: Int) throws {
+        let disk = SimulatedDisk(seed: 1)
+        var fixture = JournalFixture(logCount: logCount, journalByteCount: 4 << 20, on: disk)
+        fixture.journal = Journal(shard: 0, byteCount: 4 << 20, startingWith: 2 << 20, entropy: Entropy(seed: 7))
+        try fixture.open()
+        for round in 0..<1_100 {
+            try fixture.write("\(round)", to: round % logCount)
+            try fixture.endRound()
+        }
+        #expect(try (disk.durableBytes(of: Self.name).count > 2 << 20) == (logCount == 40))
+        disk.crash()
+        var next = JournalFixture(logCount: logCount, journalByteCount: 4 << 20, on: disk)
+        try next.open()
+        for number in 0..<logCount { #expect(try next.values(of: number) == fixture.written[number]) }
     }
 
     @Test("does not bring back what a truncation has dropped", arguments: [false, true])
@@ -78,17 +123,17 @@ struct JournalTests {
         try fixture.endRound()
         if isReset {
             // Nothing is left to truncate, but the file still has the bytes, and the reset reuses its name.
-            try fixture.logs[0].advanceLogStart(to: Offset(2), at: JournalFixture.now, on: fixture.disk)
+            try fixture.logs[0].advanceLogStart(to: Offset(3), at: JournalFixture.now, on: fixture.disk)
             try fixture.logs[0].resetDiscarding(to: .zero, on: fixture.disk)
         } else {
-            try fixture.truncate(0, to: 1)
+            try fixture.truncate(0, to: 2)
         }
         let large = String(repeating: "x", count: 100 << 10)
         try fixture.write(large, to: 0)
         try fixture.endRound()
         var next = try afterWorstPowerCut(fixture)
         try next.open()
-        #expect(try next.values(of: 0) == (isReset ? [large] : ["first", large]))
+        #expect(try next.values(of: 0) == (isReset ? [large] : ["key", "first", large]))
     }
 
     @Test("does not write into a compacted segment")
@@ -96,6 +141,8 @@ struct JournalTests {
         var fixture = try CompactionFixture()
         var journal = Journal(shard: 0, byteCount: 64 << 10, entropy: Entropy(seed: 1))
         try fixture.put([("a", "old")])
+        try #require(try !journal.add(&fixture.base.log, ticket: DiskTicket(98), on: fixture.disk))
+        fixture.base.synchronize()
         try fixture.put([("a", "new")])
         try #require(try journal.add(&fixture.base.log, ticket: DiskTicket(99), on: fixture.disk))
         try journal.submit(ticket: DiskTicket(99), on: fixture.disk)
@@ -131,11 +178,11 @@ struct JournalTests {
         try fixture.write("second", to: 0)
         fixture.disk.plan(.failure(errno: 5), of: .synchronize)
         try fixture.endRound()
-        #expect(fixture.promisedCounts[0] == 1 && fixture.logs[0].state == .open && fixture.logs[0].needsSynchronize)
+        #expect(fixture.promisedCounts[0] == 2 && fixture.logs[0].state == .open && fixture.logs[0].needsSynchronize)
         try fixture.endRound()
         var next = try afterWorstPowerCut(fixture)
         try next.open()
-        #expect(try next.values(of: 0) == ["first", "second"])
+        #expect(try next.values(of: 0) == ["key", "first", "second"])
     }
 
     @Test("still restores what a failed synchronize of the file has dropped, and no reader trusts it until then")
@@ -149,7 +196,7 @@ struct JournalTests {
         #expect(reader.log.state != .open && !reader.log.isVerified(slice) && reader.log.journalPosition != nil)
         fixture = try afterWorstPowerCut(fixture)
         try fixture.open()
-        #expect(try fixture.values(of: 0) == ["first"])
+        #expect(try fixture.values(of: 0) == ["key", "first"])
     }
 
     @Test("never overwrites a record that a log still needs")
@@ -172,7 +219,7 @@ struct JournalTests {
         #expect(writeCount > 40 && fixture.journal.isBehind(pinned))
         var next = try afterWorstPowerCut(fixture)
         try next.open()
-        #expect(try next.values(of: 0) == ["first"])
+        #expect(try next.values(of: 0) == ["key", "first"])
     }
 
     // MARK: The format
@@ -228,7 +275,7 @@ struct JournalTests {
     private func work(on fixture: inout JournalFixture, seed: UInt64) throws {
         var entropy = Entropy(seed: seed)
         try fixture.open()
-        for round in 0..<24 {
+        for round in 0..<28 {
             for number in 0..<3 where entropy.chance(2, in: 3) {
                 try fixture.write("\(round) " + String(repeating: "x", count: entropy.index(below: 600)), to: number)
             }

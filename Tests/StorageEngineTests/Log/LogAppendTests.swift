@@ -117,7 +117,7 @@ struct LogAppendTests {
         }
     }
 
-    @Test("space is reserved in doubling steps, never past the segment")
+    @Test("space is reserved for several writes, in doubling steps, never past the segment")
     func reservation() throws {
         var configuration = LogConfiguration()
         configuration.segmentByteCountMax = 100 << 10
@@ -129,7 +129,7 @@ struct LogAppendTests {
             let size = try fixture.disk.size(of: file)
             if size != sizes.last { sizes.append(size) }
         }
-        #expect(sizes == [16 << 10, 48 << 10, 100 << 10])
+        #expect(sizes == [36_288, 100 << 10])
     }
 
     @Test("a full disk undoes what was staged, and the same batches go in when there is room again")
@@ -254,10 +254,10 @@ struct LogDurabilityTests {
     func coverage() throws {
         var fixture = try LogFixture()
         try fixture.write(clientBatch(["a"]))
-        let began = try fixture.begin(1)
+        let began = fixture.begin(1)
         #expect(began)
         try fixture.write(clientBatch(["b"]))
-        let beganNot = try fixture.begin(2)
+        let beganNot = fixture.begin(2)
         #expect(!beganNot)
         #expect(fixture.log.durableOffset == Offset(0))
         fixture.log.synchronizeCompleted(DiskTicket(1), fault: nil)
@@ -271,7 +271,7 @@ struct LogDurabilityTests {
         for number in 0..<60 { try fixture.write(clientBatch(["value \(number)"])) }
         let bases = fixture.log.segmentByteCounts.map(\.baseOffset)
         for (number, base) in bases.enumerated().dropFirst() {
-            let began = try fixture.begin(UInt64(number))
+            let began = fixture.begin(UInt64(number))
             #expect(began)
             fixture.log.synchronizeCompleted(DiskTicket(UInt64(number)), fault: nil)
             #expect(fixture.log.durableOffset == base)
@@ -285,7 +285,7 @@ struct LogDurabilityTests {
         var fixture = try LogFixture()
         try fixture.write(clientBatch(["a"]))
         fixture.disk.plan(.failure(errno: 5), at: ordinal, of: .synchronize)
-        let error = #expect(throws: LogFault.self) { try fixture.begin(1) }
+        let error = #expect(throws: LogFault.self) { try fixture.log.synchronize(on: fixture.disk) }
         guard case .failed(let fault) = error else { return #expect(Bool(false), "\(String(describing: error))") }
         #expect(fixture.log.state == .failed(fault))
     }
@@ -296,7 +296,9 @@ struct LogDurabilityTests {
         try fixture.write(clientBatch(["a"]))
         let path = "payments-0/partition.metadata"
         fixture.disk.plan(.failure(errno: errno), of: .open)
-        #expect(throws: LogFault.disk(DiskFault(.open, target: path, errno: errno))) { try fixture.begin(1) }
+        #expect(throws: LogFault.disk(DiskFault(.open, target: path, errno: errno))) {
+            try fixture.log.synchronize(on: fixture.disk)
+        }
         #expect(fixture.log.needsSynchronize)
         fixture.synchronize()
         #expect(fixture.log.durableOffset == Offset(1))
@@ -314,7 +316,7 @@ struct LogDurabilityTests {
         guard case .failed(let fault) = fixture.log.state else { return #expect(Bool(false), "still in service") }
         #expect(throws: AppendRefusal.failed(fault)) { try fixture.stage(clientBatch(["c"])) }
         #expect(throws: LogFault.failed(fault)) { try fixture.log.writeCheckpoint(on: fixture.disk) }
-        let beganNot = try fixture.begin(99)
+        let beganNot = fixture.begin(99)
         #expect(!beganNot)
         // What is lost is no more in memory either; the rest can be read.
         let slice = try fixture.locate(from: .zero, byteCountMax: 1 << 20, below: fixture.log.durableOffset)

@@ -50,7 +50,7 @@ struct LogFixture {
     /// Synchronizes until nothing is missing, as a node does; `log.state` tells what went wrong.
     mutating func synchronize() {
         ticketCount += 1
-        while (try? log.beginSynchronize(on: disk, ticket: DiskTicket(ticketCount))) == true {
+        while log.beginSynchronize(on: disk, ticket: DiskTicket(ticketCount)) {
             disk.flushSubmissions()
             var completions: [DiskCompletion] = []
             disk.takeCompletions(into: &completions)
@@ -67,8 +67,8 @@ struct LogFixture {
     }
 
     /// Begins one synchronize and lets the disk finish it; the test tells the log.
-    mutating func begin(_ ticket: UInt64) throws -> Bool {
-        let began = try log.beginSynchronize(on: disk, ticket: DiskTicket(ticket))
+    mutating func begin(_ ticket: UInt64) -> Bool {
+        let began = log.beginSynchronize(on: disk, ticket: DiskTicket(ticket))
         disk.flushSubmissions()
         var completions: [DiskCompletion] = []
         disk.takeCompletions(into: &completions)

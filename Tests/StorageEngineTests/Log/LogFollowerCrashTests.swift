@@ -58,7 +58,7 @@ private struct FollowerWorkload {
     /// While a synchronize that was submitted has not come back.
     private mutating func cut(by count: Int64) throws {
         let target = max(fixture.log.logStartOffset, fixture.log.logEndOffset - count)
-        _ = try fixture.begin(1 << 40)
+        _ = fixture.begin(1 << 40)
         let boundary = expected.keys.filter { $0 <= target }.max() ?? fixture.log.logStartOffset
         durable = min(durable, boundary)
         try fixture.log.truncateDiscarding(from: target, on: fixture.disk)

@@ -217,7 +217,8 @@ struct LogSynchronizeFaultTests {
     @Test("hears of it too where maintenance comes between the failure and its report")
     func maintenanceBeforeReport() throws {
         var fixture = try failed()
-        #expect(try fixture.log.beginSynchronize(on: fixture.disk, ticket: DiskTicket(100)))
+        let began = fixture.log.beginSynchronize(on: fixture.disk, ticket: DiskTicket(100))
+        #expect(began)
         #expect(throws: LogFault.failed(DiskFault(.synchronize, target: Self.path, errno: 5))) {
             try fixture.log.advanceLogStart(to: Offset(1), at: fixture.now, on: fixture.disk)
         }

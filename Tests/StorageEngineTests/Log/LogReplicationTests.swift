@@ -243,7 +243,7 @@ struct LogCutTests {
     func inFlight() throws {
         var fixture = try fixture()
         try fixture.write(clientBatch(count: 2, producer: 0, sequence: 10), epoch: 4)
-        let began = try fixture.begin(900)
+        let began = fixture.begin(900)
         #expect(began)
         try fixture.log.truncateDiscarding(from: Offset(20), on: fixture.disk)
         try fixture.write(clientBatch(count: 2, producer: 0, sequence: 10), epoch: 5)
@@ -260,7 +260,7 @@ struct LogCutTests {
         let big = try clientBatch(count: 15, producer: 0, sequence: 10)
         try fixture.write(big, epoch: 4)
         #expect(fixture.log.segmentByteCounts.last?.baseOffset == base)
-        let began = try fixture.begin(900)
+        let began = fixture.begin(900)
         #expect(began)
         try fixture.log.truncateDiscarding(from: Offset(14), on: fixture.disk)
         while fixture.log.logEndOffset < base {

@@ -29,6 +29,26 @@ struct TLSClientTests {
         return error
     }
 
+    @Test("messages of any size cross an RPC connection whole")
+    func carriesMessages() async throws {
+        let trust = TestCertificates.path("ca.pem")
+        let group = ShardLoopGroup(
+            count: 1, credentials: RPCCredentials(tls: try TLSContext(TLSSettings(trustPath: trust))))
+        let tls = try TLSContext(TLSSettings(certificatePath: TestCertificates.path("server.pem"), trustPath: trust))
+        let server = try await RPCServer.bind(
+            host: "127.0.0.1", port: 0, group: group, hello: .node(NodeID(1), role: .broker, clusterID: "c"),
+            service: Echo.service(abandoned: Counter(), poured: Counter()), catalogue: Admin.methods,
+            security: RPCServerSecurity(tls: tls))
+        let client = RPCClient(address: server.address, loop: group.loops[0])
+        for size in [1, 16_384, 60_000, 500_000, 1] {
+            let text = String(decoding: pattern(size).map { 97 + $0 % 26 }, as: UTF8.self)
+            #expect(try await client.call(Echo.raw, .with { $0.text = text }).text == text)
+        }
+        await client.close()
+        await server.drain(withinMilliseconds: 100)
+        await group.shutDown()
+    }
+
     @Test("a server is believed by its name and by its address", arguments: ["localhost", "127.0.0.1"])
     func believes(host: String) async throws {
         #expect(try await answer(of: "server.pem", at: host)?.code == .notSupported)

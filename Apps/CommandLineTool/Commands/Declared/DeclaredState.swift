@@ -148,7 +148,7 @@ extension DeclaredState.Topic {
             "a topic",
             [
                 "owner", "description", "classification", "maskedFields", "partitions", "settings", "reason",
-                "keepForEver", "expectedBytesPerDay",
+                "keepForEver", "expectedBytesPerDay", "residency",
             ])
         let prefix = name.firstIndex(of: ".").map { String(name[..<$0]) }
         guard let owner = try fields["owner"]?.text("owner") ?? prefix else {
@@ -167,7 +167,8 @@ extension DeclaredState.Topic {
             }
             return number
         }
-        let written = try fields["settings"]?.pairs("settings") ?? []
+        var written = try fields["settings"]?.pairs("settings") ?? []
+        if let residency = fields["residency"] { written.append((Residency.settingName, residency)) }
         try DeclaredState.checkOnce(written.map { ("setting '\($0.lowercased())'", $1.place) })
         settings = try written.map { try $1.setting($0) }
         keepsForEver = try fields["keepForEver"].map { value in

@@ -35,12 +35,18 @@ struct PriceFile: Report {
                 }
             }
         }
-        let implied = plans.filter { plan in
-            plan.rates.contains { $0.meter == Meter.storage.rawValue }
-                && !plan.rates.contains { $0.meter == Meter.tieredStorage.rawValue }
+        func note(_ meter: Meter, costs share: String, _ model: Meter) -> String? {
+            let implied = plans.filter { plan in
+                plan.rates.contains { $0.meter == model.rawValue }
+                    && !plan.rates.contains { $0.meter == meter.rawValue }
+            }
+            let names = implied.map(\.name).joined(separator: ", ")
+            return implied.isEmpty ? nil : "\(meter) costs \(share) \(model) in: \(names)".printable
         }
-        let note = "tieredStorage costs a quarter of storage in: \(implied.map(\.name).joined(separator: ", "))"
-        return table.lines(on: terminal) + (implied.isEmpty ? [] : ["", note.printable])
+        let notes = [
+            note(.tieredStorage, costs: "a quarter of", .storage), note(.linkTraffic, costs: "as much as", .bytesIn),
+        ]
+        return .sections(table.lines(on: terminal), notes.compactMap(\.self))
     }
 }
 

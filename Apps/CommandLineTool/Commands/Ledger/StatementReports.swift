@@ -40,15 +40,18 @@ struct StatementReport: Report {
     private var table: Table {
         let statement = statement.value
         if let grouping { return statement.table(of: statement.groups, by: grouping.rawValue.uppercased()) }
+        // A topic and its copy have the same name.
+        let namesEnvironments = Set(statement.lines.map(\.environment)).subtracting([""]).count > 1
         return Table(
             [
                 .text("ITEM"), .text("TOPIC"), .text("APPLICATION"), .number("QUANTITY"),
                 .number("\(statement.currency)"),
             ],
-            statement.lines.map {
-                [
-                    Cell($0.description), Cell($0.topic), Cell($0.application), Cell($0.quantityText),
-                    statement.cell($0.amount),
+            statement.lines.map { line in
+                let place = namesEnvironments && !line.topic.isEmpty ? " in \(line.environment)" : ""
+                return [
+                    Cell(line.description), Cell(line.topic + place), Cell(line.application), Cell(line.quantityText),
+                    statement.cell(line.amount),
                 ]
             })
     }

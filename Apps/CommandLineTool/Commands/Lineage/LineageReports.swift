@@ -31,7 +31,9 @@ extension LineageBody: Tabular {
             for (index, edge) in branches.enumerated() {
                 guard let node = nodes[edge[keyPath: far]] else { continue }
                 let (isLast, isRepeated) = (index == branches.count - 1, followed.contains(node.id))
-                let name = "\(node.kind == .topic ? "topic" : "app") \(node.name)\(isRepeated ? " (above)" : "")"
+                let place = node.environment.map { " in \($0)" } ?? ""
+                let name =
+                    "\(node.kind == .topic ? "topic" : "app") \(node.name)\(place)\(isRepeated ? " (above)" : "")"
                 table.add([
                     "\(indentation)\(isLast ? "└─" : "├─") \(name)", Cell(edge.groups.joined(separator: ", ")),
                     Cell(edge.records.map(Units.count) ?? "-"), Cell(edge.bytes.map(Units.bytes) ?? "-"),
@@ -48,12 +50,22 @@ extension LineageBody: Tabular {
 
 extension AffectedConsumer: TableRow {
     static let columns: [Column] = [.text("GETS NO DATA"), .text("READS"), .number("HOPS"), .number("LAST SEEN")]
-    var cells: [Cell] { [Cell(application), Cell(reads), Cell(count: Int64(hops)), Cell(ago: lastSeen)] }
+    var cells: [Cell] {
+        [
+            Cell(application), Cell(reads + (environment.map { " in \($0)" } ?? "")), Cell(count: Int64(hops)),
+            Cell(ago: lastSeen),
+        ]
+    }
 }
 
 extension AffectedTopic: TableRow {
     static let columns: [Column] = [.text("RUNS DRY"), .text("WRITTEN BY"), .number("HOPS"), .number("LAST SEEN")]
-    var cells: [Cell] { [Cell(name), Cell(writtenBy), Cell(count: Int64(hops)), Cell(ago: lastSeen)] }
+    var cells: [Cell] {
+        [
+            Cell(name + (environment.map { " in \($0)" } ?? "")), Cell(writtenBy), Cell(count: Int64(hops)),
+            Cell(ago: lastSeen),
+        ]
+    }
 }
 
 extension AffectedTenant: TableRow {

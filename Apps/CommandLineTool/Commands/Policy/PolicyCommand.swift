@@ -12,6 +12,7 @@ struct PolicyCommand: ParsableCommand {
               retention.ms=..7d           at most seven days
               compression.type=zstd|lz4   one of these
               myelin.owner=required       set on the topic itself
+              myelin.residency=eu-*       only regions that begin so
               name={tenant}.{word}        the owner, a dot, and a word of lower case letters, digits and hyphens
               name=[a-z0-9.-]+            any of these characters; * is anything, {dev|prod} one of the words
 
@@ -21,5 +22,5 @@ struct PolicyCommand: ParsableCommand {
               myelin policy test
               myelin policy list
             """,
-        subcommands: [PolicyList.self, PolicySet.self, PolicyTest.self, PolicyRemove.self])
+        subcommands: [PolicyList.self, PolicySet.self, PolicyTest.self, PolicyRemove.self, PolicyPersonalData.self])
 }

@@ -7,14 +7,15 @@ import Text
 
 struct RequestCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "request", abstract: "Asks for access to topics of other tenants, and decides on requests.",
+        commandName: "request", abstract: "Asks for access to topics and for copies of them, and decides on requests.",
         discussion: """
             EXAMPLES:
               myelin request list
               myelin request approve fJ2bx7Kq --reason 'as agreed'
             """,
         subcommands: [
-            RequestList.self, RequestAccess.self, RequestApprove.self, RequestReject.self, RequestRevoke.self,
+            RequestList.self, RequestAccess.self, RequestCopy.self, RequestApprove.self, RequestReject.self,
+            RequestRevoke.self,
         ])
 }
 
@@ -60,6 +61,7 @@ private struct RequestListReport: Report {
 extension RequestView {
     /// What is asked for, in words.
     fileprivate var wish: String {
+        if let copyEnvironment { return "a copy of \(topic) in \(copyEnvironment)" }
         guard let application, let operation else {
             return "topic \(topic), though: \((violations ?? []).joined(separator: "; "))"
         }
@@ -73,7 +75,7 @@ extension RequestView {
             "topic": .string(topic), "product": .optional(product),
             "application": .optional(application),
             "operation": .optional(operation?.rawValue), "expires": .optional(expires?.text),
-            "violations": .strings(violations ?? []),
+            "violations": .strings(violations ?? []), "copyEnvironment": .optional(copyEnvironment),
             "tenant": .string(tenant), "purpose": .string(purpose), "createdBy": .string(createdBy),
             "createdAt": .string(createdAt.text), "awaitsMe": .boolean(awaitsMe), "decidedBy": .optional(decidedBy),
             "decidedAt": .optional(decidedAt?.text), "reason": .optional(reason),
@@ -206,7 +208,7 @@ struct RequestReject: ParsableCommand, PortalCommand {
 
 struct RequestRevoke: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
-        commandName: "revoke", abstract: "Ends an access that was granted, or takes an open request back.",
+        commandName: "revoke", abstract: "Ends an access or a copy that was granted, or takes an open request back.",
         discussion: """
             EXAMPLES:
               myelin request revoke fJ2bx7Kq

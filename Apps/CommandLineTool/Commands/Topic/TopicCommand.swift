@@ -8,6 +8,7 @@ struct TopicCommand: ParsableCommand {
         subcommands: [
             TopicCreate.self, TopicList.self, TopicDescribe.self, TopicAlter.self, TopicDelete.self, TopicProduce.self,
             TopicConsume.self, TopicTrim.self, TopicRestore.self, TopicSearchCommand.self, TopicPromote.self,
-            TopicKeep.self, TopicDeleted.self, TopicUndelete.self,
+            TopicKeep.self, TopicDeleted.self, TopicUndelete.self, TopicCopiesCommand.self, TopicErase.self,
+            TopicErasures.self, TopicCertificate.self,
         ])
 }

@@ -70,6 +70,8 @@ struct TopicDescriptionReport: Report {
             facts.add(
                 "in object store", Cell("\(Units.count(tier.recordCount, "record")), \(Units.bytes(tier.byteCount))"))
         }
+        if let mirror = topic.mirror { facts.add("mirror", Cell(mirror.explanation)) }
+        for copy in topic.copies { facts.add("copy in", Cell(copy.place)) }
         return facts
     }
 
@@ -140,7 +142,9 @@ extension Admin.TopicDescription {
         return [
             "name": .string(name), "topicId": .topicID(topicID), "isInternal": .boolean(isInternal),
             "replicationFactor": .integer(replicationFactor), "partitions": .array(partitions.map(\.document)),
-            "configs": .array(configs.map(\.document)), "tier": tier ?? .null, "error": .error(error),
+            "configs": .array(configs.map(\.document)), "tier": tier ?? .null,
+            "mirror": mirror.map { .object($0.definition) } ?? .null, "copies": .array(copies.map(\.document)),
+            "error": .error(error),
         ]
     }
 }

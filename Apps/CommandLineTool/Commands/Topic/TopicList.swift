@@ -99,8 +99,11 @@ extension Admin.TopicSummary {
             (underReplicatedPartitionCount - offlinePartitionCount, "under-replicated"),
         ]
         let troubles = counts.filter { $0.0 > 0 }.map { "\($0) \($1)" }
-        guard !troubles.isEmpty else { return Cell("ok", .good) }
-        return Cell(troubles.joined(separator: ", "), offlinePartitionCount > 0 ? .bad : .warning)
+        // Only 'myelin link status' knows whether a mirror is copying.
+        let role =
+            mirror.flatMap { $0.state == .writable ? nil : [$0.state == .mirroring ? "mirror" : $0.state.phrase] } ?? []
+        guard !troubles.isEmpty else { return Cell((["ok"] + role).joined(separator: ", "), .good) }
+        return Cell((troubles + role).joined(separator: ", "), offlinePartitionCount > 0 ? .bad : .warning)
     }
 
     var document: JSONValue {
@@ -113,6 +116,7 @@ extension Admin.TopicSummary {
             "cleanupPolicy": .string(cleanupPolicy),
             "underReplicatedPartitionCount": .integer(underReplicatedPartitionCount),
             "offlinePartitionCount": .integer(offlinePartitionCount),
+            "mirror": mirror.map { .object($0.definition) } ?? .null,
         ]
     }
 }

@@ -11,7 +11,7 @@ extension CostsView: Priced {}
 struct UsageReport: Report {
     private struct Sums {
         var bytesIn: Int64 = 0, bytesOut: Int64 = 0, recordsIn: Int64 = 0, recordsOut: Int64 = 0
-        var storedByteHours: Int64 = 0, tieredByteHours: Int64 = 0
+        var storedByteHours: Int64 = 0, tieredByteHours: Int64 = 0, linkBytes: Int64 = 0
 
         mutating func add(_ item: UsageItem) {
             bytesIn += item.bytesIn
@@ -20,20 +20,22 @@ struct UsageReport: Report {
             recordsOut += item.recordsOut
             storedByteHours += item.storedByteHours
             tieredByteHours += item.tieredByteHours ?? 0
+            linkBytes += item.linkBytes ?? 0
         }
 
         var fields: [JSONMember] {
             [
                 ("bytesIn", bytesIn), ("bytesOut", bytesOut), ("recordsIn", recordsIn), ("recordsOut", recordsOut),
-                ("storedByteHours", storedByteHours), ("tieredByteHours", tieredByteHours),
+                ("storedByteHours", storedByteHours), ("tieredByteHours", tieredByteHours), ("linkBytes", linkBytes),
             ].map { (name: String, value: Int64) in .init(name, .integer(value)) }
         }
 
-        func cells(withTier: Bool) -> [Cell] {
+        func cells(withTier: Bool, withLinks: Bool) -> [Cell] {
             [
                 Cell(Units.bytes(bytesIn)), Cell(count: recordsIn), Cell(Units.bytes(bytesOut)),
                 Cell(count: recordsOut), "\(Units.bytes(storedByteHours))·h",
             ] + (withTier ? [Cell("\(Units.bytes(tieredByteHours))·h")] : [])
+                + (withLinks ? [Cell(Units.bytes(linkBytes))] : [])
         }
     }
 
@@ -102,16 +104,19 @@ struct UsageReport: Report {
     private var table: Table {
         let costs = costs.value
         func cost(_ amount: Int64?) -> [Cell] { grouping == .day ? [costs.cell(amount ?? 0)] : [] }
-        let hasTier = total.tieredByteHours > 0
+        let (hasTier, hasLinks) = (total.tieredByteHours > 0, total.linkBytes > 0)
         var titles = ["WRITTEN", "RECORDS", "READ", "RECORDS", "STORED"]
         if hasTier { titles.append("TIERED") }
+        if hasLinks { titles.append("MIRRORED") }
         if grouping == .day { titles.append("\(costs.currency)") }
         var table = Table([.text(grouping.rawValue.uppercased())] + titles.map(Column.number))
         for (name, sums) in rows {
             let amount = costs.days.first { "\($0.day)" == name }?.amount
-            table.add([Cell(name.isEmpty ? "(none)" : name)] + sums.cells(withTier: hasTier) + cost(amount))
+            table.add(
+                [Cell(name.isEmpty ? "(none)" : name)] + sums.cells(withTier: hasTier, withLinks: hasLinks)
+                    + cost(amount))
         }
-        table.add([Cell("total", .bold)] + total.cells(withTier: hasTier) + cost(costs.sum))
+        table.add([Cell("total", .bold)] + total.cells(withTier: hasTier, withLinks: hasLinks) + cost(costs.sum))
         return table
     }
 }

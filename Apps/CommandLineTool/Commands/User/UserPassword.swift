@@ -76,7 +76,8 @@ struct UserCreate: ParsableCommand, NodeCommand {
             PasswordReport(
                 name: name, verb: "created", password: isNews && !validateOnly ? password : nil,
                 validateOnly: validateOnly,
-                advice: "It may do nothing yet: myelin acl allow --user \(name.quoted) --produce --topic TOPIC"),
+                advice: node.connection.repeated(
+                    in: "It may do nothing yet: myelin acl allow --user \(name.quoted) --produce --topic TOPIC")),
             as: outputOptions.output)
     }
 }

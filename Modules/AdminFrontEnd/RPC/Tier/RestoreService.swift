@@ -88,6 +88,10 @@ extension AdminService {
         var created = try await submit(restore)
         var warnings = Self.warnings(of: source, among: namesakes.count, partitions, created)
         if let warning = try await retentionWarning(created, manifests, request) { warnings.append(warning) }
+        let deletedAt = source.tier?.retirement?.time
+        if let warning = image.erasureWarning(ofRestoring: source.topic.name, as: name, deletedAt: deletedAt) {
+            warnings.append(warning)
+        }
         if !request.validateOnly {
             restore.validateOnly = false
             created = try await submit(restore)

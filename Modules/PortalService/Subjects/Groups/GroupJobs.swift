@@ -23,7 +23,7 @@ extension Job {
 extension PortalWorker {
     fileprivate func noteStalls(in environment: ClusterEnvironment) async throws {
         let name = environment.name
-        let query = name == service.environments[0].name ? "" : "?environment=\(name.formEncoded)"
+        let query = service.pageQuery(for: environment)
         let told = try await store.read { try $0.groupsToldStalled(in: name, at: .now) }
         let gone = try await environment.missing(among: told)
         let groups = await environment.groupMemory.all.filter { !$0.isStale }

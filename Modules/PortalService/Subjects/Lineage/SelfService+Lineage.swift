@@ -31,6 +31,9 @@ package struct TopicLineage: Sendable {
     /// For each other topic and each user, the link by which it was first reached.
     package let firstLinks: [SeenLink]
     package let isTruncated: Bool
+    /// Nil unless the topic is a mirror.
+    package let origin: TopicMirror?
+    package let mirrors: [MirrorLineage]
 
     package var producers: [SeenLink] { links.filter { $0.link.distance == -1 } }
     package var consumers: [SeenLink] { links.filter { $0.link.distance == 1 } }
@@ -43,6 +46,7 @@ package struct TopicImpact: Sendable {
     package let consumers: [SeenLink]
     /// The topics that those consumers write, likewise.
     package let topics: [SeenLink]
+    package let mirrors: [MirrorLineage]
     /// The tenants of all these, sorted by name.
     package let tenants: [Tenant]
     package let isTruncated: Bool
@@ -65,15 +69,16 @@ extension SelfService {
         let environment = try self.environment(environment)
         let tenants = try await store.read { try $0.tenantNames(of: account) }
         if view.role == nil { try await requireUse(of: view.topic, in: environment, byOneOf: tenants) }
-        let graph = try await self.graph(around: name, in: environment, upstream: depth, downstream: depth) {
-            view.role != nil || tenants.contains($0.tenantPrefix)
-        }
+        let showsConsumer: @Sendable (String) -> Bool = { view.role != nil || tenants.contains($0.tenantPrefix) }
+        let graph = try await self.graph(
+            around: name, in: environment, upstream: depth, downstream: depth, showsConsumer: showsConsumer)
         let days = Day(.now).advanced(by: 1 - dayCount)...Day(.now)
         let links = try await seen(graph, of: name, over: days, in: environment, for: account)
         let first = Set(graph.firstLinks(besides: name))
         return TopicLineage(
             topic: view.topic, days: days, links: links, firstLinks: links.filter { first.contains($0.link) },
-            isTruncated: graph.isTruncated)
+            isTruncated: graph.isTruncated, origin: view.mirror,
+            mirrors: try await lineage(of: view.mirrors, over: days, for: account, showsConsumer: showsConsumer))
     }
 
     /// For the members of the topic's owner.
@@ -84,7 +89,9 @@ extension SelfService {
     ) async throws -> TopicImpact {
         let environment = try self.environment(environment)
         try await catalog(name, in: environment)
-        try await store.read { _ = try $0.ownedTopic(name, in: environment.name, for: account, as: .viewer) }
+        let copies = try await store.read {
+            try $0.mirrors(of: try $0.ownedTopic(name, in: environment.name, for: account, as: .viewer))
+        }
         let graph = try await self.graph(around: name, in: environment, upstream: 0, downstream: Self.linkCountMax)
         let sources = try await self.graph(around: name, in: environment, upstream: 1, downstream: 0)
         let days = Day(.now).advanced(by: 1 - dayCount)...Day(.now)
@@ -93,10 +100,12 @@ extension SelfService {
             .filter { first.contains($0.link) }
         let producers = try await seen(sources, of: name, over: days, in: environment, for: account)
             .filter { $0.edge.direction == .write }
-        let names = Set((producers + reached).flatMap { [$0.userTenant, $0.topicTenant] })
+        let mirrors = try await lineage(of: copies, over: days, for: account)
+        let names = Set(
+            (producers + reached + mirrors.flatMap(\.consumers)).flatMap { [$0.userTenant, $0.topicTenant] })
         return TopicImpact(
             producers: producers, consumers: reached.filter { $0.edge.direction == .read },
-            topics: reached.filter { $0.edge.direction == .write },
+            topics: reached.filter { $0.edge.direction == .write }, mirrors: mirrors,
             tenants: try await store.read { rows in try names.sorted().compactMap { try rows.find(Tenant.self, $0) } },
             isTruncated: graph.isTruncated)
     }
@@ -117,7 +126,7 @@ extension SelfService {
     }
 
     /// Adds the tenants and the volumes. Beyond the topic's own edges, a volume is for the tenants at its two ends.
-    private func seen(
+    func seen(
         _ graph: LineageGraph, of topic: String, over days: ClosedRange<Day>, in environment: ClusterEnvironment,
         for account: Account
     ) async throws -> [SeenLink] {
@@ -152,7 +161,7 @@ extension SelfService {
         }
     }
 
-    private func graph(
+    func graph(
         around topic: String, in environment: ClusterEnvironment, upstream: Int, downstream: Int,
         showsConsumer: @escaping @Sendable (String) -> Bool = { _ in true }
     ) async throws -> LineageGraph {

@@ -24,7 +24,10 @@ extension SelfService {
     }
 
     package func approve(_ id: String, reason: String? = nil, by account: Account) async throws -> ApprovalRequest {
-        if let access = try await request(id, for: account).request.access,
+        let (asked, isMine) = try await request(id, for: account)
+        // The topic's residency, or the link, may have changed since the request was made.
+        if isMine, let copy = asked.copy { try await check(copy) }
+        if let access = asked.access,
             let environment = environments.first(where: { $0.name == access.environment })
         {
             let product = try await store.read { rows in try access.product.flatMap { try rows.find(Product.self, $0) }
@@ -113,11 +116,9 @@ extension SelfService {
         }
     }
 
-    /// Whether the account may end the access that a request has granted.
+    /// Whether the account may end the access or the copy that a request has granted.
     package func mayEnd(_ request: ApprovalRequest, _ account: Account) async throws -> Bool {
-        try await store.read {
-            try $0.decides(request, account) || $0.role(of: account, in: request.tenant) ?? .viewer >= .developer
-        }
+        try await store.read { try $0.mayEnd(request, account) }
     }
 
     /// Applies the outcome of the request to the cluster.
@@ -126,6 +127,9 @@ extension SelfService {
         case .access:
             for access in try await store.read({ try $0.grants(of: request) }) { try await provisioner.settle(access) }
         case .topic(let topic, _): if request.state == .approved { try await provisioner.settle(topic) }
+        case .copy(let copy):
+            let row = try await store.read { try $0.find(RegionCopy.self, copy.id) }
+            if let row, row.request == request.id { try await provisioner.settle(row) }
         }
     }
 }

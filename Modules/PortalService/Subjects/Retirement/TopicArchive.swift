@@ -50,6 +50,8 @@ struct TopicArchive: Sendable {
             "cleanup.policy": "delete", "retention.ms": "-1", "retention.bytes": "-1",
             "min.insync.replicas": topic.replicationFactor >= 3 ? "2" : "1",
         ]
+        kept[Residency.settingName] =
+            topic.configs.first { $0.name == Residency.settingName && $0.origin == .topic }?.value
         // The history of a tiered topic may be many times what the disks hold.
         if topic.tier != nil { kept.merge(Self.tierSettings) { $1 } }
         try await create(

@@ -14,7 +14,10 @@ extension Job {
     /// Tells the users of a topic about a schema that breaks them, wherever it was registered.
     package static let schemaWatch = Job.inEachEnvironment { worker, environment in
         let watch = SchemaWatch(service: worker.service, environment: environment)
-        await worker.repeating("schemas", seconds: 3) { try await watch.review() }
+        await worker.repeating("schemas", seconds: 3) {
+            try await worker.awaitFirstAccount()
+            try await watch.review()
+        }
     }
 }
 

@@ -31,7 +31,11 @@ extension SelfService {
         -> OwnedTopic
     {
         let environment = try self.environment(environment).name
-        let topic = try await store.read { try $0.ownedTopic(name, in: environment, for: account, as: .developer) }
+        let topic = try await store.read { rows in
+            let topic = try rows.ownedTopic(name, in: environment, for: account, as: .developer)
+            try rows.requireNoMirror(topic, so: "its schemas are changed there")
+            return topic
+        }
         guard topic.state != .removing else { throw TenancyRefusal.conflict("topic '\(name)' is being deleted") }
         try self.environment(environment).requireAnswers()
         return topic

@@ -18,10 +18,11 @@ extension Provisioner {
             let seen = try await store.read { rows in
                 try batch.map { try rows.find(OwnedTopic.self, OwnedTopic.id(environment.name, $0)) }
             }
-            let sightings = try await environment.sightings(of: batch)
+            let sightings = try await environment.tracing(environment.sightings(of: batch), to: seen)
+            let takeover = environment.name == environments[0].name ? store.standing.takeover : nil
             let note: ChangeTerms.Decision<Void> = { draft in
                 for (name, topic) in zip(batch, seen) {
-                    try draft.note(sightings[name], of: name, in: environment.name, seen: topic)
+                    try draft.note(sightings[name], of: name, in: environment.name, seen: topic, takeover: takeover)
                 }
             }
             // Mostly nothing has changed, which a read finds out without waiting for the turn to write.
@@ -46,6 +47,22 @@ extension ClusterEnvironment {
         where outcome.error?.code != .notFound {
             sightings[outcome.name] = TopicSighting(
                 id: try outcome.checked().topicID, owner: outcome.configs.first { $0.name == "myelin.owner" }?.value)
+        }
+        return sightings
+    }
+
+    /// Adds the source's id to the sightings of mirrors whose rows stand for another topic.
+    fileprivate func tracing(
+        _ sightings: [String: TopicSighting], to rows: [OwnedTopic?]
+    ) async throws -> [String: TopicSighting] {
+        let replaced = rows.compactMap(\.self).filter { row in
+            row.topicID != nil && sightings[row.name].map { $0.id != row.topicID } ?? false
+        }
+        guard !replaced.isEmpty else { return sightings }
+        var sightings = sightings
+        for topic in try await admin.describeTopics(replaced.map(\.name))
+        where topic.topicID == sightings[topic.name]?.id {
+            sightings[topic.name]?.sourceID = topic.mirror?.sourceTopicID
         }
         return sightings
     }

@@ -70,6 +70,7 @@ extension SelfService {
         of edit: TopicEdit, to name: String, in environment: String? = nil, by account: Account
     ) async throws -> [TopicViolation] {
         let environment = try self.environment(environment)
+        let edit = try await addingResidency(to: edit, of: name, in: environment)
         do {
             try await store.read {
                 var draft = Draft($0, at: .now)

@@ -22,11 +22,19 @@ package struct TopicView: Sendable {
     package var retirement: Retirement?
     /// The products that have the topic, as far as the account may see them.
     package var products: [Product] = []
+    /// Nil unless a link fills the topic from another cluster.
+    package var mirror: TopicMirror?
+    /// Whether it is a mirror that gets its owner and its catalogue entry from its source.
+    package var followsSource = false
+    /// Its own mirrors in the portal's environments.
+    package var mirrors: [TopicMirror] = []
     /// nil while the cluster does not answer, or has no such topic.
     package var live: LiveTopic?
 
-    /// Whether the account may change the topic and its schemas.
+    /// Whether the account may change the topic.
     package var mayEdit: Bool { role ?? .viewer >= .developer }
+    /// A mirror gets its schemas from its source.
+    package var mayEditSchemas: Bool { mayEdit && mirror == nil }
     package var isRetiring: Bool { retirement?.isUnderWay ?? false }
     package var showsSchemas: Bool {
         !topic.classification.isRestricted || role != nil || ownAccess.contains { $0.state == .ready }
@@ -143,6 +151,7 @@ extension SelfService {
         _ name: String, in environment: String? = nil, _ edit: TopicEdit, by account: Account
     ) async throws -> OwnedTopic {
         let environment = try self.environment(environment)
+        let edit = try await addingResidency(to: edit, of: name, in: environment)
         var complete = edit
         var live: [String: String] = [:]
         if edit.partitionCount != nil || !edit.settings.isEmpty {
@@ -150,6 +159,7 @@ extension SelfService {
             try await lookAgain(at: name, in: environment)
             let topic = try await store.read {
                 let topic = try $0.ownedTopic(name, in: environment.name, for: account, as: .developer)
+                try $0.check(edit, ofMirror: topic)
                 try $0.checkDeadLetterTopic(in: edit.settings, of: topic)
                 return topic
             }
@@ -200,6 +210,8 @@ extension StoredRows {
         view.showsRecords = view.role != nil || view.ownAccess.contains { $0.operation == .read && $0.state == .ready }
         if view.role != nil { view.access = access }
         view.products = try products(ofTopic: name, in: environment).filter { try sees($0, account) }
+        (view.mirror, view.mirrors) = (try mirror(topic), try mirrors(of: topic))
+        view.followsSource = try view.mirror != nil && followsSource(topic)
         view.retirement = try retirements(of: name, in: environment).last {
             try $0.isUnderWay || role(of: account, in: $0) != nil
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Ledger
+internal import Metering
 internal import Primitives
 package import Tenancy
 package import Usage
@@ -20,9 +21,12 @@ package struct UsageSummary: Sendable {
         }
 
         package var key: Key
-        package var use: Consumption
+        /// Without what links have written.
+        package var use = Consumption()
+        /// What links have copied into the topic.
+        package var linkByteCount: Int64 = 0
         /// The groups for which the application has committed offsets of the topic since the period began, sorted.
-        package var groups: [String]
+        package var groups: [String] = []
     }
 
     package var days: ClosedRange<Day>
@@ -32,6 +36,7 @@ package struct UsageSummary: Sendable {
     package var warnings: [String]
 
     package var total: Consumption { items.reduce(into: Consumption()) { $0 += $1.use } }
+    package var linkByteCount: Int64 { items.reduce(0) { $0 + $1.linkByteCount } }
 }
 
 extension SelfService {
@@ -48,18 +53,16 @@ extension SelfService {
         let flows = try await flows(ofTenant: tenant, in: days)
             .filter { $0.flow.day >= first && (includesOthers || $0.payer == tenant) }
         let groups = try await groups(of: Set(flows.map(Endpoints.init)), since: start)
-        var items: [UsageSummary.Item.Key: (use: Consumption, groups: Set<String>)] = [:]
+        var items: [UsageSummary.Item.Key: UsageSummary.Item] = [:]
         for flow in flows {
             let key = UsageSummary.Item.Key(
                 day: byDay ? flow.flow.day : nil, environment: flow.environment, topic: flow.flow.topic,
                 application: flow.application, owner: flow.owner, payer: flow.payer)
-            items[key, default: (Consumption(), [])].use += flow.flow.use
-            if let names = groups[Endpoints(flow)] { items[key]?.groups.formUnion(names) }
+            items[key, default: UsageSummary.Item(key: key)].add(flow.flow, readAs: groups[Endpoints(flow)] ?? [])
         }
         return UsageSummary(
             days: days,
-            items: items.sorted { $0.key.order < $1.key.order }
-                .map { UsageSummary.Item(key: $0.key, use: $0.value.use, groups: $0.value.groups.sorted()) },
+            items: items.values.sorted { $0.key.order < $1.key.order },
             warnings: try await warnings(about: days, includesEstimates: false))
     }
 
@@ -84,6 +87,18 @@ private struct Endpoints: Hashable {
 extension Endpoints {
     init(_ flow: TenantFlow) {
         self.init(environment: flow.environment, topic: flow.flow.topic, principal: flow.flow.principal)
+    }
+}
+
+extension UsageSummary.Item {
+    fileprivate mutating func add(_ flow: Flow, readAs names: [String]) {
+        var more = flow.use
+        if flow.isMirrored {
+            linkByteCount += more.written.byteCount
+            more.written = Traffic()
+        }
+        use += more
+        if !names.isEmpty { groups = Set(groups + names).sorted() }
     }
 }
 

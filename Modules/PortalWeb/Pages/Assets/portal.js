@@ -155,3 +155,23 @@ const refresh = (part, shown) => setTimeout(async () => {
   refresh(part, html)
 }, 1000 * (part.dataset.seconds ?? 5))
 for (const part of document.querySelectorAll("[data-refresh]")) refresh(part)
+
+// Lets the user fill a long field from a file, which the browser reads. Scripts call it for their fields.
+const addFileChooser = (field, accept, label) => {
+  const chooser = Object.assign(document.createElement("input"), { type: "file", accept, className: "chooser" })
+  chooser.ariaLabel = label
+  chooser.addEventListener("change", async () => {
+    if (!chooser.files.length) return
+    const bytes = new Uint8Array(await chooser.files[0].arrayBuffer())
+    const encoding = { 0xff: "utf-16le", 0xfe: "utf-16be" }[bytes[0]] ?? "utf-8"
+    try {
+      field.value = new TextDecoder(encoding, { fatal: true }).decode(bytes)
+    } catch {
+      field.value = ""
+      const problem = Object.assign(document.createElement("span"), { className: "wrong", role: "alert" })
+      problem.textContent = "This file is no text in UTF-8. Save it as UTF-8, and choose it again."
+      document.getElementById(`${field.id}-help`).replaceChildren(problem)
+    }
+  })
+  field.before(chooser)
+}

@@ -110,7 +110,8 @@ extension PortalPages {
         let prices = FormView.Group(
             title: "Prices",
             explanation:
-                "What is left empty is free, but the object store then costs a quarter of the price of storage. "
+                "What is left empty is free, but the object store then costs a quarter of the price of storage, "
+                + "and data from other clusters costs as much as data written. "
                 + "For a discount on volume, write tiers: 0.04; from 1000: 0.03",
             fields: Plan.fields(values, in: currency))
         return FormView(

@@ -18,7 +18,7 @@ extension Meter {
 
     func words(_ quantity: Int64) -> String {
         switch self {
-        case .bytesIn, .bytesOut, .replicatedBytes, .crossRackBytes, .reuse: Words.size(quantity)
+        case .bytesIn, .bytesOut, .replicatedBytes, .crossRackBytes, .linkTraffic, .reuse: Words.size(quantity)
         case .requests: Words.grouped(quantity)
         case .storage, .tieredStorage:
             quantity < 1_000 ? Words.count(quantity, "byte-hour") : "\(Words.size(quantity))-hours"

@@ -21,7 +21,7 @@ extension PortalPages {
         guard let walk = await unlessSlow({ try await self.walk(from: topic, depth: 1, for: account) }) else {
             return view.showsRecords ? Panel(title: Self.title, text: "This cannot be told now.") : nil
         }
-        guard !walk.lineage.links.isEmpty else { return Panel(title: Self.title, text: Self.nobody) }
+        guard !walk.isEmpty else { return Panel(title: Self.title, text: Self.nobody) }
         return Panel(
             title: Self.title, picture: walk.neighbours,
             link: PageLink("Follow the pipeline", href(.lineage(of: topic.name), in: topic.environment)))
@@ -39,7 +39,7 @@ extension PortalPages {
             let words = "Only the teams that own or use this topic see where its records come from and go."
             return topicPage(.lineage, of: view, visit, Panel(title: Self.title, text: words))
         }
-        guard !walk.lineage.links.isEmpty else {
+        guard !walk.isEmpty else {
             return topicPage(.lineage, of: view, visit, Panel(title: Self.title, text: Self.nobody))
         }
         var picture = Panel(
@@ -66,6 +66,6 @@ extension PortalPages {
             groups[edge.topic] = try await service.groups(ofTopic: edge.topic, in: topic.environment, for: account)
                 .map(\.status)
         }
-        return LineageWalk(lineage: lineage, groups: groups) { href($0, in: topic.environment) }
+        return LineageWalk(lineage: lineage, groups: groups) { href($0, in: $1) }
     }
 }

@@ -6,6 +6,7 @@ internal import Metering
 internal import NIOCore
 internal import PortalAPI
 internal import PortalService
+internal import Primitives
 internal import Tenancy
 internal import Text
 internal import Usage
@@ -96,6 +97,36 @@ extension LineageBody {
             graph: LineageGraphBody(
                 nodes: [middle] + lineage.firstLinks.map(LineageNode.init), edges: lineage.links.map(LineageArrow.init),
                 isTruncated: lineage.isTruncated))
+        for copy in lineage.mirrors { graph.add(copy, of: middle) }
+        if let origin = lineage.origin { graph.show(origin, of: middle) }
+    }
+}
+
+extension LineageGraphBody {
+    /// Adds a mirror and its readers. The link's traffic stands on the edge to it.
+    fileprivate mutating func add(_ copy: MirrorLineage, of middle: LineageNode) {
+        let place = copy.mirror.environment
+        let mirror = LineageNode(.topic(copy.mirror.name), tenant: middle.tenant, distance: 1).moved(to: place)
+        func add(_ node: LineageNode, after near: LineageNode, _ seen: SeenLink?) {
+            var edge = seen.map(LineageArrow.init) ?? LineageArrow(from: "", to: "", groups: [], lastSeen: Moment(.now))
+            (edge.from, edge.to) = (near.id, node.id)
+            if !nodes.contains(where: { $0.id == node.id }) { nodes.append(node) }
+            edges.append(edge)
+        }
+        add(mirror, after: middle, copy.copied)
+        for seen in copy.consumers {
+            add(LineageNode(seen.link.far, tenant: seen.userTenant, distance: 2).moved(to: place), after: mirror, seen)
+        }
+    }
+
+    /// Puts a mirror's source in the place of the link that writes the mirror.
+    fileprivate mutating func show(_ origin: TopicMirror, of middle: LineageNode) {
+        guard let place = origin.sourceEnvironment,
+            let index = nodes.firstIndex(where: { $0.distance == -1 && $0.name == "link:\(origin.link)" })
+        else { return }
+        let link = nodes[index].id
+        nodes[index] = LineageNode(.topic(origin.sourceTopic), tenant: middle.tenant, distance: -1).moved(to: place)
+        for edge in edges.indices where edges[edge].from == link { edges[edge].from = nodes[index].id }
     }
 }
 
@@ -114,6 +145,13 @@ extension LineageNode {
     fileprivate init(_ node: LineageGraph.Node, tenant: String, distance: Int) {
         let kind: Kind = if case .topic = node { .topic } else { .application }
         self.init(id: node.id, kind: kind, name: node.name, tenant: tenant, distance: distance)
+    }
+
+    /// The node as one of another environment, where the same name is another thing.
+    fileprivate func moved(to environment: String) -> LineageNode {
+        LineageNode(
+            id: "\(id)@\(environment)", kind: kind, name: name, tenant: tenant, distance: distance,
+            environment: environment)
     }
 
     fileprivate init(_ seen: SeenLink) {
@@ -159,5 +197,18 @@ extension ImpactBody {
             },
             tenants: impact.tenants.map { AffectedTenant(name: $0.name, contact: $0.contact) },
             isTruncated: impact.isTruncated)
+        for copy in impact.mirrors {
+            let place = copy.mirror.environment
+            consumers += copy.consumers.map {
+                AffectedConsumer(
+                    application: $0.edge.application, tenant: $0.userTenant, reads: $0.edge.topic,
+                    groups: $0.edge.groups, hops: 2, lastSeen: Moment($0.edge.lastSeen), environment: place)
+            }
+            guard let copied = copy.copied else { continue }
+            topics.append(
+                AffectedTopic(
+                    name: copy.mirror.name, tenant: copied.topicTenant, writtenBy: copied.edge.application, hops: 1,
+                    lastSeen: Moment(copied.edge.lastSeen), environment: place))
+        }
     }
 }

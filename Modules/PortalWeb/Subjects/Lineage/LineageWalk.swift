@@ -10,23 +10,35 @@ struct LineageWalk: Sendable {
     let lineage: TopicLineage
     /// By topic, the groups that the account may see.
     let groups: [String: [GroupStatus]]
-    /// Puts an address into the topic's environment.
-    let href: @Sendable (PagePath) -> PagePath
+    /// Puts an address into an environment.
+    let address: @Sendable (PagePath, _ environment: String) -> PagePath
+
+    var isEmpty: Bool { lineage.links.isEmpty && lineage.mirrors.isEmpty }
 
     /// The topic between its own writers and readers.
     var neighbours: LineagePicture {
-        LineagePicture(producers: links(at: -1).map(node), topic: centre, consumers: links(at: 1).map(node))
+        LineagePicture(
+            producers: links(at: -1).map(node), topic: centre,
+            consumers: lineage.mirrors.map(node) + links(at: 1).map(node))
     }
 
     /// All hops in a wide window, and the neighbours in a narrow one.
     var picture: LineagePicture {
-        let distances = Set(lineage.links.map(\.link.distance) + [0]).sorted()
+        let mirrorDistances = lineage.mirrors.flatMap { $0.consumers.isEmpty ? [1] : [1, 2] }
+        let distances = Set(lineage.links.map(\.link.distance) + mirrorDistances + [0]).sorted()
         guard distances.contains(where: { abs($0) > 1 }) else { return neighbours }
         var (rows, arrows): ([[LineagePicture.Node]], [LineagePicture.Arrow]) = ([], [])
         var places: [Int: [LineageGraph.Node: LineagePicture.Place]] = [:]
         for (row, distance) in distances.enumerated() {
             var nodes = distance == 0 ? [centre] : []
             if distance == 0 { places[0] = [.topic(lineage.topic.name): (row, 0)] }
+            // Mirrors come first in their row, and so do their readers.
+            for (index, copy) in lineage.mirrors.enumerated() where [1, 2].contains(distance) {
+                for next in distance == 1 ? [node(copy)] : copy.consumers.map({ node(of: $0, reading: copy) }) {
+                    arrows.append(((row - 1, distance == 1 ? 0 : index), (row, nodes.count)))
+                    nodes.append(next)
+                }
+            }
             for seen in links(at: distance) where places[distance]?[seen.link.far] == nil {
                 places[distance, default: [:]][seen.link.far] = (row, nodes.count)
                 nodes.append(node(seen))
@@ -59,7 +71,24 @@ struct LineageWalk: Sendable {
         }
         let columns = ["Application", "Does", "Topic", "Lag"].map { TableView.Column.text($0) }
         return TableView(
-            columns: columns + [.figure("In \(lineage.days.count) days"), .figure("Last seen")], rows: rows)
+            columns: columns + [.figure("In \(lineage.days.count) days"), .figure("Last seen")],
+            rows: rows + lineage.mirrors.flatMap(self.rows))
+    }
+
+    /// The link that fills a mirror, and the mirror's readers.
+    private func rows(of copy: MirrorLineage) -> [[TableView.Cell]] {
+        let (mirror, place) = (copy.mirror, copy.mirror.environment)
+        func row(_ user: TableView.Cell, _ verb: String, _ seen: SeenLink?) -> [TableView.Cell] {
+            [
+                user, .init(verb),
+                .init(mirror.name, href: address(.lineage(of: mirror.name), place), tags: [Tag(place)]),
+                .init("–"),
+                .init(seen?.volume ?? "–", note: seen?.traffic.map { Words.count($0.recordCount, "record") }),
+                .init(seen.map { TimeText($0.edge.lastSeen).ago } ?? "–"),
+            ]
+        }
+        return [row(.init("the link \(mirror.link)"), "copies to", copy.copied)]
+            + copy.consumers.map { row(.init($0.userName, note: $0.groups), "reads", $0) }
     }
 
     /// The topic and those after it, along the heaviest edges whose volumes the account may see.
@@ -97,7 +126,11 @@ struct LineageWalk: Sendable {
         let use = [seen.volume, "last seen \(TimeText(seen.edge.lastSeen).ago)"].compactMap(\.self).joined(
             separator: ", ")
         var node: LineagePicture.Node
-        if case .topic(let name) = seen.link.far {
+        if let origin = lineage.origin, seen.link.distance == -1, seen.edge.link == origin.link {
+            node = .init(origin.sourceTopic, ["its source, in \(origin.sourceEnvironment ?? "another cluster")", use])
+            node.kind = .topic
+            node.href = origin.sourceEnvironment.map { address(.lineage(of: origin.sourceTopic), $0) }
+        } else if case .topic(let name) = seen.link.far {
             let owner = seen.topicTenant.isEmpty ? "topic" : "topic of \(seen.topicTenant)"
             node = .init(name, [owner, group.map { "its reader is \($0.lagWords)" } ?? use])
             (node.kind, node.href) = (.topic, href(.lineage(of: name)))
@@ -108,6 +141,25 @@ struct LineageWalk: Sendable {
         node.isLate = group?.cause.needsAttention ?? false
         return node
     }
+
+    private func node(_ copy: MirrorLineage) -> LineagePicture.Node {
+        let mirror = copy.mirror
+        var node = LineagePicture.Node(
+            mirror.name, ["copy in \(mirror.environment)", copy.copied?.volume].compactMap(\.self))
+        (node.kind, node.href) = (.topic, address(.lineage(of: mirror.name), mirror.environment))
+        return node
+    }
+
+    private func node(of reader: SeenLink, reading copy: MirrorLineage) -> LineagePicture.Node {
+        let place = copy.mirror.environment
+        var node = LineagePicture.Node(
+            reader.userName, ["in \(place)", reader.groups ?? reader.volume].compactMap(\.self))
+        node.href = reader.showsApplication ? address(.application(reader.edge.principal), place) : nil
+        return node
+    }
+
+    /// Puts an address into the topic's environment.
+    private func href(_ path: PagePath) -> PagePath { address(path, lineage.topic.environment) }
 
     private func slowestGroup(of seen: SeenLink) -> GroupStatus? {
         groups[seen.edge.topic]?.filter { seen.edge.direction == .read && seen.edge.groups.contains($0.name) }
@@ -126,7 +178,9 @@ extension LineageGraph.Link {
 
 extension SeenLink {
     var userName: String {
-        edge.isOneApplication ? edge.principal : edge.principal.isEmpty ? "unknown clients" : "clients without a key"
+        if let link = edge.link { return "the link \(link)" }
+        return edge.isOneApplication
+            ? edge.principal : edge.principal.isEmpty ? "unknown clients" : "clients without a key"
     }
 
     fileprivate var volume: String? { traffic.map { Words.size($0.byteCount) } }

@@ -33,8 +33,11 @@ extension PortalPages {
             "The controllers check policies whenever a topic is made or changed, also by a client.",
             link: PageLink(
                 "Topics that break one", PagePath.risks.inEnvironment(of: visit).with("kind", "breaksPolicy")))
+        let personal = Callout(
+            "The portal can also demand a residency of the topics that are classified as personal data.",
+            link: PageLink("Residency of personal data", .personalData))
         let action = PageLink("New policy", PagePath.newPolicy.inEnvironment(of: visit))
-        return .page(AdminTab.policies.page(action: action, [try environmentChoice(visit), intro, list]))
+        return .page(AdminTab.policies.page(action: action, [try environmentChoice(visit), intro, list, personal]))
     }
 
     /// - Parameter name: nil for a new policy.

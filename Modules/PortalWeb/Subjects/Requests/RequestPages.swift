@@ -27,6 +27,7 @@ extension ApprovalRequest {
         switch subject {
         case .access(let access): "\(access.application) asks to \(access.operation.rawValue) \(access.target)"
         case .topic(let topic, _): "\(tenant) asks for the topic \(topic.name)"
+        case .copy(let copy): "\(tenant) asks for a copy of \(copy.topic) in \(copy.route.place)"
         }
     }
 }
@@ -135,6 +136,15 @@ extension PortalPages {
                     button: "End the access", href: .revoke(request.id), isDanger: true, fields: [reason])
             ]
         }
+        if let copy = request.copy, request.isGrantedCopy, try await service.mayEnd(request, visit.account) {
+            view.actions = [
+                ActionView(
+                    csrf: visit.session.csrfToken, does: "End this copy",
+                    consequence: "\(copy.mirror) is deleted in \(copy.route.place), with its records. Every team that "
+                        + "reads it there loses its access. The topic in \(copy.sourceEnvironment) stays as it is.",
+                    button: "End the copy", href: .revoke(request.id), isDanger: true, fields: [reason])
+            ]
+        }
         if request.state == .open, !isMine, try await service.mayEnd(request, visit.account) {
             view.actions = [
                 ActionView(
@@ -164,6 +174,14 @@ extension PortalPages {
             lines.append(.init(line: "Classification", text: topic.classification.meaning))
             if topic.partitionCount > 0 { lines.append(.init(line: "Partitions", text: "\(topic.partitionCount)")) }
             lines += topic.settings.sorted(by: <).map(Words.setting).map { .init(line: $0.name, text: $0.value) }
+        case .copy(let copy):
+            lines = [
+                .init(
+                    line: "Topic", text: copy.topic, lineHref: href(.copies(of: copy.topic), in: copy.sourceEnvironment)
+                ),
+                .init(line: "From", text: copy.sourceEnvironment), .init(line: "To", text: copy.route.place),
+                .init(line: "Purpose", text: request.purpose),
+            ]
         }
         if let decider = request.decidedBy { lines.append(.init(line: "Decided by", text: decider)) }
         if let reason = request.reason, !reason.isEmpty { lines.append(.init(line: "Reason", text: reason)) }
@@ -181,6 +199,9 @@ extension ApprovalRequest {
             "If you approve, \(access.application) can \(access.operation.rawValue) all of \(access.topic) within seconds. "
                 + "You can end that at any time."
         case .topic(let topic, _): "If you approve, \(topic.name) is created as asked, past the rules that it breaks."
+        case .copy(let copy):
+            "If you approve, all records of \(copy.topic) are copied to \(copy.route.place). Your team pays for that "
+                + "traffic and for the storage there, and decides who reads the copy. You can end it at any time."
         }
     }
 }

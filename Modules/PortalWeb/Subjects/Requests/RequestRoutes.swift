@@ -23,8 +23,11 @@ extension APIServer {
                 on: .approve(":request"), by: "request approve"),
             Route(.post, "requests/{request}/reject", "Refuse what was asked for", .admin, use: reject).offered(
                 on: .reject(":request"), by: "request reject"),
-            Route(.post, "requests/{request}/revoke", "End an access, or take a request back", .developer, use: revoke)
-                .offered(on: .revoke(":request"), by: "request revoke"),
+            Route(
+                .post, "requests/{request}/revoke", "End an access or a copy, or take a request back", .developer,
+                use: revoke
+            )
+            .offered(on: .revoke(":request"), by: "request revoke"),
         ]
     }
 
@@ -68,7 +71,7 @@ extension Parameter {
 }
 
 extension RequestState {
-    fileprivate init(_ request: ApprovalRequest) { self.init(request: request.id, state: request.state) }
+    init(_ request: ApprovalRequest) { self.init(request: request.id, state: request.state) }
 }
 
 extension RequestView {
@@ -87,6 +90,9 @@ extension RequestView {
             (environment, expires) = (access.environment, access.expiresAt.map(Moment.init))
         case .topic(let wanted, let violations):
             (environment, topic, self.violations) = (wanted.environment, wanted.name, violations)
+        case .copy(let copy):
+            (environment, topic) = (copy.sourceEnvironment, copy.topic)
+            (copyEnvironment, copyRegion) = (copy.environment, copy.region)
         }
     }
 }

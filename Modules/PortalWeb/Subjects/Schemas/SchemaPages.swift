@@ -30,6 +30,7 @@ struct NoSchemaView: Sendable {
     let subject: String
     /// nil if the account may not add one.
     let addHref: PagePath?
+    var isMirror = false
 }
 
 /// The versions of a schema, and the difference between two of them.
@@ -124,7 +125,8 @@ extension PortalPages {
     private func noSchema(_ subject: TopicSubject, _ view: TopicView) -> NoSchemaView {
         NoSchemaView(
             subject: subject.name.rawValue,
-            addHref: view.mayEdit ? href(subject.part, of: view.topic, PagePath.schemaChange) : nil)
+            addHref: view.mayEditSchemas ? href(subject.part, of: view.topic, PagePath.schemaChange) : nil,
+            isMirror: view.mirror != nil)
     }
 
     @Sendable private func showSchema(_ visit: Visit) async throws -> PageAnswer {
@@ -138,12 +140,12 @@ extension PortalPages {
         var page = SchemaPage(
             subject: subject.name.rawValue, promises: view.promises(subject), levelName: subject.level.rawValue,
             links: links, environment: visit.environment)
-        if view.mayEdit { page.rulesHref = href(part, of: topic, PagePath.schemaRules) }
+        if view.mayEditSchemas { page.rulesHref = href(part, of: topic, PagePath.schemaRules) }
         guard let latest = subject.numbers.last else {
             page.noSchema = noSchema(subject, view)
             return topicPage(.schema, of: view, visit, page)
         }
-        if view.mayEdit { page.changeHref = href(part, of: topic, PagePath.schemaChange) }
+        if view.mayEditSchemas { page.changeHref = href(part, of: topic, PagePath.schemaChange) }
         let new = try await registry.version(VersionKey(subject.name, visit.version("to") ?? latest))
         let shown = new.number
         page.shown = SchemaPage.Shown(

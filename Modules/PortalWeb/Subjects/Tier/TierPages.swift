@@ -78,7 +78,7 @@ extension PortalPages {
         }
         if let cost = await estimate ?? nil, cost.basis != .assumed {
             panel.text = cost.summary
-            if live.tier == nil, environment.hasStore, view.mayEdit {
+            if live.tier == nil, environment.hasStore, view.mayEdit, view.mirror == nil {
                 panel.link = PageLink("Keep it in the object store", href(.editTopic(name), in: environment.name))
             }
         }

@@ -3,6 +3,7 @@
 internal import Ledger
 internal import PortalAPI
 internal import PortalService
+internal import Primitives
 internal import Tenancy
 
 // The form that creates a topic.
@@ -82,6 +83,7 @@ extension TopicPlan {
         partitionCount = try values.partitionCount() ?? 0
         settings = try values.otherSettings()
         settings["cleanup.policy"] = values.filled("cleanup.policy")
+        settings[Residency.settingName] = values.filled(Residency.settingName)
         settings["retention.ms"] = try values.filled("retention.ms").map { "\(try RetentionText.milliseconds($0))" }
         try values.requireRetentionApplies(settings["retention.ms"])
         settings = try KeepForEver.applying(values.keepsForEver, to: settings)

@@ -49,7 +49,7 @@ extension PortalPages {
     private func accessForm(_ view: TopicView, applications: [String], _ visit: Visit) -> FormView {
         let values = visit.values
         var fields = FormField.request(among: applications, values)
-        let operations = [("read", "Read records"), ("write", "Write records")]
+        let operations = [("read", "Read records")] + (view.mirror == nil ? [("write", "Write records")] : [])
         fields.insert(.choice("operation", "What is it to do?", values["operation"], operations), at: 1)
         var form = FormView(
             heading: view.ownAccess.contains { $0.expiresAt != nil }

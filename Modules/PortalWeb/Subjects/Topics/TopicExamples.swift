@@ -9,6 +9,9 @@ extension TopicIntro {
             warnings: ["The cluster does not have it like this yet."],
             retirement: RetirementBanner(summary: "It is to be retired.", choices: [.example])),
         TopicIntro(about: "", owner: ""),
+        TopicIntro(
+            about: "", owner: "payments", ownerHref: .team("payments"), origin: "payments.orders in production",
+            originHref: .topic("payments.orders")),
     ]
 }
 

@@ -8,7 +8,7 @@ internal import Tenancy
 
 extension FormField {
     /// The settings that have a field of their own, or that follow from the owner.
-    static let separateSettings = ["retention.ms", "cleanup.policy", "myelin.owner"]
+    static let separateSettings = ["retention.ms", "cleanup.policy", "myelin.owner", Residency.settingName]
 
     static func catalogueFields(_ values: FormValues) -> [FormField] {
         [
@@ -47,7 +47,8 @@ extension FormField {
             .text(
                 "partitions", "Partitions", values,
                 help: "As many members of a consumer group can share the reading. "
-                    + (isNew ? "Empty: as many as is usual here." : "Their number can only grow.")), others,
+                    + (isNew ? "Empty: as many as is usual here." : "Their number can only grow.")),
+            .residency(values), others,
         ]
     }
 }
@@ -99,7 +100,7 @@ extension FormView {
             note(violation.advice, at: violation.field, remedy: RetentionText.rewriting(violation.validValue))
         } else if violation.field == KeepForEver.tierSetting, isTicked("keepForEver") {
             note(violation.advice, at: "keepForEver")
-        } else if violation.field.contains("."), violation.field != "cleanup.policy" {
+        } else if violation.field.contains("."), !["cleanup.policy", Residency.settingName].contains(violation.field) {
             note("the setting \(violation.advice)", at: "settings")
         } else {
             note(violation.advice, at: violation.field, remedy: violation.validValue)
@@ -127,7 +128,7 @@ extension Words {
         let names = [
             "retention.ms": "Retention", "cleanup.policy": "Cleanup", "partitions": "Partitions",
             "description": "Description", "classification": "Classification", "maskedFields": "Masked fields",
-            "local.retention.ms": "The time on disks",
+            "local.retention.ms": "The time on disks", Residency.settingName: "Residency",
         ]
         let milliseconds = name.hasSuffix("retention.ms") && names[name] != nil && value != "-2" ? Int64(value) : nil
         return (

@@ -11,6 +11,8 @@ enum TopicTab: String, CaseIterable, Sendable {
     case schema = "Schema"
     case lineage = "Lineage"
     case completeness = "Completeness"
+    case copies = "Copies"
+    case erasure = "Erasure"
     case access = "Access"
     case settings = "Settings"
 
@@ -22,18 +24,21 @@ enum TopicTab: String, CaseIterable, Sendable {
         case .schema: .schema(of: topic, "value")
         case .lineage: PagePath("topics", topic, "lineage")
         case .completeness: .completeness(of: topic)
+        case .copies: .copies(of: topic)
+        case .erasure: .erasure(of: topic)
         case .access: .access(to: topic)
         case .settings: .editTopic(topic)
         }
     }
 
-    fileprivate func isOffered(in view: TopicView) -> Bool {
+    fileprivate func isOffered(in view: TopicView, of service: SelfService) -> Bool {
         switch self {
         case .overview, .access: true
         case .lineage: view.showsRecords || !view.ownAccess.isEmpty
         case .schema: view.showsSchemas
         case .records, .consumers, .completeness: view.showsRecords
-        case .settings: view.role != nil
+        case .copies: service.concernsLinks(view)
+        case .erasure, .settings: view.role != nil
         }
     }
 }
@@ -48,6 +53,9 @@ struct TopicIntro: PageContent {
     /// The contact, if it is a web or mail address.
     var contactHref: String?
     var products: [PageLink] = []
+    /// What the topic is a mirror of, and that topic's page if the portal has it.
+    var origin: String?
+    var originHref: PagePath?
     var warnings: [String] = []
     var retirement: RetirementBanner?
 }
@@ -58,16 +66,18 @@ extension PortalPages {
     /// - Parameter content: Has no `h1`.
     func topicPage(_ tab: TopicTab, of view: TopicView, _ visit: Visit, _ content: any PageContent) -> PageAnswer {
         let topic = view.topic
-        let tabs = TopicTab.allCases.filter { $0 == tab || $0.isOffered(in: view) }.map {
+        let tabs = TopicTab.allCases.filter { $0 == tab || $0.isOffered(in: view, of: service) }.map {
             PageLink($0.rawValue, href($0.path(of: topic.name), in: topic.environment), isCurrent: $0 == tab)
         }
+        let residency = view.residency.map { [Tag("stays in \($0)", .sensitive)] } ?? []
         var head = PageHead(
-            heading: topic.name, tags: tags(topic, isRetiring: view.isRetiring), below: intro(view, visit).html,
+            heading: topic.name, tags: tags(topic, isRetiring: view.isRetiring) + residency,
+            below: intro(view, visit).html,
             tabs: tabs)
         if !view.showsRecords, !view.isRetiring, !topic.tenant.isEmpty, tab != .access {
             head.mainAction = PageLink("Ask for access", href(.access(to: topic.name), in: topic.environment))
         }
-        if view.mayEdit, !topic.tenant.isEmpty, service.environments.count > 1 {
+        if view.mayEdit, view.mirror == nil, !topic.tenant.isEmpty, service.environments.count > 1 {
             head.buttons = [PageLink("Promote", href(.promotion(of: topic.name), in: topic.environment))]
         }
         return .page(PageView(head, at: .topics, [content]))
@@ -87,6 +97,15 @@ extension PortalPages {
         }
         intro.products = view.products.map { product in
             PageLink(product.name + (product.stateTags.first.map { " (\($0.word))" } ?? ""), .product(product.name))
+        }
+        if let mirror = view.mirror {
+            intro.origin = "\(mirror.sourceTopic) in \(mirror.sourceEnvironment ?? "a cluster outside this portal")"
+            intro.originHref = mirror.sourceEnvironment.flatMap {
+                view.followsSource ? href(.topic(mirror.sourceTopic), in: $0) : nil
+            }
+        }
+        if topic.isLeftBehind == true {
+            intro.warnings.append("No link has mirrored it: it is only in the cluster from which this one took over.")
         }
         if let trouble = topic.trouble {
             intro.warnings.append("The cluster does not have it like this yet: \(trouble.reason). It is tried again.")

@@ -70,7 +70,8 @@ extension PortalPages {
         let parts: [(any PageContent)?] = [
             isLive ? nil : Callout("The cluster does not answer now: settings and records are missing.", .warning),
             topic.tenant.isEmpty && view.role == .admin ? Panel("It has no owner", [transfer(of: topic, visit)]) : nil,
-            Tiles(facts.compactMap(\.self)), columns, await lineage, programs,
+            Tiles(facts.compactMap(\.self)), columns, try await copiesPanel(of: view, for: account), await lineage,
+            programs,
             try await discussion(about: .topic, topic.name, visit),
         ]
         return topicPage(.overview, of: view, visit, Stack(parts))

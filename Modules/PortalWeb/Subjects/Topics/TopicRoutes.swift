@@ -29,7 +29,7 @@ extension APIServer {
             Route(
                 .patch, "topics/{topic}", "Change a topic", .developer, query: [.environment], isVersioned: true,
                 use: editTopic
-            ).offered(on: .editTopic(":topic"), by: "apply", "topic keep"),
+            ).offered(on: .editTopic(":topic"), .erasure(of: ":topic"), by: "apply", "topic keep"),
             Route(
                 .post, "topics/{topic}/check", "What stands against a change of a topic; nothing is changed",
                 .developer,
@@ -98,6 +98,7 @@ extension APIServer {
     private func topic(_ call: Call) async throws -> OK<TopicDetails> {
         let view = try await service.topic(call.path("topic"), in: call.query(.environment), for: call.account)
         var details = TopicDetails(view)
+        details.residency = view.residency
         var activity = await service.activity(of: view.topic)?.activity
         activity?.byteCount = view.live?.byteCount
         activity?.tieredByteCount = view.live?.tier?.sizeBytes
@@ -134,6 +135,7 @@ extension APIServer {
 
     private func edit(_ change: TopicChange, for call: Call) async throws -> TopicEdit {
         var edit = change.edit
+        edit.settings = try edit.settings.adding(residency: change.residency)
         guard change.keepForEver != nil else { return edit }
         let view = try await view(for: call)
         // The edit itself is refused then, and says why.
@@ -220,6 +222,7 @@ extension NewTopic {
         var plan = TopicPlan(name: name)
         plan.partitionCount = partitions ?? 0
         plan.settings = try KeepForEver.applying(keepForEver, to: settings?.mapValues(\.text) ?? [:])
+            .adding(residency: residency)
         plan.description = description ?? ""
         plan.classification = classification ?? plan.classification
         plan.maskedFields = maskedFields ?? []

@@ -65,7 +65,9 @@ extension PortalPages {
             help: "Names or paths, with commas between them, for example email, customer.phone.")
         var groups = [FormView.Group(title: "In the catalogue", fields: FormField.catalogueFields(values) + [masked])]
         // Where the cluster has just stopped answering, the form keeps what was typed for it.
-        if let seen = try view.live.map({ try view.topic.with($0).version() }) ?? values.filled("seen") {
+        if view.mirror == nil,
+            let seen = try view.live.map({ try view.topic.with($0).version() }) ?? values.filled("seen")
+        {
             let fields = FormField.clusterFields(
                 values, isNew: false, hasStore: try service.environment(view.topic.environment).hasStore,
                 isKept: KeepForEver.holds(for: view.live?.settings ?? [:]))
@@ -85,14 +87,20 @@ extension PortalPages {
             actions.isEmpty ? nil : Panel("For the team’s administrators", actions),
             view.live?.settingsPanel ?? Callout("The cluster does not answer now: its settings are missing.", .warning),
         ]
-        let reading = Stack([Callout("Developers and administrators of the team can change these.")] + side)
-        return topicPage(.settings, of: view, visit, view.mayEdit ? Stack([form, Stack(side)], as: .two) : reading)
+        let sentence =
+            view.mirror == nil
+            ? "Developers and administrators of the team can change these." : "A mirror gets these from its source."
+        let (reading, mayEdit) = (Stack([Callout(sentence)] + side), view.mayEdit && !view.followsSource)
+        return topicPage(.settings, of: view, visit, mayEdit ? Stack([form, Stack(side)], as: .two) : reading)
     }
 
     private func actions(on view: TopicView, _ visit: Visit) async -> [ActionView] {
         let topic = view.topic
         guard view.role == .admin else { return [] }
         guard !topic.tenant.isEmpty else { return [transfer(of: topic, visit)] }
+        guard view.mirror == nil else {
+            return visit.account.isPlatformAdmin && !view.followsSource ? [await handover(of: view, visit)] : []
+        }
         let retire = ActionView(
             csrf: visit.session.csrfToken, does: "Retire the topic in steps", consequence: Self.retirementSteps,
             button: "Retire \(topic.name)", href: href(.retire(topic.name), in: topic.environment))
@@ -166,6 +174,11 @@ extension TopicImpact {
         }
         return consumers.map { sentence($0, "read") } + producers.map { sentence($0, "wrote") }
             + topics.map { "the topic \($0.edge.topic), which \($0.userName) writes" }
+            + mirrors.flatMap { copy in
+                let place = copy.mirror.environment
+                return ["the copy in \(place), which keeps the records that it has until you end it"]
+                    + copy.consumers.map { "\($0.userName), which reads the copy in \(place)" }
+            }
     }
 }
 
@@ -203,6 +216,7 @@ extension FormValues {
         guard let live = view.live else { return }
         (self["partitions"], self["cleanup.policy"]) = ("\(live.partitionCount)", live.cleanupPolicy)
         self["retention.ms"] = Words.setting("retention.ms", live.settings["retention.ms"] ?? "").value
+        self[Residency.settingName] = live.settings[Residency.settingName] ?? ""
         self["settings"] = live.otherSettings.sorted(by: <).map { "\($0)=\($1)" }.joined(separator: "\n")
     }
 }
@@ -232,7 +246,9 @@ extension TopicEdit {
         settings = live.otherSettings.mapValues { _ in "" }.merging(try values.otherSettings()) { $1 }
             .filter { $0.value != live.otherSettings[$0.key] ?? "" }
         let shown = FormValues(of: view)
-        if values["cleanup.policy"] != shown["cleanup.policy"] { settings["cleanup.policy"] = values["cleanup.policy"] }
+        for name in ["cleanup.policy", Residency.settingName] where values[name] != shown[name] {
+            settings[name] = values[name]
+        }
         if values["retention.ms"] != shown["retention.ms"] {
             settings["retention.ms"] =
                 try values.filled("retention.ms").map { "\(try RetentionText.milliseconds($0))" } ?? ""
@@ -251,7 +267,8 @@ extension TopicEdit {
         sentences += settings.sorted(by: <).filter { !isKept || KeepForEver.settings[$0.key] == nil }.map {
             name, value in
             let (label, new) = Words.setting(name, value)
-            return "\(label) becomes \(value.isEmpty ? "what is usual here" : new)."
+            let unset = name == Residency.settingName ? "anywhere" : "what is usual here"
+            return "\(label) becomes \(value.isEmpty ? unset : new)."
         }
         if let new = settings["retention.ms"].flatMap({ Int64($0) }), new >= 0,
             new < view.live?.retentionMilliseconds ?? .max

@@ -13,7 +13,8 @@ extension PortalPages {
         let client = ClientSettings(
             config: config, rpc: environment.rpcAddresses, rpcUsesTLS: environment.rpcUsesTLS)
         var snippets = await snippets(
-            to: operations.map { $0 == .read ? .read : .write }, view.topic, as: client, for: visit.account)
+            to: operations.filter { $0 == .read || view.mirror == nil }.map { $0 == .read ? .read : .write },
+            view.topic, as: client, for: visit.account)
         for index in snippets.indices { snippets[index].isOpen = index == 0 }
         return snippets
     }

@@ -44,7 +44,8 @@ extension APIServer {
         return OK(
             UsageView(
                 from: usage.days.lowerBound, to: usage.days.upperBound,
-                items: rest.prefix(Self.usageCountMax).map(UsageItem.init), total: UsageTotal(usage.total),
+                items: rest.prefix(Self.usageCountMax).map(UsageItem.init),
+                total: UsageTotal(usage.total, linkBytes: usage.linkByteCount),
                 warnings: usage.warnings,
                 next: rest.count > Self.usageCountMax ? "\(start + Self.usageCountMax)" : nil))
     }
@@ -124,6 +125,6 @@ extension UsageItem {
             requestsOut: total.requestsOut, replicatedBytes: total.replicatedBytes,
             crossRackBytes: total.crossRackBytes, storedByteHours: total.storedByteHours,
             partitionSeconds: total.partitionSeconds, partitionHours: total.partitionHours)
-        tieredByteHours = total.tieredByteHours
+        (tieredByteHours, linkBytes) = (total.tieredByteHours, item.linkByteCount)
     }
 }

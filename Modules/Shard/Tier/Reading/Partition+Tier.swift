@@ -41,6 +41,8 @@ extension BrokerShard {
         let tier = image.tier(of: partition.id.topic)
         let (folder, pointer) = (tier?.folder, tier?.pointer(of: partition.id.index))
         guard folder != partition.tierFolder || pointer != partition.tierPointer else { return }
+        // After a failback the new folder has other records at the same offsets.
+        if let old = partition.tierFolder, old != folder { tierReader.forget([partition.id.topic]) }
         (partition.tierFolder, partition.tierPointer) = (folder, pointer)
         // A fetch may be waiting for this pointer.
         partition.wakeWatchers()

@@ -63,6 +63,12 @@ final class TierReader {
 
     func abandon() { indexes.abandon() }
 
+    /// Drops what is in memory of these topics, because an erasure or a failback has replaced their pieces.
+    func forget(_ topics: Set<TopicID>) {
+        cache.forget(topics)
+        for id in shard.partitions.keys where topics.contains(id.topic) { indexes.distrustManifest(of: id) }
+    }
+
     /// Notes that a consumer reads `offset` from the log, which frees the range that has led it there.
     func leave(at offset: Offset, of id: PartitionID) { cache.leave(at: offset, of: id) }
 
@@ -133,7 +139,7 @@ final class TierReader {
         else { return }
         let done = { [self] (range: PieceRange?) in
             planning.remove(place)
-            if let range { return use(range, folder) }
+            if let range, folder == partition.objectFolder { return use(range, folder) }
             if !isAhead { shard.schedule(afterMilliseconds: 1) { [self] in wake(place.partition) } }
         }
         indexes.find(TierQuery(from: offset), of: partition, in: folder) { [self] found in

@@ -1,0 +1,9 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+
+struct EraseCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "erase", abstract: "Removes people's records from every copy of a topic, and certifies it.",
+        subcommands: [EraseStart.self, EraseStatus.self, EraseCertificate.self, EraseExport.self, EraseRepeat.self])
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import AdminClient
+import AdminProtocol
+import ArgumentParser
+import Text
+import WireProtocol
+
+struct EraseStatus: ParsableCommand, NodeCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "status", abstract: "Shows the orders, or what one of them has done and waits for.",
+        discussion: """
+            Lists the open orders and the latest 250 certified ones. Every replica counts its own copy of a record.
+
+            EXAMPLES:
+              myelin erase status
+              myelin erase status --topic orders --output json
+            """)
+
+    @Argument(help: "The id of an order.")
+    var id: String?
+
+    @Option(help: ArgumentHelp("Only the orders of this topic.", valueName: "name"), completion: .topics)
+    var topic: String?
+
+    @Flag(help: "Return only once the orders are certified.")
+    var wait = false
+
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        var erasures = try await node.client.erasures(id.map { [$0] } ?? [], of: topic.map { [$0] } ?? [])
+        if let id, erasures.isEmpty { throw Failure.unknownErasure(id) }
+        if wait { erasures = try await node.awaitCertificates(of: erasures, in: context) }
+        guard id != nil else {
+            return try context.show(ErasureListReport(erasures: erasures), as: outputOptions.output)
+        }
+        try context.show(ErasureReport(erasure: erasures[0]), as: outputOptions.output)
+    }
+}
+
+struct EraseCertificate: ParsableCommand, NodeCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "certificate", abstract: "Prints the certificate of an order.",
+        discussion: """
+            It lists each place with its counts, and what it cannot vouch for. The audit log has the SHA-256 of exactly \
+            this output. There is none while a broker or a mirror is away.
+
+            EXAMPLES:
+              myelin erase certificate 3fa92c417be0
+              myelin erase certificate 3fa92c417be0 | sha256sum
+            """)
+
+    @Argument(help: "The id of the order.")
+    var id: String
+
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        let erasure = try await node.client.erasureCertificate(id)
+        guard outputOptions.output == .table else {
+            return try context.show(ErasureReport(erasure: erasure), as: outputOptions.output)
+        }
+        try context.console.write(Array(erasure.certificate.utf8))
+    }
+}

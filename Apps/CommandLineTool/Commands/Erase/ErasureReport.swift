@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import AdminClient
+import AdminProtocol
+import Primitives
+import Text
+import WireProtocol
+
+/// One order with its places, and what it waits for.
+struct ErasureReport: Report {
+    let erasure: Admin.ErasureDescription
+
+    var document: JSONValue { erasure.document }
+
+    func lines(on terminal: Terminal) -> [String] {
+        var lines = ["erasure \(erasure.id) is \(erasure.stageText): \(erasure.extent)".printable]
+        if !erasure.places.isEmpty {
+            var table = Table([
+                .text("PLACE"), .text("TOPIC"), .text("BROKER"), .text("CLUSTER"), .number("ERASED"),
+                .number("SCANNED"),
+            ])
+            for place in erasure.places {
+                let counts = [place.erasedRecordCount, place.scannedRecordCount]
+                    .map { place.topic.isEmpty ? "-" : Units.count($0) }
+                let texts = [
+                    place.kind, place.topic.isEmpty ? "-" : place.topic, place.broker?.shown ?? "-",
+                    place.clusterID.isEmpty ? "this one" : place.clusterID,
+                ]
+                table.add((texts + counts).map { Cell($0) })
+            }
+            lines += [""] + table.lines(on: terminal)
+        }
+        guard erasure.isCertified else { return lines + [""] + erasure.awaited.map(\.printable) }
+        let hint =
+            "No record had one of the subjects. They are compared byte for byte, so letter case and encoding count."
+        return lines + [""] + (erasure.erasedRecordCount == 0 ? [hint] : [])
+            + ["The certificate: myelin erase certificate \(erasure.id)".printable]
+    }
+}
+
+struct ErasureListReport: Report {
+    let erasures: [Admin.ErasureDescription]
+
+    var document: JSONValue { ["erasures": .array(erasures.map(\.document))] }
+
+    func lines(on terminal: Terminal) -> [String] {
+        guard !erasures.isEmpty else { return ["There is no erasure."] }
+        var table = Table([
+            .text("ID"), .text("TOPIC"), .number("SUBJECTS"), .text("ORDERED"), .text("STAGE"), .number("ERASED"),
+            .text("REFERENCE"),
+        ])
+        for erasure in erasures {
+            let texts = [
+                erasure.id, erasure.topic, Units.count(Int64(erasure.subjectCount)), TimeText.format(erasure.orderedAt),
+                erasure.stageText, Units.count(erasure.erasedRecordCount), erasure.reference,
+            ]
+            table.add(texts.map { Cell($0) })
+        }
+        let notes = erasures.compactMap { erasure in erasure.awaited.first.map { "\(erasure.id): \($0)".printable } }
+        return table.lines(on: terminal) + (notes.isEmpty ? [] : [""] + notes)
+    }
+}
+
+extension Admin.ErasureDescription {
+    /// `the records of 2 subjects (by key) from orders, orders.dlq`.
+    var extent: String {
+        "the records of \(Units.count(Int64(subjectCount), "subject")) (by \(subjectField)) from "
+            + topics.joined(separator: ", ")
+    }
+
+    /// The fields that a dry run knows.
+    var plan: JSONValue {
+        .object(
+            ["topic", "subjectField", "subjectCount", "topics", "limits"].map { JSONMember($0, document[$0] ?? .null) })
+    }
+
+    fileprivate var stageText: String { stage == .awaitingMirrors ? "awaiting mirrors" : "\(stage)" }
+}
+
+extension NodeSession {
+    /// How long a wait outlasts a cluster that does not answer.
+    private static let outageMax = Duration.seconds(60)
+
+    /// Shows new orders, at once or when they are certified.
+    func show<Shown: Report>(
+        placed: [Admin.ErasureDescription], waiting: Bool, as format: OutputFormat, in context: CommandEnvironment,
+        _ report: ([Admin.ErasureDescription]) -> Shown
+    ) async throws {
+        try context.show(report(waiting ? try await awaitCertificates(of: placed, in: context) : placed), as: format)
+    }
+
+    /// Has no deadline, because an order may take hours. It goes on in the cluster if the tool is interrupted.
+    func awaitCertificates(
+        of erasures: [Admin.ErasureDescription], in context: CommandEnvironment
+    ) async throws -> [Admin.ErasureDescription] {
+        let progress = Progress("erasing", on: context)
+        defer { progress.finish() }
+        var (erasures, lastAnswer) = (erasures, ContinuousClock.now)
+        while let open = erasures.first(where: { !$0.isCertified }) {
+            progress.update(nil, "order \(open.id) is \(open.stageText). \(open.awaited.first ?? "")".printable)
+            try await Task.sleep(for: min(.seconds(2), .milliseconds(100) + progress.elapsed / 20))
+            do throws(RPCError) {
+                // Another broker may answer, and learn of a new order a moment later.
+                let fresh = try await client.erasures(erasures.filter { !$0.isCertified }.map(\.id))
+                erasures = erasures.map { old in fresh.first { $0.id == old.id } ?? old }
+                guard fresh.contains(where: { $0.id == open.id }) else {
+                    throw RPCError(.unavailable, "the cluster does not list erasure \(open.id)")
+                }
+                lastAnswer = .now
+            } catch {
+                guard ContinuousClock.now - lastAnswer >= Self.outageMax || error.code == .unauthorized else {
+                    continue
+                }
+                throw Failure(error.message, advice: ["The order goes on: myelin erase status \(open.id) --wait"])
+            }
+        }
+        return erasures
+    }
+}
+
+extension Failure {
+    static func unknownErasure(_ id: String) -> Failure {
+        Failure(
+            "there is no erasure '\(id)'",
+            advice: ["'myelin erase status' shows the latest orders, and 'myelin erase export' all of them."])
+    }
+}

@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import AdminClient
+import AdminProtocol
+import ArgumentParser
+import WireProtocol
+
+struct LinkAlter: ParsableCommand, NodeCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "alter", abstract: "Changes which topics a link mirrors, and how it reaches its source.",
+        discussion: """
+            A mirror that exists goes on when its topic is no longer selected. To end it, then delete it with \
+            'myelin topic delete', or make it writable with 'myelin link promote --topics'.
+
+            EXAMPLES:
+              myelin link alter east --add-topics invoices,'audit.*'
+              myelin link alter east --exclude audit.debug
+              myelin link alter east --source east-4:9092,east-5:9092
+              myelin link alter east --without quotas --with users
+            """)
+
+    @Argument(help: "The link.", completion: .links)
+    var name: String
+
+    @Option(help: ArgumentHelp("Topics or patterns to select too.", valueName: "a,b"))
+    var addTopics: [CommaList] = []
+
+    @Option(help: ArgumentHelp("Topics or patterns to take from the selection.", valueName: "a,b"))
+    var removeTopics: [CommaList] = []
+
+    @Option(help: ArgumentHelp("Topics or patterns to leave out.", valueName: "a,b"))
+    var exclude: [CommaList] = []
+
+    @Option(help: ArgumentHelp("Exclusions to end.", valueName: "a,b"))
+    var removeExclusions: [CommaList] = []
+
+    @Option(help: ArgumentHelp("Other Kafka listeners of the same source.", valueName: "addresses"))
+    var source: CommaList?
+
+    @Option(help: ArgumentHelp("Another file of properties, which every broker must have.", valueName: "file"))
+    var sourceConfig: BrokerPath?
+
+    @Flag(help: "Reach the source without TLS and SASL.")
+    var noSourceConfig = false
+
+    @Option(
+        help: ArgumentHelp(
+            "What follows from now on: settings, groups, acls, quotas, users, schemas, portal.", valueName: "parts"))
+    var with: [CommaList] = []
+
+    @Option(help: ArgumentHelp("What no longer follows. What was copied stays.", valueName: "parts"))
+    var without: [CommaList] = []
+
+    @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
+    var validateOnly = false
+
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func validate() throws {
+        if sourceConfig != nil, noSourceConfig {
+            throw ValidationError("--source-config and --no-source-config contradict each other: give one of them")
+        }
+        let lists = addTopics + removeTopics + exclude + removeExclusions + with + without
+        if lists.isEmpty, source == nil, sourceConfig == nil, !noSourceConfig {
+            throw ValidationError("Say what to change, for example --add-topics or --source")
+        }
+    }
+
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        let change = try await node.client.alterLink(
+            .with {
+                ($0.name, $0.validateOnly) = (name, validateOnly)
+                ($0.addedTopics, $0.removedTopics) = (addTopics.items, removeTopics.items)
+                ($0.addedExclusions, $0.removedExclusions) = (exclude.items, removeExclusions.items)
+                ($0.source, $0.propertiesPath) = (source?.items ?? [], noSourceConfig ? "" : sourceConfig?.absolute)
+                ($0.addedParts, $0.removedParts) = (with.items, without.items)
+            })
+        let report = LinkChangeReport(change: change, verb: ("change", "changed"), validateOnly: validateOnly)
+        try context.show(SuggestingReport(report, node.connection), as: outputOptions.output)
+    }
+}
+
+struct LinkPause: ParsableCommand, NodeCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "pause", abstract: "Stops a link from copying, until it is resumed.",
+        discussion: """
+            The mirrors stay readable. Resume the link before the source deletes the records that it has not copied.
+
+            EXAMPLES:
+              myelin link pause east
+            """)
+
+    @OptionGroup var options: PauseOptions
+    @OptionGroup var connection: ConnectionOptions
+
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        try await options.set(isPaused: true, on: node, in: context)
+    }
+}
+
+struct LinkResume: ParsableCommand, NodeCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "resume", abstract: "Lets a paused link copy again.",
+        discussion: """
+            Each mirror goes on where its log ends.
+
+            EXAMPLES:
+              myelin link resume east
+            """)
+
+    @OptionGroup var options: PauseOptions
+    @OptionGroup var connection: ConnectionOptions
+
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        try await options.set(isPaused: false, on: node, in: context)
+    }
+}
+
+/// What `pause` and `resume` share.
+struct PauseOptions: ParsableArguments {
+    @Argument(help: "The link.", completion: .links)
+    var name: String
+
+    @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
+    var validateOnly = false
+
+    @OptionGroup var outputOptions: OutputOptions
+
+    fileprivate func set(isPaused: Bool, on node: NodeSession, in context: CommandEnvironment) async throws {
+        let change = try await node.client.alterLink(
+            .with { ($0.name, $0.isPaused, $0.validateOnly) = (name, isPaused, validateOnly) })
+        let verb = isPaused ? ("pause", "paused") : ("resume", "resumed")
+        let report = LinkChangeReport(change: change, verb: verb, validateOnly: validateOnly)
+        try context.show(SuggestingReport(report, node.connection), as: outputOptions.output)
+    }
+}

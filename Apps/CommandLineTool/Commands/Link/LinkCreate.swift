@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import AdminClient
+import AdminProtocol
+import ArgumentParser
+import Text
+import WireProtocol
+
+struct LinkCreate: ParsableCommand, NodeCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "create", abstract: "Starts to mirror topics of another cluster into this one.",
+        discussion: """
+            The source is Myelin, Kafka or another cluster that speaks Kafka's protocol. Each mirror gets the same \
+            records at the same offsets, and takes no writes. Group offsets, access rules, quotas, users and schemas \
+            follow too. Returns when the mirrors exist, and names the topics that got none.
+
+            EXAMPLES:
+              myelin link create east --source east-1:9092 --topics orders,payments
+              myelin link create east --source east-1:9092 --topics '*' --exclude 'tmp-*' --dry-run
+              myelin link create old --source kafka-1:9093 --topics 'shop.*' --source-config /etc/myelin/old.properties
+            """)
+
+    @Argument(help: "A name for the link.")
+    var name: String
+
+    @Option(help: ArgumentHelp("Kafka listeners of the source: host:port,host:port.", valueName: "addresses"))
+    var source: CommaList
+
+    @Option(help: ArgumentHelp("Topics of the source, or patterns with *.", valueName: "a,b"))
+    var topics: [CommaList]
+
+    @Option(help: ArgumentHelp("Topics or patterns to leave out.", valueName: "a,b"))
+    var exclude: [CommaList] = []
+
+    @Option(help: "Put before the name of each mirror, where names would clash.")
+    var prefix: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "A Kafka client's properties, for TLS and SASL. Every broker must have the file at this path.",
+            valueName: "file"))
+    var sourceConfig: BrokerPath?
+
+    @Option(
+        help: ArgumentHelp("What does not follow: settings, groups, acls, quotas, users, schemas.", valueName: "parts"))
+    var without: [CommaList] = []
+
+    @Flag(help: "Also mirror the portal's teams, keys and grants.")
+    var portal = false
+
+    @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
+    var validateOnly = false
+
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        let change = try await node.client.createLink(
+            .with {
+                ($0.name, $0.source, $0.propertiesPath) = (name, source.items, sourceConfig?.absolute ?? "")
+                ($0.topics, $0.exclusions, $0.prefix) = (topics.items, exclude.items, prefix ?? "")
+                ($0.omittedParts, $0.includesPortal, $0.validateOnly) = (without.items, portal, validateOnly)
+            })
+        let report = LinkChangeReport(change: change, verb: ("create", "created"), validateOnly: validateOnly)
+        try context.show(SuggestingReport(report, node.connection), as: outputOptions.output)
+    }
+}
+
+/// What creating or changing a link came to.
+struct LinkChangeReport: Report {
+    let change: Admin.LinkChangeResponse
+    let verb: (planned: String, done: String)
+    let validateOnly: Bool
+
+    var document: JSONValue {
+        let topics = change.topics.map { topic -> JSONValue in
+            [
+                "topic": .string(topic.topic), "sourceTopic": .string(topic.sourceTopic),
+                "partitionCount": .integer(topic.partitionCount),
+            ]
+        }
+        return .object(
+            change.link.definition + [
+                .init("changed", .boolean(!validateOnly)), .init("newMirrors", .array(topics)),
+                .init("findings", .array(change.findings.map(\.document))),
+            ])
+    }
+
+    func lines(on terminal: Terminal) -> [String] {
+        let deed = validateOnly ? "would \(verb.planned)" : verb.done
+        var lines = ["\(deed) link \(change.link.name) from \(change.link.source.joined(separator: ","))"]
+        if !change.topics.isEmpty {
+            let partitions = Units.count(change.topics.reduce(0) { $0 + Int64($1.partitionCount) }, "partition")
+            let count = Units.count(Int64(change.topics.count), "new mirror")
+            lines.append("\(count) with \(partitions): \(change.topics.map(\.topic).abridged)")
+        }
+        return lines.map(\.printable) + change.findings.lines(on: terminal)
+    }
+}
+
+extension [String] {
+    /// A sentence names no more.
+    private static let namedCountMax = 10
+
+    /// `a, b, c and 990 more`.
+    var abridged: String {
+        let named = prefix(Self.namedCountMax).joined(separator: ", ")
+        return count > Self.namedCountMax
+            ? "\(named) and \(Units.count(Int64(count - Self.namedCountMax))) more" : named
+    }
+}

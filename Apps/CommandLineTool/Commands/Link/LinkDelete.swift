@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import AdminClient
+import AdminProtocol
+import ArgumentParser
+import Text
+import WireProtocol
+
+struct LinkDelete: ParsableCommand, NodeCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "delete", abstract: "Removes a link, and makes its mirrors ordinary topics.",
+        discussion: """
+            No topic and no record is deleted. The mirrors take writes from then on and cannot become mirrors again, and \
+            no failback can follow. To move clients here, use 'myelin link promote'. At a terminal the command asks. A \
+            script needs --yes only if another cluster has taken over the link's topics.
+
+            EXAMPLES:
+              myelin link delete east --dry-run
+              myelin link delete east
+            """)
+
+    @Argument(help: "The link.", completion: .links)
+    var name: String
+
+    @OptionGroup var confirmation: ConfirmationOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        if !confirmation.yes, !confirmation.validateOnly {
+            let plan = try await node.client.deleteLink(name, validateOnly: true)
+            let asks = !plan.warnings.isEmpty || context.terminal.isInteractive && !plan.releasedTopics.isEmpty
+            try context.confirm(
+                plan.warnings.map(\.printable) + [
+                    "This ends \(mirrors(plan)). They keep their records, and take writes."
+                ],
+                "Delete link \(name)?", unless: !asks)
+        }
+        let deletion = try await node.client.deleteLink(name, validateOnly: confirmation.validateOnly)
+        var text = "\(confirmation.validateOnly ? "would delete" : "deleted") link \(name)"
+        if !deletion.releasedTopics.isEmpty {
+            text += " and \(confirmation.validateOnly ? "make" : "made") ordinary topics of \(mirrors(deletion))"
+        }
+        let document: JSONValue = [
+            "name": .string(name), "deleted": .boolean(!confirmation.validateOnly),
+            "releasedTopics": .strings(deletion.releasedTopics), "warnings": .strings(deletion.warnings),
+        ]
+        try context.show(Sentence(text, document), as: outputOptions.output)
+        for warning in deletion.warnings { context.console.tell(warning) }
+    }
+
+    private func mirrors(_ deletion: Admin.LinkDeleteResponse) -> String {
+        "\(Units.count(Int64(deletion.releasedTopics.count), "mirror")): \(deletion.releasedTopics.abridged)"
+    }
+}
+
+struct LinkForget: ParsableCommand, NodeCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "forget", abstract: "On a source: forgets the copies of a target that is gone for good.",
+        discussion: """
+            A source remembers where its topics are mirrored, and an erasure waits for each of those copies. A target \
+            whose link still runs announces its copies again. Asks; without a terminal it needs --yes.
+
+            EXAMPLES:
+              myelin link forget east --dry-run
+              myelin link forget east --target 3vQ1XKyeTjWcE0yC7Hq2lA --yes
+            """)
+
+    @Argument(help: "The name of the link on that target, as 'myelin link list' shows it here.")
+    var name: String
+
+    @Option(
+        parsing: .unconditional,
+        help: ArgumentHelp("The target's cluster id, if several have a link of the name.", valueName: "id"))
+    var target: String?
+
+    @OptionGroup var confirmation: ConfirmationOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        var request = Admin.LinkForgetRequest.with {
+            ($0.name, $0.clusterID, $0.validateOnly) = (name, target ?? "", true)
+        }
+        var copies = try await node.client.forgetCopies(request)
+        if !confirmation.validateOnly {
+            try context.confirm(
+                ["This forgets \(phrase(copies)). Erasures will neither reach them nor wait for them."],
+                "Is that cluster gone for good?", unless: confirmation.yes)
+            request.validateOnly = false
+            copies = try await node.client.forgetCopies(request)
+        }
+        let document: JSONValue = [
+            "copies": .array(copies.map(\.document)), "forgotten": .boolean(!confirmation.validateOnly),
+        ]
+        let verb = confirmation.validateOnly ? "would forget" : "forgot"
+        try context.show(Sentence("\(verb) \(phrase(copies))", document), as: outputOptions.output)
+    }
+
+    private func phrase(_ copies: [Admin.TopicCopyInfo]) -> String {
+        "the copies of \(copies.map(\.topic).abridged) in \(copies.first?.place ?? "link \(name)")"
+    }
+}

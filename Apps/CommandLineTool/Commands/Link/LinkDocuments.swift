@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import AdminProtocol
+import Primitives
+import Text
+
+/// How far a partition, a mirror or a link is behind its source. nil means not known.
+struct MirrorLag {
+    let recordCount: Int64?
+    let milliseconds: Int64?
+
+    var cells: [Cell] {
+        [recordCount.map { Units.count($0) }, milliseconds.map { Units.duration(milliseconds: $0) }].map {
+            Cell($0 ?? "-")
+        }
+    }
+
+    /// `12 records, 1.5 s behind`.
+    ///
+    /// - Parameter isCurrent: Whether the source is being heard, without which the count of records stands still.
+    func phrase(isCurrent: Bool) -> String? {
+        let parts = [
+            recordCount.map { Units.count($0, "record") + (isCurrent ? "" : " when the source last answered") },
+            milliseconds.map { "\(Units.duration(milliseconds: $0)) behind" },
+        ].compactMap(\.self)
+        return parts.isEmpty ? nil : parts.joined(separator: ", ")
+    }
+
+    fileprivate var fields: [JSONMember] {
+        [.init("lagRecordCount", .optional(recordCount)), .init("lagMilliseconds", .optional(milliseconds))]
+    }
+}
+
+extension Admin.LinkStatusResponse {
+    var document: JSONValue {
+        [
+            "clusterId": .string(clusterID), "region": .unlessEmpty(region), "links": .array(links.map(\.document)),
+            "copies": .array(copies.map(\.document)),
+        ]
+    }
+}
+
+extension Admin.LinkStatus {
+    /// The lag of all mirrors that still follow. It is not known if that of one is not, because a part would look
+    /// like the whole.
+    var lag: MirrorLag {
+        let following = mirrors.filter { $0.state == .mirroring }
+        let (counts, times) = (following.compactMap(\.lagRecords), following.compactMap(\.lagMilliseconds))
+        return MirrorLag(
+            recordCount: counts.count == following.count && !counts.isEmpty ? counts.reduce(0, +) : nil,
+            milliseconds: times.count == following.count ? times.max() : nil)
+    }
+
+    /// What the operator has set.
+    var definition: [JSONMember] {
+        [
+            .init("name", .string(name)), .init("state", .string("\(state)")), .init("source", .strings(source)),
+            .init("sourceClusterId", .string(sourceClusterID)), .init("sourceConfig", .unlessEmpty(propertiesPath)),
+            .init("topics", .strings(topics)), .init("exclusions", .strings(exclusions)),
+            .init("prefix", .string(prefix)), .init("parts", .strings(parts)),
+        ]
+    }
+
+    fileprivate var document: JSONValue {
+        let drill = lastDrill.map { drill -> JSONValue in
+            ["time": .time(drill.time), "hasPassed": .boolean(drill.hasPassed), "summary": .string(drill.summary)]
+        }
+        let keeper = keeperID.map { JSONValue.integer($0.rawValue) }
+        let rest: [JSONMember] = [
+            .init("keeperId", keeper ?? .null), .init("lastDrill", drill ?? .null),
+            .init("mirrors", .array(mirrors.map(\.document))), .init("duties", .array(duties.map(\.document))),
+        ]
+        return .object(definition + lag.fields + rest)
+    }
+}
+
+extension Admin.MirrorStatus {
+    var lag: MirrorLag { MirrorLag(recordCount: lagRecords, milliseconds: lagMilliseconds) }
+
+    /// What the state means for the topic's clients.
+    var explanation: String {
+        let origin = "\(sourceTopic) by link \(link)"
+        return switch state {
+        case .mirroring, .unspecified: "of \(origin); read-only"
+        case .takingOver: "of \(origin); read-only until it is taken over"
+        case .writable: "no longer: taken over in generation \(generation), and writable"
+        case .superseded: "superseded: another cluster has taken the topic over; read-only"
+        case .savingTail: "soon of \(origin); read-only while a failback saves what only this cluster has"
+        }
+    }
+
+    /// What the metadata says.
+    var definition: [JSONMember] {
+        [
+            .init("link", .unlessEmpty(link)), .init("sourceTopic", .string(sourceTopic)),
+            .init("state", .string("\(state)")), .init("generation", .integer(generation)),
+        ]
+    }
+
+    fileprivate var document: JSONValue {
+        let rest: [JSONMember] = [
+            .init("partitionCount", .integer(partitionCount)),
+            .init("stoppedPartitionCount", .integer(troubledPartitionCount)),
+            .init("skippedOffsetCount", .integer(skippedOffsetCount)),
+            .init("trouble", trouble?.document ?? .null), .init("partitions", .array(partitions.map(\.document))),
+        ]
+        return .object([.init("topic", .string(topic))] + definition + lag.fields + rest)
+    }
+}
+
+extension Admin.MirrorState {
+    var phrase: String {
+        switch self {
+        case .unspecified: "unknown"
+        case .mirroring: "mirroring"
+        case .takingOver: "taking over"
+        case .writable: "writable"
+        case .superseded: "superseded"
+        case .savingTail: "saving its tail"
+        }
+    }
+}
+
+extension Admin.MirrorPartition {
+    var lag: MirrorLag { MirrorLag(recordCount: lagRecords, milliseconds: lagMilliseconds) }
+
+    fileprivate var document: JSONValue {
+        let place: [JSONMember] = [
+            .init("partition", .integer(partition.rawValue)), .init("endOffset", .optional(endOffset?.rawValue)),
+            .init("sourceEndOffset", .optional(sourceEndOffset?.rawValue)),
+        ]
+        return .object(place + lag.fields + [.init("trouble", trouble?.document ?? .null)])
+    }
+}
+
+extension Admin.MirrorTrouble {
+    fileprivate var document: JSONValue {
+        [
+            "cause": .string(cause), "message": .string(message), "remedy": .string(remedy),
+        ]
+    }
+}
+
+extension Admin.TopicCopyInfo {
+    /// `cluster abc (eu-west, link east)`.
+    var place: String { "cluster \(clusterID) (\(region.isEmpty ? "" : "\(region), ")link \(link))" }
+
+    var document: JSONValue {
+        [
+            "topic": .string(topic), "clusterId": .string(clusterID), "link": .string(link),
+            "region": .unlessEmpty(region), "mirrorName": .string(mirrorName),
+        ]
+    }
+}
+
+extension JSONValue {
+    fileprivate static func unlessEmpty(_ text: String) -> JSONValue { text.isEmpty ? .null : .string(text) }
+}

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import AdminClient
+import AdminProtocol
+import ArgumentParser
+import Text
+import WireProtocol
+
+struct LinkDrill: ParsableCommand, NodeCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "drill", abstract: "Proves that this cluster could take over, without disturbing anybody.",
+        discussion: """
+            Compares records, group offsets, rights and schemas with the source, and exits with 1 if the standby lacks \
+            something. The link keeps the result, for 'myelin link status', the metrics and the doctor.
+
+            EXAMPLES:
+              myelin link drill east
+              myelin link drill east --timeout 5m --output json > drill.json
+            """)
+
+    @Argument(help: "The link.", completion: .links)
+    var name: String
+
+    @Option(help: "How long the mirrors may take to reach the ends that the source has now.")
+    var timeout = SecondsArgument(seconds: Admin.LinkDrillRequest.timeoutMillisecondsDefault / 1_000)
+
+    @Flag(name: .customLong("dry-run"), help: "Do not keep the result.")
+    var validateOnly = false
+
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func validate() throws {
+        let limit = Admin.LinkDrillRequest.timeoutMillisecondsMax
+        guard (1...limit).contains(timeout.milliseconds) else {
+            throw ValidationError("--timeout must be above 0 and at most \(limit / 60_000)m")
+        }
+    }
+
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        let drill = try await node.client.drillLink(
+            .with { ($0.name, $0.timeoutMilliseconds, $0.validateOnly) = (name, timeout.milliseconds, validateOnly) })
+        try context.show(DrillReport(name: name, drill: drill, isKept: !validateOnly), as: outputOptions.output)
+        if !drill.hasPassed { throw UnhealthyResult() }
+    }
+}
+
+private struct DrillReport: Report {
+    let name: String
+    let drill: Admin.LinkDrillResponse
+    let isKept: Bool
+
+    var document: JSONValue {
+        [
+            "name": .string(name), "hasPassed": .boolean(drill.hasPassed), "time": .time(drill.time),
+            "durationMilliseconds": .integer(drill.durationMilliseconds), "isKept": .boolean(isKept),
+            "checks": .array(drill.checks.map(\.document)),
+        ]
+    }
+
+    func lines(on terminal: Terminal) -> [String] {
+        var table = Table([.text("CHECK"), .number("COMPARED"), .text("RESULT")])
+        for check in drill.checks {
+            let result = check.isComplete ? Cell("ok", .good) : Cell("failed", .bad)
+            table.add([Cell(check.duty), Cell(Units.count(Int64(check.checkedCount))), result])
+        }
+        let findings = drill.checks.lines(on: terminal, showsAll: false)
+        let verdict = drill.hasPassed ? "passed: this cluster could take over" : "failed"
+        return table.lines(on: terminal) + (findings.isEmpty ? [] : [""] + findings)
+            + ["", "The drill of link \(name) has \(verdict).".printable]
+    }
+}

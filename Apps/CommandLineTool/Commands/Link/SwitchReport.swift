@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import AdminProtocol
+import Text
+
+/// What a promotion, a failover or a failback has done, or would do.
+struct SwitchReport: Report {
+    enum Kind { case promotion, failover, failback }
+
+    /// The rows that fit on a screen. The document has all.
+    private static let rowCountMax = 20
+
+    let kind: Kind
+    let link: String
+    let outcome: Admin.LinkSwitchResponse
+    let isDone: Bool
+
+    var document: JSONValue {
+        let topics = outcome.topics.map { topic -> JSONValue in
+            [
+                "name": .string(topic.name), "generation": .integer(topic.generation),
+                "partitionCount": .integer(topic.partitionCount), "unmirroredCount": .integer(topic.unmirroredCount),
+                "abortedTransactionCount": .integer(topic.abortedTransactionCount),
+                "savedIn": topic.savedIn.isEmpty ? .null : .string(topic.savedIn),
+                "isCopiedAnew": .boolean(topic.isCopiedAnew),
+            ]
+        }
+        return [
+            "name": .string(link), "changed": .boolean(isDone), "topics": .array(topics),
+            "warnings": .strings(outcome.warnings),
+        ]
+    }
+
+    func lines(on terminal: Terminal) -> [String] { details(on: terminal) + [summary.printable] }
+
+    /// The topics, those with the most at stake first, and the warnings.
+    func details(on terminal: Terminal) -> [String] {
+        let last: Column = kind == .failback ? .text("SAVED IN") : .number("ABORTED TRANSACTIONS")
+        var table = Table([.text("TOPIC"), .number("PARTITIONS"), .number("GENERATION"), .number("UNMIRRORED"), last])
+        let shown = outcome.topics.sorted { $0.unmirroredCount > $1.unmirroredCount }.prefix(Self.rowCountMax)
+        for topic in shown {
+            let saving =
+                (topic.savedIn.isEmpty ? "-" : topic.savedIn) + (topic.isCopiedAnew ? " (all is copied anew)" : "")
+            table.add([
+                Cell(topic.name), "\(topic.partitionCount)", "\(topic.generation)",
+                Cell(Units.count(topic.unmirroredCount)),
+                kind == .failback ? Cell(saving) : "\(topic.abortedTransactionCount)",
+            ])
+        }
+        let more = Int64(outcome.topics.count - shown.count)
+        let rows = table.lines(on: terminal) + (more > 0 ? ["and \(Units.count(more)) more"] : []) + [""]
+        return (shown.isEmpty ? [] : rows) + warnings.map(\.printable)
+    }
+
+    /// The broker's clauses as sentences.
+    var warnings: [String] { outcome.warnings.map { "Warning: \($0)\($0.hasSuffix(".") ? "" : ".")" } }
+
+    var summary: String {
+        let topics = "\(Units.count(Int64(outcome.topics.count), "topic")) of link \(link)"
+        let count = outcome.topics.reduce(0) { $0 + $1.unmirroredCount }
+        let records = Units.count(count, "record")
+        switch (kind, isDone) {
+        case (.promotion, false):
+            return "This would end writes at the source, wait for the mirrors, and make \(topics) writable here."
+        case (.promotion, true): return "Promoted \(topics). Point the clients at this cluster."
+        case (.failover, _):
+            let lack =
+                "what the source has taken since it last answered" + (count > 0 ? ", and \(records) from before" : "")
+            return isDone
+                ? "Failed over \(topics). They lack \(lack). Point the clients at this cluster."
+                : "This would make \(topics) writable here. They would lack \(lack)."
+        case (.failback, false):
+            let cut = count > 0 ? ", after saving and cutting up to \(records) that only it has" : ""
+            return "This would make the former source mirror \(topics)\(cut)."
+        case (.failback, true):
+            let cut = count > 0 ? "It has saved and cut \(records) that only it had." : "It had no records of its own."
+            return "The former source now mirrors \(topics). \(cut)"
+        }
+    }
+}

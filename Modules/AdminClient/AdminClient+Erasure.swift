@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import AdminProtocol
+public import WireProtocol
+
+extension AdminClient {
+    /// Places an order and returns at once. From then on consumers no longer get the subjects' records.
+    public func startErasure(_ request: Admin.ErasureStartRequest) async throws(RPCError) -> Admin.ErasureDescription {
+        try await call(Admin.erasureStart, request).erasure
+    }
+
+    /// Places an earlier order again, under a new id.
+    public func repeatErasure(_ request: Admin.ErasureRepeatRequest) async throws(RPCError) -> Admin.ErasureDescription
+    {
+        try await call(Admin.erasureRepeat, request).erasure
+    }
+
+    /// The open orders and the latest certified ones, the oldest first.
+    ///
+    /// - Parameters:
+    ///   - ids: Empty means all. An unknown id is left out.
+    ///   - topics: Empty means all.
+    public func erasures(
+        _ ids: [String] = [], of topics: [String] = []
+    ) async throws(RPCError) -> [Admin.ErasureDescription] {
+        try await call(Admin.erasureList, .with { ($0.ids, $0.topics) = (ids, topics) }).erasures
+    }
+
+    /// A certified order with the text of its certificate.
+    public func erasureCertificate(_ id: String) async throws(RPCError) -> Admin.ErasureDescription {
+        try await call(Admin.erasureCertificate, .with { $0.id = id }).erasure
+    }
+}

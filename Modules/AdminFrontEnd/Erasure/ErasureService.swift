@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import ClusterControl
+internal import ClusterSecurity
+internal import KafkaFrontEnd
+internal import Metadata
+internal import Primitives
+internal import Settings
+internal import Shard
+internal import StorageEngine
+internal import WireProtocol
+
+extension AdminService {
+    func registerErasure(in methods: inout GuardedMethods) {
+        methods.on(Admin.erasureStart, .each(.delete, .topic) { [$0.topic] }) { [self] request, access in
+            try await respond(with: erasureStart(request, access))
+        }
+        // The order may be any tenant's, and the caller could have written its hashes.
+        methods.on(Admin.erasureRepeat, .cluster(.alter)) { [self] request, access in
+            try await respond(with: erasureRepeat(request, access))
+        }
+        methods.on(Admin.erasureList, .each(.describe, .topic, \.topics)) { [self] request, access in
+            let image = await image()
+            var erasures = image.erasures().filter {
+                (request.ids.isEmpty || request.ids.contains($0.order.id))
+                    && (request.topics.isEmpty || request.topics.contains($0.order.topic))
+            }
+            access.keepDescribable(&erasures, .topic, \.order.topic)
+            return .with { $0.erasures = erasures.map { $0.description(in: image, for: access) } }
+        }
+        methods.on(Admin.erasureCertificate, .nothing) { [self] in try await erasureCertificate($0.id, $1) }
+        methods.on(Admin.erasureOrders, .nothing) { [self] in try await erasureOrders($0, $1) }
+        methods.on(Admin.erasureConfirm, .nothing) { [self] in try await erasureConfirm($0, $1) }
+    }
+
+    private func respond(with description: Admin.ErasureDescription) -> Admin.ErasureResponse {
+        .with { $0.erasure = description }
+    }
+
+    private func erasureStart(
+        _ request: Admin.ErasureStartRequest, _ access: ClientAccess
+    ) async throws(RPCError) -> Admin.ErasureDescription {
+        try request.check()
+        let (image, configs) = await ask { $1(($0.image, $0.configs)) }
+        if let known = image.erasure(request.id), known.order.topic == request.topic {
+            return known.description(in: image, for: access)
+        }
+        let topic = try Self.erasableTopic(request.topic, in: image)
+        let field = configs[.erasureSubject, of: topic.name]
+        guard field != .unnamed else {
+            throw RPCError(
+                .refused, "topic '\(topic.name)' does not say where its records name a person",
+                remedy: "Set myelin.erasure.subject=key or header:NAME: "
+                    + "myelin topic alter \(topic.name) --set myelin.erasure.subject=key")
+        }
+        let key = UInt128.random(in: 0...UInt128.max)
+        let hashes = Set(request.subjects.map { ErasureRule.hash(of: $0, under: key) }).sorted()
+        var order = ErasureOrder(
+            id: request.id.isEmpty ? ErasureOrder.newID() : request.id,
+            scopes: try await scopes(from: [ErasureScope(name: topic.name, id: topic.id, ends: [])]),
+            subjectField: "\(field)", subjects: HashedSubjects(key: key, hashes: hashes))
+        // Only the name says that such a topic belongs to this one.
+        try access.check(order.scopes.filter(\.lettersOf.isEmpty).map { AccessNeed(.delete, .topic, $0.name) })
+        order.reference = request.reference
+        order.orderedBy =
+            "\(access.client.principal)" + (request.orderedFor.isEmpty ? "" : " for \(request.orderedFor)")
+        let erasure = try await place(order, validateOnly: request.validateOnly)
+        return erasure.description(in: await self.image(), for: access)
+    }
+
+    private func erasureRepeat(
+        _ request: Admin.ErasureRepeatRequest, _ access: ClientAccess
+    ) async throws(RPCError) -> Admin.ErasureDescription {
+        let earlier = try ErasureDocument.order(in: request.order)
+        let image = await image()
+        let named = try Self.erasableTopic(request.topic.isEmpty ? earlier.topic : request.topic, in: image)
+        let known = earlier.scopes.enumerated().compactMap { number, scope in
+            (number == 0 ? named : image.topic(named: scope.name)).map {
+                ErasureScope(
+                    name: $0.name, id: $0.id, ends: request.reachesEnd ? [] : scope.ends, lettersOf: scope.lettersOf)
+            }
+        }
+        var order = ErasureOrder(
+            id: ErasureOrder.newID(), scopes: try await scopes(from: try await clamped(known)),
+            subjectField: earlier.subjectField, subjects: earlier.subjects)
+        order.reference = earlier.reference
+        order.orderedBy = "\(access.client.principal)" + ErasureOrder.repetition(of: earlier.id)
+        let erasure = try await place(order, validateOnly: request.validateOnly)
+        return erasure.description(in: await self.image(), for: access)
+    }
+
+    private static func erasableTopic(_ name: String, in image: MetadataImage) throws(RPCError) -> TopicImage {
+        guard let topic = image.topic(named: name) else { throw .unknownTopic(name, in: image) }
+        guard InternalTopic(rawValue: name) == nil else { throw .internalTopic(name) }
+        return topic
+    }
+
+    /// Stamps an order with the time and submits it.
+    ///
+    /// - Returns: The order as the metadata has it, or under `validateOnly` as it would.
+    @discardableResult
+    func place(_ order: ErasureOrder, validateOnly: Bool = false) async throws(RPCError) -> Erasure {
+        var order = order
+        let (image, now) = await ask { $1(($0.image, $0.wallClock)) }
+        order.orderedAt = now
+        // A controller of an older release knows neither command.
+        if let refusal = OrderErasure.refusal(ofLevelIn: image) { throw RPCError(refusal) }
+        if !validateOnly, case .failure(let refusal) = try await command(EnsureInternalTopic(.erasures)) {
+            throw RPCError(.unavailable, "\(InternalTopic.erasures.name) cannot be created: \(refusal)")
+        }
+        if case .failure(let refusal) = try await command(OrderErasure(order, validateOnly: validateOnly)) {
+            throw RPCError(refusal)
+        }
+        return await self.image().erasure(order.id) ?? Erasure(order)
+    }
+
+    private func erasureCertificate(_ id: String, _ access: ClientAccess) async throws -> Admin.ErasureResponse {
+        let image = await image()
+        // On a mirror's cluster, the id of the source's order will do.
+        let found = image.erasure(id) ?? image.erasures().first { $0.order.origin?.id == id }
+        guard let erasure = found, access.allows(AccessNeed(.describe, .topic, erasure.order.topic)) else {
+            throw RPCError(
+                .notFound, "there is no erasure '\(id)'",
+                remedy: "'myelin erase status' shows the latest orders, and 'myelin erase export' all of them.")
+        }
+        var description = erasure.description(in: image, for: access)
+        guard erasure.progress.stage == .certified else {
+            throw RPCError(
+                .refused,
+                "erasure \(id) has no certificate yet. " + description.awaited.prefix(3).joined(separator: " "),
+                remedy: "Wait for it: myelin erase status \(id) --wait")
+        }
+        description.certificate = erasure.progress.certificate
+        return respond(with: description)
+    }
+}
+
+extension ErasureOrder {
+    /// How `orderedBy` ends in an order that repeats another.
+    static func repetition(of id: String) -> String { ", repeating order \(id)" }
+
+    fileprivate static func newID() -> String { String(UInt64.random(in: 1 << 44..<1 << 48), radix: 16) }
+}
+
+extension Admin.ErasureStartRequest {
+    private static let idByteCountMax = 64
+    private static let textCountMax = 200
+    /// A shorter subject, such as the number 7, is part of many a harmless reference.
+    private static let revealingByteCountMin = 4
+
+    /// No message quotes the request's texts, because a refusal is audited.
+    fileprivate func check() throws(RPCError) {
+        guard (1...Self.subjectCountMax).contains(subjects.count) else {
+            throw RPCError(
+                .invalidRequest, "an order needs 1 to \(Self.subjectCountMax) subjects, and has \(subjects.count)",
+                remedy: subjects.isEmpty ? "" : "Place several orders.")
+        }
+        if let empty = subjects.firstIndex(where: \.isEmpty) {
+            throw RPCError(.invalidRequest, "subject number \(empty + 1) is empty")
+        }
+        guard id.utf8.count <= Self.idByteCountMax, id.first != "-",
+            id.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") })
+        else {
+            throw RPCError(
+                .invalidRequest, "an order's id has at most \(Self.idByteCountMax) letters, digits and dashes")
+        }
+        for text in [reference, orderedFor] where text.count > Self.textCountMax || text != text.onOneLine {
+            throw RPCError(
+                .invalidRequest, "a reference or name has one line of at most \(Self.textCountMax) characters")
+        }
+        let kept = Array("\(reference)\n\(id)".utf8)
+        if subjects.contains(where: { $0.count >= Self.revealingByteCountMin && kept.contains($0.array) }) {
+            throw RPCError(
+                .invalidRequest, "the reference or the id contains one of the subjects, and is kept for good",
+                remedy: "Refer to the request by the number of its ticket.")
+        }
+    }
+}
+
+extension RPCError {
+    fileprivate init(_ refusal: ErasureRefusal) {
+        switch refusal {
+        case .levelTooLow(let level, let needed):
+            self.init(
+                .refused, "erasure needs level \(needed) of myelin.metadata, and the cluster has \(level)",
+                remedy: "Finish the upgrade; then run: myelin cluster upgrade --finalize")
+        case .topicGone(let name): self.init(.notFound, "topic '\(name)' was deleted a moment ago")
+        case .idTaken(let id): self.init(.alreadyExists, "an order for another topic has the id '\(id)'")
+        case .tooManyOpen(let countMax):
+            self.init(
+                .refused, "\(countMax) erasures are open, which is the most",
+                remedy: "'myelin erase status' shows what they wait for.")
+        }
+    }
+}
+
+// MARK: Audit
+
+extension Admin.ErasureStartRequest: AuditedCall {
+    var auditedParts: [AuditedPart] { [AuditedPart("topic:\(topic)", "subjects: \(subjects.count)")] }
+}
+
+extension Admin.ErasureRepeatRequest: AuditedCall {
+    var auditedParts: [AuditedPart] {
+        guard let earlier = try? ErasureDocument.order(in: order) else { return [AuditedPart("erasure:unreadable")] }
+        return [AuditedPart("topic:\(topic.isEmpty ? earlier.topic : topic)", "order \(earlier.id)")]
+    }
+}
+
+extension Admin.ErasureConfirmRequest: AuditedCall {
+    var auditedParts: [AuditedPart] {
+        [AuditedPart("erasure:\(id)", "link \(link) of cluster \(clusterID), sha256 \(erasure.certificateHash)")]
+    }
+}

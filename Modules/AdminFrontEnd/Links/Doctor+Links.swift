@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import Metadata
+internal import Primitives
+internal import Shard
+
+extension Doctor {
+    /// How far a mirror may be behind. The alert `MyelinMirrorBehind` has the same limit.
+    private static let mirrorLagMillisecondsMax: Int64 = 300_000
+
+    /// One finding for each link and cause, because a source that is down stops every mirror in the same way.
+    func stoppedMirrors() -> [Admin.Finding] {
+        facts.links.flatMap { link in
+            // Other checks report the partitions that have no leader.
+            let stopped = link.mirrors.filter {
+                ![nil, Admin.MirrorTrouble.leaderlessCause].contains($0.trouble?.cause)
+            }
+            let byCause = Dictionary(grouping: stopped) { $0.trouble?.cause ?? "" }.sorted { $0.key < $1.key }
+            return byCause.compactMap { cause, mirrors in
+                mirrors.first?.trouble.map {
+                    finding(
+                        .stoppedMirrors, .error, about: link,
+                        "has stopped copying \(mirrors.phrase) (\(cause)): \($0.message)", $0.remedy)
+                }
+            }
+        }
+    }
+
+    /// What would be missing if this cluster had to take over now.
+    func standby() -> [Admin.Finding] {
+        facts.links.flatMap { link in
+            superseded(link) + (link.state == .idle ? [] : lag(link) + lacks(link) + drill(link))
+        }
+    }
+
+    private func lag(_ link: Admin.LinkStatus) -> [Admin.Finding] {
+        guard link.state != .paused else {
+            return [
+                finding(
+                    .standby, .warning, about: link, "is paused, so its mirrors fall behind",
+                    "Resume it before the source deletes what it has not copied.", verb: "resume")
+            ]
+        }
+        var findings: [Admin.Finding] = []
+        let late = link.mirrors.filter { $0.trouble == nil && $0.lagMilliseconds ?? 0 > Self.mirrorLagMillisecondsMax }
+        if let worst = late.compactMap(\.lagMilliseconds).max() {
+            findings.append(
+                finding(
+                    .standby, .warning, about: link, "is up to \(worst / 60_000) minutes behind with \(late.phrase)",
+                    "That is normal while a new mirror copies its history. Otherwise look at the network, and at the "
+                        + "quota of the link's user at the source."))
+        }
+        if case let skipping = link.mirrors.filter({ $0.skippedOffsetCount > 0 }), !skipping.isEmpty {
+            findings.append(
+                finding(
+                    .standby, .warning, about: link,
+                    "has missed records of \(skipping.phrase), which the source deleted before they were copied",
+                    "Let the source keep its records longer than the link may be away."))
+        }
+        return findings
+    }
+
+    private func lacks(_ link: Admin.LinkStatus) -> [Admin.Finding] {
+        // A source that stops every mirror fails every duty too, and has its finding already.
+        let isCutOff = !link.mirrors.isEmpty && link.mirrors.allSatisfy { $0.trouble != nil }
+        let incomplete = link.duties.filter { !$0.isComplete && !(isCutOff && $0.findings.first?.kind == .failure) }
+        guard link.state == .active, let first = incomplete.first?.findings.first else { return [] }
+        let parts = incomplete.map(\.duty).joined(separator: ", ")
+        return [
+            finding(
+                .standby, .warning, about: link, "has not copied all of the source's \(parts): \(first.problem)",
+                first.remedy.isEmpty ? "See docs/operations/link-copies.md." : first.remedy)
+        ]
+    }
+
+    private func drill(_ link: Admin.LinkStatus) -> [Admin.Finding] {
+        guard let drill = link.lastDrill, !drill.hasPassed else { return [] }
+        return [
+            finding(
+                .standby, .warning, about: link, "has failed its last drill: \(drill.summary)",
+                "Mend that, and run the drill again.", verb: "drill")
+        ]
+    }
+
+    private func superseded(_ link: Admin.LinkStatus) -> [Admin.Finding] {
+        let topics = link.mirrors.filter { $0.state == .superseded }
+        guard !topics.isEmpty else { return [] }
+        return [
+            finding(
+                .standby, .info, about: link,
+                "leads to cluster \(link.sourceClusterID), which has taken over \(topics.phrase). This cluster refuses "
+                    + "their producers, and gets no new records",
+                "To make this cluster the standby, run 'myelin link failback \(link.name)'.")
+        ]
+    }
+
+    /// Describes a loss manifest that a failback has written.
+    func failbackFinding(_ loss: LossManifest, at place: String, isNews: Bool) -> Admin.Finding {
+        let count = loss.accounts.reduce(0) { $0 + $1.recordCount }
+        let saved = Mirror.unmirroredName(of: facts.view.image.topic(loss.partition.topic)?.name ?? "TOPIC")
+        let offsets = loss.lost.map { ", between offsets \($0.lowerBound) and \($0.upperBound.rawValue - 1)" } ?? ""
+        // The operator deletes the saved records when they are dealt with.
+        let isOpen = facts.view.image.topic(named: saved) != nil
+        return finding(
+            .losses, isNews && isOpen ? .warning : .info, "partition \(place)",
+            "A failback has cut \(count == 1 ? "1 record" : "\(count) records") from \(place)\(offsets), which the cluster "
+                + "that took over never got. It saved them in \(saved)\(isOpen ? "" : ", which has been deleted").",
+            isOpen
+                ? "Have the topic's owners send again what they need from there, then delete \(saved)."
+                : "Nothing is to be done.",
+            command: "myelin topic consume \(isOpen ? saved : InternalTopic.lossManifest.name)")
+    }
+
+    /// - Parameter predicate: What follows "Link NAME" in a sentence.
+    private func finding(
+        _ check: DoctorCheck, _ severity: Admin.Severity, about link: Admin.LinkStatus, _ predicate: String,
+        _ remedy: String, verb: String = "status"
+    ) -> Admin.Finding {
+        finding(
+            check, severity, "link \(link.name)",
+            "Link \(link.name) \(predicate)\(predicate.hasSuffix(".") ? "" : ".")", remedy,
+            command: "myelin link \(verb) \(link.name)")
+    }
+}
+
+extension [Admin.MirrorStatus] {
+    /// `orders`, or `orders and 3 more topics`.
+    fileprivate var phrase: String {
+        let others = count > 2 ? " and \(count - 1) more topics" : count == 2 ? " and \(self[1].topic)" : ""
+        return (first?.topic ?? "") + others
+    }
+}

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import AdminProtocol
+package import ClusterSecurity
+package import Metadata
+internal import Primitives
+
+/// Compares the users and roles of a link's source with those of the standby.
+///
+/// Nobody becomes an administrator of the standby through a link, and no password of its own users changes.
+package struct MirroredUsers {
+    /// A user's passwords, oldest first.
+    package typealias Passwords = [SaslMechanism: [ScramCredential]]
+
+    package struct Membership: Hashable, Comparable {
+        package let user: Principal
+        package let role: String
+
+        package static func < (left: Self, right: Self) -> Bool { (left.user, left.role) < (right.user, right.role) }
+    }
+
+    package let passwords: CopyPlan<Principal, Passwords>
+    package let memberships: CopyPlan<Membership, Bool>
+    /// Users and roles that administer the standby, and therefore get no password or member from the source. Sorted.
+    package let protected: [Principal]
+
+    /// - Parameters:
+    ///   - copied: The fingerprints of what the link has written.
+    ///   - adoptsRoles: Whether a membership that both clusters have becomes the link's.
+    package init(
+        from source: [Admin.ExportedUser], to security: SecurityImage, administrators: Administrators,
+        copied: Set<CopiedItem>, adoptsRoles: Bool
+    ) {
+        let present = Dictionary(
+            uniqueKeysWithValues: security.users().map { (Principal.user($0), security.passwords(of: $0)) })
+        let held = security.roleMembers().flatMap { user, roles in roles.map { Membership(user: user, role: $0) } }
+        var (wanted, protected) = ([Principal: Passwords](), Set<Principal>())
+        var roles: [Membership: Bool] = [:]
+        for exported in source where !exported.isAdministrator {
+            let user = Principal.user(exported.name)
+            // An operator may make a user of the link an administrator here. Its password then still follows.
+            guard !administrators.include(user) || copied.contains(CopiedItem(user: user)) else {
+                protected.insert(user)
+                continue
+            }
+            let passwords = Passwords(exported.credentials)
+            if !passwords.isEmpty { wanted[user] = passwords }
+            // Another user of the same name must not get the roles.
+            guard present[user].map({ $0 == passwords || copied.contains(CopiedItem(user: user)) }) ?? true else {
+                continue
+            }
+            for role in exported.roles {
+                if administrators.include(.role(role)) {
+                    protected.insert(.role(role))
+                } else {
+                    roles[Membership(user: user, role: role)] = true
+                }
+            }
+        }
+        // Salts are random, so equal keys come from an earlier copy.
+        passwords = CopyPlan(
+            wanted: wanted, present: present, copied: copied.filter(\.isOfUser), adopts: true,
+            fingerprint: CopiedItem.init(user:))
+        memberships = CopyPlan(
+            wanted: roles, present: Dictionary(uniqueKeysWithValues: held.map { ($0, true) }),
+            copied: copied.filter { !$0.isOfUser }, adopts: adoptsRoles, fingerprint: CopiedItem.init(membership:))
+        self.protected = protected.sorted()
+    }
+}
+
+/// Users and memberships belong to one part of a link. The lowest bit of a fingerprint tells them apart.
+extension CopiedItem {
+    init(user: Principal) { self.init(rawValue: CopiedItem("user", user.name).rawValue & ~1) }
+
+    init(membership: MirroredUsers.Membership) {
+        self.init(rawValue: CopiedItem("role", membership.role, membership.user.name).rawValue | 1)
+    }
+
+    fileprivate var isOfUser: Bool { rawValue & 1 == 0 }
+}
+
+extension SecurityImage {
+    func passwords(of user: String) -> MirroredUsers.Passwords {
+        Dictionary(uniqueKeysWithValues: SaslMechanism.scram.map { ($0, credentials(of: user, $0)) })
+            .filter { !$0.value.isEmpty }
+    }
+}
+
+extension MirroredUsers.Passwords {
+    /// Leaves out the mechanisms that only a later version knows.
+    fileprivate init(_ exported: [Admin.ExportedCredential]) {
+        self = [:]
+        for one in exported {
+            guard let mechanism = SaslMechanism(rawValue: one.mechanism) else { continue }
+            var credential = ScramCredential(
+                salt: one.salt.array, iterations: one.iterations, storedKey: one.storedKey.array,
+                serverKey: one.serverKey.array)
+            credential.label = one.label
+            self[mechanism, default: []].append(credential)
+        }
+    }
+}

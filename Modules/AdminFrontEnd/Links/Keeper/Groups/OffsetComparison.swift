@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import AdminProtocol
+package import Groups
+package import Primitives
+
+/// How the offsets of one group here differ from those that it has at a link's source.
+package struct OffsetComparison {
+    /// What has to be committed.
+    package private(set) var commits: [Admin.MirroredOffset] = []
+    package private(set) var outcome = Admin.MirroredGroupOutcome()
+
+    /// - Parameters:
+    ///   - committed: The group's offsets here.
+    ///   - hadMembers: Whether consumers have used the group in this cluster.
+    ///   - renewal: An equal offset from before this time is committed again, so that it does not expire.
+    ///   - cutEpoch: The leader epoch in which a failback has cut the partition's log, if one has.
+    package init(
+        _ source: Admin.MirroredGroup, committed: [TopicPartition: CommittedOffset], hadMembers: Bool,
+        renewal: Timestamp, cutEpoch: (TopicPartition) -> LeaderEpoch?
+    ) {
+        outcome.isNew = committed.isEmpty
+        for wanted in source.offsets {
+            guard let own = committed[wanted.place], own.offset >= wanted.offset else {
+                outcome.behindCount += 1
+                commits.append(wanted)
+                continue
+            }
+            // What the group read before a failback may have been cut, and so may what it wrote.
+            let isVoid = cutEpoch(wanted.place).map { own.leaderEpoch < $0 } ?? false
+            if own.offset > wanted.offset, hadMembers, !source.wasRewound, !isVoid {
+                // The consumers have moved here and are restarting. The source's old offset would make them read twice.
+                outcome.keptCount += 1
+            } else if own.offset > wanted.offset || own.metadata != wanted.metadata {
+                outcome.otherCount += 1
+                commits.append(wanted)
+            } else if own.committedAt < renewal {
+                commits.append(wanted)
+            }
+        }
+    }
+}

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Metadata
+internal import Primitives
+package import RegistryClient
+package import SchemaRegistry
+
+/// Where the subjects of a link's source are in the standby's registry.
+///
+/// Without a prefix they keep their names. With one they go into a context that is named after the link, where their
+/// ids cannot clash with the standby's own, and the subject of a mirrored topic takes the name of the mirror.
+package struct SchemaPlacement {
+    private let link: Link
+
+    package init(link: Link) { self.link = link }
+
+    /// The source's registry as the standby should have it.
+    package func placed(_ source: RegistryDump) -> RegistryDump {
+        var dump = RegistryDump()
+        dump.versions = source.versions.map { version in
+            var definition = version.definition
+            for place in definition.references.indices where !link.prefix.isEmpty {
+                let reference = definition.references[place]
+                let target = subject(reference.key(in: version.subject.context).subject)
+                definition.references[place].subject = reference.subject.hasPrefix(":.") ? target.rawValue : target.name
+            }
+            let key = VersionKey(subject(version.subject), version.number)
+            return SchemaVersion(key, id: version.id, definition, isDeleted: version.isDeleted)
+        }
+        // Sorted, so that the default context wins over the global one where both become the link's.
+        for (name, config) in source.configs.sorted(by: { $0.key > $1.key }) { dump.configs[subject(name)] = config }
+        // `IMPORT` is a step of some work at the source. A whole registry is made read-only for a move away from it.
+        for (name, mode) in source.modes where mode != .import && !name.isContext { dump.modes[subject(name)] = mode }
+        return dump
+    }
+
+    func subject(_ name: SubjectName) -> SubjectName {
+        guard !link.prefix.isEmpty else { return name }
+        let isWidest = name.context == .default || name.context == .global
+        let context = ContextName(link.name + (isWidest ? "" : name.context.rawValue))
+        let topic = name.topic()
+        let isOfMirror = topic != name.name && link.selects(topic)
+        return SubjectName((isOfMirror ? link.prefix : "") + name.name, in: context)
+    }
+
+    /// Whether a subject of the standby may describe mirrored records. One that is named after another topic does not.
+    func concernsMirrors(_ name: SubjectName) -> Bool {
+        let topic = name.topic()
+        return topic == name.name
+            || topic.hasPrefix(link.prefix) && link.selects(String(topic.dropFirst(link.prefix.count)))
+    }
+}
+
+extension ImportPlan {
+    /// A plan for the versions that fit. A subject stops before its first version that does not.
+    ///
+    /// - Returns: Also that first conflict of each subject, sorted.
+    package static func avoidingConflicts(
+        from versions: [SchemaVersion], to target: RegistryDump
+    ) -> (plan: ImportPlan, conflicts: [Conflict]) {
+        var (source, first) = (RegistryDump(), [SubjectName: Conflict]())
+        source.versions = versions
+        while true {
+            let plan = ImportPlan(from: source, to: target)
+            guard !plan.conflicts.isEmpty else { return (plan, first.values.sorted { $0.key < $1.key }) }
+            for conflict in plan.conflicts.sorted(by: { $0.key > $1.key }) { first[conflict.key.subject] = conflict }
+            source.versions.removeAll { version in
+                first[version.subject].map { version.number >= $0.key.number } ?? false
+            }
+        }
+    }
+}
+
+extension RegistryDump {
+    /// All versions of a registry, with the configs and modes of their subjects and of `more`.
+    init(_ image: RegistryImage, including more: Set<SubjectName>) {
+        self.init()
+        for subject in more.union(image.subjects) {
+            versions += image.versions(of: subject, includingDeleted: true)
+            (configs[subject], modes[subject]) = (image.ownConfig(of: subject), image.ownMode(of: subject))
+        }
+    }
+}

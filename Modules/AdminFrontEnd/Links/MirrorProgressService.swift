@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import Metadata
+internal import Primitives
+internal import Shard
+internal import WireProtocol
+
+extension AdminService {
+    /// Asks the leaders in the whole cluster how far the mirrors of these names are.
+    ///
+    /// - Returns: A row for every partition, by topic and index. One whose leader has not answered has no offsets, and
+    ///   a trouble that says why. Names that belong to no link have no rows.
+    func mirrorProgress(of topics: [String]) async -> [Admin.MirrorPartition] {
+        let image = await image()
+        let mirrors = Set(topics).sorted().compactMap(image.topic(named:)).filter { image.mirror($0.id) != nil }
+        guard !mirrors.isEmpty else { return [] }
+        let request = Admin.MirrorProgressRequest.with { $0.topics = mirrors.map(\.name) }
+        let leaders = Set(mirrors.lazy.flatMap(\.partitions).map(\.leader))
+        async let own = ownMirrorProgress(request)
+        var answers = await peers.askEach(
+            image.peers(of: identity.id).filter(leaders.contains), in: image, Admin.mirrorProgress
+        ) { _ in request }
+        answers[identity.id] = .success(await own)
+
+        var reported: [PartitionID: Admin.MirrorPartition] = [:]
+        for case (let broker, .success(let answer)) in answers {
+            for row in answer.partitions {
+                guard let topic = image.topic(named: row.topic) else { continue }
+                let id = PartitionID(topic: topic.id, index: row.partition)
+                // A broker may not have heard yet that it has lost the leadership.
+                if image.partition(id)?.leader == broker { reported[id] = row }
+            }
+        }
+        return mirrors.flatMap { topic in
+            zip(topic.partitionIDs, topic.partitions).map { id, partition in
+                if let row = reported[id] { return row }
+                var error: RPCError =
+                    partition.isOffline ? .leaderless(topic.name, id.index) : .ledElsewhere(topic.name, id.index)
+                if case .failure(let failure)? = answers[partition.leader] { error = failure }
+                return .with { ($0.topic, $0.partition, $0.trouble) = (topic.name, id.index, .leaderless(error)) }
+            }
+        }
+    }
+
+    /// The mirror partitions that this broker leads.
+    func ownMirrorProgress(_ request: Admin.MirrorProgressRequest) async -> Admin.MirrorProgressResponse {
+        let names = Set(request.topics)
+        let shards: [[MirrorProgress]] = await ask { shard, reply in
+            shard.askAll({ $1($0.mirrors.progress()) }, then: reply)
+        }
+        let wanted = shards.joined().filter { names.isEmpty || names.contains($0.topic) }
+        return .with { $0.partitions = wanted.map { Admin.MirrorPartition($0) } }
+    }
+}
+
+extension Admin.MirrorPartition {
+    fileprivate init(_ progress: MirrorProgress) {
+        self.init()
+        (topic, partition, isWritable) = (progress.topic, progress.partition.index, progress.isWritable)
+        (endOffset, highWatermark) = (progress.logEnd, progress.highWatermark)
+        (stableOffset, sourceEndOffset) = (progress.lastStableOffset, progress.sourceEnd)
+        (lagMilliseconds, skippedOffsetCount) = (progress.lagMilliseconds, progress.skippedOffsetCount)
+        trouble = progress.fault.map { fault in
+            .with {
+                ($0.cause, $0.message, $0.remedy) = (
+                    fault.cause.rawValue, fault.detail, fault.cause.remedy(for: progress.link)
+                )
+            }
+        }
+    }
+}
+
+extension Admin.MirrorTrouble {
+    /// The cause of a partition that no leader has reported.
+    static let leaderlessCause = "leaderless"
+
+    fileprivate static func leaderless(_ error: RPCError) -> Self {
+        .with { ($0.cause, $0.message, $0.remedy) = (leaderlessCause, error.message, error.remedy) }
+    }
+}
+
+extension MirrorFault.Cause {
+    fileprivate func remedy(for link: String) -> String {
+        switch self {
+        case .misconfigured: "Mend the link's file of properties on every broker. The mirror goes on by itself."
+        case .unreachable:
+            "The mirror goes on when the source is back. If the source is lost, start with 'myelin link failover \(link) --dry-run'."
+        case .loginRefused: "Mend the login or the certificates in the link's file of properties, on every broker."
+        case .forbidden: "Let the link's user read the topic at the source, and check the topic's myelin.residency."
+        case .otherCluster: "Give the link its source's addresses with 'myelin link alter \(link) --source'."
+        case .deleted:
+            "The mirror keeps its records. Delete it, or make it writable with 'myelin link failover \(link) --topics TOPIC'."
+        case .recreated, .diverged:
+            "The mirror keeps its records. Save those that you need, then delete it, and the link copies the topic anew."
+        case .unreadable: "Repair or trim the partition at the source. The mirror goes on by itself."
+        case .notWritable: "'myelin doctor' tells what is wrong in this cluster."
+        }
+    }
+}

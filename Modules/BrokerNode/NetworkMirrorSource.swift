@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import KafkaClient
+internal import KafkaProtocol
+internal import Metadata
+internal import Primitives
+internal import Shard
+internal import Transport
+
+/// Lets a shard reach the sources of links over the network.
+final class NetworkMirrorSource: MirrorSource {
+    private let loop: ShardLoop
+    private let region: String?
+
+    init(on loop: ShardLoop, region: String?) { (self.loop, self.region) = (loop, region) }
+
+    func connection(to address: String, of link: Link) -> any SourceConnection {
+        NetworkSourceConnection(
+            to: address, propertiesPath: link.sourceConfig ?? "", clientID: link.clientID(region: region), on: loop)
+    }
+}
+
+/// The way to one broker of a source. It reads the properties file at first and after each fault, so an operator can
+/// mend a password without touching the link.
+private final class NetworkSourceConnection: SourceConnection, @unchecked Sendable {
+    // Proof of @unchecked: every stored property that changes is touched on `loop` only.
+
+    /// The time for connecting, and for the first bytes of an answer.
+    private static let answerMilliseconds: Int64 = 15_000
+    /// From Kafka 1.1, the first with fetch sessions.
+    private static let fetchVersionMin: Int16 = 7
+
+    private let address: String
+    private let propertiesPath: String
+    private let clientID: String
+    private let loop: ShardLoop
+    private var client: (properties: ClientProperties, broker: RemoteBrokers)?
+    private var mustRead = true
+    /// The requests that wait while the file is read. The shard has only a few in flight.
+    private var waiting: [(Result<RemoteBrokers, RemoteFault>) -> Void] = []
+    private var isClosed = false
+
+    init(to address: String, propertiesPath: String, clientID: String, on loop: ShardLoop) {
+        (self.address, self.propertiesPath, self.clientID, self.loop) = (address, propertiesPath, clientID, loop)
+    }
+
+    func metadata(_ request: MetadataRequest, then reply: @escaping (Result<MetadataResponse, SourceFault>) -> Void) {
+        send(request, versions: MetadataRequest.linkVersions, waitMilliseconds: 0, then: reply)
+    }
+
+    func fetch(
+        _ request: FetchRequest, versionMax: Int16, then reply: @escaping (Result<FetchResponse, SourceFault>) -> Void
+    ) {
+        send(
+            request, versions: Self.fetchVersionMin...versionMax, waitMilliseconds: Int64(request.maxWaitMs),
+            then: reply)
+    }
+
+    func listOffsets(
+        _ request: ListOffsetsRequest, then reply: @escaping (Result<ListOffsetsResponse, SourceFault>) -> Void
+    ) {
+        send(request, versions: ListOffsetsRequest.validVersions, waitMilliseconds: 0, then: reply)
+    }
+
+    func close() {
+        isClosed = true
+        client.take()?.broker.close()
+    }
+
+    private func send<Request: ProtocolRequest>(
+        _ request: Request, versions: ClosedRange<Int16>, waitMilliseconds: Int64,
+        then reply: @escaping (Result<Request.Response, SourceFault>) -> Void
+    ) {
+        let deadline = loop.now.advanced(byMilliseconds: waitMilliseconds + Self.answerMilliseconds)
+        let fail = { [self] (fault: RemoteFault) in
+            mustRead = true
+            // A fault can be known before this call has returned.
+            _ = loop.schedule(afterMilliseconds: 0) { reply(.failure(SourceFault(fault))) }
+        }
+        withBroker { result in
+            switch result {
+            case .failure(let fault): fail(fault)
+            case .success(let broker):
+                broker.send(to: nil, versions: versions, until: deadline, { _ in request }) { result in
+                    switch result {
+                    case .success(let response): reply(.success(response))
+                    case .failure(let fault): fail(fault)
+                    }
+                }
+            }
+        }
+    }
+
+    private func withBroker(_ use: @escaping (Result<RemoteBrokers, RemoteFault>) -> Void) {
+        guard !isClosed else { return use(.failure(.closed)) }
+        if let client, !mustRead { return use(.success(client.broker)) }
+        waiting.append(use)
+        guard waiting.count == 1 else { return }
+        // Reading files blocks, which the loop must not. The task ends by itself.
+        Task { [self, client] in
+            let result = Result { () throws(RemoteFault) in try renewed(client) }
+            loop.execute { [self] in
+                if case .success(let fresh) = result, !isClosed {
+                    if self.client?.broker !== fresh.broker { self.client?.broker.close() }
+                    (self.client, mustRead) = (fresh, false)
+                }
+                for use in exchange(&waiting, with: []) { use(isClosed ? .failure(.closed) : result.map(\.broker)) }
+            }
+        }
+    }
+
+    /// The client for what the file says now, which is `known` if nothing has changed.
+    private func renewed(
+        _ known: (properties: ClientProperties, broker: RemoteBrokers)?
+    ) throws(RemoteFault) -> (properties: ClientProperties, broker: RemoteBrokers) {
+        let properties = try ClientProperties(contentsOf: propertiesPath)
+        if let known, known.properties == properties { return known }
+        return (
+            properties, try RemoteBrokers(bootstrap: [address], properties: properties, clientID: clientID, loop: loop)
+        )
+    }
+}
+
+extension SourceFault {
+    fileprivate init(_ fault: RemoteFault) {
+        switch fault.kind {
+        case .misconfigured, .otherCluster, .unsupported, .malformed: self = .misconfigured(fault.message)
+        case .untrusted, .loginRefused: self = .loginRefused(fault.message)
+        case .unreachable, .timedOut, .refused, .callFailed, .closed: self = .unreachable(fault.message)
+        }
+    }
+}

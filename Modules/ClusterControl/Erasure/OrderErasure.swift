@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Metadata
+public import Primitives
+
+public enum ErasureRefusal: Error, Hashable, Sendable, Codable {
+    case levelTooLow(level: Int16, needed: Int16)
+    /// The topic was deleted after its end offsets were looked up.
+    case topicGone(String)
+    /// An order for another topic has the id.
+    case idTaken(String)
+    case tooManyOpen(countMax: Int)
+}
+
+/// Places an order. If its topic already has an order of that id, nothing changes, so a lost answer does no harm.
+public struct OrderErasure: ControllerCommand {
+    public static var name: String { "OrderErasure" }
+
+    /// Every broker holds the hashes of the open orders in memory, up to 160 kB for each.
+    public static let openCountMax = 200
+
+    public var order: ErasureOrder
+    public var validateOnly: Bool
+
+    public init(_ order: ErasureOrder, validateOnly: Bool = false) {
+        (self.order, self.validateOnly) = (order, validateOnly)
+    }
+
+    public typealias Outcome = Result<Done, ErasureRefusal>
+
+    /// nil if the metadata's level allows orders.
+    package static func refusal(ofLevelIn image: MetadataImage) -> ErasureRefusal? {
+        let level = image.featureLevel(Features.metadata.name)
+        return image.allowsLinks ? nil : .levelTooLow(level: level, needed: Features.linkLevel)
+    }
+
+    public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
+        let image = state.image
+        if let refusal = Self.refusal(ofLevelIn: image) { return Decision(.failure(refusal)) }
+        if let known = image.erasure(order.id) {
+            return Decision(known.order.topic == order.topic ? .success(Done()) : .failure(.idTaken(order.id)))
+        }
+        guard image.topic(order.scopes[0].id) != nil else { return Decision(.failure(.topicGone(order.topic))) }
+        guard image.openErasures().count < Self.openCountMax else {
+            return Decision(.failure(.tooManyOpen(countMax: Self.openCountMax)))
+        }
+        guard !validateOnly else { return Decision(.success(Done())) }
+        var progress = ErasureProgress()
+        progress.copies = order.scopes.flatMap { image.copies(of: $0.id) }.filter { !image.hasTakenOver($0) }
+        return Decision(
+            .success(Done()), records: [.erasure(.orderSet(order)), .erasure(.progressSet(id: order.id, progress))])
+    }
+}

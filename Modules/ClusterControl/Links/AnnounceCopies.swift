@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Metadata
+public import Primitives
+public import Settings
+
+/// Replaces what this cluster knows of the mirrors that one link of another cluster has of its topics.
+///
+/// A copy that a topic's residency forbids is refused, and the others are recorded.
+public struct AnnounceCopies: ControllerCommand {
+    public static var name: String { "AnnounceCopies" }
+
+    /// One mirror in the other cluster.
+    public struct Copy: Hashable, Sendable, Codable {
+        /// The topic in this cluster.
+        public var topic: TopicID
+        /// The mirror's name.
+        public var name: String
+
+        public init(of topic: TopicID, named name: String) { (self.topic, self.name) = (topic, name) }
+    }
+
+    /// What the command has changed, and what it has refused.
+    public struct Changes: Hashable, Sendable, Codable {
+        public var added: [TopicCopy] = []
+        public var removed: [TopicCopy] = []
+        public var refused: [ResidencyProblem] = []
+    }
+
+    public var cluster: String
+    public var link: String
+    public var region: String?
+    /// All mirrors of the link. Those of topics that do not exist are left out.
+    public var copies: [Copy]
+    /// The topics whose copies stay as they are, because the caller has no right to speak of them.
+    public var kept: [TopicID]
+    /// Returns the outcome without writing anything.
+    public var validateOnly: Bool
+
+    public init(
+        cluster: String, link: String, region: String?, _ copies: [Copy], keeping kept: [TopicID] = [],
+        validateOnly: Bool = false
+    ) {
+        (self.cluster, self.link, self.region, self.copies) = (cluster, link, region, copies)
+        (self.kept, self.validateOnly) = (kept, validateOnly)
+    }
+
+    public typealias Outcome = Result<Changes, LinkRefusal>
+
+    public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
+        state.decideWhole(validateOnly: validateOnly) { draft throws(LinkRefusal) in
+            var changes = Changes()
+            let staying = Set(copies.map(\.topic) + kept)
+            for old in state.image.copies()
+            where old.cluster == cluster && old.link == link && !staying.contains(old.topic) {
+                draft.add(.link(.copyRemoved(old.topic, cluster: cluster, link: link)))
+                changes.removed.append(old)
+            }
+            for copy in copies {
+                guard let topic = state.image.topic(copy.topic) else { continue }
+                let residency = state.image.residency(of: topic.name)
+                guard residency.allows(region) else {
+                    let place = ResidencyProblem.Place.copy(cluster: cluster, link: link, region: region)
+                    changes.refused.append(ResidencyProblem(topic: topic.name, residency, place))
+                    continue
+                }
+                let new = TopicCopy(topic: copy.topic, cluster: cluster, link: link, region: region, name: copy.name)
+                guard !draft.image.copies(of: copy.topic).contains(new) else { continue }
+                draft.add(.link(.copySet(new)))
+                guard draft.image.copies(of: copy.topic).count <= AlterLink.linkCountMax else {
+                    throw .tooMany(countMax: AlterLink.linkCountMax)
+                }
+                changes.added.append(new)
+            }
+            return changes
+        }
+    }
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Metadata
+public import Primitives
+internal import Settings
+
+/// A step of a takeover or a failback that the leader of a partition has done.
+public struct MirrorReport: Hashable, Sendable, Codable {
+    public enum Step: Hashable, Sendable, Codable {
+        /// The leader copies no more, and all that it has copied is committed.
+        case stopped(Handover)
+        /// The markers that abort the source's open transactions, and the reset of producers, are committed.
+        case sealed
+        /// What only this log has is committed in the topic for unmirrored records. The account counts those records.
+        case saved(ReplicaAccount)
+    }
+
+    public var partition: PartitionID
+    public var leaderEpoch: LeaderEpoch
+    /// The mirror's generation, so that a late report does not count for a later takeover.
+    public var generation: Int32
+    public var step: Step
+
+    public init(_ step: Step, of partition: PartitionID, in leaderEpoch: LeaderEpoch, generation: Int32) {
+        (self.step, self.partition, self.leaderEpoch, self.generation) = (step, partition, leaderEpoch, generation)
+    }
+}
+
+/// Records what leaders have done, and moves a mirror to its next state when all its partitions are through.
+///
+/// A report that is late or repeated changes nothing. The leader sees in the metadata whether its report has counted.
+public struct ReportMirrors: ControllerCommand {
+    public static var name: String { "ReportMirrors" }
+
+    public var reports: [MirrorReport]
+
+    public init(_ reports: [MirrorReport]) { self.reports = reports }
+
+    public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Done> {
+        var draft = Draft(state)
+        for report in reports { note(report, in: &draft) }
+        for id in Set(reports.map(\.partition.topic)).sorted() {
+            guard var mirror = draft.image.mirror(id), let topic = draft.image.topic(id) else { continue }
+            let partitions = topic.partitionIDs.map(draft.image.mirrorPartition)
+            if mirror.state == .takingOver, partitions.allSatisfy(\.isSealed) {
+                mirror.state = .writable
+            } else if mirror.state == .savingTail, partitions.allSatisfy({ $0.savedTail != nil }) {
+                cut(topic, on: state, in: &draft, using: &entropy)
+                mirror.state = .mirroring
+            } else {
+                continue
+            }
+            draft.add(.link(.mirrorSet(mirror)))
+        }
+        return Decision(Done(), draft)
+    }
+
+    private func note(_ report: MirrorReport, in draft: inout Draft) {
+        guard let mirror = draft.image.mirror(report.partition.topic), mirror.generation == report.generation,
+            draft.image.partition(report.partition)?.leaderEpoch == report.leaderEpoch
+        else { return }
+        var partition = draft.image.mirrorPartition(report.partition)
+        switch (mirror.state, report.step) {
+        case (.takingOver, .stopped(let handover)) where partition.handover == nil: partition.handover = handover
+        case (.takingOver, .sealed) where partition.handover != nil && !partition.isSealed:
+            (partition.isSealed, partition.cut) = (true, nil)
+        case (.savingTail, .saved(let account)) where partition.savedTail == nil: partition.savedTail = account
+        default: return
+        }
+        draft.add(.link(.mirrorPartitionSet(report.partition, partition)))
+    }
+
+    /// Orders every replica to drop its tail, in a new leader epoch, and writes the loss manifests.
+    ///
+    /// A tier cannot be shortened, so a topic whose tier reaches past a cut gets an empty one and is copied anew. The
+    /// cut of a compacted partition may be at offset 0.
+    private func cut(
+        _ topic: TopicImage, on state: ControllerState, in draft: inout Draft, using entropy: inout Entropy
+    ) {
+        let before = draft.image
+        let configs = EffectiveConfigs(settings: state.settings, image: before, node: .none)
+        let compacts = configs[.cleanupPolicy, of: topic.name].compacts
+        // Each replica compacts by itself, and any may have dropped records below the cut in favour of the tail.
+        func mayLackRecords(_ id: PartitionID) -> Bool {
+            compacts && before.mirrorPartition(id).savedTail?.end ?? .zero > before.stableHandover(of: id)
+        }
+        let emptiesTier = topic.partitionIDs.contains { id in
+            before.tierPointer(of: id).map { $0.end > before.stableHandover(of: id) || mayLackRecords(id) } ?? false
+        }
+        if emptiesTier, let tier = before.tier(of: topic.id) {
+            draft.add(state.retirement(of: tier, from: topic, leaving: nil))
+            draft.add(.tierSet(TierFolder(name: topic.name, id: TopicID.random(using: &entropy)), .live(topic.id)))
+        }
+        for (id, partition) in zip(topic.partitionIDs, topic.partitions) {
+            guard let tail = before.mirrorPartition(id).savedTail else {
+                preconditionFailure("\(id) has saved no tail")
+            }
+            let end = before.stableHandover(of: id)
+            let copiesAnew = emptiesTier || mayLackRecords(id)
+            let cut = LogCut(offset: copiesAnew ? .zero : end, epoch: partition.leaderEpoch.next)
+            draft.add(.partitionChanged(PartitionChangeRecord(id: id, leader: partition.leader)))
+            draft.add(.link(.mirrorPartitionSet(id, MirrorPartition(cut: cut))))
+            guard tail.recordCount > 0 else { continue }
+            var loss = LossManifest(
+                partition: id, leaderEpoch: cut.epoch, electedLeader: tail.replica, lastKnownLeader: .none,
+                inSyncReplicas: [], eligibleLeaderReplicas: [], time: state.time, logEnd: end)
+            loss.cause = LossManifest.Cause.failback
+            loss.add(tail)
+            draft.add(.lossRecorded(loss))
+        }
+    }
+}
+
+extension MetadataImage {
+    fileprivate func stableHandover(of id: PartitionID) -> Offset { mirrorPartition(id).handover?.stableEnd ?? .zero }
+}

@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterSecurity
+public import KafkaProtocol
+internal import Primitives
+internal import Transport
+
+/// The first requests of a connection: ApiVersions, the SASL login, and the check of the cluster's id.
+extension RemoteConnection {
+    func greet(version: Int16 = 3) {
+        var request = ApiVersionsRequest()
+        (request.clientSoftwareName, request.clientSoftwareVersion) = ("myelin-link", releaseVersion)
+        let api = APIKey.apiVersions
+        exchange(
+            api.name, key: api.rawValue, version: version, headerVersion: api.requestHeaderVersion(for: version),
+            until: .distantFuture, encode: { request.encode(into: &$0, version: version) },
+            decode: { reader throws(DecodeError) in
+                // A broker that is too old for the version refuses it in another format, which begins alike (KIP-511).
+                var (start, refusal) = (reader, ApiVersionsResponse())
+                refusal.errorCode = try start.readInt16()
+                return refusal.errorCode != 0 ? refusal : try ApiVersionsResponse(decoding: &reader, version: version)
+            },
+            then: orFail { [self] response in
+                if response.errorCode == ErrorCode.unsupportedVersion.rawValue, version > 0 { return greet(version: 0) }
+                guard response.errorCode == 0 else { return fail(RemoteFault(code: response.errorCode, api.name)) }
+                for api in response.apiKeys where api.minVersion <= api.maxVersion {
+                    versions[api.apiKey] = api.minVersion...api.maxVersion
+                }
+                isMyelin = response.supportedFeatures.contains {
+                    $0.name == CarriedCall.feature.name && $0.maxVersion >= CarriedCall.feature.level
+                }
+                if let login = terms.login { propose(login) } else { checkCluster() }
+            })
+    }
+
+    /// Sends a request of the opening, whose own timer bounds the wait.
+    private func step<Request: ProtocolRequest>(
+        _ request: Request, versions: ClosedRange<Int16>, then next: @escaping (Request.Response) -> Void
+    ) {
+        send(versions: versions, until: .distantFuture, { _ in request }, then: orFail(next))
+    }
+
+    private func orFail<Value>(_ next: @escaping (Value) -> Void) -> Reply<Value> {
+        { [self] result in
+            switch result {
+            case .success(let value): next(value)
+            case .failure(let fault): fail(fault)
+            }
+        }
+    }
+
+    private func propose(_ login: ClientProperties.Login) {
+        var request = SaslHandshakeRequest()
+        request.mechanism = login.mechanism.rawValue
+        step(request, versions: 1...1) { [self] response in
+            guard response.errorCode == 0 else {
+                let offer = response.mechanisms.isEmpty ? "no login" : response.mechanisms.joined(separator: ", ")
+                return fail(RemoteFault(.loginRefused, "\(address) offers \(offer), not \(request.mechanism)"))
+            }
+            guard login.mechanism != .plain else {
+                return authenticate(Array("\0\(login.user)\0\(login.password)".utf8), login) { self.loggedIn($0) }
+            }
+            let scram = ScramClient(
+                login.mechanism, user: login.user, password: login.password, nonce: SaslNonce.make())
+            authenticate(scram.firstMessage, login) { self.prove(scram, to: $0.authBytes.array, login) }
+        }
+    }
+
+    private func prove(_ scram: ScramClient, to challenge: [UInt8], _ login: ClientProperties.Login) {
+        // Salting the password takes milliseconds, which the loop must not spend. The task ends by itself.
+        Task { [self] in
+            var salting = scram
+            let (proof, scram) = (try? salting.answer(challenge), salting)
+            loop.execute { [self] in
+                let impostor = RemoteFault(.untrusted, "\(address) does not know the password. Check the address.")
+                guard let proof else { return fail(impostor) }
+                authenticate(proof, login) { [self] response in
+                    guard (try? scram.verify(response.authBytes.array)) != nil else { return fail(impostor) }
+                    loggedIn(response)
+                }
+            }
+        }
+    }
+
+    private func authenticate(
+        _ message: [UInt8], _ login: ClientProperties.Login, then next: @escaping (SaslAuthenticateResponse) -> Void
+    ) {
+        var request = SaslAuthenticateRequest()
+        request.authBytes = SharedBytes(message)
+        step(request, versions: 0...2) { [self] response in
+            guard response.errorCode != 0 else { return next(response) }
+            fail(RemoteFault(.loginRefused, "\(address) refuses \(login). Check the user and the password."))
+        }
+    }
+
+    private func loggedIn(_ response: SaslAuthenticateResponse) {
+        // The broker closes a connection that sends a request after its session's end (KIP-368).
+        if response.sessionLifetimeMs > 0 {
+            retiresAt = loop.now.advanced(byMilliseconds: response.sessionLifetimeMs / 4 * 3)
+        }
+        checkCluster()
+    }
+
+    /// Also shows whether the listener demands a login that the properties lack.
+    private func checkCluster() {
+        send(versions: MetadataRequest.linkVersions, until: .distantFuture, { _ in MetadataRequest(naming: []) }) {
+            [self] result in
+            switch result {
+            case .failure(let fault): fail(fault)
+            case .success(let response):
+                guard let expected = terms.clusterID, response.clusterID != expected else { return becomeReady() }
+                let message =
+                    "\(address) belongs to cluster \(response.clusterID ?? "without an id"), not to \(expected)"
+                fail(RemoteFault(.otherCluster, message))
+            }
+        }
+    }
+}
+
+extension MetadataRequest {
+    /// From the first version that can forbid the creation of topics.
+    public static let linkVersions: ClosedRange<Int16> = 4...12
+
+    /// - Parameter names: Nil for all topics.
+    init(naming names: [String]?) {
+        self.init()
+        allowAutoTopicCreation = false
+        topics = names?.map { name in
+            var topic = MetadataRequestTopic()
+            topic.name = name
+            return topic
+        }
+    }
+}

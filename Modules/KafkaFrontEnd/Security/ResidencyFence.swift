@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterSecurity
+internal import KafkaProtocol
+internal import Metadata
+internal import Primitives
+internal import Settings
+internal import Shard
+
+/// Keeps the records of a topic from links and users that take them to a region outside its residency.
+///
+/// Any other client pays one comparison of its client id for each fetch, and one look-up if any user has a region.
+/// - SeeAlso: docs/operations/residency.md
+struct ResidencyFence {
+    /// Where a client takes records.
+    struct Destination {
+        /// The link's name; nil for another client.
+        let link: String?
+        /// Those of the client id and of the user. A link that names no region has nil.
+        let regions: [String?]
+    }
+
+    /// By the user's name.
+    private var userRegions: [String: [String]] = [:]
+    private var userRegionsText: String?
+    /// Of the topics that clients with a destination have asked for.
+    private var residencies: [TopicID: Residency] = [:]
+
+    /// nil for a client that is not known to copy records elsewhere.
+    func destination(of request: RequestContext) -> Destination? {
+        let isLink = request.clientID?.utf8.starts(with: Link.clientIDPrefix.utf8) ?? false
+        let ofUser = userRegions.isEmpty ? nil : userRegions[request.connection.client.principal.name]
+        guard isLink, let clientID = request.clientID else { return ofUser.map { Destination(link: nil, regions: $0) } }
+        let parts = clientID.dropFirst(Link.clientIDPrefix.count)
+            .split(separator: "@", maxSplits: 1, omittingEmptySubsequences: false).map { String($0) }
+        let region = parts.count == 2 && !parts[1].isEmpty ? parts[1] : nil
+        return Destination(link: parts[0], regions: [region] + (ofUser ?? []))
+    }
+
+    mutating func residency(of id: TopicID, in image: MetadataImage) -> Residency {
+        if let known = residencies[id] { return known }
+        guard let topic = image.topic(id) else { return .anywhere }
+        let residency = image.residency(of: topic.name)
+        residencies[id] = residency
+        return residency
+    }
+
+    /// Takes in a new image, and returns whether fetches that wait have to be checked again.
+    mutating func follow(_ image: MetadataImage, _ settings: BrokerSettings) -> Bool {
+        let count = residencies.count
+        residencies = residencies.filter { image.topic($0.key).map { image.residency(of: $0.name) } == $0.value }
+        let text = settings.text(of: BrokerKey<NamedTexts>.userRegions.name)
+        guard text != userRegionsText else { return residencies.count != count }
+        let users = settings[.userRegions]
+        userRegionsText = text
+        userRegions = [:]
+        for name in users.names {
+            // People write users as access rules show them, and put blanks around the equals sign.
+            let user = Self.trimmed(name.hasPrefix("User:") ? name.dropFirst(5) : name[...])
+            userRegions[user, default: []] += users[name].map { Self.trimmed($0[...]) }
+        }
+        return true
+    }
+
+    private static func trimmed(_ text: Substring) -> String {
+        text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+    }
+}
+
+extension BrokerShard {
+    /// Those of the topics that must not go to `destination`. The audit is told of them.
+    func topics(
+        _ topics: some Sequence<TopicID>, barredFrom destination: ResidencyFence.Destination, _ request: RequestContext
+    ) -> Set<TopicID> {
+        var barred: Set<TopicID> = []
+        for id in topics where !barred.contains(id) {
+            let residency = kafka.fence.residency(of: id, in: image)
+            guard let place = destination.regions.firstIndex(where: { !residency.allows($0) }),
+                let topic = image.topic(id)
+            else { continue }
+            barred.insert(id)
+            let reader = destination.link.map { "link '\($0)'" } ?? "the user"
+            let region = destination.regions[place].map { "is in region \($0)" } ?? "has no region"
+            audit(
+                AuditEvent(
+                    request.api.name, by: request.connection.client, at: wallClock, on: ["topic:\(topic.name)"],
+                    .denied, detail: "\(Residency.settingName) is \(residency), and \(reader) \(region)"))
+        }
+        return barred
+    }
+}
+
+extension ResidencyFence.Destination {
+    /// A link tells a residency from a missing right by this code. Other clients know only the usual one.
+    var refusalCode: ErrorCode { link == nil ? .topicAuthorizationFailed : .policyViolation }
+}

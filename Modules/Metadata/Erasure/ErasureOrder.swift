@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Primitives
+
+/// Says whose records are to be removed from which topics. It never changes, except that it loses its subjects.
+///
+/// - SeeAlso: docs/decisions/0040-erasure.md
+public struct ErasureOrder: Hashable, Sendable, Codable {
+    /// The order at the source of a link from which an order was made.
+    public struct Origin: Hashable, Sendable, Codable {
+        public var link: String
+        public var id: String
+
+        public init(link: String, id: String) { (self.link, self.id) = (link, id) }
+    }
+
+    public var id: String
+    /// Never empty. The first is the topic that the order names.
+    public var scopes: [ErasureScope]
+    /// `key` or `header:NAME`.
+    public var subjectField: String
+    public var subjectCount: Int
+    /// nil once the order is certified. `__erasures` still has them.
+    public var subjects: HashedSubjects?
+    public var reference = ""
+    public var orderedBy = ""
+    public var orderedAt = Timestamp(0)
+    public var origin: Origin?
+
+    public init(id: String, scopes: [ErasureScope], subjectField: String, subjects: HashedSubjects?) {
+        (self.id, self.scopes, self.subjectField) = (id, scopes, subjectField)
+        (self.subjects, subjectCount) = (subjects, subjects?.hashes.count ?? 0)
+    }
+
+    public var topic: String { scopes[0].name }
+}
+
+/// The people of an order, as hashes under a random key of that order.
+public struct HashedSubjects: Hashable, Sendable, Codable {
+    public var key: UInt128
+    public var hashes: [UInt128]
+
+    public init(key: UInt128, hashes: [UInt128]) { (self.key, self.hashes) = (key, hashes) }
+}
+
+/// One topic that an order reaches.
+public struct ErasureScope: Hashable, Sendable, Codable {
+    public var name: String
+    public var id: TopicID
+    /// By partition, the first offset that the order leaves alone.
+    public var ends: [Offset]
+    /// If not empty, the order removes only dead letters that come from these topics.
+    public var lettersOf: [String]
+
+    public init(name: String, id: TopicID, ends: [Offset], lettersOf: [String] = []) {
+        (self.name, self.id, self.ends, self.lettersOf) = (name, id, ends, lettersOf)
+    }
+
+    /// A partition that was added after the order has nothing to erase.
+    public func end(of index: PartitionIndex) -> Offset {
+        ends.indices.contains(Int(index.rawValue)) ? ends[Int(index.rawValue)] : .zero
+    }
+}

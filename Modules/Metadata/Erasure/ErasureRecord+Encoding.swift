@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+
+extension ErasureRecord {
+    func write(into fields: inout FieldWriter) {
+        switch self {
+        case .orderSet(let order): order.write(into: &fields)
+        case .progressSet(let id, let progress):
+            fields.text(1, id)
+            progress.write(into: &fields)
+        case .orderRemoved(let id): fields.text(1, id)
+        }
+    }
+}
+
+extension ErasureOrder {
+    fileprivate func write(into fields: inout FieldWriter) {
+        fields.text(1, id)
+        fields.elements(2, scopes) { scope, fields in
+            fields.id(1, high: scope.id.high, low: scope.id.low)
+            fields.text(2, scope.name)
+            fields.integersUnlessEmpty(3, scope.ends)
+            fields.texts(4, scope.lettersOf)
+        }
+        fields.text(3, subjectField)
+        fields.integer(4, subjectCount)
+        if let subjects {
+            var writer = ByteWriter(capacity: 16 * (subjects.hashes.count + 1))
+            for number in [subjects.key] + subjects.hashes {
+                writer.writeInteger(UInt64(truncatingIfNeeded: number >> 64))
+                writer.writeInteger(UInt64(truncatingIfNeeded: number))
+            }
+            fields.bytes(5, writer.shared.array)
+        }
+        fields.text(6, reference)
+        fields.text(7, orderedBy)
+        fields.integer(8, orderedAt.rawValue)
+        guard let origin else { return }
+        fields.text(9, origin.link)
+        fields.text(10, origin.id)
+    }
+
+    init(reading fields: FieldReader) throws(DecodeError) {
+        let scopes = try fields.elements(2) { fields throws(DecodeError) in
+            ErasureScope(
+                name: try fields.text(2), id: try fields.topicID(1), ends: try fields.integers(3),
+                lettersOf: try fields.texts(4))
+        }
+        guard !scopes.isEmpty else { throw fields.invalid(2, 0) }
+        self.init(
+            id: try fields.text(1), scopes: scopes, subjectField: try fields.text(3),
+            subjects: fields.has(5) ? try HashedSubjects(reading: fields) : nil)
+        subjectCount = try fields.integer(4, default: nil)
+        (reference, orderedBy) = (try fields.text(6), try fields.text(7))
+        orderedAt = Timestamp(try fields.integer(8, default: nil))
+        if fields.has(9) { origin = Origin(link: try fields.text(9), id: try fields.text(10)) }
+    }
+}
+
+extension HashedSubjects {
+    fileprivate init(reading fields: FieldReader) throws(DecodeError) {
+        let bytes = try fields.bytes(5)
+        guard !bytes.isEmpty, bytes.count.isMultiple(of: 16) else { throw fields.invalid(5, Int64(bytes.count)) }
+        let numbers = stride(from: 0, to: bytes.count, by: 16).map { start in
+            bytes[start..<start + 16].reduce(0) { $0 << 8 | UInt128($1) }
+        }
+        self.init(key: numbers[0], hashes: Array(numbers.dropFirst()))
+    }
+}
+
+extension ErasureProgress {
+    fileprivate func write(into fields: inout FieldWriter) {
+        fields.text(2, stage.rawValue)
+        fields.integer(3, round)
+        fields.flag(4, hasFound)
+        fields.elements(5, accounts) { account, fields in
+            fields.integerUnlessZero(1, account.broker.rawValue)
+            fields.partitions(2, account.replicas)
+            fields.partitions(3, account.tiers)
+            fields.flag(4, account.isSwept)
+            if let obstacle = account.obstacle { fields.text(5, obstacle) }
+        }
+        fields.elements(6, places) { place, fields in
+            fields.text(1, place.cluster)
+            fields.text(2, place.kind.rawValue)
+            fields.text(3, place.topic)
+            fields.integerUnlessZero(4, place.broker.rawValue)
+            fields.integerUnlessZero(5, place.erasedCount)
+            fields.integerUnlessZero(6, place.scannedCount)
+        }
+        fields.elements(7, copies) { LinkRecord.copySet($0).write(into: &$1) }
+        fields.elements(8, confirmations) { confirmation, fields in
+            fields.text(1, confirmation.cluster)
+            fields.text(2, confirmation.link)
+            fields.text(3, confirmation.id)
+            fields.text(4, confirmation.certificateHash)
+        }
+        fields.texts(9, limits)
+        if let finishedAt { fields.integer(10, finishedAt.rawValue) }
+        if !certificate.isEmpty { fields.text(11, certificate) }
+    }
+
+    init(reading fields: FieldReader) throws(DecodeError) {
+        self.init()
+        (stage, round, hasFound) = (try fields.word(2), try fields.integer(3, default: nil), fields.has(4))
+        accounts = try fields.elements(5) { fields throws(DecodeError) in
+            var account = Account(of: NodeID(try fields.integer(1)))
+            (account.replicas, account.tiers) = (try fields.partitions(2), try fields.partitions(3))
+            (account.isSwept, account.obstacle) = (fields.has(4), try fields.optionalText(5))
+            return account
+        }
+        places = try fields.elements(6) { fields throws(DecodeError) in
+            var place = ErasedPlace(
+                try fields.word(2), of: try fields.text(3), on: NodeID(try fields.integer(4)), in: try fields.text(1))
+            (place.erasedCount, place.scannedCount) = (try fields.integer(5), try fields.integer(6))
+            return place
+        }
+        copies = try fields.elements(7, TopicCopy.init(reading:))
+        confirmations = try fields.elements(8) { fields throws(DecodeError) in
+            Confirmation(
+                cluster: try fields.text(1), link: try fields.text(2), id: try fields.text(3),
+                certificateHash: try fields.text(4))
+        }
+        limits = try fields.texts(9)
+        if fields.has(10) { finishedAt = Timestamp(try fields.integer(10)) }
+        certificate = try fields.optionalText(11) ?? ""
+    }
+}
+
+extension FieldWriter {
+    /// An element for each topic, with its id and the indexes, both ascending.
+    fileprivate mutating func partitions(_ number: UInt32, _ ids: Set<PartitionID>) {
+        elements(number, Dictionary(grouping: ids, by: \.topic).sorted { $0.key < $1.key }) { topic, fields in
+            fields.id(1, high: topic.key.high, low: topic.key.low)
+            fields.integers(2, topic.value.map(\.index).sorted())
+        }
+    }
+}
+
+extension FieldReader {
+    fileprivate func partitions(_ number: UInt32) throws(DecodeError) -> Set<PartitionID> {
+        let topics = try elements(number) { fields throws(DecodeError) -> [PartitionID] in
+            let (topic, indexes): (TopicID, [PartitionIndex]) = (try fields.topicID(1), try fields.integers(2))
+            return indexes.map { PartitionID(topic: topic, index: $0) }
+        }
+        return Set(topics.joined())
+    }
+}

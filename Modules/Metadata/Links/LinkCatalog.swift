@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HashTreeCollections
+public import Primitives
+
+/// One durable fact about links.
+public enum LinkRecord: Hashable, Sendable {
+    /// Adds a link, or replaces the one of its name.
+    case linkSet(Link)
+    case linkRemoved(String)
+    /// Adds a mirror, or replaces that of its topic. The states of its partitions stay.
+    case mirrorSet(Mirror)
+    case mirrorPartitionSet(PartitionID, MirrorPartition)
+    /// The topic is an ordinary one again.
+    case mirrorRemoved(TopicID)
+    case copySet(TopicCopy)
+    case copyRemoved(TopicID, cluster: String, link: String)
+    case itemsCopied(CopiedItemsChange)
+}
+
+/// The links, mirrors and copies of an image.
+struct LinkCatalog: Equatable, Sendable {
+    private(set) var links: TreeDictionary<String, Link> = [:]
+    private(set) var mirrors: TreeDictionary<TopicID, Mirror> = [:]
+    /// Only the partitions that have a state.
+    private(set) var partitions: TreeDictionary<TopicID, TreeDictionary<PartitionIndex, MirrorPartition>> = [:]
+    /// Sorted by cluster and link, and never empty.
+    private(set) var copies: TreeDictionary<TopicID, [TopicCopy]> = [:]
+    /// What each link has written, by its name. No set and no inner dictionary is empty.
+    private(set) var items: TreeDictionary<String, [Link.Part: TreeSet<CopiedItem>]> = [:]
+
+    mutating func replay(_ record: LinkRecord) {
+        switch record {
+        case .linkSet(let link): links[link.name] = link
+        case .linkRemoved(let name): (links[name], items[name]) = (nil, nil)
+        case .mirrorSet(let mirror): mirrors[mirror.topic] = mirror
+        case .mirrorPartitionSet(let id, let state):
+            var states = partitions[id.topic] ?? [:]
+            states[id.index] = state == MirrorPartition() ? nil : state
+            partitions[id.topic] = states.isEmpty ? nil : states
+        case .mirrorRemoved(let topic): (mirrors[topic], partitions[topic]) = (nil, nil)
+        case .copySet(let copy): replaceCopy(of: copy.topic, cluster: copy.cluster, link: copy.link, with: [copy])
+        case .copyRemoved(let topic, let cluster, let link):
+            replaceCopy(of: topic, cluster: cluster, link: link, with: [])
+        case .itemsCopied(let change):
+            var parts = items[change.link] ?? [:]
+            let changed = (parts[change.part] ?? []).subtracting(change.removed).union(change.added)
+            parts[change.part] = changed.isEmpty ? nil : changed
+            items[change.link] = parts.isEmpty ? nil : parts
+        }
+    }
+
+    private mutating func replaceCopy(of topic: TopicID, cluster: String, link: String, with new: [TopicCopy]) {
+        let all = (copies[topic] ?? []).filter { $0.cluster != cluster || $0.link != link } + new
+        copies[topic] = all.isEmpty ? nil : all.sorted { ($0.cluster, $0.link) < ($1.cluster, $1.link) }
+    }
+
+    mutating func remove(topic: TopicID) { (mirrors[topic], partitions[topic], copies[topic]) = (nil, nil, nil) }
+
+    /// Links by name, what they have written, mirrors by topic id each with its partitions, copies by topic id.
+    func records() -> [LinkRecord] {
+        var records = links.values.sorted { $0.name < $1.name }.map(LinkRecord.linkSet)
+        for (link, parts) in items.sorted(by: { $0.key < $1.key }) {
+            for (part, set) in parts.sorted(by: { $0.key < $1.key }) {
+                let (all, countMax) = (set.sorted(), CopiedItemsChange.itemCountMax)
+                records += stride(from: 0, to: all.count, by: countMax).map {
+                    .itemsCopied(CopiedItemsChange(link: link, part, added: Array(all[$0...].prefix(countMax))))
+                }
+            }
+        }
+        for mirror in mirrors.values.sorted(by: { $0.topic < $1.topic }) {
+            records.append(.mirrorSet(mirror))
+            records += (partitions[mirror.topic] ?? [:]).sorted { $0.key < $1.key }.map {
+                .mirrorPartitionSet(PartitionID(topic: mirror.topic, index: $0.key), $0.value)
+            }
+        }
+        return records + copies.sorted { $0.key < $1.key }.flatMap(\.value).map(LinkRecord.copySet)
+    }
+}
+
+extension LinkRecord {
+    /// The topic that the record is about; nil for a record about a link.
+    var topic: TopicID? {
+        switch self {
+        case .linkSet, .linkRemoved, .itemsCopied: nil
+        case .mirrorSet(let mirror): mirror.topic
+        case .mirrorPartitionSet(let id, _): id.topic
+        case .copySet(let copy): copy.topic
+        case .mirrorRemoved(let topic), .copyRemoved(let topic, _, _): topic
+        }
+    }
+}
+
+extension MetadataImage {
+    /// Whether there is any link, mirror or copy.
+    public var hasLinks: Bool { linkCatalog != LinkCatalog() }
+
+    /// - Complexity: O(1).
+    public func link(named name: String) -> Link? { linkCatalog.links[name] }
+
+    /// Sorted by name.
+    public func links() -> [Link] { linkCatalog.links.values.sorted { $0.name < $1.name } }
+
+    /// - Complexity: O(1).
+    public func mirror(_ topic: TopicID) -> Mirror? { linkCatalog.mirrors[topic] }
+
+    /// The mirrors of a link in every state, sorted by the name of the source's topic.
+    ///
+    /// - Complexity: O(mirrors of all links).
+    public func mirrors(of link: String) -> [Mirror] {
+        linkCatalog.mirrors.values.filter { $0.link == link }
+            .sorted { ($0.sourceTopic, $0.topic) < ($1.sourceTopic, $1.topic) }
+    }
+
+    /// - Complexity: O(1).
+    public func mirrorPartition(_ id: PartitionID) -> MirrorPartition {
+        linkCatalog.partitions[id.topic]?[id.index] ?? MirrorPartition()
+    }
+
+    func hasOtherMirror(_ id: TopicID, than other: MetadataImage) -> Bool {
+        guard topic(id) != nil else { return false }
+        return mirror(id) != other.mirror(id) || linkCatalog.partitions[id] != other.linkCatalog.partitions[id]
+    }
+
+    /// The topic's generation; 0 if the right to write it has never passed between clusters.
+    public func generation(of topic: TopicID) -> Int32 { mirror(topic)?.generation ?? 0 }
+
+    /// The mirrors that other clusters have of a topic, by cluster and link.
+    ///
+    /// - Complexity: O(1).
+    public func copies(of topic: TopicID) -> [TopicCopy] { linkCatalog.copies[topic] ?? [] }
+
+    /// The copies of all topics, by topic id, cluster and link.
+    public func copies() -> [TopicCopy] { linkCatalog.copies.sorted { $0.key < $1.key }.flatMap(\.value) }
+
+    /// What a link has written into this cluster for one of its parts.
+    public func copiedItems(of link: String, _ part: Link.Part) -> Set<CopiedItem> {
+        Set(linkCatalog.items[link]?[part] ?? [])
+    }
+
+    /// The one broker that copies what follows a link besides records; nil while no broker is active.
+    public func keeper(of link: String) -> NodeID? {
+        let active = brokers().filter(\.isActive)
+        return active.isEmpty ? nil : active[Int(CRC32C.checksum(of: SharedBytes(link))) % active.count].id
+    }
+}

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+
+extension LinkRecord {
+    func write(into fields: inout FieldWriter) {
+        if let topic { fields.id(1, high: topic.high, low: topic.low) }
+        switch self {
+        case .linkSet(let link): link.write(into: &fields)
+        case .linkRemoved(let name): fields.text(1, name)
+        case .mirrorSet(let mirror):
+            fields.text(2, mirror.link)
+            fields.text(3, mirror.sourceTopic)
+            fields.id(4, high: mirror.sourceID.high, low: mirror.sourceID.low)
+            fields.integerUnlessZero(5, mirror.generation)
+            fields.text(6, mirror.state.rawValue)
+        case .mirrorPartitionSet(let id, let state):
+            fields.integerUnlessZero(2, id.index.rawValue)
+            state.write(into: &fields)
+        case .mirrorRemoved: break
+        case .itemsCopied(let change): change.write(into: &fields)
+        case .copySet(let copy):
+            fields.text(2, copy.cluster)
+            fields.text(3, copy.link)
+            if let region = copy.region { fields.text(4, region) }
+            fields.text(5, copy.name)
+        case .copyRemoved(_, let cluster, let link):
+            fields.text(2, cluster)
+            fields.text(3, link)
+        }
+    }
+}
+
+extension Link {
+    fileprivate func write(into fields: inout FieldWriter) {
+        fields.text(1, name)
+        fields.texts(2, source)
+        if let sourceConfig { fields.text(3, sourceConfig) }
+        fields.text(4, sourceCluster)
+        fields.texts(5, topics)
+        fields.texts(6, excluded)
+        fields.text(7, prefix)
+        fields.texts(8, parts.map(\.rawValue))
+        fields.text(9, state.rawValue)
+        guard let lastDrill else { return }
+        fields.integer(10, lastDrill.time.rawValue)
+        fields.texts(11, lastDrill.checks)
+        fields.texts(12, lastDrill.findings)
+        fields.integerUnlessZero(13, lastDrill.findingCount)
+    }
+
+    init(reading fields: FieldReader) throws(DecodeError) {
+        self.init(
+            name: try fields.text(1), source: try fields.texts(2), sourceConfig: try fields.optionalText(3),
+            topics: try fields.texts(5))
+        (sourceCluster, excluded, prefix) = (try fields.text(4), try fields.texts(6), try fields.text(7))
+        parts = try fields.elements(8) { fields throws(DecodeError) in try fields.word(1) }
+        state = try fields.word(9)
+        guard fields.has(10) else { return }
+        lastDrill = LinkDrill(
+            time: Timestamp(try fields.integer(10)), checks: try fields.texts(11), findings: try fields.texts(12),
+            findingCount: try fields.integer(13) as Int)
+    }
+}
+
+extension Mirror {
+    init(reading fields: FieldReader) throws(DecodeError) {
+        self.init(
+            topic: try fields.topicID(1), link: try fields.text(2), sourceTopic: try fields.text(3),
+            sourceID: try fields.topicID(4), generation: try fields.integer(5), state: try fields.word(6))
+    }
+}
+
+extension MirrorPartition {
+    fileprivate func write(into fields: inout FieldWriter) {
+        if let handover {
+            fields.integer(3, handover.end.rawValue)
+            fields.elements(4, handover.aborted) { transaction, fields in
+                fields.integer(1, transaction.producer.rawValue)
+                fields.integer(2, transaction.firstOffset.rawValue)
+            }
+        }
+        fields.flag(5, isSealed)
+        if let savedTail { fields.elements(6, [savedTail]) { $0.write(into: &$1) } }
+        guard let cut else { return }
+        fields.integer(7, cut.offset.rawValue)
+        fields.integer(8, cut.epoch.rawValue)
+    }
+
+    init(reading fields: FieldReader) throws(DecodeError) {
+        let aborted = try fields.elements(4) { fields throws(DecodeError) in
+            Handover.Transaction(
+                producer: ProducerID(try fields.integer(1, default: nil)),
+                firstOffset: Offset(try fields.integer(2, default: nil)))
+        }
+        let epoch = LeaderEpoch(try fields.integer(8))
+        self.init(
+            handover: try fields.optionalOffset(3).map { Handover(end: $0, aborted: aborted) }, isSealed: fields.has(5),
+            savedTail: try fields.elements(6, ReplicaAccount.init(reading:)).first,
+            cut: try fields.optionalOffset(7).map { LogCut(offset: $0, epoch: epoch) })
+    }
+}
+
+extension TopicCopy {
+    init(reading fields: FieldReader) throws(DecodeError) {
+        self.init(
+            topic: try fields.topicID(1), cluster: try fields.text(2), link: try fields.text(3),
+            region: try fields.optionalText(4), name: try fields.text(5))
+    }
+}

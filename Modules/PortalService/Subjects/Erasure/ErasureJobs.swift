@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+internal import Primitives
+internal import Synchronization
+internal import Tenancy
+internal import WireProtocol
+
+/// The progress of an environment's open orders, for pages to read without asking the cluster.
+final class ErasureMemory: Sendable {
+    /// By id.
+    let orders = Mutex<[String: Admin.ErasureDescription]>([:])
+}
+
+extension Job {
+    /// Follows the open orders and keeps their certificates. It also records the orders that operators and links have
+    /// placed, and those whose portal died before it could.
+    package static let erasures = Job.inEachEnvironment { worker, environment in
+        var watch = ErasureWatch(worker: worker, environment: environment)
+        await worker.repeating("erasures", seconds: 1) { try await watch.round() }
+    }
+}
+
+private struct ErasureWatch {
+    /// How often the cluster lists all its orders. In between it is asked only for those that are known to be open.
+    private static let listInterval = Duration.seconds(15)
+    /// An order that the cluster does not name for this long is gone, and not just unknown to one broker.
+    private static let lossPatience = Duration.seconds(60)
+
+    let worker: PortalWorker
+    let environment: ClusterEnvironment
+    private var nextList = ContinuousClock.now
+    private var missingSince: [String: ContinuousClock.Instant] = [:]
+
+    init(worker: PortalWorker, environment: ClusterEnvironment) {
+        self.worker = worker
+        self.environment = environment
+    }
+
+    mutating func round() async throws {
+        try await worker.awaitFirstAccount()
+        let (name, now) = (environment.name, ContinuousClock.now)
+        let open = try await worker.store.read {
+            try $0.all(Erasure.self, matching: ["environment": name, "state": "open"], atMost: .max)
+        }
+        let listsAll = nextList <= now
+        guard environment.health.answers, listsAll || !open.isEmpty else { return }
+        if listsAll { nextList = now + Self.listInterval }
+        guard let orders = try await list(listsAll ? [] : open.map(\.order)) else { return }
+        let current = Dictionary(orders.map { ($0.id, $0) }) { $1 }
+        environment.erasureMemory.orders.withLock { $0.merge(current) { $1 } }
+        let unsettled = try await worker.store.read { rows in
+            try orders.filter { try rows.find(Erasure.self, Erasure.id(name, $0.id))?.state != .certified }
+        }
+        for order in unsettled { try await record(order) }
+        let settled = Set(current.keys).subtracting(unsettled.map(\.id))
+        environment.erasureMemory.orders.withLock { orders in orders = orders.filter { !settled.contains($0.key) } }
+
+        let earlier = missingSince
+        missingSince = Dictionary(open.filter { current[$0.order] == nil }.map { ($0.order, earlier[$0.order] ?? now) })
+        { $1 }
+        for (order, since) in missingSince where since + Self.lossPatience <= now {
+            try await worker.store.change { try $0.lose(erasure: Erasure.id(name, order)) }
+            environment.erasureMemory.orders.withLock { $0[order] = nil }
+        }
+    }
+
+    /// Nil if the cluster does not answer, which the job that watches its health reports, or cannot erase.
+    private func list(_ ids: [String]) async throws -> [Admin.ErasureDescription]? {
+        do throws(RPCError) {
+            return try await environment.admin.erasures(ids)
+        } catch {
+            guard [.notSupported, .unavailable, .deadlineExceeded].contains(error.code) else { throw error }
+            return nil
+        }
+    }
+
+    private func record(_ order: Admin.ErasureDescription) async throws {
+        let (erasure, query) = (Erasure(order, in: environment.name), worker.service.pageQuery(for: environment))
+        try await worker.service.catalog(order.topic, in: environment)
+        try await worker.store.changeIfNeeded { try $0.note(erasure, query: query) }
+        guard order.isCertified else { return }
+        let certified = try await environment.admin.erasureCertificate(order.id)
+        let certificate = ErasureCertificate(id: erasure.id, text: certified.certificate, limits: certified.limits)
+        try await worker.store.change {
+            try $0.certify(
+                certificate, hash: certified.certificateHash, erasedRecordCount: certified.erasedRecordCount,
+                at: certified.certifiedAt ?? $0.now, query: query)
+        }
+    }
+}

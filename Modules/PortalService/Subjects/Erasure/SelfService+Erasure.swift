@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+package import PortalAPI
+internal import Primitives
+internal import Synchronization
+internal import Tables
+package import Tenancy
+internal import WireProtocol
+
+// The people's keys pass through these functions to the cluster. Nothing here stores or logs them.
+extension SelfService {
+    /// The topic's setting that says where a record names its person.
+    package static let erasureSetting = "myelin.erasure.subject"
+
+    /// Orders the erasure of people's records from a topic, its dead letters, its tier and its mirrors.
+    ///
+    /// - Parameter key: Makes a repeated call return the first order.
+    package func erase(
+        _ wish: ErasureWish, in environment: String?, key: String? = nil, by account: Account
+    ) async throws -> ErasureItem {
+        let environment = try self.environment(environment)
+        let seed = key.map { "\(account.email) \(wish.topic) \($0)" } ?? Secret.random(count: 24)
+        let id = String(Secret.hash(seed).filter { $0.isLetter || $0.isNumber }.prefix(16))
+        let order = try await place(wish, id: id, in: environment, validateOnly: false, by: account)
+        guard try key == nil || order.subjectCount == ErasureSubjects.checked(wish.subjects).count else {
+            throw ReusedKey()
+        }
+        environment.erasureMemory.orders.withLock { $0[order.id] = order }
+        var seen = Erasure(order, in: environment.name)
+        seen.createdBy = account.email
+        let erasure = try await store.change { [seen] in try $0.note(seen, query: pageQuery(for: environment)) }
+        return item(for: erasure)
+    }
+
+    /// Checks an order without placing it.
+    package func preview(_ wish: ErasureWish, in environment: String?, by account: Account) async throws
+        -> ErasurePreview
+    {
+        let order = try await place(
+            wish, id: "", in: try self.environment(environment), validateOnly: true, by: account)
+        return ErasurePreview(subjectCount: Int(order.subjectCount), topics: order.topics)
+    }
+
+    private func place(
+        _ wish: ErasureWish, id: String, in environment: ClusterEnvironment, validateOnly: Bool, by account: Account
+    ) async throws -> Admin.ErasureDescription {
+        try await lookAgain(at: wish.topic, in: environment)
+        try await store.read { [name = wish.topic] in _ = try $0.erasable(name, in: environment.name, for: account) }
+        let subjects = try ErasureSubjects.checked(wish.subjects).map { SharedBytes(Array($0.utf8)) }
+        try await environment.probeIfSilent()
+        do throws(RPCError) {
+            return try await environment.admin.startErasure(
+                .with {
+                    ($0.topic, $0.subjects, $0.reference) = (wish.topic, subjects, wish.reference ?? "")
+                    ($0.orderedFor, $0.id, $0.validateOnly) = (account.email, id, validateOnly)
+                })
+        } catch {
+            let reason = [error.message, error.remedy].filter { !$0.isEmpty }.joined(separator: ". ")
+            switch error.code {
+            case .invalidRequest where error.message.contains("reference"):
+                throw TenancyRefusal.invalid(field: "reference", reason, validValue: "")
+            case .invalidRequest, .refused: throw TenancyRefusal.conflict(reason)
+            case .notSupported: throw TenancyRefusal.conflict("cluster '\(environment.name)' cannot erase: \(reason)")
+            default: throw error
+            }
+        }
+    }
+
+    /// The orders that the account may see, the newest first.
+    ///
+    /// - Parameter topic: Without it, the orders of the account's tenants in all environments.
+    package func erasures(
+        ofTopic topic: String? = nil, in environment: String? = nil, from start: Int = 0, atMost count: Int = 50,
+        for account: Account
+    ) async throws -> Page<ErasureItem> {
+        let environment = try self.environment(environment).name
+        let found = try await store.read { rows in
+            if let topic {
+                return try rows.all(Erasure.self, where: "topic", is: topic)
+                    .filter { try $0.environment == environment && rows.sees($0, account) }
+            }
+            return try rows.tenantNames(of: account).flatMap {
+                try rows.rows.ids(
+                    Erasure.kind, where: "tenant", is: $0, descendingBy: "createdAt", atMost: start + count + 1)
+            }.compactMap { try rows.find(Erasure.self, $0) }.filter { try rows.sees($0, account) }
+        }
+        let page = found.sorted { ($1.createdAt, $0.id) < ($0.createdAt, $1.id) }.dropFirst(start).prefix(count)
+        return Page(items: page.map(item), next: found.count - start > count ? start + count : nil)
+    }
+
+    /// An order, with its certificate if it has one.
+    package func erasure(
+        _ order: String, in environment: String?, for account: Account
+    ) async throws -> (item: ErasureItem, certificate: CertificateView?) {
+        let id = Erasure.id(try self.environment(environment).name, order)
+        let (erasure, certificate) = try await store.read { rows in
+            guard let erasure = try rows.find(Erasure.self, id), try rows.sees(erasure, account) else {
+                throw TenancyRefusal.notFound("erasure", name: order)
+            }
+            return (erasure, try rows.find(ErasureCertificate.self, id))
+        }
+        let view = certificate.map {
+            CertificateView(certificate: $0.text, hash: erasure.certificateHash ?? "", limits: $0.limits)
+        }
+        return (item(for: erasure), view)
+    }
+
+    /// The row, and for an open order its progress from memory.
+    private func item(for erasure: Erasure) -> ErasureItem {
+        var item = ErasureItem(
+            id: erasure.order, environment: erasure.environment, topic: erasure.topic, tenant: erasure.tenant,
+            subjectCount: erasure.subjectCount, reference: erasure.reference, orderedBy: erasure.createdBy,
+            orderedAt: Moment(erasure.createdAt), stage: erasure.state == .lost ? .lost : .certified)
+        (item.certifiedAt, item.certificateHash) = (erasure.certifiedAt.map(Moment.init), erasure.certificateHash)
+        item.erasedRecords = erasure.erasedRecordCount ?? 0
+        guard erasure.state == .open else { return item }
+        guard let cluster = try? environment(erasure.environment), cluster.health.answers,
+            let order = cluster.erasureMemory.orders.withLock({ $0[erasure.order] })
+        else {
+            (item.stage, item.awaited) = (.unknown, ["The portal has no news from the cluster \(erasure.environment)."])
+            return item
+        }
+        (item.erasedRecords, item.awaited) = (order.erasedRecordCount, order.awaited.map(\.asSentence))
+        item.stage =
+            switch order.stage {
+            case .erasing, .unspecified: .erasing
+            case .scanning: .scanning
+            case .awaitingMirrors: .awaitingMirrors
+            // It counts as certified once the portal has the certificate to hand out.
+            case .recording, .certified: .recording
+            }
+        return item
+    }
+}
+
+extension Erasure {
+    init(_ order: Admin.ErasureDescription, in environment: String) {
+        self.init(
+            order.id, of: order.topic, in: environment, subjectCount: Int(order.subjectCount),
+            reference: order.reference, by: order.orderedBy, at: order.orderedAt)
+    }
+}

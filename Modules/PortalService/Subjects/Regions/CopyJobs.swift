@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+internal import Primitives
+internal import Tables
+internal import Tenancy
+internal import WireProtocol
+
+extension Job {
+    /// Keeps each cluster's mirrors and their lag in memory, records them as rows, and tells of those that stop.
+    package static let copies = Job.inEachEnvironment { worker, environment in
+        var watch = CopyWatch(worker: worker, environment: environment)
+        await worker.repeating("copies", seconds: 2) { try await watch.round() }
+    }
+}
+
+private struct CopyWatch {
+    /// All that the rows of mirrors depend on.
+    private struct Inputs: Equatable {
+        var mirrors: [TopicMirror]
+        var rowsPosition: Int64
+    }
+
+    /// A stop that passes sooner, as when a partition changes its leader, is not worth a mail.
+    private static let stopPatience = Duration.seconds(10)
+    /// How long a cluster of an earlier release is left alone.
+    private static let unsupportedRest = Duration.seconds(60)
+
+    let worker: PortalWorker
+    let environment: ClusterEnvironment
+    /// The inputs that were last found to agree.
+    private var agreed: Inputs?
+    /// When this portal first saw each stopped mirror so.
+    private var stoppedSince: [String: ContinuousClock.Instant] = [:]
+    /// When this portal began to watch without a gap.
+    private var watchedSince = ContinuousClock.now
+    /// The copies that the last round did not find. One broker may lag, so one round proves nothing.
+    private var missing: Set<RegionCopy> = []
+
+    init(worker: PortalWorker, environment: ClusterEnvironment) {
+        self.worker = worker
+        self.environment = environment
+    }
+
+    mutating func round() async throws {
+        try await worker.awaitFirstAccount()
+        guard let sighting = try await look() else {
+            watchedSince = .now
+            return
+        }
+        try await noteMirrors(of: sighting)
+        try await releaseCopies(missingIn: sighting)
+        try await tellStops(in: sighting)
+        try await PortalWorker.rest(afterHandling: sighting.mirrors.count / 5)
+    }
+
+    /// Nil if the cluster does not answer, which the job that watches its health reports, or knows no links.
+    private func look() async throws -> LinkSighting? {
+        let memory = environment.linkMemory
+        do throws(RPCError) {
+            if environment.health.answers {
+                memory.sighting = LinkSighting(try await environment.admin.linkStatus())
+                return memory.sighting
+            }
+        } catch {
+            memory.sighting.isCurrent = false
+            guard [.notSupported, .unavailable, .deadlineExceeded].contains(error.code) else { throw error }
+            if error.code == .notSupported { try await Task.sleep(for: Self.unsupportedRest) }
+        }
+        memory.sighting.isCurrent = false
+        return nil
+    }
+
+    private mutating func noteMirrors(of sighting: LinkSighting) async throws {
+        let name = environment.name
+        let clusters = Dictionary(sighting.links.map { ($0.name, $0.sourceClusterID) }) { $1 }
+        let sources = clusters.compactMapValues { worker.service.environment(ofCluster: $0)?.name }
+        let mirrors = sighting.mirrors.sorted { $0.key < $1.key }.map { topic, mirror in
+            TopicMirror(
+                topic, in: name, region: sighting.region, link: mirror.link, of: mirror.sourceTopic,
+                id: mirror.sourceTopicID, inCluster: clusters[mirror.link] ?? "", environment: sources[mirror.link])
+        }
+        let inputs = Inputs(mirrors: mirrors, rowsPosition: try await worker.store.read { try $0.rows.position() })
+        guard inputs != agreed else { return }
+        let gone = try await worker.store.read { try $0.all(TopicMirror.self, where: "environment", is: name) }
+            .filter { sighting.mirrors[$0.name] == nil }
+        for start in stride(from: 0, to: max(mirrors.count, gone.count), by: PortalWorker.batchCount) {
+            try await worker.store.changeIfNeeded { draft in
+                for mirror in mirrors.dropFirst(start).prefix(PortalWorker.batchCount) { try draft.note(mirror) }
+                for mirror in gone.dropFirst(start).prefix(PortalWorker.batchCount) { draft.delete(mirror) }
+            }
+        }
+        agreed = inputs
+    }
+
+    private mutating func releaseCopies(missingIn sighting: LinkSighting) async throws {
+        let copies = try await worker.store.read { [name = environment.name] in
+            try $0.all(RegionCopy.self, where: "environment", is: name)
+        }
+        let earlier = missing
+        missing = Set(copies.filter { $0.state == .ready && !sighting.keeps($0) })
+        for copy in missing.intersection(earlier) { try await worker.store.change { try $0.release(copy) } }
+    }
+
+    private mutating func tellStops(in sighting: LinkSighting) async throws {
+        let (now, earlier, name) = (ContinuousClock.now, stoppedSince, environment.name)
+        var stopped: [StoppedMirror] = []
+        stoppedSince = [:]
+        for (topic, mirror) in sighting.mirrors {
+            guard let trouble = mirror.trouble else { continue }
+            let since = earlier[topic] ?? now
+            stoppedSince[topic] = since
+            if since + Self.stopPatience <= now {
+                stopped.append(StoppedMirror(topic, link: mirror.link, because: trouble))
+            }
+        }
+        // A portal that has just begun to watch must not end the notices that it would raise again in a moment.
+        guard stoppedSince.isEmpty || watchedSince + Self.stopPatience * 2 <= now || !stopped.isEmpty else { return }
+        let query = worker.service.pageQuery(for: environment)
+        try await worker.store.changeIfNeeded { [stopped] in
+            try $0.tell(stopped: stopped, in: name) { "/topics/\($0)/copies\(query)" }
+        }
+    }
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+package import Tenancy
+internal import WireProtocol
+
+extension RegionCopy: Provisionable {
+    /// Adds the topic to the link, or takes it from the link and deletes the mirror.
+    package func apply(to environment: ClusterEnvironment) async throws {
+        guard state == .removing else {
+            if let obstacle = try await environment.add(self) { throw CopyRefusal(description: obstacle) }
+            return
+        }
+        try await environment.ignoring(.notFound) { () async throws(RPCError) in
+            _ = try await environment.admin.alterLink(.with { ($0.name, $0.removedTopics) = (link, [topic]) })
+            // A topic that the cluster has taken over may have the only copy of its newest records.
+            guard try await environment.mirrors(self) else { return }
+            for outcome in try await environment.admin.deleteTopics([mirror]) { _ = try outcome.checked() }
+        }
+    }
+}
+
+/// Why a link makes no mirror of a topic.
+private struct CopyRefusal: Error, CustomStringConvertible {
+    let description: String
+}
+
+extension ClusterEnvironment {
+    /// Adds the copy's topic to its link.
+    ///
+    /// - Returns: Why the topic gets no mirror; nil if it does.
+    func add(_ copy: RegionCopy, validateOnly: Bool = false) async throws(RPCError) -> String? {
+        let response = try await admin.alterLink(
+            .with { ($0.name, $0.addedTopics, $0.validateOnly) = (copy.link, [copy.topic], validateOnly) })
+        if response.topics.contains(where: { $0.sourceTopic == copy.topic }) { return nil }
+        if try await mirrors(copy) { return nil }
+        let finding =
+            response.findings.first { ["topic:\(copy.topic)", "topic:\(copy.mirror)"].contains($0.resource) }
+            ?? response.findings.first { $0.kind == .failure }
+        return finding?.problem ?? "the link '\(copy.link)' excludes the topic, or its login may not read it"
+    }
+
+    /// Whether the copy's link fills a mirror from the copy's topic.
+    fileprivate func mirrors(_ copy: RegionCopy) async throws(RPCError) -> Bool {
+        let status = try await admin.linkStatus(
+            .with { ($0.names, $0.topics, $0.skipsProgress) = ([copy.link], [copy.mirror], true) })
+        return status.links.flatMap(\.mirrors).contains {
+            $0.topic == copy.mirror && $0.sourceTopic == copy.topic && $0.state == .mirroring
+        }
+    }
+}

@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+package import PortalAPI
+internal import Primitives
+package import Tenancy
+internal import WireProtocol
+
+/// Where a topic is, and where it could be.
+package struct TopicCopies: Sendable {
+    /// How the topic itself is doing; nil unless it is a mirror.
+    package var own: CopyItem?
+    package var copies: [CopyItem] = []
+    /// The routes to environments without a copy.
+    package var offers: [RegionRoute] = []
+    /// Those that the topic's residency rules out.
+    package var barred: [RegionRoute] = []
+    /// Whether the account may ask for a copy.
+    package var mayAsk = false
+}
+
+extension SelfService {
+    /// Nil if the cluster is none of the environments, or has not answered since this portal started.
+    func environment(ofCluster id: String) -> ClusterEnvironment? {
+        environments.first { !id.isEmpty && $0.linkMemory.sighting.clusterID == id }
+    }
+
+    /// One route for each environment that has a link from `source`. A link that runs comes before a paused one.
+    private func routes(from source: String) -> [RegionRoute] {
+        guard let id = try? environment(source).linkMemory.sighting.clusterID, !id.isEmpty else { return [] }
+        return environments.compactMap { target in
+            let sighting = target.linkMemory.sighting
+            let links = sighting.links.filter { $0.sourceClusterID == id }
+            return (links.first { $0.state == .active } ?? links.first).map {
+                RegionRoute(to: target.name, region: sighting.region, link: $0.name, prefix: $0.prefix)
+            }
+        }
+    }
+
+    /// Whether there is anything to say about the topic's copies. It reads no rows.
+    package func concernsLinks(_ view: TopicView) -> Bool {
+        view.mirror != nil || !view.mirrors.isEmpty || !routes(from: view.topic.environment).isEmpty
+            || (try? environment(view.topic.environment))?.linkMemory.sighting.copies[view.topic.name] != nil
+    }
+
+    /// From rows and memory. Every account may see where a topic is, since it may want to ask for access there.
+    package func copies(of view: TopicView, for account: Account) async throws -> TopicCopies {
+        let (topic, showsTrouble) = (view.topic, view.role != nil)
+        let (approved, asked, visible, mayAsk) = try await store.read { rows in
+            let approved = try rows.copies(of: topic) + [rows.find(RegionCopy.self, topic.id)].compactMap(\.self)
+            let asked = try rows.openRequests(forCopiesOf: topic)
+            let requests = try approved.compactMap { try rows.find(ApprovalRequest.self, $0.request) } + asked
+            return (
+                approved, asked.compactMap(\.copy), try requests.filter { try rows.sees($0, account) }.map(\.id),
+                try rows.tenantAskingForCopy(of: topic, account) != nil
+            )
+        }
+        func shown(_ item: CopyItem, _ copy: RegionCopy?) -> CopyItem {
+            var item = item
+            if copy?.state == .removing { item.state = .ending }
+            item.trouble = showsTrouble ? copy?.trouble?.reason.asSentence ?? item.trouble : nil
+            item.request = copy.flatMap { visible.contains($0.request) ? $0.request : nil }
+            return item
+        }
+        func shown(_ mirror: TopicMirror) -> CopyItem {
+            shown(item(for: mirror), approved.first { $0.id == mirror.id })
+        }
+
+        var result = TopicCopies(own: view.mirror.map(shown), copies: view.mirrors.map(shown), mayAsk: mayAsk)
+        for copy in approved + asked where copy.id != topic.id && !view.mirrors.contains(where: { $0.id == copy.id }) {
+            let item = CopyItem(
+                environment: copy.environment, region: copy.region, link: copy.link, topic: copy.mirror,
+                state: asked.contains(copy) ? .asked : .starting)
+            result.copies.append(shown(item, copy))
+        }
+        result.copies += try foreignCopies(of: view)
+        if view.mirror == nil, !view.isRetiring, !topic.tenant.isEmpty {
+            let taken = result.copies.map(\.environment)
+            let open = routes(from: topic.environment).filter { !taken.contains($0.environment) }
+            let residency = Residency(topic.residency ?? "") ?? .anywhere
+            result.offers = open.filter { residency.allows($0.region.isEmpty ? nil : $0.region) }
+            result.barred = open.filter { !result.offers.contains($0) }
+        }
+        return result
+    }
+
+    private func item(for mirror: TopicMirror) -> CopyItem {
+        var item = CopyItem(
+            environment: mirror.environment, region: mirror.region, link: mirror.link, topic: mirror.name,
+            state: .unknown)
+        guard let sighting = try? environment(mirror.environment).linkMemory.sighting, sighting.isCurrent,
+            let seen = sighting.mirrors[mirror.name]
+        else { return item }
+        (item.state, item.trouble) = (seen.state, seen.trouble)
+        (item.lagRecords, item.lagMilliseconds) = (seen.lagRecords, seen.lagMilliseconds)
+        return item
+    }
+
+    /// The copies that clusters outside the portal have announced to the topic's cluster.
+    private func foreignCopies(of view: TopicView) throws -> [CopyItem] {
+        try environment(view.topic.environment).linkMemory.sighting.copies[view.topic.name, default: []]
+            .filter { copy in
+                environment(ofCluster: copy.clusterID) == nil
+                    && !view.mirrors.contains { $0.link == copy.link && $0.region == copy.region }
+            }
+            .map { copy in
+                var item = CopyItem(environment: nil, region: copy.region, link: copy.link, topic: nil, state: .unknown)
+                item.cluster = copy.clusterID
+                return item
+            }
+    }
+
+    /// Asks the topic's owner for a copy; approved at once where the account decides on it itself.
+    ///
+    /// - Parameter region: A region, or the name of an environment.
+    package func requestCopy(
+        of name: String, in environment: String?, to region: String, purpose: String, by account: Account
+    ) async throws -> ApprovalRequest {
+        let (environment, id) = (try self.environment(environment), Secret.random(count: 12))
+        try await lookAgain(at: name, in: environment)
+        let routes = routes(from: environment.name)
+        let decide: ChangeTerms.Decision<ApprovalRequest> = { draft in
+            _ = try draft.copyable(name, in: environment.name, for: account)
+            return try draft.requestCopy(
+                id: id, of: name, in: environment.name, along: try routes.route(to: region), purpose: purpose,
+                by: account)
+        }
+        let planned = try await store.read { rows in
+            var draft = Draft(rows, at: .now)
+            return try decide(&draft)
+        }
+        if let copy = planned.copy { try await check(copy) }
+        let request = try await store.change(decide)
+        try await bringAbout(request)
+        return request
+    }
+
+    /// Refuses a copy that the topic's residency forbids, or that the link could not make.
+    func check(_ copy: RegionCopy) async throws {
+        let (source, target) = (try environment(copy.sourceEnvironment), try environment(copy.environment))
+        try await source.probeIfSilent()
+        let live = try await source.topic(copy.topic, readers: false)
+        let region = target.linkMemory.sighting.isCurrent ? target.linkMemory.sighting.region : copy.region
+        if let residency = Residency(live.settings[Residency.settingName] ?? ""),
+            !residency.allows(region.isEmpty ? nil : region)
+        {
+            let place = region.isEmpty ? "'\(target.name)' names no region" : "'\(target.name)' is in \(region)"
+            throw TenancyRefusal.invalid(
+                field: "region",
+                "is not allowed: the records of '\(copy.topic)' must stay in \(residency), and \(place)",
+                validValue: "")
+        }
+        try await target.probeIfSilent()
+        let obstacle: String?
+        do throws(RPCError) {
+            obstacle = try await target.add(copy, validateOnly: true)
+        } catch {
+            guard [.notFound, .refused, .invalidRequest].contains(error.code) else { throw error }
+            obstacle = error.message
+        }
+        if let obstacle { throw TenancyRefusal.conflict("\(copy.route.place) cannot have a copy: \(obstacle)") }
+    }
+}

@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalAPI
+internal import PortalService
+internal import Tenancy
+
+// The tab Erasure, the list of all orders, and the page of one.
+extension PortalPages {
+    var erasurePages: [PageRoute] {
+        [
+            .get(.erasure(of: ":topic"), showTopicErasure), .post(.erasure(of: ":topic"), setErasureSubject),
+            .get(.erasures, showErasures), .post(.erasures, erase), .get(.erasure(":erasure"), showErasure),
+        ]
+    }
+
+    @Sendable private func showTopicErasure(_ visit: Visit) async throws -> PageAnswer {
+        let view = try await service.topic(
+            try visit.part("topic"), in: visit.environment, readers: false, for: visit.account)
+        let topic = view.topic
+        guard view.role != nil else { throw TenancyRefusal.forbidden(needs: "a role in tenant '\(topic.tenant)'") }
+        let orders = try await service.erasures(ofTopic: topic.name, in: topic.environment, for: visit.account)
+        let list = table(of: orders.items).map {
+            Panel(title: "Orders", table: $0, link: PageLink("All erasures of your teams", .erasures))
+        }
+        return topicPage(.erasure, of: view, visit, Stack([list, ordering(view, visit)]))
+    }
+
+    /// The form that orders an erasure, or what stands in its way.
+    private func ordering(_ view: TopicView, _ visit: Visit) -> any PageContent {
+        let topic = view.topic
+        if view.followsSource, let mirror = view.mirror, let environment = mirror.sourceEnvironment {
+            let link = PageLink("Go to the source", href(.erasure(of: mirror.sourceTopic), in: environment))
+            return Callout("An erasure is ordered at the source, and its link passes it on to this copy.", link: link)
+        }
+        guard let live = view.live else { return Callout("The cluster does not answer now.", .warning) }
+        let subject = live.settings[SelfService.erasureSetting] ?? ""
+        if subject.isEmpty {
+            guard view.mayEdit, view.mirror == nil else {
+                return Callout(
+                    "Records cannot be erased until \(SelfService.erasureSetting) says where they name people.")
+            }
+            return subjectForm(topic, visit)
+        }
+        guard view.role == .admin else { return Callout("The team’s administrators can erase people’s records.") }
+        let place = subject.contains(":") ? "header \(subject.drop { $0 != ":" }.dropFirst())" : "key"
+        var keys = FormField.long(
+            "subjects", "The people", visit.values,
+            help: "One on each line, exactly as in a record’s \(place); up to 10,000. Paste them, or choose a file. "
+                + "The portal does not keep them.")
+        (keys.isCode, keys.rowCount) = (true, 6)
+        let fields: [FormField] = [
+            .hidden("topic", topic.name), keys,
+            .checkbox("isVerbatim", "The keys contain commas, blanks or quotation marks", isOn: false),
+            .text("reference", "Reference", visit.values, help: "For the certificate, such as a ticket. Name nobody."),
+            .confirmation(of: topic.name),
+        ]
+        var form = FormView(
+            heading: "Erase people’s records",
+            intro: "Their records go for good: from the topic, its dead letters, the object store and its copies. The "
+                + "teams that use it are told. An order reads the whole topic twice, so collect a week’s requests.",
+            action: href(.erasures, in: topic.environment), csrf: visit.session.csrfToken,
+            groups: [.init(fields: fields)], submit: "Erase their records")
+        form.isPart = true
+        return form
+    }
+
+    private func subjectForm(_ topic: OwnedTopic, _ visit: Visit) -> FormView {
+        let fields: [FormField] = [
+            .choice("place", "Where?", visit.values["place"], [("key", "In the key"), ("header", "In a header")]),
+            .name("header", "Name of the header", visit.values, help: "Such as customer-id.", isOptional: true),
+        ]
+        var form = FormView(
+            heading: "Where does a record name its person?",
+            intro: "Say this once, and the team’s administrators can erase people’s records, also the old ones.",
+            action: href(.erasure(of: topic.name), in: topic.environment), csrf: visit.session.csrfToken,
+            groups: [.init(fields: fields)], submit: "Save")
+        form.isPart = true
+        return form
+    }
+
+    @Sendable private func setErasureSubject(_ visit: Visit) async throws -> PageAnswer {
+        let header = visit.values.filled("header")
+        guard (visit.values["place"] == "header") == (header != nil) else {
+            let rule = header == nil ? "name the header" : "choose “In a header” above, or leave this empty"
+            throw TenancyRefusal.invalid(field: "header", rule, validValue: "")
+        }
+        var edit = TopicEdit()
+        edit.settings[SelfService.erasureSetting] = header.map { "header:\($0)" } ?? "key"
+        let topic = try await service.updateTopic(visit.part("topic"), in: visit.environment, edit, by: visit.account)
+        return .seeOther(href(.erasure(of: topic.name), in: topic.environment), .saved)
+    }
+
+    @Sendable private func erase(_ visit: Visit) async throws -> PageAnswer {
+        let values = visit.values
+        let subjects = try ErasureSubjects.read(
+            values.exactly("subjects") ?? "", isVerbatim: values.filled("isVerbatim") != nil)
+        try visit.requireConfirmation(of: values["topic"])
+        let wish = ErasureWish(topic: values["topic"], subjects: subjects, reference: values.filled("reference"))
+        guard !visit.isPreview else {
+            _ = try await service.preview(wish, in: visit.environment, by: visit.account)
+            return .seeOther(.erasure(of: wish.topic).with("environment", visit.environment))
+        }
+        let item = try await service.erase(wish, in: visit.environment, by: visit.account)
+        return .seeOther(href(.erasure(item.id), in: item.environment))
+    }
+
+    @Sendable private func showErasures(_ visit: Visit) async throws -> PageAnswer {
+        let list = ListQuery(visit)
+        let page = try await service.erasures(from: list.start, atMost: list.count, for: visit.account)
+        let panel = Panel(
+            title: "Orders", text: page.items.isEmpty ? "None yet. A topic’s tab Erasure has the form." : nil,
+            table: table(of: page.items), link: page.next.map { PageLink("Older ones", .erasures.with("from", $0)) })
+        let head = PageHead(heading: "Erasures", intro: "Those of your teams, also of topics that are deleted by now.")
+        return .page(PageView(head, at: .topics, [panel]))
+    }
+
+    @Sendable private func showErasure(_ visit: Visit) async throws -> PageAnswer {
+        let (item, certificate) = try await service.erasure(
+            visit.part("erasure"), in: visit.environment, for: visit.account)
+        let facts = Properties([
+            ("Topic", .init(item.topic, href: href(.erasure(of: item.topic), in: item.environment))),
+            ("People", .init(Words.grouped(Int64(item.subjectCount)))),
+            ("Ordered", .init(TimeText(item.orderedAt.timestamp).exact, note: "by \(item.orderedBy)")),
+            ("Reference", .init(item.reference.isEmpty ? "none" : item.reference)),
+            ("State", .init(item.stage.words, note: item.stage.meaning, isWarning: item.stage == .lost)),
+            ("Records erased", .init(Words.grouped(item.erasedRecords), note: "each replica and copy counts its own")),
+        ])
+        var parts: [(any PageContent)?] = [Panel("Order", [facts])]
+        if !item.awaited.isEmpty { parts.append(Panel("It waits for", item.awaited.map { Callout($0) })) }
+        if let certificate {
+            let file = PagePath("api", "v1", "erasures", item.id, "certificate").with("format", "text")
+            let doubt = Callout("No record of these people was found. Check how the keys are written.", .warning)
+            parts.append(
+                Panel(
+                    "Certificate",
+                    link: PageLink("Download the certificate", href(file, in: item.environment)),
+                    [
+                        item.erasedRecords == 0 ? doubt : nil,
+                        Properties([("SHA-256", .init(certificate.hash, isCode: true, isCopyable: true))]),
+                        CodeBlock(certificate.certificate),
+                    ]))
+        }
+        let source = [.certified, .lost].contains(item.stage) ? nil : href(.erasure(item.id), in: item.environment)
+        let head = PageHead(heading: "Erasure \(item.id)", tags: tags(in: item.environment).map { Tag($0) })
+        return .page(
+            PageView(head, at: .topics, [Refreshing(id: "erasure", from: source, everySeconds: 2, Stack(parts))]))
+    }
+
+    private func table(of orders: [ErasureItem]) -> TableView? {
+        let rows = orders.map { item -> [TableView.Cell] in
+            [
+                .init(
+                    item.id, note: item.reference.isEmpty ? nil : item.reference,
+                    href: href(.erasure(item.id), in: item.environment)),
+                .init(item.topic, tags: tags(in: item.environment).map { Tag($0) }),
+                .init(TimeText(item.orderedAt.timestamp).ago, note: "by \(item.orderedBy)"),
+                .init(item.stage.words, note: item.awaited.first, isWarning: item.stage == .lost),
+                .init(Words.grouped(Int64(item.subjectCount))),
+            ]
+        }
+        return TableView(
+            columns: ["Order", "Topic", "Ordered", "State"].map { .text($0) } + [.figure("People")], rows: rows)
+    }
+}
+
+extension ErasureStage {
+    fileprivate var words: String {
+        switch self {
+        case .erasing: "Erasing"
+        case .scanning: "Checking"
+        case .awaitingMirrors: "Waits for copies"
+        case .recording: "Certifying"
+        case .certified: "Certified"
+        case .unknown: "Not known now"
+        case .lost: "Lost"
+        }
+    }
+
+    fileprivate var meaning: String? {
+        switch self {
+        case .erasing: "step 1 of 4: consumers no longer get the records, and the brokers remove them"
+        case .scanning: "step 2 of 4: the brokers read everything again, and must find nothing"
+        case .awaitingMirrors: "step 3 of 4: the clusters with copies do the same"
+        case .recording: "step 4 of 4: the cluster writes the certificate"
+        case .certified, .unknown: nil
+        case .lost: "the cluster no longer knows this order, so order the erasure again"
+        }
+    }
+}

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HTTPTypes
+internal import Hummingbird
+internal import NIOCore
+internal import PortalAPI
+internal import PortalService
+internal import Tenancy
+
+extension APIServer {
+    var erasureRoutes: [Route] {
+        [
+            Route(.post, "erasures", "Erase people's records from a topic", .admin, query: [.environment], use: erase)
+                .offered(on: .erasures, by: "topic erase"),
+            Route(.post, "erasures/check", "What an erasure would cover", .admin, query: [.environment]) {
+                (call: Call, wish: ErasureWish) in
+                OK(try await service.preview(wish, in: call.query(.environment), by: call.account))
+            }.offered(on: .erasures, by: "topic erase"),
+            Route(
+                .get, "erasures", "The erasures of my tenants, the newest first", .account,
+                query: [.erasedTopic, .environment] + .paging, use: erasures
+            ).offered(on: .erasures, .erasure(of: ":topic"), by: "topic erasures"),
+            Route(.get, "erasures/{erasure}", "One erasure, and what holds it back", .viewer, query: [.environment]) {
+                OK(try await service.erasure($0.path("erasure"), in: $0.query(.environment), for: $0.account).item)
+            }.offered(on: .erasure(":erasure"), by: "topic erase"),
+            Route(
+                .get, "erasures/{erasure}/certificate", "The certificate of an erasure", .viewer,
+                query: [.environment, .certificateFormat], use: certificate
+            ).offered(on: .erasure(":erasure"), by: "topic certificate"),
+        ]
+    }
+
+    private func erase(_ call: Call, _ wish: ErasureWish) async throws -> Accepted<ErasureItem> {
+        // `call.service` would store a hash of the body, from which a person's key could be guessed.
+        let key = HTTPField.Name("idempotency-key").flatMap { call.request.headers[$0] }
+        return Accepted(try await service.erase(wish, in: call.query(.environment), key: key, by: call.account))
+    }
+
+    private func erasures(_ call: Call) async throws -> OK<List<ErasureItem>> {
+        let (start, count) = try call.page()
+        let page = try await service.erasures(
+            ofTopic: call.query(.erasedTopic), in: call.query(.environment), from: start, atMost: count,
+            for: call.account)
+        return OK(List(page) { $0 })
+    }
+
+    private func certificate(_ call: Call) async throws -> Either<OK<CertificateView>, CertificateFile> {
+        let (item, certificate) = try await service.erasure(
+            call.path("erasure"), in: call.query(.environment), for: call.account)
+        guard let certificate else {
+            let reasons = ["erasure '\(item.id)' has no certificate: it is \(item.stage.rawValue)."] + item.awaited
+            throw TenancyRefusal.conflict(reasons.joined(separator: " "))
+        }
+        return try call.choice(CertificateFormat.self, .certificateFormat) == .text
+            ? .second(CertificateFile(order: item.id, text: certificate.certificate)) : .first(OK(certificate))
+    }
+}
+
+private enum CertificateFormat: String, Choice { case json, text }
+
+extension Parameter {
+    fileprivate static let erasedTopic = Parameter(name: "topic", meaning: "Only those of this topic")
+    fileprivate static let certificateFormat = Parameter(
+        "format", CertificateFormat.self, meaning: "`text` gives the file that has the hash")
+}
+
+/// A certificate that a browser saves.
+private struct CertificateFile: Reply {
+    static let kinds = [ReplyKind(status: .ok, body: nil, mediaType: "text/plain")]
+
+    /// Has only letters, digits and dashes.
+    let order: String
+    let text: String
+
+    func response() -> Response {
+        Response(
+            status: .ok,
+            headers: [
+                .contentType: "text/plain; charset=utf-8", .cacheControl: "no-store",
+                .contentDisposition: "attachment; filename=\"erasure-\(order).txt\"",
+            ], body: ResponseBody(byteBuffer: ByteBuffer(string: text)))
+    }
+}

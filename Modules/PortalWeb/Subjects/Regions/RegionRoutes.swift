@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HTTPTypes
+internal import PortalAPI
+internal import PortalService
+internal import Tenancy
+
+extension APIServer {
+    var regionRoutes: [Route] {
+        [
+            Route(
+                .get, "topics/{topic}/copies", "A topic's copies in other clusters, with their lag", .account,
+                query: [.environment], use: copies
+            ).offered(on: .copies(of: ":topic"), by: "topic copies"),
+            Route(
+                .post, "topics/{topic}/copies", "Ask for a copy of a topic in another region", .developer,
+                query: [.environment], use: requestCopy
+            ).offered(on: .copies(of: ":topic"), by: "request copy"),
+        ]
+    }
+
+    private func copies(_ call: Call) async throws -> OK<CopiesView> {
+        let view = try await service.entry(of: call.path("topic"), in: call.query(.environment), for: call.account)
+        let found = try await service.copies(of: view, for: call.account)
+        return OK(
+            CopiesView(
+                mirrorOf: view.mirror.map(MirrorSourceView.init), mirror: found.own, copies: found.copies,
+                regions: found.offers.map { RegionOffer(environment: $0.environment, region: $0.region) }))
+    }
+
+    private func requestCopy(_ call: Call, _ wish: CopyWish) async throws -> Accepted<RequestState> {
+        if let earlier = try await call.repeated(ApprovalRequest.self) { return Accepted(RequestState(earlier)) }
+        let request = try await call.service.requestCopy(
+            of: call.path("topic"), in: call.query(.environment), to: wish.region, purpose: wish.purpose,
+            by: call.account)
+        return Accepted(RequestState(request))
+    }
+}
+
+extension MirrorSourceView {
+    init(_ mirror: TopicMirror) {
+        self.init(
+            environment: mirror.sourceEnvironment, cluster: mirror.sourceCluster, topic: mirror.sourceTopic,
+            link: mirror.link)
+    }
+}

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Where the records of a topic name the person that they are about.
+public enum ErasureSubject: SettingReadable, Hashable, CustomStringConvertible {
+    /// The topic does not say, so its records cannot be erased.
+    case unnamed
+    case key
+    case header(String)
+
+    public static func read(_ text: String?) -> ErasureSubject? {
+        let parts = (text ?? "").split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
+            .map { SettingDefinition.trimmed(String($0)) }
+        switch (parts[0].lowercased(), parts.dropFirst().first) {
+        case ("", nil): return .unnamed
+        case ("key", nil): return .key
+        case ("header", let name?) where !name.isEmpty: return .header(name)
+        default: return nil
+        }
+    }
+
+    public var description: String {
+        switch self {
+        case .unnamed: ""
+        case .key: "key"
+        case .header(let name): "header:\(name)"
+        }
+    }
+}

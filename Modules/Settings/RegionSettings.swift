@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Primitives
+
+/// Settings of brokers that say where things are.
+let regionSettings: [SettingDefinition] = [
+    SettingDefinition(
+        "myelin.region", .string, default: nil, .region,
+        meaning: "Region of the cluster, such as eu-west-1. A topic's myelin.residency is compared with it."),
+    SettingDefinition(
+        "myelin.store.region.name", .string, default: nil, .region,
+        meaning: "Region of the object store, as myelin.residency names it. Not set: myelin.store.region, or else "
+            + "myelin.region."),
+    SettingDefinition(
+        "myelin.region.users", .list, default: "", .namedTexts, scope: .clusterWide,
+        meaning: "Users that copy records to another region, as USER=REGION. They cannot read a topic whose "
+            + "myelin.residency excludes that region."),
+]
+
+/// Settings of topics that hold personal data.
+let personalDataSettings: [SettingDefinition] = [
+    SettingDefinition(
+        Residency.settingName, .list, default: "", .residency,
+        meaning: "Regions where the topic, its tier and its mirrors may be, such as eu-*. Empty: anywhere."),
+    SettingDefinition(
+        "myelin.erasure.subject", .string, default: "", .erasureSubject,
+        meaning: "Where a record names the person that it is about: key, or header:NAME. Empty: records cannot be "
+            + "erased."),
+]
+
+extension BrokerSettings {
+    /// The region of the object store, as a residency names it; nil if it is not set.
+    public var regionOfStore: String? { self[.storeRegionName] ?? self[.storeRegion] ?? self[.region] }
+}
+
+extension BrokerKey where Value == String? {
+    public static var region: Self { Self("myelin.region") }
+    public static var storeRegionName: Self { Self("myelin.store.region.name") }
+}
+
+extension BrokerKey where Value == NamedTexts {
+    public static var userRegions: Self { Self("myelin.region.users") }
+}
+
+extension TopicKey where Value == Residency {
+    public static var residency: Self { Self(Residency.settingName) }
+}
+
+extension TopicKey where Value == ErasureSubject {
+    public static var erasureSubject: Self { Self("myelin.erasure.subject") }
+}

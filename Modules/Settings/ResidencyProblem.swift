@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Primitives
+
+extension Residency: SettingReadable {
+    public static func read(_ text: String?) -> Residency? { Residency(text ?? "") }
+}
+
+/// A place that has, or would get, records of a topic whose residency excludes it.
+public struct ResidencyProblem: Error, Hashable, Sendable, Codable, CustomStringConvertible {
+    /// A region is nil where none is set.
+    public enum Place: Hashable, Sendable, Codable {
+        case broker(Int32, region: String?)
+        case store(broker: Int32, region: String?)
+        /// The mirror that a link of another cluster has, or asks for.
+        case copy(cluster: String, link: String, region: String?)
+        /// The topic's dead-letter topic, whose own residency is wider. It is empty if that topic has none.
+        case deadLetters(topic: String, residency: String)
+    }
+
+    public let topic: String
+    public let residency: String
+    public let place: Place
+
+    public init(topic: String, _ residency: Residency, _ place: Place) {
+        (self.topic, self.residency, self.place) = (topic, residency.description, place)
+    }
+
+    public var description: String {
+        func lies(in region: String?) -> String { region.map { "is in region \($0)" } ?? "has no region" }
+        let conflict =
+            switch place {
+            case .broker(let id, let region): "broker \(id) \(lies(in: region)) (myelin.region)"
+            case .store(let id, let region):
+                "the object store of broker \(id) \(lies(in: region)) (myelin.store.region.name)"
+            case .copy(let cluster, let link, let region):
+                "the target of link '\(link)', cluster \(cluster), \(lies(in: region))"
+            case .deadLetters(let name, let wider):
+                "its dead-letter topic '\(name)' may be \(wider.isEmpty ? "anywhere" : "in \(wider)")"
+            }
+        return "\(Residency.settingName) keeps topic '\(topic)' in \(residency), and \(conflict)"
+    }
+}

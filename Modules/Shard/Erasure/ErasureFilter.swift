@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Metadata
+package import Primitives
+internal import Settings
+package import StorageEngine
+
+/// Withholds from readers the records that running orders remove.
+///
+/// So no replica serves an erased record: not one that waits for its pass, not one that returns after the others have
+/// erased, and not one that has just copied the record from a peer.
+struct ErasureFilter {
+    /// The most bytes in one filtered read, because the shard decompresses them. A larger batch is read alone.
+    static let byteCountMax = 256 << 10
+
+    private var topicsByOrder: [String: [TopicID]] = [:]
+    private var rules: [TopicID: [(scope: ErasureScope, rule: ErasureRule)]] = [:]
+    /// Present while there are rules.
+    private var codecs: CompactionCodecs?
+
+    var isEmpty: Bool { codecs == nil }
+
+    /// - Returns: The topics of the orders that are no longer applied. Nothing cached of them may be served any more.
+    mutating func follow(_ image: MetadataImage) -> Set<TopicID> {
+        guard image.hasOpenErasures || !isEmpty else { return [] }
+        let orders = image.openErasures().filter { $0.progress.stage == .running }.map(\.order)
+        let current = Dictionary(uniqueKeysWithValues: orders.map { ($0.id, $0.scopes.map(\.id)) })
+        guard current != topicsByOrder else { return [] }
+        let erased = Set(topicsByOrder.filter { current[$0.key] == nil }.flatMap(\.value))
+        (topicsByOrder, rules) = (current, [:])
+        for order in orders {
+            for scope in order.scopes {
+                if let rule = order.rule(for: scope) { rules[scope.id, default: []].append((scope, rule)) }
+            }
+        }
+        codecs = orders.isEmpty ? nil : codecs ?? CompactionCodecs()
+        return erased
+    }
+
+    /// Turns what a read from `offset` has found into what the reader may get; nil if no order reaches that far.
+    func filter(of id: PartitionID, from offset: Offset) -> ((PartitionRead) -> Result<PartitionRead, ReadFailure>)? {
+        let reaching = (rules[id.topic] ?? []).map { $0.rule.ending(at: $0.scope.end(of: id.index)) }
+            .filter { offset < $0.end }
+        guard let codecs, !reaching.isEmpty else { return nil }
+        return { read in
+            guard case .bytes(var bytes) = read.records else { return .success(read) }
+            do throws(CompactionFault) {
+                for rule in reaching { bytes = try rule.erase(from: bytes, with: codecs) }
+            } catch {
+                // Records that cannot be parsed may be a subject's.
+                return .failure(.log(.disk(DiskFault(.read, target: "\(id)", errno: 5))))
+            }
+            var read = read
+            read.records = .bytes(bytes)
+            return .success(read)
+        }
+    }
+}
+
+extension ErasureOrder {
+    /// The rule for one of the order's topics, without an end; nil once the order has lost its subjects.
+    package func rule(for scope: ErasureScope) -> ErasureRule? {
+        let header: String? = if case .header(let name) = ErasureSubject.read(subjectField) { name } else { nil }
+        return subjects.map { ErasureRule(header: header, key: $0.key, hashes: $0.hashes, lettersOf: scope.lettersOf) }
+    }
+}
+
+extension ErasureRule {
+    package func ending(at end: Offset) -> ErasureRule {
+        var rule = self
+        rule.end = end
+        return rule
+    }
+}

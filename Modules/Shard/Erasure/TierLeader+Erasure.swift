@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ObjectStorage
+package import Primitives
+package import StorageEngine
+internal import Tiering
+
+extension BrokerShard {
+    /// Rewrites the pieces that have one of the rule's records, as the leader of a tiered partition.
+    package func eraseTier(_ id: PartitionID, _ rule: ErasureRule, reply: @escaping (ErasureOutcome) -> Void) {
+        guard let leader = tierWriter[id] else { return reply(.init(obstacle: "a tier has yet to get its leader")) }
+        let partition = leader.partition
+        let name = "the tier of \(partition.folder)"
+        guard !partition.isRewriting else { return reply(ErasureOutcome(obstacle: "\(name) is being compacted")) }
+        guard leader.mayRewrite else { return reply(ErasureOutcome(obstacle: leader.obstacle)) }
+        guard leader.hasPieces else { return reply(ErasureOutcome()) }
+        partition.isRewriting = true
+        var outcome = ErasureOutcome()
+        let compactor = TierCompactor(for: leader, .erasure(rule)) { ended in
+            partition.isRewriting = false
+            switch ended {
+            case .finished(let counts): outcome.scannedCount = counts.readRecordCount
+            case .failed(let trouble): outcome.obstacle = "\(name) cannot be erased: \(trouble.erasureSentence)"
+            case .storeFailed: outcome.obstacle = "\(name) cannot be erased, because the object store fails"
+            case .nothing, .gone: outcome.obstacle = leader.obstacle
+            }
+            reply(outcome)
+        }
+        compactor.swapped = { outcome.erasedCount = $0.removedRecordCount }
+        compactor.start()
+    }
+
+    /// Looks for pieces before `end` that the manifest does not name, and has the leader delete them soon.
+    ///
+    /// - Parameter reply: Gets nil if the store has none, and else what to wait for.
+    package func awaitReplacedPieces(of id: PartitionID, before end: Offset, reply: @escaping (String?) -> Void) {
+        guard let leader = tierWriter[id] else { return reply("a tier has yet to get its leader") }
+        guard leader.mayRewrite else { return reply(leader.obstacle) }
+        leader.loadPieces { result in
+            guard case .success(let (_, pieces)) = result else { return reply(leader.obstacle) }
+            leader.findPiece(before: end, besides: Set(pieces.map(\.name)), after: nil) { result in
+                guard case .success(let isFound) = result else { return reply(leader.obstacle) }
+                guard isFound else { return reply(nil) }
+                leader.hurryGarbage()
+                reply("the tier of \(leader.partition.folder) has replaced objects that are not deleted yet")
+            }
+        }
+    }
+}
+
+extension TierLeader {
+    /// Long enough for the other replicas to learn of the new pointer.
+    static let hurriedGraceMilliseconds: Int64 = 1_000
+    private static let hurryMilliseconds: Int64 = 60_000
+
+    fileprivate var obstacle: String {
+        "the tier of \(partition.folder) " + (fault.map { "has stopped: \($0)" } ?? "is busy, or its store fails")
+    }
+
+    fileprivate func hurryGarbage() {
+        hurriesUntil = shard.now.advanced(byMilliseconds: Self.hurryMilliseconds)
+        if sweepPosition == nil { garbage.suspectMore(at: shard.now) }
+        tick()
+    }
+
+    fileprivate func findPiece(
+        before end: Offset, besides named: Set<ObjectName>, after last: String?,
+        reply: @escaping (Result<Bool, ObjectStoreFault>) -> Void
+    ) {
+        store.list(folder.prefix, after: last) { [self] result in
+            guard case .success(let objects) = result, let last = objects.last?.name else {
+                return reply(result.map { _ in false })
+            }
+            let isFound = objects.lazy.compactMap { ListedObject($0.name) }.contains {
+                $0.name.kind == .piece && $0.name.offset < end && !($0.isWhole && named.contains($0.name))
+            }
+            isFound ? reply(.success(true)) : findPiece(before: end, besides: named, after: last, reply: reply)
+        }
+    }
+}

@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import KafkaProtocol
+internal import Metadata
+internal import Primitives
+
+/// Fetches the partitions that one broker of a source leads, with one request in flight.
+///
+/// The next request leaves when the records of the last are staged, so the network and the disks work at the same time.
+final class FetchLane {
+    /// One answer for each round trip: at 80 ms, this allows 200 MiB/s from each broker to each shard.
+    private static let fetchByteCountMax: Int32 = 16 << 20
+    /// The lane rests while more than this waits for the mirrors' replicas.
+    private static let uncommittedByteCountMax = 32 << 20
+    /// The pause while no partition can take records.
+    private static let idleMilliseconds: Int64 = 100
+    /// Later versions name topics by id, which a mirror of a source without ids cannot do.
+    private static let versionByName: Int16 = 12
+    private static let versionByID: Int16 = 15
+    /// The timestamp with which ListOffsets asks for the log start.
+    private static let earliest: Int64 = -2
+
+    private typealias Asked = (leader: MirrorLeader, offset: Offset)
+
+    private struct Key: Hashable {
+        let topic: FetchTopic
+        let index: Int32
+    }
+
+    private unowned let shard: BrokerShard
+    /// Nil once the lane has stopped.
+    private weak var fetcher: LinkFetcher?
+    private let connection: any SourceConnection
+    let address: String
+    private var members: [PartitionID: MirrorLeader] = [:]
+    /// The members in the order of the next request; nil after they have changed.
+    private var order: [MirrorLeader]?
+    private var isBusy = false
+    private var timer: TimerID?
+    private var uncommittedByteCount = 0
+
+    init(_ connection: any SourceConnection, to address: String, for fetcher: LinkFetcher, on shard: BrokerShard) {
+        (self.connection, self.address, self.fetcher, self.shard) = (connection, address, fetcher, shard)
+    }
+
+    var isEmpty: Bool { members.isEmpty }
+
+    func add(_ leader: MirrorLeader) {
+        (members[leader.partition.id], order) = (leader, nil)
+        fetch(afterMilliseconds: 0)
+    }
+
+    func remove(_ leader: MirrorLeader) { (members[leader.partition.id], order) = (nil, nil) }
+
+    func stop() {
+        (fetcher, members, order) = (nil, [:], nil)
+        if let timer = timer.take() { shard.cancel(timer) }
+        connection.close()
+    }
+
+    private func isMember(_ leader: MirrorLeader) -> Bool { members[leader.partition.id] === leader }
+
+    private func fetch(afterMilliseconds milliseconds: Int64) {
+        guard !isBusy, !members.isEmpty else { return }
+        if let timer { shard.cancel(timer) }
+        timer = shard.schedule(afterMilliseconds: milliseconds) { [self] in
+            timer = nil
+            fetch()
+        }
+    }
+
+    private func fetch() {
+        guard !isBusy, uncommittedByteCount < Self.uncommittedByteCountMax else { return }
+        let order = order ?? members.values.sorted { $0.partition.id < $1.partition.id }
+        self.order = order
+        let wake = { [self] in fetch(afterMilliseconds: 0) }
+        let asked = order.compactMap { leader in leader.fetchOffset(wake: wake).map { (leader: leader, offset: $0) } }
+        guard !asked.isEmpty else { return timer == nil ? fetch(afterMilliseconds: Self.idleMilliseconds) : () }
+        isBusy = true
+        var request = Self.request(for: asked)
+        // The others must not wait long for their turn.
+        if asked.count < order.count { request.maxWaitMs = Int32(Self.idleMilliseconds) }
+        let hasIDs = asked.allSatisfy { $0.leader.mirror.sourceID != .zero }
+        connection.fetch(request, versionMax: hasIDs ? Self.versionByID : Self.versionByName) { [self] result in
+            switch result {
+            case .success(let response): take(response, asked)
+            case .failure(let fault): fail(asked, MirrorFault(fault))
+            }
+        }
+    }
+
+    private static func request(for asked: [Asked]) -> FetchRequest {
+        var request = FetchRequest()
+        (request.maxWaitMs, request.minBytes, request.maxBytes) = (LinkFetcher.waitMilliseconds, 1, fetchByteCountMax)
+        for (leader, offset) in asked {
+            if request.topics.last?.topic != leader.mirror.sourceTopic {
+                var topic = FetchRequest.FetchTopic()
+                (topic.topic, topic.topicID) = (leader.mirror.sourceTopic, leader.mirror.sourceID)
+                request.topics.append(topic)
+            }
+            var partition = FetchRequest.FetchPartition()
+            (partition.partition, partition.fetchOffset) = (leader.partition.id.index.rawValue, offset.rawValue)
+            partition.currentLeaderEpoch = leader.route?.leaderEpoch ?? -1
+            partition.partitionMaxBytes = fetchByteCountMax
+            request.topics[request.topics.count - 1].partitions.append(partition)
+        }
+        return request
+    }
+
+    private func fail(_ asked: [Asked], _ fault: MirrorFault) {
+        for (leader, _) in asked where isMember(leader) { fetcher?.reroute(leader, because: fault) }
+        isBusy = false
+        fetch(afterMilliseconds: Self.idleMilliseconds)
+    }
+
+    private func take(_ response: FetchResponse, _ asked: [Asked]) {
+        guard response.errorCode == 0 else { return fail(asked, .answered(response.errorCode)) }
+        var answers: [Key: FetchResponse.PartitionData] = [:]
+        answers.reserveCapacity(asked.count)
+        for topic in response.responses {
+            let name: FetchTopic = topic.topic.isEmpty ? .id(topic.topicID) : .name(topic.topic)
+            for data in topic.partitions { answers[Key(topic: name, index: data.partitionIndex)] = data }
+        }
+        var outOfRange: [Asked] = []
+        var lastServed: MirrorLeader?
+        for (leader, offset) in asked where isMember(leader) {
+            let index = leader.partition.id.index.rawValue
+            let byID = answers[Key(topic: .id(leader.mirror.sourceID), index: index)]
+            guard let data = byID ?? answers[Key(topic: .name(leader.mirror.sourceTopic), index: index)] else {
+                continue
+            }
+            if data.errorCode == ErrorCode.offsetOutOfRange.rawValue {
+                outOfRange.append((leader, offset))
+            } else if take(data, for: leader, at: offset) {
+                lastServed = leader
+            }
+        }
+        // A full answer has left the later partitions out, so they come first next time.
+        if let place = order?.firstIndex(where: { $0 === lastServed }), let old = order, place + 1 < old.count {
+            order = Array(old[(place + 1)...] + old[...place])
+        }
+        guard outOfRange.isEmpty else { return askForStarts(of: outOfRange) }
+        isBusy = false
+        guard response.throttleTimeMs <= 0 else { return fetch(afterMilliseconds: Int64(response.throttleTimeMs)) }
+        fetch()
+    }
+
+    /// - Returns: Whether the answer had records.
+    private func take(_ data: FetchResponse.PartitionData, for leader: MirrorLeader, at offset: Offset) -> Bool {
+        guard data.errorCode == 0 else {
+            fetcher?.reroute(leader, because: MirrorFault(code: data.errorCode, for: leader))
+            return false
+        }
+        let bytes = if case .inline(let bytes) = data.records { bytes } else { SharedBytes.empty }
+        uncommittedByteCount += bytes.count
+        leader.reportedSourceStart = Offset(data.logStartOffset)
+        let fault = leader.take(bytes, fetchedAt: offset, sourceEnd: Offset(data.highWatermark)) { [self] in
+            let wasFull = uncommittedByteCount >= Self.uncommittedByteCountMax
+            uncommittedByteCount -= bytes.count
+            if wasFull { fetch(afterMilliseconds: 0) }
+        }
+        if let fault { fetcher?.reroute(leader, because: fault) }
+        return !bytes.isEmpty
+    }
+
+    /// Kafka's refusal does not say on which side of its log an offset lies.
+    private func askForStarts(of asked: [Asked]) {
+        var request = ListOffsetsRequest()
+        request.replicaID = -1
+        for (name, group) in Dictionary(grouping: asked, by: \.leader.mirror.sourceTopic).sorted(by: { $0.key < $1.key }
+        ) {
+            var topic = ListOffsetsRequest.ListOffsetsTopic()
+            topic.name = name
+            topic.partitions = group.map { leader, _ in
+                var partition = ListOffsetsRequest.ListOffsetsPartition()
+                (partition.partitionIndex, partition.timestamp) = (leader.partition.id.index.rawValue, Self.earliest)
+                partition.currentLeaderEpoch = leader.route?.leaderEpoch ?? -1
+                return partition
+            }
+            request.topics.append(topic)
+        }
+        connection.listOffsets(request) { [self] result in
+            switch result {
+            case .success(let response): take(response, asked)
+            case .failure(let fault): fail(asked, MirrorFault(fault))
+            }
+        }
+    }
+
+    private func take(_ response: ListOffsetsResponse, _ asked: [Asked]) {
+        let answers = Dictionary(
+            response.topics.flatMap { topic in
+                topic.partitions.map { (Key(topic: .name(topic.name), index: $0.partitionIndex), $0) }
+            }
+        ) { $1 }
+        for (leader, offset) in asked where isMember(leader) {
+            let key = Key(topic: .name(leader.mirror.sourceTopic), index: leader.partition.id.index.rawValue)
+            guard let answer = answers[key], answer.errorCode == 0 else {
+                fetcher?.reroute(leader, because: MirrorFault(code: answers[key]?.errorCode ?? -1, for: leader))
+                continue
+            }
+            if let fault = leader.noteSourceStart(Offset(answer.offset), refused: offset) {
+                fetcher?.reroute(leader, because: fault)
+            }
+        }
+        isBusy = false
+        fetch()
+    }
+}
+
+extension MirrorFault {
+    /// Nil for the codes that a look-up mends or explains.
+    fileprivate init?(code: Int16, for leader: MirrorLeader) {
+        switch ErrorCode(rawValue: code) {
+        case .notLeaderOrFollower, .fencedLeaderEpoch, .unknownLeaderEpoch, .offsetNotAvailable, .unknownTopicID,
+            .unknownTopicOrPartition, .inconsistentTopicID, .leaderNotAvailable:
+            return nil
+        case .topicAuthorizationFailed: self = .forbidden(leader)
+        case .policyViolation:
+            self.init(
+                .forbidden, "the myelin.residency of '\(leader.mirror.sourceTopic)' excludes this cluster's region")
+        case .corruptMessage: self.init(.unreadable, "the source's records are damaged")
+        default: self = .answered(code)
+        }
+    }
+
+    fileprivate static func answered(_ code: Int16) -> MirrorFault {
+        MirrorFault(
+            .unreachable, "the source answers a fetch with \(ErrorCode(rawValue: code)?.name ?? "error \(code)")")
+    }
+}

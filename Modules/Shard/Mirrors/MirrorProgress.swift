@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Primitives
+
+/// Why a mirror partition copies nothing. Its leader keeps trying, and drops no record.
+package struct MirrorFault: Hashable, Sendable {
+    package enum Cause: String, Sendable, CaseIterable {
+        case misconfigured
+        case unreachable
+        case loginRefused = "login-refused"
+        /// The link's user may not read the topic, or the topic's residency excludes this cluster.
+        case forbidden
+        /// Another cluster answers at the source's address.
+        case otherCluster = "other-cluster"
+        /// The source has no such topic or partition.
+        case deleted
+        /// The source's topic has another id than the one that was mirrored.
+        case recreated
+        /// The source has other records than the mirror, or fewer.
+        case diverged
+        /// The source sends batches that are corrupt or of format 0 or 1.
+        case unreadable
+        /// This cluster cannot store the records, or cannot finish a step of a takeover or failback.
+        case notWritable = "not-writable"
+    }
+
+    package let cause: Cause
+    /// A sentence for the operator.
+    package let detail: String
+
+    package init(_ cause: Cause, _ detail: String) { (self.cause, self.detail) = (cause, detail) }
+}
+
+/// How far a partition that belongs to a link is, as its leader knows it.
+package struct MirrorProgress: Sendable {
+    package let partition: PartitionID
+    package let topic: String
+    package let link: String
+    package let logEnd: Offset
+    package let highWatermark: Offset
+    package let lastStableOffset: Offset
+    /// Whether the leader takes records from producers.
+    package let isWritable: Bool
+    /// The source's high watermark in its last answer; nil before the first.
+    package var sourceEnd: Offset?
+    /// How long ago this leader last had all that the source had. It is 0 while the leader keeps up, and counts from
+    /// the start of its leadership if it has not caught up since.
+    package var lagMilliseconds: Int64 = 0
+    package var fault: MirrorFault?
+    /// Bytes of batches that this leader has copied.
+    package var byteCount: UInt64 = 0
+    /// Offsets that the source's retention removed before this leader could copy them.
+    package var skippedOffsetCount: Int64 = 0
+
+    package var lagRecordCount: Int64 { max(0, sourceEnd?.distance(from: highWatermark) ?? 0) }
+}
+
+/// What the leaders of one shard have done for a link. Unlike their own counts, it stays when a leadership leaves.
+package struct MirrorTotals: Sendable {
+    package var byteCount: Int64 = 0
+    package var skippedOffsetCount: Int64 = 0
+
+    package init() {}
+}

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import KafkaProtocol
+package import Metadata
+
+/// Why the source of a link has not answered.
+package enum SourceFault: Error, Hashable, Sendable {
+    /// The link's properties file cannot be read or used.
+    case misconfigured(String)
+    /// The connection failed, was closed, or timed out.
+    case unreachable(String)
+    /// TLS or SASL failed.
+    case loginRefused(String)
+}
+
+/// One connection to one broker of a source. It connects and logs in when it is first used, and again after a fault.
+///
+/// All calls and callbacks are on the shard's loop, and each callback is part of a round. Every request is answered
+/// exactly once, and never before its call has returned.
+package protocol SourceConnection: AnyObject {
+    /// Sent in the highest version that both sides know.
+    func metadata(_ request: MetadataRequest, then reply: @escaping (Result<MetadataResponse, SourceFault>) -> Void)
+
+    /// Sent in the highest version up to `versionMax` that both sides know. The request names each topic by name and by
+    /// id. The deadline is `maxWaitMs` plus the connection's own.
+    func fetch(
+        _ request: FetchRequest, versionMax: Int16, then reply: @escaping (Result<FetchResponse, SourceFault>) -> Void)
+
+    /// Sent in the highest version that both sides know.
+    func listOffsets(
+        _ request: ListOffsetsRequest, then reply: @escaping (Result<ListOffsetsResponse, SourceFault>) -> Void)
+
+    /// Fails the pending requests.
+    func close()
+}
+
+/// How a shard reaches the sources of links: over the network, or inside the simulator.
+package protocol MirrorSource: AnyObject {
+    /// - Parameter address: `HOST:PORT` of a Kafka listener.
+    func connection(to address: String, of link: Link) -> any SourceConnection
+}

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterControl
+internal import ControllerNode
+internal import Metadata
+package import Primitives
+internal import StorageEngine
+
+/// The work of a shard's leaders for links. The metadata says what each has to do, so nothing has to survive a failure.
+///
+/// A shard that leads no mirror sets no timer.
+/// - SeeAlso: docs/internals/links.md
+package final class Mirrors {
+    /// How often the leaders in a takeover or failback are looked at.
+    private static let stepMilliseconds: Int64 = 20
+    /// The pause after a report that no controller has taken.
+    private static let retryMilliseconds: Int64 = 500
+    /// Far below the size limit of a command.
+    private static let reportCountMax = 500
+
+    /// Nil in a node without a network.
+    package var source: (any MirrorSource)?
+    /// By the name of the link.
+    package internal(set) var totals: [String: MirrorTotals] = [:]
+
+    private unowned let shard: BrokerShard
+    private var leaders: [PartitionID: MirrorLeader] = [:]
+    private var fetchers: [String: LinkFetcher] = [:]
+    /// The leaders that owe the controller a step of a takeover or failback.
+    private var switching: [PartitionID: MirrorSwitch] = [:]
+    private var isStepping = false
+
+    init(shard: BrokerShard) { self.shard = shard }
+
+    /// The partitions of all mirrors, in every state, that this shard leads.
+    package func progress() -> [MirrorProgress] {
+        leaders.values.map { $0.progress(at: shard.now) }.sorted { $0.partition < $1.partition }
+    }
+
+    /// Whether an operator may remove a partition's records before `offset`. A mirror could never get those back that
+    /// its source still has.
+    package func allowsTrim(of partition: Partition, below offset: Offset) -> Bool {
+        guard let leader = leaders[partition.id], leader.mirror.state == .mirroring else { return true }
+        return offset <= max(leader.reportedSourceStart, partition.startOffset)
+    }
+
+    /// Takes note of changed links and mirrors, after the partitions have their roles.
+    func follow(_ delta: MetadataDelta) {
+        var changed = Set(delta.mirrors)
+        for name in delta.links where shard.image.link(named: name) == nil { totals[name] = nil }
+        for name in delta.links where fetchers[name]?.serves(shard.image.link(named: name)) != true {
+            fetchers.removeValue(forKey: name)?.stop()
+            changed.formUnion(leaders.values.filter { $0.mirror.link == name }.map(\.mirror.topic))
+        }
+        for partition in shard.partitions(ofTopics: Set(changed.compactMap { shard.image.topic($0)?.name })) {
+            shard.noteMirror(of: partition)
+            follow(partition)
+        }
+    }
+
+    /// Begins, updates or ends the work for a partition whose role or mirror may have changed.
+    func follow(_ partition: Partition) {
+        let id = partition.id
+        guard partition.isLeader, !shard.isDraining, let mirror = shard.image.mirror(id.topic) else {
+            return forget(id)
+        }
+        if leaders[id]?.mirror != mirror {
+            let before = leaders[id]
+            forget(id)
+            leaders[id] = MirrorLeader(of: partition, mirror, after: before, on: shard)
+        }
+        guard let leader = leaders[id] else { return }
+        switch mirror.state {
+        case .mirroring: fetcher(of: mirror.link)?.add(leader)
+        case .takingOver, .savingTail:
+            switching[id] = switching[id] ?? MirrorSwitch(leader, on: shard)
+            stepSoon(afterMilliseconds: 0)
+        case .writable, .superseded: break
+        }
+    }
+
+    func forget(_ id: PartitionID) {
+        guard let leader = leaders.removeValue(forKey: id) else { return }
+        leader.isCurrent = false
+        switching[id] = nil
+        guard let fetcher = fetchers[leader.mirror.link] else { return }
+        fetcher.remove(leader)
+        if fetcher.isEmpty { fetchers.removeValue(forKey: leader.mirror.link)?.stop() }
+    }
+
+    /// Ends all work, because the shard is stopping.
+    func drain() {
+        for id in leaders.keys.sorted() { forget(id) }
+    }
+
+    func abandon() { (leaders, fetchers, switching, source) = ([:], [:], [:], nil) }
+
+    /// Nil unless the link is active.
+    private func fetcher(of name: String) -> LinkFetcher? {
+        if let known = fetchers[name] { return known }
+        guard let source, let link = shard.image.link(named: name), link.state == .active else { return nil }
+        fetchers[name] = LinkFetcher(link, through: source, on: shard)
+        return fetchers[name]
+    }
+
+    // MARK: Takeover and failback
+
+    private func stepSoon(afterMilliseconds milliseconds: Int64) {
+        guard !isStepping, !switching.isEmpty else { return }
+        isStepping = true
+        shard.schedule(afterMilliseconds: milliseconds) { [self] in step() }
+    }
+
+    /// Lets every leader go on, and sends the reports of all in one command.
+    private func step() {
+        let reports = switching.keys.sorted().compactMap { switching[$0]?.advance() }.prefix(Self.reportCountMax)
+        let goOn = { [self] (milliseconds: Int64) in
+            isStepping = false
+            stepSoon(afterMilliseconds: milliseconds)
+        }
+        guard !reports.isEmpty else { return goOn(Self.stepMilliseconds) }
+        shard.command(ReportMirrors(Array(reports))) { result in
+            if case .success = result { goOn(1) } else { goOn(Self.retryMilliseconds) }
+        }
+    }
+}

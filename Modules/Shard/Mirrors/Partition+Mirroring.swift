@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Metadata
+internal import NodeRuntime
+internal import Primitives
+internal import StorageEngine
+
+extension Partition {
+    /// Whether the log has records that a failback has ordered it to drop.
+    fileprivate func defies(_ cut: LogCut) -> Bool {
+        guard log.logEndOffset > cut.offset else { return false }
+        let epoch = log.epoch(of: max(cut.offset, log.logStartOffset))
+        // An empty log without an epoch has begun at a leader's log start, before the cut or after it. It has nothing
+        // to lose by going back once, while the mirror can still copy what lies between.
+        guard epoch != .none else { return readOnlyState == .mirroring && obeyedCutEpoch < cut.epoch }
+        return epoch < cut.epoch
+    }
+
+    /// Whether the log ends with its source's records, so that a marker of this cluster has no place in it.
+    var belongsToSource: Bool { readOnlyState == .mirroring || readOnlyState == .takingOver }
+}
+
+extension BrokerShard {
+    private static let cutPauseMilliseconds: Int64 = 200
+
+    /// Tells a partition whether the metadata lets producers write to it.
+    func noteMirror(of partition: Partition) {
+        let state = image.mirror(partition.id.topic)?.state
+        let isOpen = state == .writable || state == .takingOver && image.mirrorPartition(partition.id).isSealed
+        partition.readOnlyState = isOpen ? nil : state
+    }
+
+    /// Begins the cut of a failback if this replica has yet to make it. The replica follows meanwhile, and then takes
+    /// its role.
+    ///
+    /// The order stays in the metadata, so it also binds a replica that was away, or that has copied an uncut one.
+    /// - Returns: Whether the replica must wait for the cut.
+    func maybeBeginCut(_ partition: Partition, in epoch: LeaderEpoch) -> Bool {
+        guard let cut = image.mirrorPartition(partition.id).cut else { return false }
+        guard partition.defies(cut) else {
+            partition.obeyedCutEpoch = cut.epoch
+            return false
+        }
+        follow(partition, in: epoch)
+        guard !partition.isCutDue else { return true }
+        partition.isCutDue = true
+        discardInTurn { [self] in self.cut(partition) }
+        return true
+    }
+
+    private func cut(_ partition: Partition) {
+        partition.isCutDue = false
+        guard partitions[partition.id] === partition, !isDraining, let known = image.partition(partition.id) else {
+            return
+        }
+        // The new leader's orders may have truncated the log meanwhile.
+        if let cut = image.mirrorPartition(partition.id).cut, partition.defies(cut) {
+            let end = partition.log.logEndOffset
+            do throws(LogFault) {
+                defer { partition.discarded() }
+                try partition.withLog { log throws(LogFault) in
+                    guard cut.offset > log.logStartOffset else {
+                        return try log.resetDiscarding(to: cut.offset, on: blockingDisk)
+                    }
+                    try log.truncateDiscarding(from: cut.offset, on: blockingDisk)
+                }
+            } catch {
+                noteFault(error)
+                partition.isCutDue = true
+                schedule(afterMilliseconds: Self.cutPauseMilliseconds) { [self] in self.cut(partition) }
+                return
+            }
+            logger.notice(
+                "\(partition.folder): a failback has cut the log from \(end) back to \(cut.offset)",
+                limitedBy: "failback cut")
+        }
+        assign(known, to: partition)
+    }
+}

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Primitives
+
+/// An order to erase people's records from a topic. The row never says which people.
+///
+/// - SeeAlso: docs/portal/erasure.md
+public struct Erasure: Row, Hashable {
+    public static let kind = "erasure"
+
+    public enum State: String, Codable, Sendable {
+        case open, certified
+        /// The cluster has forgotten the order before a portal fetched its certificate.
+        case lost
+    }
+
+    /// The cluster's id of the order.
+    public var order: String
+    public var environment, topic: String
+    /// The topic's owner at the time; empty if it had none.
+    public internal(set) var tenant = ""
+    public var subjectCount: Int
+    public var reference, createdBy: String
+    public var createdAt: Timestamp
+    public internal(set) var state = State.open
+    public internal(set) var certifiedAt: Timestamp?
+    public internal(set) var certificateHash: String?
+    /// Summed over all replicas and other places; nil until it is certified.
+    public internal(set) var erasedRecordCount: Int64?
+
+    public var id: String { Self.id(environment, order) }
+    public static func id(_ environment: String, _ order: String) -> String { "\(environment)/\(order)" }
+
+    /// `1 person`, `3 people`
+    public var people: String { subjectCount == 1 ? "1 person" : "\(subjectCount) people" }
+
+    public init(
+        _ order: String, of topic: String, in environment: String, subjectCount: Int, reference: String,
+        by person: String, at time: Timestamp
+    ) {
+        (self.order, self.topic, self.environment, self.subjectCount) = (order, topic, environment, subjectCount)
+        (self.reference, createdBy, createdAt) = (reference, person, time)
+    }
+}
+
+/// The certificate of an `Erasure`. A cluster keeps only its latest ones, and the portal all.
+public struct ErasureCertificate: Row, Hashable {
+    public static let kind = "erasure-certificate"
+
+    /// That of the `Erasure`.
+    public var id: String
+    public var text: String
+    /// What it cannot vouch for, as sentences.
+    public var limits: [String]
+
+    public init(id: String, text: String, limits: [String]) { (self.id, self.text, self.limits) = (id, text, limits) }
+}
+
+extension NoticeType {
+    public static let erasureOrdered = Self(rawValue: "erasure.ordered")
+    public static let erasureCertified = Self(rawValue: "erasure.certified")
+}
+
+extension Rows {
+    /// The topic, if the account may order an erasure of it.
+    public func erasable(_ name: String, in environment: String, for account: Account) throws -> OwnedTopic {
+        let topic = try ownedTopic(name, in: environment, for: account, as: .admin)
+        guard topic.state != .removing else { throw TenancyRefusal.conflict("topic '\(name)' is being deleted") }
+        if try mirror(topic).flatMap(source(of:)) != nil {
+            try requireNoMirror(topic, so: "order the erasure there: the link passes it on")
+        }
+        // The brokers do not know that an archive has the topic's records, and would certify the erasure without it.
+        let isArchived = try retirements(of: name, in: environment).contains {
+            $0.tenant == topic.tenant && $0.state != .removing
+                && [.archiving, .deleted, .restoring, .restored].contains($0.step)
+        }
+        guard !isArchived else {
+            throw TenancyRefusal.conflict(
+                "a retirement has left an archive of '\(name)', which an erasure does not reach: delete the archive first"
+            )
+        }
+        return topic
+    }
+
+    /// The members of the tenant that has ordered it see an order, also after its topic is deleted.
+    public func sees(_ erasure: Erasure, _ account: Account) throws -> Bool {
+        try role(of: account, in: erasure.tenant, at: erasure.createdAt) != nil
+    }
+
+    /// The topic's mirrors, their mirrors, and so on.
+    fileprivate func descendants(of topic: OwnedTopic) throws -> [OwnedTopic] {
+        var (found, index) = ([topic], 0)
+        while index < found.count {
+            for mirror in try mirrors(of: found[index]) where !found.contains(where: { $0.id == mirror.id }) {
+                if let copy = try find(OwnedTopic.self, mirror.id) { found.append(copy) }
+            }
+            index += 1
+        }
+        return Array(found.dropFirst())
+    }
+}
+
+extension Draft {
+    /// Records an order that a cluster has, unless it is known, and tells the teams that use the topic or its mirrors.
+    ///
+    /// - Parameter query: Selects the order's environment in the address of a page.
+    @discardableResult
+    public mutating func note(_ seen: Erasure, query: String) throws -> Erasure {
+        if let known = try find(Erasure.self, seen.id) { return known }
+        var erasure = seen
+        let topic = try find(OwnedTopic.self, OwnedTopic.id(seen.environment, seen.topic))
+        erasure.tenant = topic?.tenant ?? ""
+        put(erasure)
+        // A mirror's order comes from its source, whose notice has reached the mirror's users.
+        guard let topic, try mirror(topic).flatMap(source(of:)) == nil else { return erasure }
+        let contact = try find(Tenant.self, topic.tenant)?.contact ?? ""
+        let owner = topic.tenant.isEmpty ? "the platform's administrators" : topic.tenant
+        var notice = Notice(
+            .erasureOrdered, key: "erasure/\(erasure.id)", to: .topicUsers, about: topic.name,
+            text: "The records of \(erasure.people) are being erased from \(topic.name) and its copies (order "
+                + "\(erasure.order)). This does not reach what your applications have stored or passed on: ask "
+                + "\(owner)\(contact.isEmpty ? "" : " (\(contact))") which people it concerns.",
+            path: "/topics/\(topic.name)\(query)", topic: Notice.Topic(topic))
+        notice.otherTopics = try descendants(of: topic).map(Notice.Topic.init)
+        try announce(notice)
+        return erasure
+    }
+
+    /// Keeps the certificate of an open order, and tells the tenant that has ordered it.
+    public mutating func certify(
+        _ certificate: ErasureCertificate, hash: String, erasedRecordCount: Int64, at time: Timestamp, query: String
+    ) throws {
+        guard var erasure = try find(Erasure.self, certificate.id), erasure.state != .certified else { return }
+        (erasure.state, erasure.certifiedAt, erasure.certificateHash) = (.certified, time, hash)
+        erasure.erasedRecordCount = erasedRecordCount
+        put(erasure)
+        put(certificate)
+        let mirror = try find(TopicMirror.self, OwnedTopic.id(erasure.environment, erasure.topic))
+        guard try mirror.flatMap(source(of:)) == nil else { return }
+        let doubt = erasedRecordCount == 0 ? " No record of theirs was found here: check how the keys are written." : ""
+        try announce(
+            Notice(
+                .erasureCertified, key: "certificate/\(erasure.id)", to: .team(erasure.tenant), about: erasure.topic,
+                text: "The erasure of \(erasure.people) from \(erasure.topic) has its certificate.\(doubt)",
+                path: "/erasures/\(erasure.order)\(query)"))
+    }
+
+    /// Records that the cluster no longer knows an open order.
+    public mutating func lose(erasure id: String) throws {
+        guard var erasure = try find(Erasure.self, id), erasure.state == .open else { return }
+        erasure.state = .lost
+        put(erasure)
+    }
+}

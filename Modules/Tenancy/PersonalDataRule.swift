@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+
+/// The platform's demand that every topic of personal data has a residency. There is no such row without one.
+///
+/// - SeeAlso: docs/operations/residency.md
+public struct PersonalDataRule: Row {
+    public static let kind = "personal-data-rule"
+    fileprivate static let onlyID = "residency"
+
+    /// The regions that such a residency may allow; `*` leaves the choice to the team.
+    public let regions: String
+    public var id: String { Self.onlyID }
+
+    private var widest: Residency { Residency(regions) ?? .anywhere }
+
+    /// - Parameter setting: A topic's `myelin.residency`, if it has one.
+    public func admits(_ setting: String?) -> Bool {
+        guard let residency = Residency(setting ?? ""), !residency.isAnywhere else { return false }
+        return residency.isWithin(widest)
+    }
+
+    fileprivate var refusal: TenancyRefusal {
+        let scope = widest.isAnywhere ? "the regions where it may be" : "regions within \(widest)"
+        return .invalid(
+            field: Residency.settingName, "has to name \(scope), because the topic holds personal data",
+            validValue: widest.description)
+    }
+}
+
+extension OwnedTopic {
+    /// The regions where the topic may be; nil if its settings name none.
+    public var residency: String? { settings[Residency.settingName].flatMap { $0.isEmpty ? nil : $0 } }
+}
+
+extension Rows {
+    public func personalDataRule() throws -> PersonalDataRule? {
+        try find(PersonalDataRule.self, PersonalDataRule.onlyID)
+    }
+
+    /// Refuses a topic of personal data whose residency the platform's rule does not admit.
+    func checkResidency(_ setting: String?, ofTopicClassified classification: OwnedTopic.Classification) throws {
+        guard classification == .personal, let rule = try personalDataRule(), !rule.admits(setting) else { return }
+        throw rule.refusal
+    }
+}
+
+extension Draft {
+    /// Sets the rule for topics that are created or classified from now on. Only platform administrators may do this.
+    ///
+    /// - Parameter regions: Blank ends the rule.
+    public mutating func setPersonalDataRule(_ regions: String, by account: Account) throws {
+        guard account.isPlatformAdmin else { throw TenancyRefusal.forbidden(needs: "a platform administrator") }
+        guard !regions.allSatisfy(\.isWhitespace) else { return delete(PersonalDataRule(regions: "")) }
+        guard regions.utf8.count <= 1_000, let residency = Residency(regions),
+            !residency.isAnywhere || regions.contains("*")
+        else {
+            throw TenancyRefusal.invalid(
+                field: "residency", "has to be names of regions, or their beginnings followed by *", validValue: "eu-*")
+        }
+        put(PersonalDataRule(regions: residency.isAnywhere ? "*" : residency.description))
+    }
+}

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterSecurity
+import KafkaClient
+import Testing
+import Transport
+
+struct ClientPropertiesTests {
+    private func read(_ text: String) throws(RemoteFault) -> ClientProperties {
+        try ClientProperties(bytes: Array(text.utf8))
+    }
+
+    @Test("a Java client's file gives the login and the trusted authorities")
+    func java() throws {
+        let properties = try read(
+            #"""
+            # A comment, and a line that does not concern the connection.
+            acks=all
+            security.protocol : sasl_ssl
+            sasl.mechanism scram-sha-512
+            sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required \
+                username = "ann" \
+                password="p=\\"; \u00e4";
+            ssl.truststore.type=PEM
+            ssl.truststore.location=/etc/kafka/ca.jks.pem
+            ssl.endpoint.identification.algorithm=
+            schema.registry.url=https://a:8081, https://b:8081
+            basic.auth.user.info=ann:secret
+            """#)
+        #expect(properties.login?.mechanism == .scramSHA512)
+        #expect(properties.login?.user == "ann")
+        #expect(properties.login?.password == "p=\"; ä")
+        #expect(properties.tls?.trustPath == "/etc/kafka/ca.jks.pem")
+        #expect(properties.tls?.checksServerName == false)
+        #expect(properties.registryURLs == ["https://a:8081", "https://b:8081"])
+        #expect(properties.registryUserInfo == "ann:secret")
+    }
+
+    @Test("librdkafka's password is taken as it stands")
+    func librdkafka() throws {
+        let properties = try read(
+            #"""
+            security.protocol=SASL_SSL
+            sasl.mechanisms=PLAIN
+            sasl.password=a\n#=b\
+            sasl.username=ann
+            ssl.ca.location=probe
+            ssl.certificate.location=client.crt
+            ssl.key.location=client.key
+            """#)
+        #expect(properties.login?.user == "ann")
+        #expect(properties.login?.password == #"a\n#=b\"#)
+        #expect(properties.tls == TLSSettings(certificatePath: "client.crt", keyPath: "client.key"))
+    }
+
+    @Test("a file means the same however Windows has saved it")
+    func windows() throws {
+        let text =
+            "security.protocol=SASL_PLAINTEXT \nsasl.mechanism=PLAIN\nsasl.jaas.config=M required \\\n"
+            + "username='a' password=b;\n"
+        let saved = "\u{feff}" + text.replacing("\n", with: "\r\n")
+        let wide = saved.utf16.flatMap { [UInt8($0 & 0xff), UInt8($0 >> 8)] }
+        #expect(try read(text).login?.password == "b")
+        #expect(try read(saved) == read(text))
+        #expect(try ClientProperties(bytes: wide) == read(text))
+    }
+
+    @Test(
+        "PEM inside the file gets its lines back",
+        arguments: [
+            "-----BEGIN CERTIFICATE----- \\\n  AAAA \\\n  BBBB \\\n  -----END CERTIFICATE-----",
+            #"-----BEGIN CERTIFICATE-----\nAAAA\nBBBB\n-----END CERTIFICATE-----\n"#,
+        ])
+    func inline(value: String) throws {
+        let properties = try read("security.protocol=SSL\nssl.truststore.certificates=\(value)")
+        #expect(properties.tls?.inline.trust == "-----BEGIN CERTIFICATE-----\nAAAABBBB\n-----END CERTIFICATE-----\n")
+    }
+
+    @Test("no file and an empty one mean plaintext without a login")
+    func nothing() throws {
+        #expect(try ClientProperties(contentsOf: "") == ClientProperties())
+        #expect(try read("") == ClientProperties())
+    }
+
+    @Test(
+        "a refusal names the remedy and quotes nothing",
+        arguments: [
+            ("security.protocol=hunter2", "must be PLAINTEXT, SSL"),
+            ("sasl.username=ann\nsasl.password=hunter2", "no security.protocol"),
+            ("security.protocol=SASL_SSL\nsasl.mechanism=hunter2", "must be PLAIN, SCRAM"),
+            ("security.protocol=SASL_SSL\nsasl.mechanism=OAUTHBEARER", "must be PLAIN, SCRAM"),
+            (
+                "security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nsasl.jaas.config=M password=\"hunter2",
+                "needs sasl.username"
+            ),
+            ("security.protocol=SSL\nssl.truststore.location=hunter2.JKS", "keytool -list -rfc"),
+            ("security.protocol=SSL\nssl.keystore.location=hunter2\nssl.keystore.type=PKCS12", "openssl pkcs12"),
+            ("security.protocol=SSL\nenable.ssl.certificate.verification=false", "always checks"),
+            ("hunter2\u{0}", "Save it as UTF-8"),
+        ])
+    func refusals(text: String, remedy: String) throws {
+        let fault = try #require(throws: RemoteFault.self) { try read(text) }
+        #expect(fault.kind == .misconfigured)
+        #expect(fault.message.contains(remedy))
+        #expect(!fault.message.contains("hunter2"))
+    }
+
+    @Test(
+        "only a regular file is read",
+        arguments: [("/nowhere/a.properties", "No such file"), ("/", "not a regular file")])
+    func files(path: String, reason: String) throws {
+        let fault = try #require(throws: RemoteFault.self) { try ClientProperties(contentsOf: path) }
+        #expect(fault.message.hasPrefix(path) && fault.message.contains(reason))
+    }
+
+    @Test("printing the properties shows no secret")
+    func printing() throws {
+        let properties = try read(
+            "security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nsasl.username=ann\nsasl.password=hunter2")
+        var shown = "\(properties) \(String(reflecting: properties.login))"
+        dump(properties, to: &shown)
+        #expect(shown.contains("ann") && !shown.contains("hunter2"))
+    }
+
+    @Test("addresses are read as Kafka's clients read them")
+    func addresses() throws {
+        let read = try RemoteBrokers.addresses(in: ["a:1, SASL_SSL://b:2", "[::1]:3 c"])
+        #expect(read.map(\.description) == ["a:1", "b:2", "[::1]:3", "c:9092"])
+        for text in ["", "a:0", "a:b", "bü:1", String(repeating: "a", count: 300)] {
+            #expect(throws: RemoteFault.self) { try RemoteBrokers.addresses(in: [text]) }
+        }
+    }
+}

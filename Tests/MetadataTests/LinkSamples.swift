@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterControl
+import Metadata
+import Primitives
+
+private let partition = PartitionID(topic: topicID, index: PartitionIndex(2))
+private let sourceID = TopicID(high: 7, low: 8)
+private let handover = Handover(end: Offset(90), aborted: [.init(producer: ProducerID(0), firstOffset: Offset(0))])
+private let tail = ReplicaAccount(replica: NodeID(1), from: Offset(80), end: Offset(95), recordCount: 12)
+private let items = CopiedItemsChange(
+    link: "west", .acls, added: [CopiedItem(.min), CopiedItem(5)], removed: [CopiedItem(.max)])
+
+private let link = {
+    var link = Link(name: "west", source: ["a:9092", "[::1]:9093"], sourceConfig: "/etc/west", topics: ["pay.*", "t"])
+    (link.sourceCluster, link.excluded, link.prefix) = ("there", ["pay.test"], "west.")
+    (link.parts, link.state) = ([.acls, .portal], .paused)
+    link.lastDrill = LinkDrill(time: Timestamp(1_700_000_000_000), checks: ["c"], findings: ["grün"], findingCount: 300)
+    return link
+}()
+
+private let failbackLoss = {
+    var loss = LossManifest(
+        partition: partition, leaderEpoch: LeaderEpoch(4), electedLeader: NodeID(1), lastKnownLeader: .none,
+        inSyncReplicas: [], eligibleLeaderReplicas: [], time: Timestamp(1_700_000_000_000), logEnd: Offset(80))
+    (loss.cause, loss.accounts) = (.failback, [tail])
+    return loss
+}()
+
+/// The part of `sampleRecords` that is about links.
+let sampleLinkRecords: [(name: String, record: MetadataRecord)] = [
+    ("link-set", .link(.linkSet(link))),
+    ("link-set-plain", .link(.linkSet(Link(name: "l", source: ["a:1"], topics: [])))),
+    ("link-removed", .link(.linkRemoved("west"))),
+    ("link-items-copied", .link(.itemsCopied(items))),
+    (
+        "mirror-set",
+        .link(
+            .mirrorSet(
+                Mirror(
+                    topic: topicID, link: "west", sourceTopic: "t", sourceID: sourceID, generation: 3,
+                    state: .savingTail)))
+    ),
+    ("mirror-removed", .link(.mirrorRemoved(topicID))),
+    (
+        "mirror-partition-sealed",
+        .link(.mirrorPartitionSet(partition, MirrorPartition(handover: handover, isSealed: true)))
+    ),
+    (
+        "mirror-partition-saved",
+        .link(.mirrorPartitionSet(partition, MirrorPartition(handover: Handover(end: .zero), savedTail: tail)))
+    ),
+    (
+        "mirror-partition-cut",
+        .link(.mirrorPartitionSet(partition, MirrorPartition(cut: LogCut(offset: .zero, epoch: LeaderEpoch(4)))))
+    ),
+    (
+        "copy-set",
+        .link(.copySet(TopicCopy(topic: topicID, cluster: "c", link: "l", region: "eu-north", name: "west.t")))
+    ),
+    ("copy-removed", .link(.copyRemoved(topicID, cluster: "c", link: "l"))),
+    ("loss-failback", .lossRecorded(failbackLoss)),
+]
+
+/// One of every command about links, with every field at a value of its own.
+let sampleLinkCommands: [any ControllerCommand] = [
+    AlterLink(
+        "west",
+        [
+            .create(link), .state(.idle), .source(["b:1"]), .sourceConfig(nil), .addTopics(["a"]), .removeTopics(["b"]),
+            .excluded(["c"]), .parts([.users]), .drill(LinkDrill(time: Timestamp(1), checks: [], findings: [])),
+            .delete,
+        ], validateOnly: true),
+    AnnounceCopies(
+        cluster: "c", link: "l", region: "eu", [.init(of: topicID, named: "t")], keeping: [sourceID], validateOnly: true
+    ),
+    NoteCopiedItems(items), RaiseGenerations([topicID: 4]),
+    ReportMirrors(
+        [MirrorReport.Step.stopped(handover), .sealed, .saved(tail)].map {
+            MirrorReport($0, of: partition, in: LeaderEpoch(2), generation: 3)
+        }),
+    StartMirrors(link: "west", [NewMirror(NewTopic(name: "west.t"), of: "t", id: sourceID)], validateOnly: true),
+    Supersede(
+        .failBack, link: link, [Successor(of: topicID, name: "t", id: sourceID, generation: 2, handovers: [handover])],
+        validateOnly: true),
+    TakeOver(link: "west", topics: [topicID], sourceGenerations: [topicID: 5], supersedes: false),
+]
+
+let sampleLinkRefusals: [LinkRefusal] = [
+    .levelTooLow(level: 10), .invalidName("x"), .exists("x"), .unknown("x"), .tooMany(countMax: 1),
+    .invalidSource(["x"]),
+    .invalidTopics("x"), .tooManyPatterns(countMax: 1), .invalidPrefix("x"), .hasMirrors(["t"]),
+    .isNotActive("x", .idle),
+    .unknownTopic("t"), .topicIsTaken("t"), .wrongState(topic: "t", .takingOver), .wrongState(topic: "t", nil),
+    .staleGeneration(topic: "t", own: 2, other: 1), .topic("t", .duplicate),
+]

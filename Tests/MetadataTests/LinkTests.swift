@@ -1,0 +1,225 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterControl
+import Metadata
+import Primitives
+import Testing
+
+private let west = Link(name: "west", source: ["a:9092"], topics: ["t"])
+private let remoteID = TopicID(high: 7, low: 8)
+
+/// A cluster whose topic `t` has two partitions. Every command also checks the deltas and the snapshot.
+private struct Linked {
+    var deciding: Deciding
+    let id: TopicID
+
+    /// `t` is a mirror of the link `west`.
+    init() throws {
+        deciding = try Deciding()
+        _ = try deciding.checked(AlterLink("west", [.create(west)])).get()
+        let mirror = NewMirror(NewTopic(name: "t", partitionCount: 2), of: "t", id: remoteID)
+        id = try deciding.checked(StartMirrors(link: "west", [mirror]))[0].get()
+    }
+
+    /// `t` is an ordinary topic.
+    init(configs: [String: String]) throws {
+        deciding = try Deciding(stores: ["a"], level: Features.linkLevel)
+        id = try deciding.create("t", configs).get().id
+    }
+
+    var image: MetadataImage { deciding.image }
+    var state: Mirror.State? { image.mirror(id)?.state }
+    var partitions: [PartitionID] { image.topic(id)?.partitionIDs ?? [] }
+    var cuts: [Int64?] { partitions.map { image.mirrorPartition($0).cut?.offset.rawValue } }
+
+    mutating func report(_ step: MirrorReport.Step, of index: Int, epoch: LeaderEpoch? = nil, generation: Int32? = nil)
+        throws
+    {
+        let partition = partitions[index]
+        let report = MirrorReport(
+            step, of: partition, in: epoch ?? deciding[partition].leaderEpoch,
+            generation: generation ?? image.generation(of: id))
+        try deciding.checked(ReportMirrors([report]))
+    }
+
+    mutating func takeOver() throws {
+        _ = try deciding.checked(TakeOver(link: "west", topics: nil)).get()
+        for index in [0, 1] {
+            try report(.stopped(Handover(end: Offset(10))), of: index)
+            try report(.sealed, of: index)
+        }
+    }
+
+    /// The successor has both partitions up to offset 40, and has aborted a transaction from 30 on in partition 0.
+    @discardableResult
+    mutating func supersede(_ step: Supersede.Step, generation: Int32 = 1) throws -> LinkRefusal? {
+        let open = Handover.Transaction(producer: ProducerID(5), firstOffset: Offset(30))
+        let handovers = [Handover(end: Offset(40), aborted: [open]), Handover(end: Offset(40))]
+        let successor = Successor(of: id, name: "t", id: remoteID, generation: generation, handovers: handovers)
+        return try deciding.checked(Supersede(step, link: west, [successor])).refusal
+    }
+
+    /// Partition 0 has a tail up to offset 60, and partition 1 has none.
+    mutating func saveTails() throws {
+        try report(
+            .saved(ReplicaAccount(replica: NodeID(1), from: Offset(30), end: Offset(60), recordCount: 22)), of: 0)
+        #expect(state == .savingTail && cuts == [nil, nil])
+        try report(.saved(ReplicaAccount(replica: NodeID(1), from: Offset(40), end: Offset(40))), of: 1)
+    }
+}
+
+@Suite("links and mirrors in the metadata")
+struct LinkTests {
+    @Test("links need level 11, which cannot be lowered while there is a link or a copy")
+    func level() throws {
+        var old = try Deciding(level: 10)
+        #expect(try old.run(AlterLink("west", [.create(west)])).refusal == .levelTooLow(level: 10))
+
+        var deciding = try Deciding(level: 11)
+        let lowering = UpdateFeatures([
+            FeatureUpdate(name: Features.metadata.name, level: 10, direction: .safeDowngrade)
+        ])
+        _ = try deciding.run(AlterLink("west", [.create(west)])).get()
+        _ = try deciding.checked(NoteCopiedItems(CopiedItemsChange(link: "west", .acls, added: [CopiedItem(1)]))).get()
+        #expect(try deciding.run(lowering)[0].refusal == .factsInUse(current: 11))
+        _ = try deciding.checked(AlterLink("west", [.delete])).get()
+        let copy = AnnounceCopies.Copy(of: try deciding.createTopic(NewTopic(name: "t")).id, named: "t")
+        _ = try deciding.checked(AnnounceCopies(cluster: "c", link: "l", region: nil, [copy])).get()
+        #expect(try deciding.run(lowering)[0].refusal == .factsInUse(current: 11))
+        try deciding.checked(DeleteTopics([.name("t")]))
+        #expect(try deciding.run(lowering)[0].refusal == nil)
+    }
+
+    @Test("a link changes wholly or not at all")
+    func changes() throws {
+        var linked = try Linked()
+        let before = linked.image
+        let cases: [(AlterLink, LinkRefusal?)] = [
+            (AlterLink("west", [.create(west)]), .exists("west")),
+            (AlterLink("east", [.state(.paused)]), .unknown("east")),
+            (AlterLink("west", [.state(.paused), .source(["no port"])]), .invalidSource(["no port"])),
+            (AlterLink("west", [.addTopics(["a b"])]), .invalidTopics("a b")),
+            (AlterLink("west", [.delete]), .hasMirrors(["t"])),
+            (AlterLink("west", [.state(.paused)], validateOnly: true), nil),
+        ]
+        for (command, refusal) in cases { #expect(try linked.deciding.run(command).refusal == refusal) }
+        #expect(linked.image == before)
+
+        let link = try linked.deciding.checked(AlterLink("west", [.addTopics(["p.*"]), .removeTopics(["p.x", "t"])]))
+            .get()
+        #expect(["p.a", "p.x", "t"].map(link.selects) == [true, false, false])
+        let delta = MetadataDelta(from: before, to: linked.image)
+        #expect(delta.links == ["west"] && delta.mirrors.isEmpty && linked.state == .mirroring)
+    }
+
+    @Test("starting a mirror can be repeated, takes no other topic's name, and needs an active link")
+    func starting() throws {
+        var linked = try Linked()
+        try linked.deciding.createTopic(NewTopic(name: "own"))
+        let mirrors = [("t", "t"), ("t", "other"), ("own", "own"), ("new", "new"), ("new", "new")].map {
+            NewMirror(NewTopic(name: $0), of: $1, id: remoteID)
+        }
+        let outcome = try linked.deciding.checked(StartMirrors(link: "west", mirrors))
+        #expect(try outcome[0].get() == linked.id)
+        #expect(
+            outcome.map(\.refusal) == [nil, .topicIsTaken("t"), .topicIsTaken("own"), nil, .topic("new", .duplicate)])
+        try linked.deciding.checked(DeleteTopics([.name("new")]))
+        #expect(linked.image.mirrors(of: "west").map(\.topic) == [linked.id])
+        _ = try linked.deciding.run(AlterLink("west", [.state(.paused)])).get()
+        #expect(
+            try linked.deciding.run(StartMirrors(link: "west", mirrors))[3].refusal == .isNotActive("west", .paused))
+    }
+
+    @Test("a takeover ends when every partition has its handover and then its seal")
+    func takeover() throws {
+        var linked = try Linked()
+        for _ in 1...2 {
+            _ = try linked.deciding.checked(TakeOver(link: "west", topics: nil, sourceGenerations: [linked.id: 4]))
+                .get()
+        }
+        #expect(linked.image.generation(of: linked.id) == 5 && linked.image.link(named: "west")?.state == .idle)
+        let before = linked.image
+        try linked.report(.sealed, of: 0)
+        try linked.report(.stopped(Handover(end: Offset(1))), of: 0, epoch: LeaderEpoch(9))
+        try linked.report(.stopped(Handover(end: Offset(1))), of: 0, generation: 4)
+        #expect(linked.image == before)
+
+        try linked.report(.stopped(Handover(end: Offset(7))), of: 0)
+        try linked.report(.stopped(Handover(end: Offset(9))), of: 0)
+        try linked.report(.sealed, of: 0)
+        #expect(
+            linked.image.mirrorPartition(linked.partitions[0])
+                == .init(handover: Handover(end: Offset(7)), isSealed: true))
+        #expect(linked.state == .takingOver && MetadataDelta(from: before, to: linked.image).mirrors == [linked.id])
+        try linked.takeOver()
+        #expect(linked.state == .writable)
+        _ = try linked.deciding.checked(AlterLink("west", [.delete])).get()
+        #expect(!linked.image.hasLinks && linked.image.topic(linked.id) != nil)
+    }
+
+    @Test("only a higher generation supersedes a topic, and a promotion that is given up leaves an ordinary one")
+    func superseding() throws {
+        var source = try Linked(configs: [:])
+        #expect(try source.supersede(.stopWrites) == nil)
+        #expect(source.state == .superseded && source.image.link(named: "west")?.state == .idle)
+        #expect(try source.supersede(.resumeWrites) == nil && source.state == nil)
+
+        var target = try Linked()
+        #expect(try target.supersede(.stopWrites) == .wrongState(topic: "t", .mirroring))
+        try target.takeOver()
+        #expect(try target.supersede(.failBack) == .staleGeneration(topic: "t", own: 1, other: 1))
+        #expect(try target.supersede(.stopWrites, generation: 2) == nil)
+        #expect(try target.supersede(.resumeWrites, generation: 2) == nil)
+        #expect(target.state == .writable && target.image.generation(of: target.id) == 1)
+    }
+
+    @Test("a failback cuts at the stable offsets in new epochs, once all tails are saved, and names what it has cut")
+    func failback() throws {
+        var linked = try Linked(configs: [:])
+        try linked.supersede(.failBack)
+        try linked.saveTails()
+        #expect(linked.state == .mirroring && linked.image.link(named: "west")?.state == .active)
+        #expect(linked.cuts == [30, 40])
+        for id in linked.partitions {
+            #expect(linked.image.mirrorPartition(id).cut?.epoch == LeaderEpoch(1))
+            #expect(linked.deciding[id].leaderEpoch == LeaderEpoch(1))
+        }
+        let loss = try #require(linked.image.losses().first)
+        #expect(linked.image.losses().count == 1 && loss.partition == linked.partitions[0])
+        #expect(loss.cause == .failback && loss.isComplete && loss.lost == Offset(30)..<Offset(60))
+
+        let done = linked.image
+        #expect(try linked.supersede(.failBack) == nil && linked.image == done)
+    }
+
+    @Test("a compacted partition with a tail is copied anew")
+    func compacted() throws {
+        var linked = try Linked(configs: ["cleanup.policy": "compact"])
+        try linked.supersede(.failBack)
+        try linked.saveTails()
+        #expect(linked.cuts == [0, 40])
+    }
+
+    @Test(
+        "a tier that reaches past a cut is replaced by an empty one",
+        arguments: [(30, "delete", false), (31, "delete", true), (30, "compact", true)] as [(Int64, String, Bool)])
+    func tiered(end: Int64, policy: String, isReplaced: Bool) throws {
+        var linked = try Linked(configs: ["remote.storage.enable": "true", "cleanup.policy": policy])
+        var commit = try linked.deciding.firstCommit()
+        commit.pointer.end = Offset(end)
+        try linked.deciding.run(CommitTier(broker: NodeID(1), commits: [commit]))
+        try linked.supersede(.failBack)
+        try linked.saveTails()
+        #expect(linked.cuts == (isReplaced ? [0, 0] : [30, 40]))
+        #expect(linked.image.tierPointer(of: commit.partition) == (isReplaced ? nil : commit.pointer))
+        #expect(linked.image.tier(of: linked.id) != nil && linked.image.hasRetiredTiers == isReplaced)
+    }
+
+    @Test("the successor lacks the batches after its end, and those of the transactions that it has aborted")
+    func handover() {
+        let handover = Handover(end: Offset(40), aborted: [.init(producer: ProducerID(5), firstOffset: Offset(30))])
+        let batches: [(Int64, Int64?)] = [(29, 5), (30, 5), (35, 6), (39, nil), (40, nil)]
+        let included = batches.map { handover.includes(batchAt: Offset($0), of: $1.map { ProducerID($0) }) }
+        #expect(included == [true, false, true, true, false])
+    }
+}

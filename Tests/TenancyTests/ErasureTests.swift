@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Primitives
+import Tenancy
+import Testing
+
+@Suite("orders of erasure")
+struct ErasureTests {
+    private static func order(of topic: String, in environment: String = "production") -> Erasure {
+        Erasure("e1", of: topic, in: environment, subjectCount: 2, reference: "", by: "ann", at: Timestamp(1_000))
+    }
+
+    @Test("a list of keys is read as people write it")
+    func keys() throws {
+        #expect(
+            try ErasureSubjects.read("\u{feff}ann\r\n\r\n  Bob\t\nann\rcy", isVerbatim: false) == ["ann", "Bob", "cy"])
+        #expect(try ErasureSubjects.read(#"{"id": 1, "shop": 2}"#, isVerbatim: true) == [#"{"id": 1, "shop": 2}"#])
+        #expect(try ErasureSubjects.checked(["\u{e9}", "e\u{301}"]).count == 2)
+        #expect(throws: TenancyRefusal.self) { try ErasureSubjects.checked((0...10_000).map { "\($0)" }) }
+    }
+
+    @Test(
+        "a line that would match nobody is refused without being quoted",
+        arguments: ["ann, bob", "ann;bob", "ann\tbob", #""ann""#, " \n"])
+    func refusals(text: String) {
+        let refusal = #expect(throws: TenancyRefusal.self) { try ErasureSubjects.read(text, isVerbatim: false) }
+        #expect(!String(describing: refusal).contains("ann"))
+    }
+
+    @Test(
+        "only the owner's administrators order an erasure, and not of a mirror", arguments: TenancyWorld.Person.allCases
+    )
+    func roles(person: TenancyWorld.Person) throws {
+        var world = try TenancyWorld()
+        try world.noteMirror(of: "pay.orders")
+        let account = try world.account(person)
+        let topic = try? world.rows.erasable("pay.orders", in: "production", for: account)
+        #expect((topic != nil) == [.admin, .platformAdmin].contains(person))
+        #expect(throws: TenancyRefusal.self) { try world.rows.erasable("eu.pay.orders", in: "overseas", for: account) }
+    }
+
+    @Test("no erasure is ordered while an archive has the topic's records")
+    func archive() throws {
+        var world = try TenancyWorld()
+        let admin = try world.account(.admin)
+        _ = try world.rows.decide {
+            try $0.confirm(try #require(try $0.find(OwnedTopic.self, "production/pay.orders")))
+        }
+        var retirement = try world.rows.decide {
+            try $0.retireTopic(
+                id: "r", "pay.orders", in: "production", schedule: Retirement.Schedule(),
+                baseline: Retirement.Baseline(endOffsets: [0], auditOffset: nil, denied: []), by: admin)
+        }
+        let refused = try Retirement.Step.allCases.filter { step in
+            retirement.step = step
+            try world.rows.decide { $0.put(retirement) }
+            return (try? world.rows.erasable("pay.orders", in: "production", for: admin)) == nil
+        }
+        #expect(refused == [.archiving, .deleted, .restoring, .restored])
+    }
+
+    @Test("the users of a topic and of its mirrors are told once, however often and wherever the order is seen")
+    func telling() throws {
+        var world = try TenancyWorld()
+        try world.noteMirror(of: "pay.refunds")
+        for (time, order) in [
+            Self.order(of: "pay.refunds"), Self.order(of: "pay.refunds"),
+            Self.order(of: "eu.pay.refunds", in: "overseas"),
+        ].enumerated() {
+            try world.rows.decide(at: 2_000 + Int64(time)) { _ = try $0.note(order, query: "") }
+        }
+        let notices = try world.rows.all(Notice.self, where: "type", is: "erasure.ordered")
+        #expect(notices.map(\.raisedAt) == [Timestamp(2_000)])
+        #expect(notices.flatMap(\.topics).map(\.name) == ["pay.refunds", "eu.pay.refunds"])
+        #expect(try notices.flatMap { try world.rows.tenantsUsing(topicOf: $0, observed: []) } == ["web"])
+    }
+
+    @Test("a certificate that found no record says so to the owner, and no later loss takes it away")
+    func certificate() throws {
+        var world = try TenancyWorld()
+        let erasure = try world.rows.decide { try $0.note(Self.order(of: "pay.orders"), query: "") }
+        let certificate = ErasureCertificate(id: erasure.id, text: "Done", limits: [])
+        try world.rows.decide { try $0.certify(certificate, hash: "5e", erasedRecordCount: 0, at: $0.now, query: "") }
+        try world.rows.decide { try $0.lose(erasure: erasure.id) }
+        #expect(try world.rows.find(Erasure.self, erasure.id)?.state == .certified)
+        let notices = try world.rows.notices(for: world.account(.viewer), at: Timestamp(1_000))
+        #expect(notices.contains { $0.type == .erasureCertified && $0.text.contains("No record") })
+        #expect(try !world.rows.sees(erasure, world.account(.stranger)))
+    }
+}

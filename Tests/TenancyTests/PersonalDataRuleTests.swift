@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterSecurity
+import Primitives
+import Tenancy
+import Testing
+
+@Suite("the residency of personal data")
+struct PersonalDataRuleTests {
+    private func edit(
+        _ world: inout TenancyWorld, _ classification: OwnedTopic.Classification? = nil, residency: String? = nil
+    ) throws {
+        var edit = TopicEdit()
+        (edit.classification, edit.description) = (classification, "Orders")
+        edit.settings[Residency.settingName] = residency
+        let admin = try world.account(.admin)
+        _ = try world.rows.decide { try $0.updateTopic("pay.orders", in: "production", edit, by: admin) }
+    }
+
+    private func demand(_ regions: String, in world: inout TenancyWorld) throws {
+        let root = try world.account(.platformAdmin)
+        try world.rows.decide { try $0.setPersonalDataRule(regions, by: root) }
+    }
+
+    @Test("a star demands some residency, and a blank ends the rule")
+    func anyResidency() throws {
+        var world = try TenancyWorld()
+        try demand("*", in: &world)
+        #expect(throws: TenancyRefusal.self) { try edit(&world, .personal, residency: "*") }
+        try edit(&world, .personal, residency: "us-east")
+        #expect(throws: TenancyRefusal.self) { try edit(&world, residency: "") }
+        #expect(throws: TenancyRefusal.self) { try demand(",", in: &world) }
+        try demand(" ", in: &world)
+        try edit(&world, residency: "")
+    }
+
+    @Test("a topic that is older than the rule can be changed in other respects")
+    func olderTopic() throws {
+        var world = try TenancyWorld()
+        try edit(&world, .personal)
+        try demand("eu-*", in: &world)
+        try edit(&world, .personal)
+        #expect(throws: TenancyRefusal.self) { try edit(&world, residency: "us-east") }
+    }
+
+    @Test("no application can change the settings of a topic that has a residency")
+    func applications() throws {
+        var world = try TenancyWorld.provisioned()
+        let before = try world.rules(on: "pay.orders")
+        try edit(&world, residency: "eu-*")
+        let added = try world.access(to: "pay.orders").rules.filter { !before.contains($0.description) }
+        #expect(added.map(\.entry.operation) == [.alterConfigs] && added.map(\.entry.permission) == [.deny])
+    }
+}
