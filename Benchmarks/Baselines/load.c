@@ -20,6 +20,7 @@
 #define _GNU_SOURCE
 #include "frames.h"
 #include "histogram.h"
+#include "options.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -379,25 +380,16 @@ static void pace(void) {
 
 // MARK: Options
 
-static int set_option(const char *option) {
-    const struct { const char *name; long *number; const char **text; } options[] = {
-        {"port", &port, NULL}, {"connections", &connection_count, NULL}, {"depth", &depth, NULL},
-        {"value", &value_bytes, NULL}, {"batch", &batch_bytes, NULL}, {"acks", &acks, NULL},
-        {"bytes", &bytes_wanted, NULL}, {"warmup", &warmup, NULL}, {"pid", &pid, NULL}, {"rate", &rate, NULL},
-        {"requests", &requests, NULL}, {"follow", &follow, NULL}, {"partitions", &partition_count, NULL},
-        {"fetch", &fetch_bytes, NULL}, {"spread", &spread, NULL}, {"first", &first, NULL},
-        {"topic", NULL, &topic}, {"config", NULL, &config},
-        {"counts", NULL, &counts_path}, {"content", NULL, &content_path},
-    };
-    for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
-        size_t count = strlen(options[i].name);
-        if (strncmp(option, options[i].name, count) != 0 || option[count] != '=') continue;
-        if (options[i].text != NULL) *options[i].text = option + count + 1;
-        else *options[i].number = atol(option + count + 1);
-        return 1;
-    }
-    return 0;
-}
+static const struct known_option options[] = {
+    {"port", &port, NULL}, {"connections", &connection_count, NULL}, {"depth", &depth, NULL},
+    {"value", &value_bytes, NULL}, {"batch", &batch_bytes, NULL}, {"acks", &acks, NULL},
+    {"bytes", &bytes_wanted, NULL}, {"warmup", &warmup, NULL}, {"pid", &pid, NULL}, {"rate", &rate, NULL},
+    {"requests", &requests, NULL}, {"follow", &follow, NULL}, {"partitions", &partition_count, NULL},
+    {"fetch", &fetch_bytes, NULL}, {"spread", &spread, NULL}, {"first", &first, NULL},
+    {"topic", NULL, &topic}, {"config", NULL, &config},
+    {"counts", NULL, &counts_path}, {"content", NULL, &content_path},
+    {NULL, NULL, NULL},
+};
 
 static const uint8_t *read_content(void) {
     static uint8_t content[64 << 10];
@@ -411,9 +403,7 @@ int main(int count, char **arguments) {
     const struct { const char *name; void (*run)(void); int reports; } modes[] = {
         {"create", create, 0}, {"produce", produce, 1}, {"fetch", fetch, 1}, {"pace", pace, 1},
     };
-    for (int i = 2; i < count; i++) {
-        if (!set_option(arguments[i])) { fprintf(stderr, "no option %s\n", arguments[i]); return 2; }
-    }
+    set_options(options, count - 2, arguments + 2);
     check(connection_count <= CONNECTIONS_MAX && depth < DEPTH_MAX, "too many connections or requests in flight");
     const uint8_t *content = read_content();
     batch = make_batch(content, (size_t)value_bytes, (size_t)batch_bytes, (uint64_t)time(NULL) * 1000);

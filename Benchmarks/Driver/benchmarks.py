@@ -4,13 +4,14 @@
 from collections.abc import Callable
 from contextlib import AbstractContextManager
 from dataclasses import dataclass
+from typing import Any
 
-from Driver import clients, orders
+from Driver import clients, orders, production
 from Driver.programs import Target
 
 KIB, MIB, GIB = 1 << 10, 1 << 20, 1 << 30
 
-MakeServer = Callable[..., AbstractContextManager[Target]]
+MakeServer = Callable[..., AbstractContextManager[Any]]
 
 
 @dataclass(frozen=True)
@@ -28,6 +29,8 @@ class Case:
     # Figures that get a second row, for the run in which they were highest.
     worst: tuple[str, ...] = ()
     needs_kafka: bool = False
+    # `make_server` then gives a `Site`, which stays up from run to run.
+    is_production: bool = False
 
 
 BOTH_RIVALS = ("bare", "kafka")
@@ -258,6 +261,18 @@ def client_cases() -> list[Case]:
     ]
 
 
+# MARK: Production
+
+def production_case(row: production.Row) -> Case:
+    def measure(make_site: MakeServer) -> dict[str, float]:
+        with make_site() as site:
+            return row.measure(site)
+
+    return Case(
+        f"production/rf{row.brokers}/{row.name}", row.units, measure, rivals=("kafka",), brokers=row.brokers,
+        is_production=True)
+
+
 def all_cases():
     return [
         *ingest_cases(),
@@ -271,6 +286,7 @@ def all_cases():
         *(allocations(value, batch, depth)
           for value, batch, deep in ((KIB, KIB, 64), (KIB, 64 * KIB, 8), (100, 64 * KIB, 8)) for depth in (1, deep)),
         *client_cases(),
+        *map(production_case, production.rows()),
     ]
 
 

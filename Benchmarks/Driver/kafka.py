@@ -27,7 +27,11 @@ SETTINGS = {"log.segment.delete.delay.ms": 500, "log.initial.task.delay.ms": 100
 
 
 class Kafka:
-    """Brokers on loopback, each of which is also a KRaft controller."""
+    """Brokers on loopback, each of which is also a KRaft controller.
+
+    With `certificates`, a folder that Tests/certificates made, they heed access rules, replicate over TLS, and have
+    listeners at which clients log in. Clients at `ports` may do everything.
+    """
 
     home = Path(os.environ["KAFKA_HOME"]).resolve() if os.environ.get("KAFKA_HOME") else None
 
@@ -42,8 +46,10 @@ class Kafka:
         jars = (cls.home / "libs").glob("kafka-clients-*.jar")
         return next((jar.stem.removeprefix("kafka-clients-") for jar in jars), "of unknown version")
 
-    def __init__(self, folder: Path, brokers: int) -> None:
-        self.folder = folder
+    def __init__(self, folder: Path, brokers: int, certificates: Path | None = None) -> None:
+        self.folder, self.certificates = folder, certificates
+        protocols = ("SSL", "SASL_SSL", "SASL_PLAINTEXT") if certificates else ()
+        self.secure_ports: dict[str, list[int]] = {protocol: free_ports(brokers) for protocol in protocols}
         ports = free_ports(2 * brokers)
         self.ports: list[int] = ports[:brokers]
         self.controller_ports: list[int] = ports[brokers:]
@@ -73,8 +79,10 @@ class Kafka:
         folder = self.folder / str(index)
         folder.mkdir(parents=True)
         voters = (f"{voter}@127.0.0.1:{port}" for voter, port in enumerate(self.controller_ports))
-        listener = f"PLAINTEXT://127.0.0.1:{self.ports[index]}"
-        settings = SETTINGS | {
+        listener = ",".join(
+            f"{protocol}://127.0.0.1:{ports[index]}"
+            for protocol, ports in ({"PLAINTEXT": self.ports} | self.secure_ports).items())
+        settings = SETTINGS | self.security_settings() | {
             "process.roles": "broker,controller", "node.id": index, "log.dirs": folder / "data",
             "listeners": f"{listener},CONTROLLER://127.0.0.1:{self.controller_ports[index]}",
             "advertised.listeners": listener,
@@ -91,6 +99,22 @@ class Kafka:
             # The script replaces itself with the JVM, so this is the process whose time counts.
             self.processes.append(subprocess.Popen(
                 [self.script("server-start"), file], stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment))
+
+    def security_settings(self) -> dict[str, str]:
+        if not self.certificates:
+            return {}
+        login = "org.apache.kafka.common.security.scram.ScramLoginModule required;"
+        return {
+            "listener.security.protocol.map": ",".join(
+                ["CONTROLLER:PLAINTEXT", *(f"{name}:{name}" for name in ("PLAINTEXT", *self.secure_ports))]),
+            "inter.broker.listener.name": "SSL",
+            "ssl.keystore.type": "PEM", "ssl.keystore.location": str(self.certificates / "server.pem"),
+            "ssl.truststore.type": "PEM", "ssl.truststore.location": str(self.certificates / "ca.pem"),
+            "sasl.enabled.mechanisms": "SCRAM-SHA-512",
+            "listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config": login,
+            "listener.name.sasl_plaintext.scram-sha-512.sasl.jaas.config": login,
+            "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "super.users": "User:ANONYMOUS"}
 
     def create(self, partitions: int) -> str:
         """Makes a topic with a replica on every broker; returns its name once every leader serves it."""

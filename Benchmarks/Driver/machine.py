@@ -20,6 +20,12 @@ def load_average():
     return os.getloadavg()[0]
 
 
+def busy_seconds() -> float:
+    """The processor time of all processes, kernel threads and interrupts since the machine started."""
+    user, nice, system, _idle, _waiting, hard, soft = map(int, Path("/proc/stat").read_text().split()[1:8])
+    return (user + nice + system + hard + soft) / os.sysconf("SC_CLK_TCK")
+
+
 def mount_of(folder):
     """Device, file system type of the mount that holds a folder."""
     folder, found = str(Path(folder).resolve()), ("unknown", "unknown", "")
@@ -61,7 +67,7 @@ def prepared_memory() -> mmap.mmap:
     return memory
 
 
-def prepare() -> None:
+def prepare(byte_count: int = PREPARED_BYTES_MAX) -> None:
     """Writes dirty pages back, then touches and frees memory. The host of a virtual machine supplies a page when it is
     first touched, and that time would count as the server's in some runs and not in others.
 
@@ -70,8 +76,9 @@ def prepare() -> None:
     """
     os.sync()
     memory = prepared_memory()
-    memory.madvise(MADV_POPULATE_WRITE)
-    for start in range(0, len(memory), MIB):
+    byte_count = min(byte_count, len(memory))
+    memory.madvise(MADV_POPULATE_WRITE, 0, byte_count)
+    for start in range(0, byte_count, MIB):
         memory.madvise(mmap.MADV_DONTNEED, start + mmap.PAGESIZE, MIB - mmap.PAGESIZE)
 
 

@@ -8,11 +8,12 @@ import resource
 import shutil
 import signal
 import socket
+import ssl
 import struct
 import subprocess
 import time
 import urllib.request
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any, Self
 
@@ -26,9 +27,12 @@ START_SECONDS_MAX = 60
 LOAD_SECONDS_MAX = 600
 # Two requests of one record: the load measures from the first answer to the next.
 LAST_PARTITION = {"value": 100, "batch": 100, "bytes": 200}
+# The first account makes the portal start the metering.
+ACCOUNT = {"name": "Ann", "email": "ann@example.com", "password": "a password of a benchmark"}
 
 PROGRAMS = {
     "bare-broker": ("Baselines/broker.c", ["-lisal"]),
+    "fleet": ("Baselines/fleet.c", ["-lisal", "-lssl", "-lcrypto", "-pthread"]),
     "load": ("Baselines/load.c", ["-lisal"]),
     "malloc_count.so": ("Baselines/malloc_count.c", ["-shared", "-fPIC"]),
     "producer": ("cluster/producer.c", ["-lrdkafka"]),
@@ -70,6 +74,20 @@ def processor_seconds(pid: int) -> float:
     if ctypes.CDLL(None).clock_getcpuclockid(pid, ctypes.byref(clock)) != 0:
         raise BenchmarkFailed(f"process {pid}, whose time is measured, is gone")
     return time.clock_gettime(clock.value)
+
+
+def post(url: str, body: object, output: Callable[[], str], trust: ssl.SSLContext | None = None) -> None:
+    """Tries until it succeeds, because registry and portal start after the Kafka port. `output` gives the logs."""
+    request = urllib.request.Request(url, json.dumps(body).encode(), {"Content-Type": "application/json"})
+    deadline = time.monotonic() + START_SECONDS_MAX
+    while True:
+        try:
+            urllib.request.urlopen(request, timeout=START_SECONDS_MAX, context=trust).close()
+            return
+        except OSError as error:
+            if time.monotonic() > deadline:
+                raise BenchmarkFailed(f"POST {url} failed: {error}\n{output()}") from error
+            time.sleep(0.05)
 
 
 class Target:
@@ -221,7 +239,9 @@ class Node(Server):
     is_metered = False
 
     def command(self):
-        command = [str(self.executable), "--data", str(self.folder), "--kafka-port", str(self.port),
+        has_listeners = any(setting.startswith("listeners=") for setting in self.settings)
+        port = [] if has_listeners else ["--kafka-port", str(self.port)]
+        command = [str(self.executable), "--data", str(self.folder), *port,
                    "--rpc-port", str(free_ports(1)[0]), "--admin-port", str(free_ports(1)[0]),
                    "--registry-port", str(self.registry_port), "--portal-port", str(self.portal_port)]
         return command + [word for setting in self.settings for word in ("--set", setting)]
@@ -231,9 +251,7 @@ class Node(Server):
         # The portal starts after the Kafka port, and its work must not count as that of the load.
         time.sleep(SETTLE_SECONDS)
         if self.is_metered:
-            # The first account makes the portal start the metering.
-            account = {"name": "Ann", "email": "ann@example.com", "password": "a password of a benchmark"}
-            self.post(self.portal_port, "api/v1/accounts", account)
+            self.post(self.portal_port, "api/v1/accounts", ACCOUNT)
             time.sleep(2 * SETTLE_SECONDS)
         return self
 
@@ -247,18 +265,7 @@ class Node(Server):
         self.post(self.registry_port, f"subjects/{topic}-value/versions", registration)
 
     def post(self, port, path, body):
-        request = urllib.request.Request(
-            f"http://127.0.0.1:{port}/{path}", json.dumps(body).encode(), {"Content-Type": "application/json"})
-        deadline = time.monotonic() + START_SECONDS_MAX
-        while True:
-            try:
-                urllib.request.urlopen(request, timeout=START_SECONDS_MAX).close()
-                return
-            except OSError as error:
-                # Registry and portal start after the Kafka port.
-                if time.monotonic() > deadline:
-                    raise BenchmarkFailed(f"POST /{path} failed: {error}\n{self.output()}") from error
-                time.sleep(0.05)
+        post(f"http://127.0.0.1:{port}/{path}", body, self.output)
 
 
 class Before(Node):

@@ -4,13 +4,13 @@
 import tempfile
 import time
 from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import ExitStack, contextmanager, nullcontext, suppress
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 from typing import Any
 
-from Driver import machine
+from Driver import machine, sites
 from Driver.benchmarks import Case
 from Driver.kafka import Kafka, KafkaTopic
 from Driver.programs import Bare, Before, BenchmarkFailed, Node, NodeCluster, Target
@@ -22,27 +22,33 @@ WARM_UP_SECONDS_PER_BROKER = 40
 
 @dataclass
 class Turns:
-    """Myelin and the bare broker start anew for each run. Kafka stays up until `stop_kafka`."""
+    """Myelin and the bare broker start anew for each run. Kafka and the sites of production stay up until `stop`."""
 
     folder: Path
     repetitions: int
     has_before: bool
     prepares: bool
     warm_up_seconds: float | None
+    profiles: Path | None = None
     kafka: Kafka | None = None
+    running_sites: dict[str, sites.Site] = field(default_factory=dict)
     running: ExitStack = field(default_factory=ExitStack)
 
     def measure(self, case: Case) -> list[Figure]:
         servers = [rival for rival in case.rivals if rival != "kafka" or Kafka.home]
         servers += ["before", "node"] if self.has_before else ["node"]
-        if "kafka" in servers:
+        if case.is_production:
+            self.start_sites(case, servers)
+        elif "kafka" in servers:
             self.warm_up_kafka(case)
         else:
-            self.stop_kafka()
+            self.stop()
         figures = {name: Figure(f"{case.name}/{name}", unit) for name, unit in case.units.items()}
-        for _ in range(self.repetitions):
+        for run in range(1, self.repetitions + 1):
             for server in servers:
-                for name, value in case.measure(partial(self.ready_target, server, case.brokers)).items():
+                make = (partial(self.ready_site, server, f"{case.name}/{run}") if case.is_production
+                        else partial(self.ready_target, server, case.brokers))
+                for name, value in case.measure(make).items():
                     figures[name].runs.setdefault(server, []).append(value)
             # So that no server is always the first or the last.
             servers.reverse()
@@ -53,18 +59,54 @@ class Turns:
 
     def warm_up_kafka(self, case: Case) -> None:
         if self.kafka is None or len(self.kafka.ports) != case.brokers:
-            self.stop_kafka()
+            self.stop()
             self.kafka = self.running.enter_context(Kafka(self.folder / "kafka", case.brokers))
-        seconds = WARM_UP_SECONDS_PER_BROKER * case.brokers if self.warm_up_seconds is None else self.warm_up_seconds
-        end = time.monotonic() + seconds
+        end = self.end_of_warm_up(case)
         while time.monotonic() < end and self.kafka.is_running():
             # A cold JVM can fall too far behind a steady load. A failure that lasts shows in the first measured run.
             with suppress(BenchmarkFailed):
                 case.measure(partial(self.target, "kafka", case.brokers))
 
-    def stop_kafka(self) -> None:
+    def end_of_warm_up(self, case: Case) -> float:
+        seconds = WARM_UP_SECONDS_PER_BROKER * case.brokers if self.warm_up_seconds is None else self.warm_up_seconds
+        return time.monotonic() + seconds
+
+    def start_sites(self, case: Case, servers: list[str]) -> None:
+        if {len(site.pids) for site in self.running_sites.values()} != {case.brokers}:
+            self.stop()
+            self.running_sites = {server: self.start_site(server, case.brokers) for server in servers}
+        sites.clear(*self.running_sites.values())
+        if kafka := self.running_sites.get("kafka"):
+            kafka.prepares, end = False, self.end_of_warm_up(case)
+            while time.monotonic() < end:
+                # As many runs share a topic as when they are measured, so the warm-up needs no more disk.
+                for _ in range(self.repetitions):
+                    if time.monotonic() < end:
+                        case.measure(lambda: nullcontext(kafka))
+                sites.clear(kafka)
+
+    def start_site(self, server: str, brokers: int) -> sites.Site:
+        if server == "kafka":
+            return sites.kafka_site(brokers, self.folder, self.running)
+        build = Before if server == "before" else Node
+        if brokers > 1:
+            return sites.cluster_site(build, brokers, self.running)
+        return sites.standalone_site(build, self.folder, self.running)
+
+    def stop(self) -> None:
+        self.running_sites.clear()
         self.running.close()
         self.kafka = None
+
+    @contextmanager
+    def ready_site(self, server: str, run: str) -> Iterator[sites.Site]:
+        site = self.running_sites[server]
+        site.prepares = self.prepares
+        if self.profiles and server == "node":
+            site.profile = self.profiles / f"{run.removeprefix('production/').replace('/', '-')}.data"
+        yield site
+        # What a server does after its load must not fall into the run of the next.
+        site.rest()
 
     @contextmanager
     def ready_target(self, server: str, brokers: int, **options: Any) -> Iterator[Target]:

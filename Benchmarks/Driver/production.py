@@ -1,0 +1,91 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The load of production, from Baselines/fleet.c. Each function measures one run on a site that stays up."""
+
+import time
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from Driver.programs import BenchmarkFailed
+from Driver.sites import Site
+
+KIB, MIB, GIB = 1 << 10, 1 << 20, 1 << 30
+PARTITIONS, JAVA_PARTITIONS, QUIET_PARTITIONS = 1000, 6, 8
+WRITERS, READERS = 4, 3
+# What a run writes, all replicas together; --mebibytes changes it.
+run_bytes = 512 * MIB
+# Batches of about 110 KiB, one to a request, and a TLS record for each KiB.
+LIBRDKAFKA = {"batch": 110 * KIB, "request": 0, "piece": KIB, "depth": 16, "idempotent": 0}
+# A batch of one small record for each partition.
+TOUCH = {"writers": 1, "value": 100, "batch": 100, "bytes": 100 * PARTITIONS, "request": 100 * 64}
+ROLL_SECONDS = 1
+
+COST_UNITS = {"cpu": "CPU s/GiB", "machine": "CPU s/GiB", "rate": "MiB/s"}
+BYSTANDER_UNITS = {"first": "ms", "roll": "ms", "later": "ms", "first ÷ later": "times", "roll ÷ later": "times"}
+
+
+@dataclass(frozen=True)
+class Row:
+    name: str
+    brokers: int
+    measure: Callable[[Site], dict[str, float]]
+    units: dict[str, str]
+
+
+def cost(report: dict[str, float], byte_count: float) -> dict[str, float]:
+    return {
+        "cpu": report["processorSeconds"] * GIB / byte_count, "machine": report["machineSeconds"] * GIB / byte_count,
+        "rate": byte_count / MIB / report["seconds"]}
+
+
+def topic_of_row(site: Site, partitions: int, byte_count: int) -> str:
+    """The row's first run makes the topic and writes to it, so that no measured run meets a new partition."""
+    if not site.topics:
+        site.fill(site.create(partitions), writers=1, bytes=max(byte_count, partitions * 16 * KIB))
+    return site.topics[0]
+
+
+def write(name: str, brokers: int = 1, partitions: int = PARTITIONS, tls: bool = True, **shape: int) -> Row:
+    def measure(site: Site) -> dict[str, float]:
+        total = run_bytes // brokers // (2 if "readers" in shape else 1)
+        topic = topic_of_row(site, partitions, total // 8)
+        report = site.measure(topic, tls, True, "", bytes=total, warmup=total // 16, **shape)
+        return cost(report, report["written"])
+
+    return Row(name, brokers, measure, COST_UNITS)
+
+
+def read(site: Site) -> dict[str, float]:
+    report = site.measure(topic_of_row(site, PARTITIONS, run_bytes), readers=READERS)
+    return cost(report, report["read"])
+
+
+def bystander(site: Site) -> dict[str, float]:
+    def longest_wait(part: str) -> float:
+        # Preparing memory can stall the disk, and this load needs none.
+        return 1000 * site.measure(topic, True, False, f"-{part}", bystander=quiet, **TOUCH)["longestWaitSeconds"]
+
+    quiet, topic = site.create(QUIET_PARTITIONS), site.create(PARTITIONS)
+    first, later = longest_wait("first"), longest_wait("later")
+    site.configure(topic, "segment.ms", 1000 * ROLL_SECONDS)
+    time.sleep(ROLL_SECONDS)
+    roll = longest_wait("roll")
+    rolled = sum(len(list(folder.glob("*.log"))) > 1 for folder in site.partition_folders(topic))
+    if rolled != PARTITIONS:
+        raise BenchmarkFailed(f"{site.name} rolled {rolled} of {PARTITIONS} partitions")
+    return {"first": first, "roll": roll, "later": later, "first ÷ later": first / later, "roll ÷ later": roll / later}
+
+
+def rows() -> list[Row]:
+    """Those with one broker come first: the servers start anew when the number of brokers changes."""
+    return [
+        write("write-tls", writers=WRITERS),
+        Row("read-tls", 1, read, COST_UNITS),
+        write("write-plaintext", tls=False, writers=WRITERS),
+        write("java", partitions=JAVA_PARTITIONS, writers=1),
+        write("java-plaintext", partitions=JAVA_PARTITIONS, tls=False, writers=1),
+        write("small-records-tls", 1, PARTITIONS, True, writers=1, **LIBRDKAFKA),
+        write("follow-tls", writers=1, readers=READERS),
+        Row("bystander", 1, bystander, BYSTANDER_UNITS),
+        write("write-tls", brokers=3, writers=WRITERS),
+        write("follow-tls", brokers=3, writers=1, readers=READERS),
+    ]
