@@ -4,7 +4,6 @@
 import itertools
 import json
 import os
-import signal
 import ssl
 import subprocess
 import tempfile
@@ -213,7 +212,10 @@ def profiled(pids: Sequence[int], file: Path | None) -> Iterator[None]:
                     yield
                     return
             finally:
-                perf.send_signal(signal.SIGINT)
+                # perf may leave its file unfinished if its input ends first.
+                with suppress(BrokenPipeError):
+                    perf.stdin.write(b"stop\n")
+                perf.wait(WAIT_SECONDS_MAX)
                 said = perf.communicate()[1]
     raise BenchmarkFailed(f"{' '.join(command)}\n{said.decode(errors='replace')}")
 

@@ -19,7 +19,7 @@ struct RollTests {
         let first = request.topicData[0].partitionData[0]
         request.topicData[0].partitionData = (0..<100).map { index in
             var data = first
-            data.index = index
+            data.index = Int32(index)
             return data
         }
         var rolledCount: Int {
