@@ -62,8 +62,9 @@ struct FreeingSpaceTests {
         let (cluster, folder) = try cluster()
         let broker = cluster.brokers[0]
         broker.disk.capacity -= try broker.disk.freeByteCount()
+        // The log has reserved room for four writes like the first, so this one is larger.
         let refused = try cluster.ask(
-            cluster.record(String(repeating: "x", count: 600 << 10), for: Self.topic), version: 11)
+            cluster.record(String(repeating: "x", count: 900 << 10), for: Self.topic), version: 11)
         #expect(refused.responses.first?.partitionResponses.first?.errorCode == ErrorCode.kafkaStorageError.rawValue)
         try free(step, in: cluster)
         cluster.run(milliseconds: 50)
