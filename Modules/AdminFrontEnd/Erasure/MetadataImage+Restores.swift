@@ -4,7 +4,7 @@ internal import Metadata
 internal import Primitives
 
 extension MetadataImage {
-    /// Tells an operator who restores a topic from the tier that erased records may come back; nil if none can.
+    /// The broker's warning that a restore from the tier may bring erased records back; nil if it cannot.
     ///
     /// - Parameter deletedAt: nil for a topic of another cluster, whose orders this one does not know.
     func erasureWarning(ofRestoring topic: String, as name: String, deletedAt: Timestamp?) -> String? {

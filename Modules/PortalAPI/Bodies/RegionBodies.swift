@@ -97,7 +97,7 @@ package struct CopiesView: APIBody {
 package struct CopyWish: APIBody {
     /// A region, or the name of an environment.
     package var region: String
-    /// Shown to the people who decide on the request.
+    /// Why the requester needs the copy. The portal shows it to the approvers.
     package var purpose: String
 
     package init(region: String, purpose: String) { (self.region, self.purpose) = (region, purpose) }
