@@ -86,7 +86,9 @@ struct FileDiskTests {
                 usleep(10_000)
             }
             try #require(!disk.isCached(file, at: 0, count: 4096), "the file system keeps what it is told to drop")
-            #expect(try disk.readIfCached(file, at: 0, count: 4096) == nil)
+            // A read that must not wait still starts the device, and returns the bytes if they arrive before it looks.
+            let early = try disk.readIfCached(file, at: 0, count: 4096)
+            #expect(early == nil || early?.array == Array(bytes.prefix(4096)))
             disk.submitRead(file, at: 0, count: bytes.count, ticket: DiskTicket(1))
             #expect(disk.completions(1)[1]?.bytes == bytes)
             #expect(disk.isCached(file, at: 0, count: bytes.count))
