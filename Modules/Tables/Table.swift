@@ -66,6 +66,11 @@ public final class Table: Sendable {
         }
     }
 
+    /// Waits until the index has first caught up with the topic, but does not insist on it.
+    public func awaitFirstReading(withinMilliseconds milliseconds: Int64) async {
+        try? await follower.reach(.zero, until: .now + .milliseconds(milliseconds))
+    }
+
     public func close() async {
         await follower.close()
         await writer.close()

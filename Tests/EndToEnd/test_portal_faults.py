@@ -137,6 +137,27 @@ def test_of_two_who_want_the_same_name_one_gets_it(cluster):
     assert listed[0] == listed[1] and set(names) <= {tenant["name"] for tenant in listed[0]}
 
 
+def test_a_portal_that_was_away_knows_what_the_other_has_done(cluster):
+    ann = Person(cluster)
+    first, second = ann.portals
+    cluster.pause("portal", 1)
+    try:
+        for number in range(20):
+            assert second.post("tenants", {"name": f"meanwhile-{number}"}).status_code == 201
+        with ThreadPoolExecutor(1) as pool:
+            # The request waits in the portal's socket, beside the news of the tenants.
+            asked = pool.submit(first.post, "tenants/meanwhile-19/applications", {"name": "shop"})
+            time.sleep(0.2)
+            cluster.resume("portal", 1)
+            assert asked.result().status_code == 201, asked.result().text
+    finally:
+        cluster.resume("portal", 1)
+    cluster.kill("portal", 1)
+    assert second.post("tenants", {"name": "meanwhile-last"}).status_code == 201
+    cluster.begin("portal", 1)
+    assert first.get("tenants/meanwhile-last").status_code == 200
+
+
 def test_an_index_can_be_deleted(cluster):
     ann = Person(cluster)
     ann.persist("tenants", {"name": "keepers"})

@@ -24,6 +24,14 @@ final class HealthMonitor: Sendable {
         set { found.withLock { $0.writeObstacle = newValue } }
     }
 
+    /// Runs `work`, unless or until the cluster is known to take no writes.
+    func untilObstacle(_ work: @escaping @Sendable () async throws -> Void) async throws {
+        guard writeObstacle == nil else { return }
+        try await firstToEnd(work) { [self] in
+            while writeObstacle == nil { try await Task.sleep(for: Self.pause) }
+        }
+    }
+
     /// Runs `write`, but waits only a few seconds for a cluster that is known to take no writes.
     ///
     /// - Throws: `ClusterTrouble.unable` if `write` was not begun, and `.interrupted` if it was given up.

@@ -11,6 +11,9 @@ package import Tenancy
 
 /// The rows of the portal: accounts, tenants, topics, requests.
 package struct TenancyStore: Sendable {
+    /// How long a portal that starts waits for its cluster, before it serves the rows that it had.
+    private static let startMilliseconds: Int64 = 2_000
+
     private let table: Table
     private let monitor: HealthMonitor
     let standing = Standing()
@@ -19,7 +22,8 @@ package struct TenancyStore: Sendable {
 
     package init(table: Table) { (self.table, monitor) = (table, HealthMonitor(environment: "")) }
 
-    /// Begins to follow the table in the environment's cluster, which need not answer yet.
+    /// Begins to follow the table in the environment's cluster, which need not answer yet. If it does, this returns with
+    /// the changes that other portals have made while this one was down.
     package init(_ settings: TableSettings, in environment: ClusterEnvironment, logger: Logger) async throws {
         table = try Table(
             settings, client: environment.client, admin: environment.admin,
@@ -27,6 +31,7 @@ package struct TenancyStore: Sendable {
             report: { logger.warning("\($0)") })
         monitor = environment.monitor
         await table.start()
+        await table.awaitFirstReading(withinMilliseconds: Self.startMilliseconds)
     }
 
     package func close() async { await table.close() }
@@ -56,6 +61,11 @@ package struct TenancyStore: Sendable {
 
     /// Waits until reads see every change that any portal has made so far.
     func catchUp() async throws { try await table.catchUp() }
+
+    /// Like `catchUp`, but leaves the rows as they are if the cluster is in trouble. `trouble` and `change` report that.
+    fileprivate func catchUpIfPossible() async {
+        try? await monitor.untilObstacle { [table] in try await table.catchUp() }
+    }
 
     /// Runs `decide` on the current rows and writes its changes atomically.
     package func change<Answer: Sendable>(
@@ -92,6 +102,11 @@ package struct TenancyStore: Sendable {
     }
 
     fileprivate func probe() async throws { try await table.probe() }
+}
+
+extension SelfService {
+    /// Waits until reads see every change that any portal has made so far, unless the cluster is in trouble.
+    package func catchUp() async { await store.catchUpIfPossible() }
 }
 
 extension Job {

@@ -28,6 +28,7 @@ package struct PortalSite: Sendable {
         router.add(middleware: SecurityHeaders())
         router.add(middleware: RequestEnds(proxies: proxies, address: address, usesTLS: tls != nil))
         router.add(middleware: AuditedRequests(service: service))
+        router.add(middleware: CurrentRows(service: service))
         APIServer(service: service, identity: identity).add(to: router)
         PortalPages(service: service, identity: identity).add(to: router)
         if let provider, let address {
