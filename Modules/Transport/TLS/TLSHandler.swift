@@ -24,6 +24,8 @@ final class TLSHandler: ChannelDuplexHandler {
 
     /// The bytes to encrypt before yielding to the loop's other connections.
     private static let turnByteCount = 1 << 20
+    /// The bytes to encrypt for one system call. They still fit into the processor's cache.
+    private static let flushByteCount = 256 << 10
 
     /// The peer's certificate; nil if it presented none.
     private(set) var certificate: PeerCertificate?
@@ -191,7 +193,7 @@ final class TLSHandler: ChannelDuplexHandler {
     private func send(_ context: ChannelHandlerContext) {
         guard isOpen, !isSending, let session else { return }
         isSending = true
-        var byteCount = 0
+        var (byteCount, flushedByteCount) = (0, 0)
         do throws(TLSFault) {
             while output.isFlushed, context.channel.isWritable, byteCount < Self.turnByteCount {
                 if let receiver, session.output.readableBytes == 0 {
@@ -199,8 +201,13 @@ final class TLSHandler: ChannelDuplexHandler {
                 }
                 let (sentByteCount, promise) = try output.encryptNext(in: session, on: receiver?.loop)
                 byteCount += sentByteCount
-                if promise != nil || !output.isFlushed || session.output.readableBytes >= TLSOutput.pieceByteCount {
-                    writeOutput(of: session, context, promise)
+                let isLast = !output.isFlushed || byteCount >= Self.turnByteCount
+                if promise != nil || isLast || session.output.readableBytes >= TLSOutput.pieceByteCount {
+                    queueOutput(of: session, context, promise)
+                }
+                if isLast || byteCount - flushedByteCount >= Self.flushByteCount || !context.channel.isWritable {
+                    flushedByteCount = byteCount
+                    context.flush()
                 }
             }
             isSending = false
@@ -213,15 +220,20 @@ final class TLSHandler: ChannelDuplexHandler {
         tellWritability(context)
     }
 
-    /// Gives the socket what the session has for it.
-    private func writeOutput(
-        of session: TLSSession, _ context: ChannelHandlerContext, _ promise: EventLoopPromise<Void>? = nil
+    /// Sends what the session has for the socket.
+    private func writeOutput(of session: TLSSession, _ context: ChannelHandlerContext) {
+        queueOutput(of: session, context, nil)
+        context.flush()
+    }
+
+    private func queueOutput(
+        of session: TLSSession, _ context: ChannelHandlerContext, _ promise: EventLoopPromise<Void>?
     ) {
         guard promise != nil || session.output.readableBytes > 0 else { return }
         let output = session.output
         session.output = ByteBuffer()
         receiver?.loop.outputBuffers.give(output)
-        context.writeAndFlush(wrapOutboundOut(output), promise: promise)
+        context.write(wrapOutboundOut(output), promise: promise)
     }
 
     /// False while any output is waiting to be encrypted.
