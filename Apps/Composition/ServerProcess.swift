@@ -24,10 +24,17 @@ package struct ServerProcess {
     package init(log: ProcessLog, threadCount: Int, credentials: RPCCredentials) {
         myelin_keep_freed_memory()
         DescriptorLimit.raise()
+        Self.growDescriptorTable()
         // Other users of the machine must not be able to read the server's files.
         umask(0o077)
         self.log = log
         group = ShardLoopGroup(count: threadCount, credentials: credentials)
+    }
+
+    /// The kernel doubles the table when it is full, and stops the thread that opens a file for about 10 ms to do so.
+    private static func growDescriptorTable() {
+        let last = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, Int32(min(DescriptorLimit.current, 32_768) - 1))
+        if last >= 0 { close(last) }
     }
 
     private enum Event<Running: Server> {
