@@ -223,7 +223,8 @@ package final class Gathering<Answer> {
         precondition(answers[place] == nil, "answer \(place) came twice")
         answers[place] = answer
         missing -= 1
-        if missing == 0 { continuation(answers.compactMap(\.self)) }
+        // A key path would look up its generic type at each call.
+        if missing == 0 { continuation(answers.compactMap { $0 }) }
     }
 }
 
@@ -316,7 +317,7 @@ extension BrokerShard {
         repeat {
             swap(&dirty, &writing)
             for partition in writing {
-                if partition.log.hasStagedRoll { rolling.append(partition) } else { write(partition) }
+                if partition.inspectLog({ $0.hasStagedRoll }) { rolling.append(partition) } else { write(partition) }
             }
             writing.removeAll(keepingCapacity: true)
             while rollsLeft > 0, let partition = rolling.popFirst() {

@@ -40,7 +40,7 @@ package final class Checkpointer {
     /// Begins a checkpoint if recovery would have too much to scan. Call this whenever records have become durable.
     func consider(_ partition: Partition) {
         if !jobs.isEmpty, let job = jobs[ObjectIdentifier(partition)] { return resume(job) }
-        if partition.log.byteCountBeyondCheckpoint > Self.scanByteCountMax { _ = job(for: partition) }
+        if partition.inspectLog({ $0.byteCountBeyondCheckpoint }) > Self.scanByteCountMax { _ = job(for: partition) }
     }
 
     /// Durably moves the log start to `start`, or to the log's end, and takes the segments before it out of service.

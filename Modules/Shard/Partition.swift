@@ -148,6 +148,12 @@ package final class Partition {
 
     var folder: String { log.folder }
 
+    /// Reads the log in place. Through `log`, a computed property would first copy all of it.
+    @inline(__always)
+    func inspectLog<Value>(_ read: (inout PartitionLog) -> Value) -> Value { read(&log) }
+
+    var journalPosition: Int64? { inspectLog { $0.journalPosition } }
+
     /// With `write.caching`, a synchronize starts once this many bytes are unsynchronized. A larger synchronize would
     /// hold up the other partitions on the disk.
     private static let cachedByteCountMax: Int64 = 16 << 20
@@ -274,6 +280,10 @@ extension Partition {
             }
         }
         noteWritten(fault, at: now)
+        // Only unanswered requests count against the memory for requests.
+        if settings.writeCaching || waitingStart == waiting.count && replicated.isEmpty {
+            log.releaseUnjournaled()
+        }
         if let fault, case .failed = fault { failPending(.storage(fault)) }
         return fault
     }
@@ -365,7 +375,7 @@ extension Partition {
     }
 
     /// Whether some written records are not yet durable and no synchronize is in flight.
-    var needsSynchronize: Bool { !isSynchronizing && log.needsSynchronize }
+    var needsSynchronize: Bool { !isSynchronizing && inspectLog { $0.needsSynchronize } }
 
     func synchronizeCompleted(_ ticket: DiskTicket, fault: DiskFault?) {
         isSynchronizing = false
@@ -418,7 +428,7 @@ extension Partition {
         let stableBefore = lastStableOffset
         highWatermark = reached
         meter?.committed(below: reached)
-        if log.hasUndecidedTransactions { log.settleTransactions(below: reached) }
+        if inspectLog({ $0.hasUndecidedTransactions }) { log.settleTransactions(below: reached) }
         answerWaiting()
         answerEndWaiters()
         wakeWatchers(isStableToo: lastStableOffset > stableBefore)
@@ -426,7 +436,7 @@ extension Partition {
     }
 
     /// The first offset that `read_committed` consumers may not read yet.
-    package var lastStableOffset: Offset { log.lastStableOffset(below: highWatermark) }
+    package var lastStableOffset: Offset { inspectLog { [highWatermark] in $0.lastStableOffset(below: highWatermark) } }
 
     private var accepted: AppendAnswer {
         .accepted(logEnd: log.logEndOffset, durableEnd: safeOffset, logStart: log.logStartOffset)

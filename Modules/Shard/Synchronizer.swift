@@ -92,7 +92,7 @@ final class Synchronizer {
 
     private func begin(_ partition: Partition) {
         guard partition.needsSynchronize, !partition.isQueuedForJournal else { return }
-        guard isJournalOpen, journal?.suits(partition.log, among: waitingCount) == true else {
+        guard isJournalOpen, partition.inspectLog({ journal?.suits($0, among: waitingCount) }) == true else {
             return synchronizeFile(of: partition)
         }
         partition.isQueuedForJournal = true
@@ -211,12 +211,12 @@ final class Synchronizer {
 
     private func add(_ partition: Partition, _ ticket: DiskTicket) -> Bool {
         guard isJournalOpen else { return false }
-        let (disk, before, count) = (shard.disk, partition.log.journalPosition, waitingCount + 1)
+        let (disk, before, count) = (shard.disk, partition.journalPosition, waitingCount + 1)
         let isAdded = start(partition) { log throws(LogFault) in
             try journal?.add(&log, among: count, ticket: ticket, on: disk) == true
         }
         guard isAdded else { return false }
-        if before == nil, let position = partition.log.journalPosition { dependents.append((partition, position)) }
+        if before == nil, let position = partition.journalPosition { dependents.append((partition, position)) }
         return true
     }
 
@@ -232,12 +232,12 @@ final class Synchronizer {
     private func catchUp() {
         for (partition, position) in dependents {
             guard catchUpCount < Self.catchUpCountMax, journal?.isBehind(position) == true else { break }
-            if partition.log.journalPosition == position { synchronizeFile(of: partition, isCatchingUp: true) }
+            if partition.journalPosition == position { synchronizeFile(of: partition, isCatchingUp: true) }
         }
     }
 
     private func releaseJournal() {
-        while let first = dependents.first, first.partition.log.journalPosition != first.position {
+        while let first = dependents.first, first.partition.journalPosition != first.position {
             dependents.removeFirst()
         }
         if let start = dependents.first?.position ?? journal?.position { journal?.release(before: start) }
@@ -261,7 +261,7 @@ final class Synchronizer {
         releaseJournal()
         isJournalEnding = (isJournalBusy || !dependents.isEmpty) && checksLeft > 0 && !shard.isDraining
         guard !isJournalEnding else {
-            for (partition, position) in dependents where partition.log.journalPosition == position {
+            for (partition, position) in dependents where partition.journalPosition == position {
                 synchronizeFile(of: partition)
             }
             shard.schedule(afterMilliseconds: Self.renewalCheckMilliseconds) { [self] in

@@ -116,6 +116,9 @@ public protocol Disk: AnyObject {
     func allocate(_ file: FileID, size: Int64) throws(DiskFault)
     /// Truncates or zero-extends the file to `size` bytes and releases any space reserved beyond that.
     func truncate(_ file: FileID, to size: Int64) throws(DiskFault)
+    /// Like `truncate`, for reserved space that nobody reads. It does not wait for the device, which may be told of
+    /// every freed block. Whatever needs the file's size or changes the file comes after it.
+    func trim(_ file: FileID, to size: Int64) throws(DiskFault)
 
     /// Writes all `pieces` consecutively at `position`, in a single system call where possible.
     ///
@@ -180,6 +183,8 @@ enum DiskBlock {
 }
 
 extension Disk {
+    public func trim(_ file: FileID, to size: Int64) throws(DiskFault) { try truncate(file, to: size) }
+
     public func readJustWritten(_ file: FileID, at position: Int64, count: Int) throws(DiskFault) -> SharedBytes? {
         try readIfCached(file, at: position, count: count)
     }

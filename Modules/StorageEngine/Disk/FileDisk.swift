@@ -15,7 +15,7 @@ public final class FileDisk: Disk {
 
     private let root: OpenFile
     private let engine: any SubmissionEngine
-    /// Removes files on its own thread. Unlinking gibibytes takes milliseconds, and io_uring would use a thread too.
+    /// Removes and trims files on its own thread. Freeing blocks takes milliseconds, and io_uring would use a thread too.
     private let remover: WorkerPool
     /// Synchronizes by path, which takes an open, a sync and a close for each. io_uring would use threads too.
     private let pathWorkers: WorkerPool
@@ -31,6 +31,9 @@ public final class FileDisk: Disk {
 
     /// A read that would take the bytes in flight above this limit fails with EAGAIN, unless it is the only one.
     public static let readByteCountMax = 256 << 20
+
+    /// Linux's `O_NOATIME`, which Glibc's module lacks.
+    private static let noAccessTime: Int32 = 0o1_000_000
 
     init(root: OpenFile, choice: DiskChoice, engine: any SubmissionEngine) {
         self.root = root
@@ -105,17 +108,20 @@ public final class FileDisk: Disk {
         var status = stat()
         guard unsafe fstat(descriptor, &status) == 0 else { throw fault(.open, path) }
         guard status.st_mode & S_IFMT != S_IFDIR else { throw DiskFault(.open, target: path, errno: EISDIR) }
+        // Otherwise a read after a write updates the inode. Only the file's owner may ask for this.
+        _ = fcntl(descriptor, F_SETFL, Self.noAccessTime)
         files[id] = file
         return id
     }
 
     public func close(_ file: FileID) {
-        precondition(files.removeValue(forKey: file) != nil, "file \(file.rawValue) is not open")
-        directFiles[file] = nil
+        // A later trim could cut what is written after the file has been opened again.
+        opened(file).endTrim()
+        (files[file], directFiles[file]) = (nil, nil)
     }
 
     public func size(of file: FileID) throws(DiskFault) -> Int64 {
-        let file = opened(file)
+        let file = try trimmed(file)
         var status = stat()
         guard unsafe fstat(file.descriptor, &status) == 0 else { throw fault(.size, file.path) }
         return Int64(status.st_size)
@@ -137,14 +143,17 @@ public final class FileDisk: Disk {
     }
 
     public func truncate(_ file: FileID, to size: Int64) throws(DiskFault) {
-        let file = opened(file)
-        var result: Int32
-        repeat { result = ftruncate(file.descriptor, off_t(size)) } while result < 0 && errno == EINTR
-        guard result == 0 else { throw fault(.truncate, file.path) }
+        try SystemCalls.truncate(trimmed(file), to: size)
+    }
+
+    public func trim(_ file: FileID, to size: Int64) throws(DiskFault) {
+        let file = try trimmed(file)
+        file.beginTrim(to: size)
+        remover.submit(Submission(ticket: DiskTicket(0), work: .trim(file)))
     }
 
     public func write(_ pieces: [SharedBytes], to file: FileID, at position: Int64) throws(DiskFault) {
-        try SystemCalls.write(pieces, to: opened(file), at: position)
+        try SystemCalls.write(pieces, to: trimmed(file), at: position)
     }
 
     public func read(_ file: FileID, at position: Int64, count: Int) throws(DiskFault) -> SharedBytes {
@@ -175,7 +184,7 @@ public final class FileDisk: Disk {
 
     public func synchronize(_ file: FileID) throws(DiskFault) {
         if synchronizing.contains(file) { try awaitSynchronize(of: file) }
-        try SystemCalls.synchronize(opened(file))
+        try SystemCalls.synchronize(trimmed(file))
     }
 
     /// Waits for the synchronize in flight. The kernel reports a failed write-back only once, so a second, concurrent
@@ -215,7 +224,7 @@ public final class FileDisk: Disk {
     public func submitDurableWrite(
         _ pieces: [SharedBytes], to file: FileID, at position: Int64, ticket: DiskTicket
     ) throws(DiskFault) {
-        let direct = try openedDirectly(opened(file))
+        let direct = try openedDirectly(trimmed(file))
         precondition(synchronizing.insert(file).inserted, "two synchronizes of file \(file.rawValue) in flight")
         let bytes = ReadBuffer.joined(pieces, alignment: DiskBlock.byteCount)
         engine.submit(Submission(ticket: ticket, work: .durableWrite(direct, position: position, bytes: bytes)))
@@ -262,6 +271,8 @@ public final class FileDisk: Disk {
             case .synchronizePaths(_, _, let file): if let file { synchronizing.remove(file.id) }
             case .read(_, _, let buffer): readByteCount -= buffer.count
             case .remove: break
+            // Nobody waits for it. The next operation on the file meets its fault.
+            case .trim: continue
             }
             completions.append(DiskCompletion(ticket: one.submission.ticket, outcome: one.outcome))
         }
@@ -303,6 +314,13 @@ public final class FileDisk: Disk {
     private func opened(_ file: FileID) -> OpenFile {
         guard let found = files[file] else { preconditionFailure("file \(file.rawValue) is not open") }
         return found
+    }
+
+    /// For the operations that a pending trim must come before.
+    private func trimmed(_ id: FileID) throws(DiskFault) -> OpenFile {
+        let file = opened(id)
+        try file.finishTrim()
+        return file
     }
 
     private func fault(_ operation: DiskFault.Operation, _ path: String) -> DiskFault {

@@ -29,6 +29,7 @@ package final class GuardedDisk: Disk {
     package func size(of file: FileID) throws(DiskFault) -> Int64 { try disk.size(of: file) }
     package func allocate(_ file: FileID, size: Int64) throws(DiskFault) { try disk.allocate(file, size: size) }
     package func truncate(_ file: FileID, to size: Int64) throws(DiskFault) { try disk.truncate(file, to: size) }
+    package func trim(_ file: FileID, to size: Int64) throws(DiskFault) { try disk.trim(file, to: size) }
 
     package func write(_ pieces: [SharedBytes], to file: FileID, at position: Int64) throws(DiskFault) {
         try disk.write(pieces, to: file, at: position)

@@ -14,6 +14,9 @@ import Primitives
     /// How long deinit waits for operations that are still in the kernel.
     static let drainMilliseconds: Int64 = 5000
     static let drainStepMilliseconds: Int64 = 100
+    /// The kernel gives a ring four threads for each processor, and serves what blocks in the order of arrival. Syncs
+    /// leave two of them free, or a write of the journal could wait behind hundreds.
+    static let synchronizeCountMax = max(2, 4 * sysconf(Int32(_SC_NPROCESSORS_ONLN)) - 2)
 
     let signal: CompletionSignal
     /// Valid from init to deinit; touched by the disk's one thread only.
@@ -23,6 +26,9 @@ import Primitives
     private var freeSlots: [Int] = []
     private var inFlightCount = 0
     private var backlog = Fifo<Slot>()
+    /// The syncs beyond `synchronizeCountMax`, and the number of the others.
+    private var heldSynchronizes = Fifo<Submission>()
+    private var synchronizeCount = 0
 
     /// A submission and, for a read, the number of bytes read so far.
     private struct Slot {
@@ -48,6 +54,7 @@ import Primitives
 
     deinit {
         backlog.removeAll()
+        heldSynchronizes.removeAll()
         drain()
         unsafe myelin_ring_destroy(ring)
     }
@@ -55,6 +62,10 @@ import Primitives
     var mechanism: String { "io_uring" }
 
     func submit(_ submission: Submission) {
+        if case .synchronize = submission.work {
+            guard synchronizeCount < Self.synchronizeCountMax else { return heldSynchronizes.append(submission) }
+            synchronizeCount += 1
+        }
         let slot = Slot(submission: submission)
         // Operations in the backlog go first.
         guard backlog.isEmpty, queue(slot) else { return backlog.append(slot) }
@@ -73,6 +84,7 @@ import Primitives
             settle(slot, result: completion.result, into: &finished)
         }
         queueBacklog()
+        while synchronizeCount < Self.synchronizeCountMax, let held = heldSynchronizes.popFirst() { submit(held) }
         flush()
     }
 
@@ -124,7 +136,7 @@ import Primitives
             let count = UInt32(min(buffer.count - slot.done, 1 << 30))
             return unsafe myelin_ring_push_read(
                 ring, file.descriptor, buffer.base + slot.done, count, position + Int64(slot.done), token)
-        case .remove, .synchronizePaths:
+        case .remove, .trim, .synchronizePaths:
             preconditionFailure("work on paths was given to the ring, which would need operations for each name")
         }
     }
@@ -168,6 +180,7 @@ import Primitives
         let outcome: DiskCompletion.Outcome
         switch slot.submission.work {
         case .synchronize(let file):
+            synchronizeCount -= 1
             outcome = result < 0 ? .failed(SystemCalls.synchronizeFault(file, errno: -result)) : .synchronized
         case .durableWrite(let file, _, let bytes):
             // A direct write is cut short only when the file cannot grow.
@@ -182,7 +195,7 @@ import Primitives
             return requeue(slot)
         case .read(let file, _, _):
             outcome = .failed(DiskFault(.read, target: file.path, errno: -result))
-        case .remove, .synchronizePaths:
+        case .remove, .trim, .synchronizePaths:
             preconditionFailure("work on paths came back from the ring")
         }
         finished.append(Finished(submission: slot.submission, outcome: outcome))

@@ -13,6 +13,7 @@ struct Submission: Sendable {
         case read(OpenFile, position: Int64, buffer: ReadBuffer)
         /// `root` is the directory that `path` starts from.
         case remove(String, root: OpenFile)
+        case trim(OpenFile)
     }
 
     let ticket: DiskTicket
@@ -22,7 +23,7 @@ struct Submission: Sendable {
         switch work {
         case .synchronize(let file), .durableWrite(let file, _, _): file.id == id
         case .synchronizePaths(_, _, let file): file?.id == id
-        case .read, .remove: false
+        case .read, .remove, .trim: false
         }
     }
 
@@ -44,6 +45,9 @@ struct Submission: Sendable {
                 return .read(try SystemCalls.read(file, at: position, into: buffer))
             case .remove(let path, let root):
                 try SystemCalls.removeTree(path, below: root.descriptor)
+                return .removed
+            case .trim(let file):
+                try file.finishTrim()
                 return .removed
             }
         } catch {

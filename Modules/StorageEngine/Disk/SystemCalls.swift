@@ -65,6 +65,12 @@ enum SystemCalls {
         return buffer.shared(count: done)
     }
 
+    static func truncate(_ file: OpenFile, to size: Int64) throws(DiskFault) {
+        var result: Int32
+        repeat { result = ftruncate(file.descriptor, off_t(size)) } while result < 0 && errno == EINTR
+        guard result == 0 else { throw DiskFault(.truncate, target: file.path, errno: errno) }
+    }
+
     /// A failed synchronize is never repeated, whatever the reason: the kernel may have dropped the bytes.
     static func synchronize(_ file: OpenFile) throws(DiskFault) {
         guard fdatasync(file.descriptor) == 0 else { throw synchronizeFault(file, errno: errno) }

@@ -47,9 +47,9 @@ extension Journal {
             defer { disk.close(file) }
             // After `kill -9` the page cache still has everything, and nothing needs to be written.
             for entry in entries
-            where (try? disk.read(file, at: entry.position, count: entry.bytes.count)) != entry.bytes {
-                try disk.write([entry.bytes], to: file, at: entry.position)
-                restoredByteCount += entry.bytes.count
+            where (try? [disk.read(file, at: entry.position, count: entry.byteCount)]) != entry.pieces {
+                try disk.write(entry.pieces, to: file, at: entry.position)
+                restoredByteCount += entry.byteCount
             }
             try disk.synchronize(file)
         }

@@ -9,7 +9,9 @@ struct JournalEntry: Equatable, Sendable {
     let key: UInt64
     let segment: Offset
     let position: Int64
-    let bytes: SharedBytes
+    let pieces: [SharedBytes]
+
+    var byteCount: Int { pieces.reduce(0) { $0 + $1.count } }
 }
 
 /// The entries of one write of a journal.
@@ -34,14 +36,17 @@ struct JournalRecord {
         writer.writeInteger(entry.key)
         writer.writeInt64(entry.segment.rawValue)
         writer.writeInt64(entry.position)
-        writer.writeInteger(UInt32(entry.bytes.count))
+        writer.writeInteger(UInt32(entry.byteCount))
         writer.writeUInt8(UInt8(entry.folder.utf8.count))
         writer.writeUTF8(entry.folder)
-        for piece in [writer.shared, entry.bytes] {
-            checksum.update(piece)
-            byteCount += piece.count
-            body.append(piece)
-        }
+        add(writer.shared)
+        for piece in entry.pieces { add(piece) }
+    }
+
+    private mutating func add(_ piece: SharedBytes) {
+        checksum.update(piece)
+        byteCount += piece.count
+        body.append(piece)
     }
 
     /// The header and the entries, which share the memory of their batches.
@@ -85,8 +90,8 @@ struct JournalRecord {
             let (segment, position) = (Offset(try reader.readInt64()), try reader.readInt64())
             let count: UInt32 = try reader.readInteger()
             let folder = try reader.readString(count: Int(try reader.readUInt8()))
-            let bytes = try reader.readBytes(count: Int(count))
-            entries.append(JournalEntry(folder: folder, key: key, segment: segment, position: position, bytes: bytes))
+            let pieces = [try reader.readBytes(count: Int(count))]
+            entries.append(JournalEntry(folder: folder, key: key, segment: segment, position: position, pieces: pieces))
         }
         return entries
     }

@@ -28,27 +28,35 @@ extension PartitionLog {
         (journalKey, journalKeyIsDurable) = (key, false)
     }
 
-    /// Takes the unjournaled bytes from the page cache, for the record at `position`.
+    /// Takes the unjournaled bytes from memory, or else from the page cache, for the record at `position`.
     ///
     /// - Returns: Nil, and nothing has begun, if the bytes are not at hand or a name is not durable yet.
     mutating func beginJournaling(at position: Int64, ticket: DiskTicket, on disk: any Disk) -> JournalEntry? {
-        let active = segments.count - 1
+        let (active, segment) = (segments.count - 1, segments[segments.count - 1].baseOffset)
+        defer { unjournaled.removeAll() }
         guard let key = journalKey, let range = unjournaledRange, let file = segments[active].file,
             journalKeyIsDurable, segments[active].nameIsDurable,
-            let bytes = try? disk.readJustWritten(file, at: range.lowerBound, count: range.count),
-            bytes.count == range.count
+            let pieces = unjournaled.pieces(at: range, of: segment) ?? Self.cached(range, of: file, on: disk)
         else { return nil }
         journalStart = journalPosition ?? position
-        let segment = segments[active].baseOffset
         synchronizing = Synchronizing(
             ticket: ticket, segment: segment, byteCount: range.upperBound, offset: writtenOffset, isJournaled: true)
-        return JournalEntry(folder: folder, key: key, segment: segment, position: range.lowerBound, bytes: bytes)
+        return JournalEntry(folder: folder, key: key, segment: segment, position: range.lowerBound, pieces: pieces)
     }
+
+    private static func cached(_ range: Range<Int64>, of file: FileID, on disk: any Disk) -> [SharedBytes]? {
+        guard let bytes = try? disk.readJustWritten(file, at: range.lowerBound, count: range.count) else { return nil }
+        return bytes.count == range.count ? [bytes] : nil
+    }
+
+    /// Lets go of the memory of the latest writes. Call this when no request waits for them to become durable.
+    package mutating func releaseUnjournaled() { unjournaled.removeAll() }
 
     /// Voids all entries of this log, after making its files durable. Call this before stored bytes change or move, or
     /// a replay would bring the old ones back.
     mutating func leaveJournal(on disk: any Disk) throws(LogFault) {
         guard let key = journalKey else { return }
+        unjournaled.removeAll()
         try synchronizeWritten(on: disk)
         do throws(DiskFault) {
             let file = path(LogFiles.name(ofKey: key))

@@ -229,7 +229,7 @@ extension PartitionLog {
         if mustCut { try cutBack(on: disk) }
         let end = staging.entries[range].reduce(start) { $0 + Int64($1.header.totalByteCount) }
         try reserve(upTo: end, on: disk)
-        collectPieces(range, upTo: end)
+        let batchPieceCount = collectPieces(range, upTo: end)
         do throws(DiskFault) {
             try disk.write(staging.pieces, to: file, at: start)
         } catch {
@@ -237,9 +237,12 @@ extension PartitionLog {
             throw error
         }
         for index in range { commit(staging.entries[index]) }
+        guard journalKey != nil else { return }
+        unjournaled.note(staging.pieces[..<batchPieceCount], at: start..<end, of: segments[active].baseOffset)
     }
 
-    private mutating func collectPieces(_ range: Range<Int>, upTo end: Int64) {
+    /// - Returns: How many of the pieces are of batches. A durability mark may follow them.
+    private mutating func collectPieces(_ range: Range<Int>, upTo end: Int64) -> Int {
         staging.pieces.removeAll(keepingCapacity: true)
         let markStart = staging.stamps.count
         writeMark(of: staging.entries[range.upperBound - 1].header, endingAt: end)
@@ -251,9 +254,11 @@ extension PartitionLog {
             }
             if !entry.body.isEmpty { staging.pieces.append(entry.body) }
         }
+        let batchPieceCount = staging.pieces.count
         if stamps.count > markStart {
             staging.pieces.append(stamps.slice(from: markStart, count: stamps.count - markStart))
         }
+        return batchPieceCount
     }
 
     /// Omits the mark if no space is reserved for it, which happens at the end of a full segment and on a full disk.
@@ -336,7 +341,7 @@ extension PartitionLog {
         try LogFiles.overwrite(path(fresh, LogFiles.snapshot), with: snapshot, on: disk)
         try storeIndex(ofSegment: old, on: disk)
         if segments[old].reservedByteCount > segments[old].byteCount {
-            try disk.truncate(oldFile, to: segments[old].byteCount)
+            try disk.trim(oldFile, to: segments[old].byteCount)
             segments[old].reservedByteCount = segments[old].byteCount
         }
         let file = try disk.open(path(fresh, LogFiles.log), .createOrOpen)

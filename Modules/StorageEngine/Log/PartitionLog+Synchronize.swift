@@ -23,6 +23,7 @@ extension PartitionLog {
         let number = firstUnsettled
         guard case .open = state, synchronizing == nil, !segments[number].isDurable else { return false }
         guard let file = segments[number].file else { preconditionFailure("a segment with unsynced bytes has no file") }
+        if number == segments.count - 1 { unjournaled.removeAll() }
         let hasNewNames = !segments[number].nameIsDurable || journalKey != nil && !journalKeyIsDurable
         synchronizing = Synchronizing(
             ticket: ticket, segment: segments[number].baseOffset, byteCount: segments[number].byteCount,
@@ -131,5 +132,6 @@ extension PartitionLog {
             throw .failed(error)
         }
         durableOffset = writtenOffset
+        unjournaled.removeAll()
     }
 }

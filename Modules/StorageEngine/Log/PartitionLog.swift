@@ -63,6 +63,7 @@ public struct PartitionLog: Sendable {
     var journalKeyIsDurable = false
     /// See `journalPosition`.
     var journalStart: Int64 = 0
+    var unjournaled = UnjournaledBytes()
     /// Whether the folder's name and its topic id are on stable storage. No record is durable before they are.
     var folderIsDurable = false
     /// The size of the latest space reservation. It grows while the partition is busy.

@@ -72,6 +72,49 @@ struct FileDiskTests {
         #expect(try disk.readJustWritten(file, at: 2, count: 3) == SharedBytes("234"))
     }
 
+    @Test("trim in the background, and never cut what is written later", arguments: [DiskKind.ring, .threads])
+    func trims(kind: DiskKind) throws {
+        try kind.withDisk { disk in
+            for number in 0..<60 {
+                var file = try disk.open("f\(number)", .createNew)
+                try disk.allocate(file, size: 1 << 20)
+                try disk.writeText("kept", to: file)
+                try disk.trim(file, to: 4)
+                if number % 3 == 0 { #expect(try disk.size(of: file) == 4) }
+                if number % 3 == 1 {
+                    disk.close(file)
+                    file = try disk.open("f\(number)", .readWrite)
+                }
+                try disk.write([SharedBytes(" too")], to: file, at: 4)
+                disk.close(file)
+            }
+            // The same thread removes, so all trims have had their turn afterwards.
+            try disk.createDirectory("last")
+            disk.submitRemove("last", ticket: DiskTicket(1))
+            #expect(Array(disk.completions(1).keys) == [1])
+            for number in 0..<60 {
+                let file = try disk.open("f\(number)", .read)
+                #expect(try disk.read(file, at: 0, count: 100) == SharedBytes("kept too"))
+                disk.close(file)
+            }
+        }
+    }
+
+    @Test("finish more syncs than they run at once", arguments: [DiskKind.ring, .threads])
+    func manySynchronizes(kind: DiskKind) throws {
+        try kind.withDisk { disk in
+            let count = 4 * ProcessInfo.processInfo.processorCount + 20
+            let files = try (0..<count).map { try disk.open("f\($0)", .createNew) }
+            for (number, file) in files.enumerated() {
+                try disk.writeText("text", to: file)
+                disk.submitSynchronize(file, ticket: DiskTicket(UInt64(number)))
+            }
+            // This waits for a sync that the kernel has not been given yet.
+            try disk.synchronize(files[count - 1])
+            #expect(disk.completions(count).values.count { $0.isSynchronized } == count)
+        }
+    }
+
     @Test("read what the page cache lost", arguments: [DiskKind.ring, .threads])
     func readsCold(kind: DiskKind) throws {
         try kind.withDisk { disk in

@@ -50,6 +50,22 @@ struct JournalTests {
         #expect(try !next.disk.list("orders-0").contains { $0.hasSuffix(".key") })
     }
 
+    @Test("takes its bytes from the requests, and from the file once they are released", arguments: [0, 1, 2])
+    func source(releasedCount: Int) throws {
+        var fixture = try started()
+        let readCount = fixture.disk.operationCounts[.read, default: 0]
+        for (number, value) in ["second", "third"].enumerated() {
+            try fixture.write(value, to: 0)
+            if number < releasedCount { fixture.logs[0].releaseUnjournaled() }
+        }
+        try fixture.endRound()
+        #expect(fixture.disk.operationCounts[.read, default: 0] - readCount == min(releasedCount, 1))
+        #expect(fixture.journaledCount == 4)
+        var next = try afterWorstPowerCut(fixture)
+        try next.open()
+        #expect(try next.values(of: 0) == ["key", "first", "second", "third"])
+    }
+
     @Test("grows in steps of 256 KiB, whose zeros cover no record")
     func growth() throws {
         var fixture = JournalFixture(logCount: 3, journalByteCount: 2 << 20, on: SimulatedDisk(seed: 1, records: true))

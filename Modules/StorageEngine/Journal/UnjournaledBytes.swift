@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+
+/// The latest writes of a log, still in the memory of their requests, so that the journal need not read them back.
+struct UnjournaledBytes: Sendable {
+    private var segment = Offset.zero
+    private var range: Range<Int64> = 0..<0
+    private var pieces: [SharedBytes] = []
+
+    /// Notes a write. It keeps no more than one entry of the journal can hold.
+    mutating func note(_ written: ArraySlice<SharedBytes>, at place: Range<Int64>, of segment: Offset) {
+        if pieces.isEmpty || segment != self.segment || place.lowerBound != range.upperBound {
+            removeAll()
+            (self.segment, range) = (segment, place.lowerBound..<place.lowerBound)
+        }
+        guard place.upperBound - range.lowerBound <= Journal.crowdedEntryByteCountMax else { return removeAll() }
+        pieces += written
+        range = range.lowerBound..<place.upperBound
+    }
+
+    /// The bytes at `place`, if exactly those are kept.
+    func pieces(at place: Range<Int64>, of segment: Offset) -> [SharedBytes]? {
+        !pieces.isEmpty && segment == self.segment && place == range ? pieces : nil
+    }
+
+    mutating func removeAll() { if !pieces.isEmpty { pieces = [] } }
+}
