@@ -22,8 +22,8 @@ package struct TenancyStore: Sendable {
 
     package init(table: Table) { (self.table, monitor) = (table, HealthMonitor(environment: "")) }
 
-    /// Begins to follow the table in the environment's cluster, which need not answer yet. If it does, this returns with
-    /// the changes that other portals have made while this one was down.
+    /// Begins to follow the table in the environment's cluster, which need not answer yet. If it does, this returns
+    /// with the changes that other portals have made while this one was down.
     package init(_ settings: TableSettings, in environment: ClusterEnvironment, logger: Logger) async throws {
         table = try Table(
             settings, client: environment.client, admin: environment.admin,
@@ -62,7 +62,7 @@ package struct TenancyStore: Sendable {
     /// Waits until reads see every change that any portal has made so far.
     func catchUp() async throws { try await table.catchUp() }
 
-    /// Like `catchUp`, but leaves the rows as they are if the cluster is in trouble. `trouble` and `change` report that.
+    /// Like `catchUp`, but gives up if the cluster is in trouble, which `trouble` and `change` report.
     fileprivate func catchUpIfPossible() async {
         try? await monitor.untilObstacle { [table] in try await table.catchUp() }
     }

@@ -15,7 +15,7 @@ public final class FileDisk: Disk {
 
     private let root: OpenFile
     private let engine: any SubmissionEngine
-    /// Removes and trims files on its own thread. Freeing blocks takes milliseconds, and io_uring would use a thread too.
+    /// Removes and trims files on its own thread, as io_uring would. Freeing blocks takes milliseconds.
     private let remover: WorkerPool
     /// Synchronizes by path, which takes an open, a sync and a close for each. io_uring would use threads too.
     private let pathWorkers: WorkerPool
