@@ -299,7 +299,6 @@ def test_a_chain_of_mirrors_erases_and_a_paused_link_holds_the_certificate_back(
     assert "has taken over" in certified(last, erase(last, f"west.{topic}", b"other-3"))["certificate"]
 
 
-@pytest.mark.long
 def test_after_a_failback_a_repeated_order_reaches_the_former_source_and_its_saved_tail(own_site, topic, canary):
     old, new = own_site("eu-west"), own_site("eu-north")
     links.create(old, topic, 1, BY_KEY)

@@ -16,7 +16,7 @@ extension AdminService {
     package static let methodsOfLinks: [MethodID] = [
         Admin.copyAnnounce.id, Admin.successionList.id, Admin.linkSupersede.id, Admin.linkFailback.id,
         Admin.quotaList.id, Admin.userExport.id,
-        Admin.registry.id, Admin.erasureOrders.id, Admin.erasureConfirm.id,
+        Admin.registry.id, Admin.erasureList.id, Admin.erasureOrders.id, Admin.erasureConfirm.id,
     ]
 
     /// The client of the link's source. Ask for it anew for each piece of work, so that a changed link or properties
