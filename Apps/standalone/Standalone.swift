@@ -75,6 +75,12 @@ struct Standalone: AsyncParsableCommand {
         let hasPortalPort = configuration.isGiven("myelin.portal.port")
         let log = ProcessLog(settings)
         try await BrokerServer.run(settings: settings, dataDirectory: folder.path, log: log) { [login] rpc in
+            guard settings[.rpcEncryption] != .required else {
+                log.logger.warning(
+                    "the node serves without its portal: with myelin.rpc.tls 'required', run myelin-portal with a certificate of its own"
+                )
+                return nil
+            }
             let portal = try PortalSettings(settings, cluster: "\(rpc)", dataDirectory: folder.path + "/portal")
             do {
                 try login?.save(log)

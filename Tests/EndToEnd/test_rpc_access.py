@@ -64,6 +64,10 @@ def refusal(node, environment, *arguments):
     return result.stderr
 
 
+def test_a_node_that_requires_certificates_says_why_it_has_no_portal(secure_node):
+    assert secure_node.says("serves without its portal: with myelin.rpc.tls 'required', run myelin-portal")
+
+
 def test_a_certificate_and_a_password_let_in(secure_node, certificates):
     ann = as_user(certificates, "ann", "secret")
     secure_node.myelin("topic", "create", "orders", environment=ann)
