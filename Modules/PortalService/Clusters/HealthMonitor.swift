@@ -27,9 +27,7 @@ final class HealthMonitor: Sendable {
     /// Runs `work`, unless or until the cluster is known to take no writes.
     func untilObstacle(_ work: @escaping @Sendable () async throws -> Void) async throws {
         guard writeObstacle == nil else { return }
-        try await firstToEnd(work) { [self] in
-            while writeObstacle == nil { try await Task.sleep(for: Self.pause) }
-        }
+        try await firstToEnd(work) { [self] in _ = try await awaitObstacle() }
     }
 
     /// Runs `write`, but waits only a few seconds for a cluster that is known to take no writes.
@@ -45,10 +43,14 @@ final class HealthMonitor: Sendable {
         }
         return try await firstToEnd(write) { [self] in
             try await Task.sleep(for: Self.patience)
-            while true {
-                if let writeObstacle { throw ClusterTrouble.interrupted(environment: name, because: writeObstacle) }
-                try await Task.sleep(for: Self.pause)
-            }
+            throw ClusterTrouble.interrupted(environment: name, because: try await awaitObstacle())
+        }
+    }
+
+    private func awaitObstacle() async throws -> String {
+        while true {
+            if let writeObstacle { return writeObstacle }
+            try await Task.sleep(for: Self.pause)
         }
     }
 }

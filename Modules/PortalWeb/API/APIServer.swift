@@ -71,7 +71,7 @@ struct APIServer: Sendable {
     private func caller(_ request: Request) async throws -> Caller {
         if request.headers[.authorization] == nil, let session = try await identity.signedIn(request) {
             let token = HTTPField.Name("x-csrf-token").flatMap { request.headers[$0] }
-            if [.get, .head].contains(request.method) || identity.isGenuine(request, csrfToken: token, in: session) {
+            if request.isSafe || identity.isGenuine(request, csrfToken: token, in: session) {
                 return Caller(account: session.account, isReadOnly: false)
             }
         }

@@ -79,6 +79,9 @@ enum PageAnswer: Sendable {
 struct StaleForm: Error {}
 
 extension Request {
+    /// Whether the method is one that changes nothing.
+    var isSafe: Bool { method == .get || method == .head }
+
     func form() async throws -> FormValues { FormValues(try await formText()) }
 
     /// The listener has bounded the body.

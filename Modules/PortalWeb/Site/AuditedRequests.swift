@@ -76,7 +76,7 @@ struct AuditedRequests: RouterMiddleware {
         if facts.isSignIn { return status < 400 ? .done : .failed }
         if [401, 403, 429].contains(status) { return .denied }
         if tool != nil { return status < 400 ? .done : .failed }
-        if [.get, .head].contains(request.method) { return nil }
+        if request.isSafe { return nil }
         if case .forbidden? = facts.refusal { return .denied }
         if status >= 400 { return facts.isDryRun ? nil : .failed }
         if !facts.rows.isEmpty { return facts.refusal == nil ? .done : .failed }
