@@ -72,6 +72,7 @@ package final class KafkaConnection: FrameHandler {
     let listener: KafkaListener?
     var decisions = AccessDecisions()
     var shareSessions: [OpenShareSession.Name: OpenShareSession] = [:]
+    var pausedFetch = PausedFetch()
     /// Both kinds of routes are valid while `routeGeneration` is that of the `KafkaService`.
     var routes: [ProduceRoute] = []
     var topicRoutes = TopicRoutes()
@@ -155,6 +156,7 @@ package final class KafkaConnection: FrameHandler {
         slots = []
         unansweredByteCount = 0
         inTurn = [:]
+        pausedFetch.end()
         for session in shareSessions.values.sorted(by: { $0.state.id < $1.state.id }) { shard.close(session, on: self) }
         shard.kafka.loggedInConnections[ObjectIdentifier(self)] = nil
         if let loginTimer { shard.cancel(loginTimer) }

@@ -5,7 +5,7 @@ internal import Metadata
 package import Primitives
 
 /// A partition that a request names, as the metadata image knows it.
-package enum ResolvedPartition: Sendable {
+package enum ResolvedPartition: Sendable, Equatable {
     case known(PartitionID)
     case unknownPartition
     case unknownTopicID

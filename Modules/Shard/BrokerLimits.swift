@@ -21,14 +21,19 @@ package struct BrokerLimits: Sendable {
     package var connectionRequestByteCountMax = 16 << 20
     /// A connection that was paused because of its output reads again below this.
     package var resumeOutputByteCount = 1 << 20
-    /// The most partitions that begin a segment in one round of a shard. Each takes as long as dozens of appends.
+    /// The most partitions that begin a segment before the shard pauses them. Each takes as long as dozens of appends.
     package var rollCountMax = 4
+    /// Whether a blocking synchronize on the shard's loop traps.
+    package var guardsLoop = false
     /// `replica.lag.time.max.ms`.
     var replicaLagMilliseconds: Int64 = 5_000
     /// The interval between retention checks.
     var retentionCheckMilliseconds: Int64 = 300_000
 
     package init(_ settings: BrokerSettings) {
+        #if DEBUG
+            guardsLoop = true
+        #endif
         fetchByteCountMax = settings[.fetchBytesMax]
         telemetryByteCountMax = settings[.telemetryBytesMax]
         connectionRequestByteCountMax = settings[.connectionRequestBytesMax]

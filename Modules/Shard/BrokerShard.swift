@@ -18,7 +18,7 @@ package final class BrokerShard {
     @usableFromInline package let index: Int
     package let node: BrokerIdentity
     package let limits: BrokerLimits
-    /// In a debug build, a blocking synchronize on this disk traps.
+    /// With `BrokerLimits.guardsLoop`, a blocking synchronize on this disk traps.
     package let disk: any Disk
     /// The same disk, for the rare work that does wait for it. docs/internals/recovery.md lists it.
     package let blockingDisk: any Disk
@@ -84,8 +84,7 @@ package final class BrokerShard {
     private var dirty: [Partition] = []
     /// A spare buffer that is swapped with `dirty`, so that a round does not allocate.
     private var writing: [Partition] = []
-    /// The partitions whose staged appends begin a segment. A round writes only a few of them.
-    private(set) var rolling = Deque<Partition>()
+    private(set) var rolls = RollQueue()
     /// See `roundTime`.
     private var knownTime: (now: Instant, wall: Timestamp)?
     /// The topics deleted since the start. Producers may mistake a new topic of the same name for the old one.
@@ -112,11 +111,7 @@ package final class BrokerShard {
         self.index = index
         self.node = node
         self.limits = limits
-        #if DEBUG
-            self.disk = GuardedDisk(disk)
-        #else
-            self.disk = disk
-        #endif
+        self.disk = limits.guardsLoop ? GuardedDisk(disk) : disk
         blockingDisk = disk
         self.driver = driver
         self.entropy = entropy
@@ -256,16 +251,15 @@ extension BrokerShard {
     /// then flushes each connection that has output, once.
     package func endRound() {
         duties?.turnController(on: self)
-        var rollsLeft = limits.rollCountMax
         repeat {
-            writeDirtyPartitions(rollsLeft: &rollsLeft)
+            writeDirtyPartitions()
             replicator.endRound()
             // A response may let its connection go on to a request that stages or wakes more.
             while let watch = wokenWatches.popLast() { watch.read() }
             checkpointer.endRound()
             synchronizer.endRound()
         } while !dirty.isEmpty || !wokenWatches.isEmpty
-        if !rolling.isEmpty { driver.wake(at: now.advanced(byMilliseconds: 1)) }
+        if !rolls.isEmpty { driver.wake(at: rolls.pauseEnd) }
         disk.flushSubmissions()
         for target in outboxes.indices where outboxes[target].isUrgent {
             driver.post(outboxes[target].take(), to: target)
@@ -296,7 +290,7 @@ extension BrokerShard {
         (diskWaiters, producerIDWaiters) = ([:], [])
         outboxes = Array(repeating: Outbox(), count: node.shardCount)
         (partitions, groups, transactions, lossLedgers) = ([:], [:], [:], [:])
-        (dirty, rolling, wokenWatches, awaited) = ([], [], [], [])
+        (dirty, rolls, wokenWatches, awaited) = ([], RollQueue(), [], [])
         synchronizer.abandon()
         checkpointer.abandon()
         queues.abandon()
@@ -312,17 +306,17 @@ extension BrokerShard {
         repairer.reader = nil
     }
 
-    private func writeDirtyPartitions(rollsLeft: inout Int) {
+    private func writeDirtyPartitions() {
         // A reply may stage more appends, as a group coordinator's does. The next pass writes those.
         repeat {
             swap(&dirty, &writing)
             for partition in writing {
-                if partition.inspectLog({ $0.hasStagedRoll }) { rolling.append(partition) } else { write(partition) }
+                if partition.inspectLog({ $0.hasStagedRoll }) { rolls.append(partition) } else { write(partition) }
             }
             writing.removeAll(keepingCapacity: true)
-            while rollsLeft > 0, let partition = rolling.popFirst() {
-                rollsLeft -= 1
+            while !rolls.isEmpty, let partition = rolls.next(among: limits.rollCountMax, at: now) {
                 write(partition)
+                rolls.written(at: now)
             }
         } while !dirty.isEmpty
     }

@@ -5,12 +5,13 @@ package import Primitives
 /// The part of a long poll that runs on one shard. It reads that shard's partitions and reports the result. If that is
 /// too little for a response, it reads and reports again whenever one of them moves.
 ///
-/// So a record costs a waiting consumer one message between shards, and the other shards' results stay valid.
+/// So a record costs a waiting consumer one message between shards, and the other shards' results stay valid. A watch
+/// whose consumer has caught up goes on for the fetch that should come next, which then costs no message.
 package final class FetchWatch {
     package typealias Outcome = Result<PartitionRead, ReadFailure>
 
     package struct Terms: Sendable {
-        package let asked: [(address: ResolvedPartition, target: FetchTarget)]
+        package private(set) var asked: [(address: ResolvedPartition, target: FetchTarget)]
         let reader: RecordReader
         let byteCountMin: Int
         let byteCountMax: Int
@@ -24,6 +25,29 @@ package final class FetchWatch {
             (self.asked, self.reader, self.rate) = (asked, reader, rate)
             (self.byteCountMin, self.byteCountMax) = (byteCountMin, byteCountMax)
         }
+
+        /// Whether a watch with these terms can serve a fetch with the `next` ones. Not every change of a partition
+        /// wakes a watch, so its reports are trusted only until its own deadline.
+        ///
+        /// - Returns: The place in `next` of this watch's first partition, or nil if it cannot. Clients rotate their
+        ///   partitions from fetch to fetch.
+        package func rotation(toServe next: Terms, at now: Instant) -> Int? {
+            var reader = next.reader
+            reader.deadline = self.reader.deadline
+            guard now < min(reader.deadline, next.reader.deadline), reader == self.reader, byteCountMin == 1,
+                (byteCountMin, byteCountMax, asked.count) == (next.byteCountMin, next.byteCountMax, next.asked.count),
+                let first = next.asked.firstIndex(where: { $0.address == asked[0].address })
+            else { return nil }
+            return asked.indices.allSatisfy { asked[$0] == next.asked[(first + $0) % asked.count] } ? first : nil
+        }
+
+        /// Moves each fetch offset past the records that `outcomes` has for it.
+        package mutating func advance(past outcomes: [Outcome]) {
+            for (place, outcome) in outcomes.enumerated() {
+                guard case .success(let read) = outcome, read.records.byteCount > 0 else { continue }
+                asked[place].target.fetchOffset = read.nextOffset
+            }
+        }
     }
 
     package struct Report: Sendable {
@@ -33,10 +57,23 @@ package final class FetchWatch {
         package let isFinal: Bool
         /// The id for `BrokerShard.unwatch`, while more reports may follow.
         package let watch: UInt64?
+
+        /// What a consumer that has these records would be told if it fetched again at once.
+        package var delivered: Report {
+            let rest = outcomes.map { outcome in
+                outcome.map {
+                    PartitionRead(
+                        highWatermark: $0.highWatermark, lastStableOffset: $0.lastStableOffset,
+                        logStartOffset: $0.logStartOffset)
+                }
+            }
+            return Report(outcomes: rest, isFinal: false, watch: watch)
+        }
     }
 
     private let shard: BrokerShard
-    private let terms: Terms
+    private var terms: Terms
+    private let demand: FetchDemand
     private let report: (Report) -> Void
     private var watch: UInt64?
     /// Whether a read is scheduled or in progress.
@@ -44,13 +81,12 @@ package final class FetchWatch {
     private var mustReadAgain = false
     private var isOver = false
 
-    package init(on shard: BrokerShard, _ terms: Terms, report: @escaping (Report) -> Void) {
-        self.shard = shard
-        self.terms = terms
-        self.report = report
+    package init(on shard: BrokerShard, _ terms: Terms, demand: FetchDemand, report: @escaping (Report) -> Void) {
+        (self.shard, self.terms, self.demand, self.report) = (shard, terms, demand, report)
     }
 
     package func read() {
+        guard !demand.lapseIfPaused() else { return end() }
         (isBusy, mustReadAgain) = (true, false)
         shard.charging(terms.rate) {
             shard.readAll(terms.asked, for: terms.reader, byteCountMax: terms.byteCountMax) { [self] in decide($0) }
@@ -59,18 +95,31 @@ package final class FetchWatch {
 
     private func decide(_ outcomes: [Outcome]) {
         isBusy = false
-        let isFinal =
-            shard.isDraining || shard.now >= terms.reader.deadline || outcomes.contains(where: \.endsLongPoll)
-            || outcomes.reduce(0) { $0 + $1.recordByteCount } >= terms.byteCountMin
+        let mustEnd = shard.isDraining || shard.now >= terms.reader.deadline || outcomes.contains(where: \.endsLongPoll)
+        let isFinal = mustEnd || outcomes.reduce(0) { $0 + $1.recordByteCount } >= terms.byteCountMin
         if isFinal {
-            isOver = true
-            if let watch = watch.take() { shard.unwatch(watch, terms.asked.compactMap(\.address.id)) }
+            terms.advance(past: outcomes)
+            if mustEnd || mustReadAgain || !hasCaughtUp(outcomes) { end() } else { demand.pause() }
         } else if watch == nil {
             begin(after: outcomes)
         } else if mustReadAgain {
             wake()
         }
         report(Report(outcomes: outcomes, isFinal: isFinal, watch: watch))
+    }
+
+    /// Whether nothing is left to read at the offsets of `terms`.
+    private func hasCaughtUp(_ outcomes: [Outcome]) -> Bool {
+        zip(terms.asked, outcomes).allSatisfy { asked, outcome in
+            guard case .success(let read) = outcome else { return false }
+            let end = terms.reader.readsCommitted ? read.lastStableOffset : read.highWatermark
+            return asked.target.fetchOffset >= end
+        }
+    }
+
+    private func end() {
+        isOver = true
+        if let watch = watch.take() { shard.unwatch(watch, terms.asked.compactMap(\.address.id)) }
     }
 
     private func begin(after outcomes: [Outcome]) {

@@ -10,7 +10,7 @@ extension BrokerShard {
     ///
     /// - Parameter thoroughly: See `PartitionLog.checkInvariants`.
     package func checkInvariants(thoroughly: Bool) {
-        for partition in partitions.values where !rolling.contains(where: { $0 === partition }) {
+        for partition in partitions.values where !rolls.contains(partition) {
             partition.checkInvariants(thoroughly: thoroughly)
         }
         synchronizer.checkInvariants()

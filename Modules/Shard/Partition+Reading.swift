@@ -52,14 +52,14 @@ package struct PartitionRead: Sendable {
 }
 
 /// The properties of a reader that decide which replica serves it and how far it may read.
-package struct RecordReader: Sendable {
+package struct RecordReader: Sendable, Equatable {
     let mayReadFollower: Bool
     /// Whether the reader stops at the last stable offset and needs the aborted transactions (`read_committed`).
     let readsCommitted: Bool
     /// The client's rack, if it sent one.
     let rack: String?
     /// How long the reader waits for a busy disk. After that it gets an empty result.
-    let deadline: Instant
+    var deadline: Instant
     /// Whether the reader looks into the batches, so that a range of a file will not do.
     var needsBytes = false
 
@@ -122,6 +122,7 @@ extension BrokerShard {
         }
         if let replica = nearerReplica(of: partition, holding: target.fetchOffset, to: reader) {
             read.preferredReplica = replica
+            replicator.hasFollowerReaders = true
             return reply(.success(read))
         }
         // A follower learns of commits after the leader, so an offset that it has above its high watermark is not an
@@ -138,6 +139,10 @@ extension BrokerShard {
             if target.fetchOffset >= partition.log.logStartOffset {
                 tierReader.leave(at: target.fetchOffset, of: partition.id)
             }
+        }
+        // A consumer that waits has read to the end of most of its partitions.
+        if target.fetchOffset == read.highWatermark, partition.inspectLog({ $0.isReadable(at: target.fetchOffset) }) {
+            return reply(.success(read))
         }
         var request = LocatedRead(
             partition: partition, target: target, reader: reader, byteCountMax: byteCountMax, minOneBatch: minOneBatch,

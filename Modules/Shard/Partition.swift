@@ -109,6 +109,8 @@ package final class Partition {
     /// Present from the first batch that was checked against a schema.
     var schemaChecks: SchemaChecks?
     private var isSynchronizing = false
+    /// Whether the file is being synchronized to free the journal.
+    var isCatchingUp = false
     /// Whether the shard has scheduled a lazy synchronize for this partition.
     var isSweepDue = false
     /// Whether this partition waits for the next write of the shard's journal.

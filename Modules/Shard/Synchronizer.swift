@@ -17,7 +17,7 @@ final class Synchronizer {
     /// How long the journal is not used after one of its writes has failed.
     private static let pauseMilliseconds: Int64 = 60_000
 
-    /// How many files catch up with the journal at once. All of them together would hold up the journal's own writes.
+    /// How many idle files catch up with the journal at once. All of them together would hold up its own writes.
     private static let catchUpCountMax = 8
 
     /// How often, and how long, `renewJournal` looks whether the files have become durable.
@@ -124,18 +124,36 @@ final class Synchronizer {
 
     // MARK: Files
 
-    private func synchronizeFile(of partition: Partition, isCatchingUp: Bool = false) {
+    private func synchronizeFile(of partition: Partition) {
         let ticket = shard.nextTicket()
         let disk = shard.disk
         guard start(partition, { $0.beginSynchronize(on: disk, ticket: ticket) }) else { return }
-        if isCatchingUp { catchUpCount += 1 }
         awaitDisk(ticket) { [self] fault in
-            if isCatchingUp { catchUpCount -= 1 }
             finish(partition, ticket, fault)
-            if let fault { note(fault, of: partition) }
-            releaseJournal()
-            if fault == nil { catchUp() }
+            fileSynchronized(of: partition, fault)
         }
+    }
+
+    /// Synchronizes a file whose bytes are in the journal. The partition goes on using the journal meanwhile.
+    private func catchUp(_ partition: Partition) {
+        guard !partition.isCatchingUp else { return }
+        let ticket = shard.nextTicket()
+        guard partition.withLog({ $0.beginCatchUp(on: shard.disk, ticket: ticket) }) else { return }
+        catchUpCount += 1
+        partition.isCatchingUp = true
+        awaitDisk(ticket) { [self] fault in
+            catchUpCount -= 1
+            partition.isCatchingUp = false
+            partition.withLog { $0.synchronizeCompleted(ticket, fault: fault) }
+            reconsider(partition, after: fault)
+            fileSynchronized(of: partition, fault)
+        }
+    }
+
+    private func fileSynchronized(of partition: Partition, _ fault: DiskFault?) {
+        if let fault { note(fault, of: partition) }
+        releaseJournal()
+        if fault == nil { catchUpOldest() }
     }
 
     private func note(_ fault: DiskFault, of partition: Partition) {
@@ -179,6 +197,10 @@ final class Synchronizer {
         precondition(!partition.needsSynchronize, "\(partition.folder) did not wait for ticket \(ticket)")
         busyCount -= 1
         partition.synchronizeCompleted(ticket, fault: fault)
+        reconsider(partition, after: fault)
+    }
+
+    private func reconsider(_ partition: Partition, after fault: DiskFault?) {
         // Descriptors that are missing now would be missing in an immediate second attempt too.
         if fault?.operation == .open { sweepLater(partition) } else { consider(partition) }
         shard.checkpointer.consider(partition)
@@ -216,7 +238,10 @@ final class Synchronizer {
             try journal?.add(&log, among: count, ticket: ticket, on: disk) == true
         }
         guard isAdded else { return false }
-        if before == nil, let position = partition.journalPosition { dependents.append((partition, position)) }
+        // After a catch-up, the log relies on the first entry that was added meanwhile.
+        if before == nil || partition.isCatchingUp, let position = journal?.position {
+            dependents.append((partition, position))
+        }
         return true
     }
 
@@ -224,15 +249,16 @@ final class Synchronizer {
         isJournalBusy = false
         if let fault { pauseJournal(after: fault) } else { shard.metrics.journalWriteCount += 1 }
         for partition in members { finish(partition, ticket, fault) }
+        for partition in members where partition.inspectLog({ journal?.isBehind($0) }) == true { catchUp(partition) }
         releaseJournal()
-        catchUp()
+        catchUpOldest()
     }
 
     /// Synchronizes the files that keep the oldest part of the ring in use.
-    private func catchUp() {
+    private func catchUpOldest() {
         for (partition, position) in dependents {
             guard catchUpCount < Self.catchUpCountMax, journal?.isBehind(position) == true else { break }
-            if partition.journalPosition == position { synchronizeFile(of: partition, isCatchingUp: true) }
+            if partition.journalPosition == position { catchUp(partition) }
         }
     }
 
@@ -262,7 +288,7 @@ final class Synchronizer {
         isJournalEnding = (isJournalBusy || !dependents.isEmpty) && checksLeft > 0 && !shard.isDraining
         guard !isJournalEnding else {
             for (partition, position) in dependents where partition.journalPosition == position {
-                synchronizeFile(of: partition)
+                catchUp(partition)
             }
             shard.schedule(afterMilliseconds: Self.renewalCheckMilliseconds) { [self] in
                 renewJournal(checksLeft: checksLeft - 1, reply: reply)

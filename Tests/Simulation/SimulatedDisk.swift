@@ -33,6 +33,8 @@ public final class SimulatedDisk: Disk {
     public var delivery = Delivery.atOnce
     /// Whether a power cut may leave a sector half written. Devices promise that it does not; not all keep it.
     public var tearsSectors = true
+    /// Small, so that the short logs of a simulation are padded too.
+    public var folioByteCount: Int64? = 4096
 
     var entropy: Entropy
     var plans: [PlannedFault] = []

@@ -68,13 +68,6 @@ extension FetchTarget {
 final class LongPoll {
     private typealias Outcome = FetchWatch.Outcome
 
-    /// The partitions of the request that one shard owns, and its latest report about them.
-    private struct Part {
-        let shard: Int
-        let places: [Int]
-        var report: FetchWatch.Report?
-    }
-
     private let shard: BrokerShard
     private let context: RequestContext
     private let request: FetchRequest
@@ -84,10 +77,8 @@ final class LongPoll {
     private var securityGeneration: UInt64 = 0
     private var deadlineTimer: TimerID?
     private let deadline: Instant
-    private var isDone = false
-    private var parts: [Part] = []
-    /// Counts the calls of `read`, so that the reports of an earlier one are ignored.
-    private var attempt = 0
+    /// One for each shard that owns some of the partitions.
+    private var parts: [FetchPart] = []
 
     init(shard: BrokerShard, context: RequestContext, request: FetchRequest, fetch: FetchSessions.Fetch) {
         self.shard = shard
@@ -132,40 +123,32 @@ final class LongPoll {
 
     /// Has each shard read its partitions. The fetch is answered when all have reported and there is enough.
     func read() {
-        endWatches()
+        for part in parts { part.end() }
         // The client may have lost its permission while it was waiting.
         if securityGeneration != shard.kafka.securityGeneration { lookUpAddresses() }
         var places = Array(repeating: [Int](), count: shard.node.shardCount)
         for (place, address) in addresses.enumerated() {
             places[address.id.map { shard.shard(of: $0) } ?? shard.index].append(place)
         }
-        parts = places.enumerated().filter { !$0.element.isEmpty }.map { Part(shard: $0.offset, places: $0.element) }
-        guard !parts.isEmpty else { return finish([]) }
-        attempt += 1
-        for (number, part) in parts.enumerated() { begin(part, number) }
-    }
-
-    private func begin(_ part: Part, _ number: Int) {
-        let (home, owner, attempt) = (shard.index, part.shard, attempt)
-        let terms = FetchWatch.Terms(
-            asked: part.places.map { (addresses[$0], fetch.targets[$0]) }, reader: reader, byteCountMin: byteCountMin,
-            byteCountMax: byteCountMax, rate: owner == home ? nil : context.rates?.request)
-        let carried = LoopConfined(self, home: home)
-        shard.tell(owner) { shard in
-            FetchWatch(on: shard, terms) { report in
-                shard.tell(home) { origin in
-                    let poll = carried.value(on: origin)
-                    guard !poll.isDone, poll.attempt == attempt else {
-                        return poll.unwatch(report.watch, of: terms.asked.compactMap(\.address.id), on: owner)
-                    }
-                    poll.parts[number].report = report
-                    poll.decide()
-                }
-            }.read()
+        var fresh: [FetchPart] = []
+        parts = []
+        for (owner, places) in places.enumerated() where !places.isEmpty {
+            let terms = FetchWatch.Terms(
+                asked: places.map { (addresses[$0], fetch.targets[$0]) }, reader: reader, byteCountMin: byteCountMin,
+                byteCountMax: byteCountMax, rate: owner == shard.index ? nil : context.rates?.request)
+            let resumed = context.connection.pausedFetch.resume(owner, for: self, terms, at: places)
+            let part = resumed ?? FetchPart(of: self, terms, at: places, owner: owner, on: shard)
+            if resumed == nil { fresh.append(part) }
+            parts.append(part)
         }
+        context.connection.pausedFetch.end()
+        guard !parts.isEmpty else { return finish([]) }
+        guard !fresh.isEmpty else { return decide() }
+        for part in fresh { part.begin() }
     }
 
-    private func decide() {
+    /// Answers the fetch if all parts have reported and there is enough.
+    func decide() {
         var (byteCount, isFinal) = (0, false)
         for part in parts {
             guard let report = part.report else { return }
@@ -190,30 +173,16 @@ final class LongPoll {
         deadlineTimer = shard.schedule(at: deadline) { [self] in read() }
     }
 
-    private func endWatches() {
-        for part in parts {
-            unwatch(part.report?.watch, of: part.places.compactMap { addresses[$0].id }, on: part.shard)
-        }
-        parts = []
-    }
-
-    /// The owner is not woken for this. It learns of it with the next work for it, usually the client's next fetch.
-    private func unwatch(_ watch: UInt64?, of partitions: @autoclosure () -> [PartitionID], on owner: Int) {
-        guard let watch else { return }
-        let partitions = partitions()
-        shard.tell(owner, isUrgent: false) { $0.unwatch(watch, partitions) }
-    }
-
     // MARK: Answering
 
     private func finish(_ outcomes: [Outcome]) {
-        isDone = true
         if let deadlineTimer {
             shard.kafka.metrics.waitingFetchCount -= 1
             shard.cancel(deadlineTimer)
         }
-        endWatches()
-        guard context.connection.isOpen else { return }
+        context.connection.pausedFetch.keep(parts)
+        parts = []
+        guard context.connection.isOpen else { return context.connection.pausedFetch.end() }
         var answer = FetchAnswer(byteCountMax: byteCountMax)
         for (place, outcome) in outcomes.enumerated() {
             add(fetch.targets[place], at: addresses[place], outcome, to: &answer)

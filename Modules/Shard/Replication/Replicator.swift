@@ -121,7 +121,7 @@ package final class Replicator {
     static let pauseMillisecondsMin: Int64 = 50
     static let pauseMillisecondsMax: Int64 = 1_000
     /// How long a new high watermark or log start waits for records to travel with before it is sent alone.
-    static let newsMilliseconds: Int64 = 5
+    private var newsMilliseconds: Int64 { hasFollowerReaders ? 5 : 25 }
     /// How often leaders look for followers that fell behind.
     static let tickMilliseconds: Int64 = 200
     /// The most partitions checked in one turn of the loop, which then takes less than a millisecond.
@@ -148,6 +148,8 @@ package final class Replicator {
     /// Partitions whose followers should hear of a higher high watermark or log start.
     private var news: [PartitionID: Partition] = [:]
     private var isNewsScheduled = false
+    /// Whether this shard has ever sent a consumer to a follower, where it waits for such news.
+    var hasFollowerReaders = false
     var isTicking = false
     /// Partitions whose in-sync set may have to change; looked at when the round ends.
     var proposing: [PartitionID: Partition] = [:]
@@ -243,7 +245,7 @@ package final class Replicator {
         news[partition.id] = partition
         guard !isNewsScheduled else { return }
         isNewsScheduled = true
-        shard.schedule(afterMilliseconds: Self.newsMilliseconds) { [unowned self] in
+        shard.schedule(afterMilliseconds: newsMilliseconds) { [unowned self] in
             isNewsScheduled = false
             let due = news.values
             news.removeAll(keepingCapacity: true)

@@ -164,6 +164,11 @@ public protocol Disk: AnyObject {
     func descriptor(of file: FileID) -> Int32?
     /// Whether the whole range is in the page cache; false if the disk cannot tell.
     func isCached(_ file: FileID, at position: Int64, count: Int) -> Bool
+    /// The size that small appends should be padded to, or nil if that gains nothing.
+    ///
+    /// Linux makes a folio of the page cache as large as the write that creates it. Later writes, synchronizes and
+    /// reads all cost by the folio.
+    var folioByteCount: Int64? { get }
     /// Which mechanism this is, for logs and metrics: `io_uring`, `threads`, `simulated`.
     var mechanism: String { get }
 }
@@ -180,6 +185,11 @@ extension Disk {
 enum DiskBlock {
     /// The alignment of position, size and memory that direct writes need on all common devices.
     static let byteCount = 4096
+
+    private static let zeros = SharedBytes([UInt8](repeating: 0, count: 256 << 10))
+
+    /// Padding for a write, of at most 256 KiB.
+    static func zeros(count: Int) -> SharedBytes { zeros.slice(from: 0, count: count) }
 }
 
 extension Disk {

@@ -13,6 +13,9 @@ public final class FileDisk: Disk {
     /// The mechanism that runs submitted operations and, if it is not io_uring, the reason.
     public let choice: DiskChoice
 
+    /// ext4 has large folios from Linux 6.16 on.
+    public let folioByteCount: Int64? = SystemCalls.isKernel(atLeast: [6, 16]) ? 128 << 10 : nil
+
     private let root: OpenFile
     private let engine: any SubmissionEngine
     /// Removes and trims files on its own thread, as io_uring would. Freeing blocks takes milliseconds.
@@ -95,10 +98,9 @@ public final class FileDisk: Disk {
             case .createNew: O_RDWR | O_CREAT | O_EXCL
             case .createOrOpen: O_RDWR | O_CREAT
             }
-        var descriptor: Int32
-        repeat {
-            descriptor = unsafe openat(root.descriptor, checked(path), flags | O_CLOEXEC, 0o600)
-        } while descriptor < 0 && errno == EINTR
+        // Without O_NOATIME, a read after a write updates the inode. Only the file's owner may ask for it.
+        var descriptor = openDescriptor(path, flags | Self.noAccessTime)
+        if descriptor < 0, errno == EPERM { descriptor = openDescriptor(path, flags) }
         guard descriptor >= 0 else { throw fault(.open, path) }
         precondition(lastID < .max, "file ids have run out")
         lastID += 1
@@ -108,10 +110,15 @@ public final class FileDisk: Disk {
         var status = stat()
         guard unsafe fstat(descriptor, &status) == 0 else { throw fault(.open, path) }
         guard status.st_mode & S_IFMT != S_IFDIR else { throw DiskFault(.open, target: path, errno: EISDIR) }
-        // Otherwise a read after a write updates the inode. Only the file's owner may ask for this.
-        _ = fcntl(descriptor, F_SETFL, Self.noAccessTime)
         files[id] = file
         return id
+    }
+
+    private func openDescriptor(_ path: String, _ flags: Int32) -> Int32 {
+        while true {
+            let descriptor = unsafe openat(root.descriptor, checked(path), flags | O_CLOEXEC, 0o600)
+            guard descriptor < 0, errno == EINTR else { return descriptor }
+        }
     }
 
     public func close(_ file: FileID) {
@@ -130,12 +137,10 @@ public final class FileDisk: Disk {
     public func allocate(_ file: FileID, size target: Int64) throws(DiskFault) {
         let before = try size(of: file)
         let file = opened(file)
-        guard target > 0 else { return }
+        guard target > before else { return }
         var result: Int32
-        repeat { result = myelin_allocate(file.descriptor, 0, target) } while result == -EINTR
-        if result == -EOPNOTSUPP {
-            result = target <= before || ftruncate(file.descriptor, off_t(target)) == 0 ? 0 : -errno
-        }
+        repeat { result = myelin_allocate(file.descriptor, before, target - before) } while result == -EINTR
+        if result == -EOPNOTSUPP { result = ftruncate(file.descriptor, off_t(target)) == 0 ? 0 : -errno }
         guard result < 0 else { return }
         // If space ran out halfway, the file system keeps the partial reservation and the longer file. Undo both.
         _ = ftruncate(file.descriptor, off_t(before))
@@ -143,7 +148,9 @@ public final class FileDisk: Disk {
     }
 
     public func truncate(_ file: FileID, to size: Int64) throws(DiskFault) {
-        try SystemCalls.truncate(trimmed(file), to: size)
+        // Even a truncate that changes nothing has ext4 write the file's last page, or flush the file when it closes.
+        guard try self.size(of: file) != size else { return }
+        try SystemCalls.truncate(opened(file), to: size)
     }
 
     public func trim(_ file: FileID, to size: Int64) throws(DiskFault) {

@@ -2,7 +2,7 @@
 
 package import Primitives
 
-/// A disk that traps on a blocking synchronize. A debug build gives it to each shard, whose loop must not wait.
+/// A disk that traps on a blocking synchronize. Debug builds and simulations give it to each shard.
 package final class GuardedDisk: Disk {
     private let disk: any Disk
 
@@ -68,6 +68,7 @@ package final class GuardedDisk: Disk {
     package func takeCompletions(into completions: inout [DiskCompletion]) { disk.takeCompletions(into: &completions) }
     package var completionDescriptor: Int32? { disk.completionDescriptor }
     package func descriptor(of file: FileID) -> Int32? { disk.descriptor(of: file) }
+    package var folioByteCount: Int64? { disk.folioByteCount }
     package var mechanism: String { disk.mechanism }
 
     package func isCached(_ file: FileID, at position: Int64, count: Int) -> Bool {

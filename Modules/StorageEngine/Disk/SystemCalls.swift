@@ -6,6 +6,14 @@ import Primitives
 
 /// Blocking system calls that run to completion, retrying after a signal or a short count.
 enum SystemCalls {
+    static func isKernel(atLeast version: [Int]) -> Bool {
+        var names = utsname()
+        guard unsafe uname(&names) == 0 else { return false }
+        let release = unsafe withUnsafeBytes(of: names.release) { unsafe String(decoding: $0, as: UTF8.self) }
+        let numbers = release.split { !$0.isNumber }.compactMap { Int($0) }
+        return !numbers.lexicographicallyPrecedes(version)
+    }
+
     /// The kernel's IOV_MAX: more pieces than this in one call are refused.
     static let pieceCountMax = 1024
     /// No call writes across a multiple of this position. The kernel takes blocks of page cache as large as the write,

@@ -6,7 +6,7 @@ package import Primitives
 ///
 /// The journal is a ring in one file. It holds copies of bytes that are already in the page cache of their segments,
 /// and it is read only by `replay`, after a crash. One round of work is `add` for each log and one `submit`; when the
-/// disk reports the ticket, the owner tells each log. The owner must also synchronize the files of the logs that are
+/// disk reports the ticket, the owner tells each log. The owner must also begin a catch-up of each log that
 /// `isBehind`, and report through `release` which part of the ring is free again.
 ///
 /// A position counts all bytes ever written, so it keeps growing when the ring wraps.
@@ -17,13 +17,12 @@ package struct Journal {
     package static let entryByteCountMax: Int64 = 96 << 10
     /// A log with more to make durable synchronizes its own file, however many others wait.
     package static let crowdedEntryByteCountMax: Int64 = 256 << 10
-    /// A log synchronizes its own file once this much of it is durable only in the journal. Its appends wait meanwhile.
-    static let backlogByteCountMax: Int64 = 1 << 20
+    /// A log's file catches up once this much of it is durable only in the journal. More would hold up the disk.
+    static let backlogByteCountMax: Int64 = 4 << 20
     static let recordByteCountMax = 1 << 20
     /// The file grows by this much at a time, and the write that makes it grow fills the new part with zeros. The first
     /// write of a block also changes the file system's metadata, which doubles its time.
     private static let growthByteCount: Int64 = 256 << 10
-    private static let zeros = SharedBytes([UInt8](repeating: 0, count: Int(growthByteCount)))
 
     private let path: String
     private var capacity: Int64
@@ -70,7 +69,6 @@ package struct Journal {
     package func suits(_ log: borrowing PartitionLog, among waitingCount: Int = 1) -> Bool {
         guard position + recordLimit - tail <= capacity, let range = log.unjournaledRange else { return false }
         return range.upperBound - range.lowerBound <= entryLimit(among: waitingCount)
-            && log.unsynchronizedByteCount < Self.backlogByteCountMax && log.journalPosition.map(isBehind) != true
     }
 
     /// Whether the current record has room for any entry.
@@ -113,7 +111,7 @@ package struct Journal {
             try disk.allocate(file, size: paddedEnd)
             fileByteCount = paddedEnd
         }
-        let padding = Self.zeros.slice(from: 0, count: Int(paddedEnd - start) - record.byteCount)
+        let padding = DiskBlock.zeros(count: Int(paddedEnd - start) - record.byteCount)
         position += end - start
         // A record never wraps, so the lap ends as soon as the largest one would not fit.
         if end + recordLimit > capacity { endLap() }
@@ -155,6 +153,12 @@ package struct Journal {
 
     /// Whether a log that relies on the record at `start` must synchronize its file, so that the ring does not fill up.
     package func isBehind(_ start: Int64) -> Bool { position - start > capacity / 2 }
+
+    /// Whether the file of `log` should catch up now, because the log relies on many bytes or on an old record.
+    package func isBehind(_ log: borrowing PartitionLog) -> Bool {
+        guard let start = log.journalPosition else { return false }
+        return isBehind(start) || log.unsynchronizedByteCount >= Self.backlogByteCountMax
+    }
 
     /// Allows everything before `start` to be overwritten.
     package mutating func release(before start: Int64) {

@@ -38,7 +38,9 @@ extension PartitionLog {
             journalKeyIsDurable, segments[active].nameIsDurable,
             let pieces = unjournaled.pieces(at: range, of: segment) ?? Self.cached(range, of: file, on: disk)
         else { return nil }
-        journalStart = journalPosition ?? position
+        let older = journalPosition
+        journalStart = older ?? position
+        if older == nil || catchingUp?.journalStart == nil { catchingUp?.journalStart = position }
         synchronizing = Synchronizing(
             ticket: ticket, segment: segment, byteCount: range.upperBound, offset: writtenOffset, isJournaled: true)
         return JournalEntry(folder: folder, key: key, segment: segment, position: range.lowerBound, pieces: pieces)
@@ -56,7 +58,6 @@ extension PartitionLog {
     /// a replay would bring the old ones back.
     mutating func leaveJournal(on disk: any Disk) throws(LogFault) {
         guard let key = journalKey else { return }
-        unjournaled.removeAll()
         try synchronizeWritten(on: disk)
         do throws(DiskFault) {
             let file = path(LogFiles.name(ofKey: key))

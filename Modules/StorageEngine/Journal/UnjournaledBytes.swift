@@ -4,6 +4,9 @@ internal import Primitives
 
 /// The latest writes of a log, still in the memory of their requests, so that the journal need not read them back.
 struct UnjournaledBytes: Sendable {
+    /// Room for this many pieces is kept between entries, so that the usual entry does not allocate.
+    private static let keptCountMax = 8
+
     private var segment = Offset.zero
     private var range: Range<Int64> = 0..<0
     private var pieces: [SharedBytes] = []
@@ -24,5 +27,5 @@ struct UnjournaledBytes: Sendable {
         !pieces.isEmpty && segment == self.segment && place == range ? pieces : nil
     }
 
-    mutating func removeAll() { if !pieces.isEmpty { pieces = [] } }
+    mutating func removeAll() { pieces.removeAll(keepingCapacity: pieces.count <= Self.keptCountMax) }
 }

@@ -88,8 +88,11 @@ extension PartitionLog {
     /// Whether `writeStaged` has something to do.
     public var hasStaged: Bool { !staging.entries.isEmpty }
 
-    /// Whether writing the staged batches begins a segment, which creates several files.
-    public var hasStagedRoll: Bool { hasStaged && staging.segment > segments[segments.count - 1].baseOffset }
+    /// Whether the staged batches are the first of a segment. That write creates files and reserves space.
+    public var hasStagedRoll: Bool {
+        let active = segments.count - 1
+        return hasStaged && (staging.segment > segments[active].baseOffset || segments[active].byteCount == 0)
+    }
 
     func check(_ header: BatchHeader, epoch: LeaderEpoch) throws(AppendRefusal) {
         try checkWritable(in: epoch)
@@ -229,7 +232,7 @@ extension PartitionLog {
         if mustCut { try cutBack(on: disk) }
         let end = staging.entries[range].reduce(start) { $0 + Int64($1.header.totalByteCount) }
         try reserve(upTo: end, on: disk)
-        let batchPieceCount = collectPieces(range, upTo: end)
+        let batchPieceCount = collectPieces(range, upTo: end, folioByteCount: disk.folioByteCount)
         do throws(DiskFault) {
             try disk.write(staging.pieces, to: file, at: start)
         } catch {
@@ -241,8 +244,8 @@ extension PartitionLog {
         unjournaled.note(staging.pieces[..<batchPieceCount], at: start..<end, of: segments[active].baseOffset)
     }
 
-    /// - Returns: How many of the pieces are of batches. A durability mark may follow them.
-    private mutating func collectPieces(_ range: Range<Int>, upTo end: Int64) -> Int {
+    /// - Returns: How many of the pieces are of batches. A durability mark and zeros may follow them.
+    private mutating func collectPieces(_ range: Range<Int>, upTo end: Int64, folioByteCount: Int64?) -> Int {
         staging.pieces.removeAll(keepingCapacity: true)
         let markStart = staging.stamps.count
         writeMark(of: staging.entries[range.upperBound - 1].header, endingAt: end)
@@ -257,8 +260,19 @@ extension PartitionLog {
         let batchPieceCount = staging.pieces.count
         if stamps.count > markStart {
             staging.pieces.append(stamps.slice(from: markStart, count: stamps.count - markStart))
+            if let folioByteCount { pad(after: end + Int64(stamps.count - markStart), to: folioByteCount) }
         }
         return batchPieceCount
+    }
+
+    /// Fills a small write of a busy log up with zeros, if it is the first to reach into a folio of that size.
+    private mutating func pad(after end: Int64, to size: Int64) {
+        let active = segments.count - 1
+        let (start, paddedEnd) = (segments[active].byteCount, end.roundedUp(to: size))
+        guard start <= paddedEnd - size, end - start < size / 2, end < paddedEnd, reservationStep >= 2 * size,
+            paddedEnd <= segments[active].reservedByteCount
+        else { return }
+        staging.pieces.append(DiskBlock.zeros(count: Int(paddedEnd - end)))
     }
 
     /// Omits the mark if no space is reserved for it, which happens at the end of a full segment and on a full disk.

@@ -28,7 +28,7 @@ extension PartitionLog {
         precondition(staged == end, "\(folder) is staged up to \(staged) and ends at \(end)")
         precondition(cleanedOffset <= written, "\(folder) is compacted up to \(cleanedOffset) of \(written)")
         precondition(committedOffset <= end, "\(folder) is committed up to \(committedOffset) of \(end)")
-        let covered = synchronizing?.offset ?? .zero
+        let covered = max(synchronizing?.offset ?? .zero, catchingUp?.offset ?? .zero)
         precondition(covered <= written, "\(folder) synchronizes up to \(covered) of \(written)")
     }
 

@@ -27,12 +27,16 @@ extension PartitionLog {
         }
     }
 
+    /// Whether a read may begin at `offset`.
+    package func isReadable(at offset: Offset) -> Bool {
+        state != .closed && offset >= logStartOffset && offset <= writtenOffset
+    }
+
     private mutating func slice(
         from start: Offset, byteCountMax: Int, below bound: Offset, minOneBatch: Bool, on disk: any Disk
     ) throws(ReadRefusal) -> LogSlice? {
-        guard state != .closed else { throw .closed }
-        guard start >= logStartOffset, start <= writtenOffset else {
-            throw .offsetOutOfRange(logStart: logStartOffset, logEnd: writtenOffset)
+        guard isReadable(at: start) else {
+            throw state == .closed ? .closed : .offsetOutOfRange(logStart: logStartOffset, logEnd: writtenOffset)
         }
         let limit = min(bound, writtenOffset)
         guard start < limit else { return nil }

@@ -20,20 +20,33 @@ extension PartitionLog {
     /// - Returns: False, without submitting, if a synchronize is in flight or everything is durable. After a segment
     ///   roll the closed file goes first, so call again after each completion.
     public mutating func beginSynchronize(on disk: any Disk, ticket: DiskTicket) -> Bool {
+        guard synchronizing == nil, catchingUp == nil else { return false }
+        synchronizing = submitSynchronize(on: disk, ticket: ticket)
+        guard let synchronizing else { return false }
+        if synchronizing.segment == segments[segments.count - 1].baseOffset { unjournaled.removeAll() }
+        return true
+    }
+
+    /// Like `beginSynchronize`, for bytes that are durable in the journal. Later appends need not wait for it.
+    package mutating func beginCatchUp(on disk: any Disk, ticket: DiskTicket) -> Bool {
+        guard synchronizing?.isJournaled != false, catchingUp == nil else { return false }
+        catchingUp = submitSynchronize(on: disk, ticket: ticket)
+        return catchingUp != nil
+    }
+
+    private func submitSynchronize(on disk: any Disk, ticket: DiskTicket) -> Synchronizing? {
         let number = firstUnsettled
-        guard case .open = state, synchronizing == nil, !segments[number].isDurable else { return false }
+        guard case .open = state, !segments[number].isDurable else { return nil }
         guard let file = segments[number].file else { preconditionFailure("a segment with unsynced bytes has no file") }
-        if number == segments.count - 1 { unjournaled.removeAll() }
         let hasNewNames = !segments[number].nameIsDurable || journalKey != nil && !journalKeyIsDurable
-        synchronizing = Synchronizing(
-            ticket: ticket, segment: segments[number].baseOffset, byteCount: segments[number].byteCount,
-            offset: segments[number].nextOffset, coversNames: hasNewNames, journalKey: journalKey)
         if hasNewNames {
             disk.submitSynchronize(paths: pathsOfNames, then: file, ticket: ticket)
         } else {
             disk.submitSynchronize(file, ticket: ticket)
         }
-        return true
+        return Synchronizing(
+            ticket: ticket, segment: segments[number].baseOffset, byteCount: segments[number].byteCount,
+            offset: segments[number].nextOffset, coversNames: hasNewNames, journalKey: journalKey)
     }
 
     /// What has to be synchronized for the names in the folder to be durable. A new folder adds its topic id and its
@@ -45,9 +58,7 @@ extension PartitionLog {
     /// A failed synchronize is never retried: the system forgets which bytes it lost, so a second call would succeed. A
     /// failed write of the journal or a lack of descriptors loses nothing, and the log then needs a synchronize again.
     public mutating func synchronizeCompleted(_ ticket: DiskTicket, fault: DiskFault?) {
-        guard let done = synchronizing, done.ticket == ticket else { return }
-        synchronizing = nil
-        guard case .open = state else { return }
+        guard let done = takeSynchronizing(ticket), case .open = state else { return }
         if let fault {
             if !done.isJournaled, !fault.isOutOfDescriptors { state = .failed(fault) }
             return
@@ -63,8 +74,14 @@ extension PartitionLog {
             segments[number].journaledByteCount = covered
         } else {
             segments[number].durableByteCount = max(segments[number].durableByteCount, covered)
+            journalStart = done.journalStart ?? journalStart
         }
         durableOffset = max(durableOffset, done.offset)
+    }
+
+    private mutating func takeSynchronizing(_ ticket: DiskTicket) -> Synchronizing? {
+        if catchingUp?.ticket == ticket { return catchingUp.take() }
+        return synchronizing?.ticket == ticket ? synchronizing.take() : nil
     }
 
     /// The index of the first of the trailing segments that are not yet durable; the last segment if all are durable.
@@ -120,6 +137,7 @@ extension PartitionLog {
 
     /// Waits until all written records are durable in their files.
     mutating func synchronizeWritten(on disk: any Disk) throws(LogFault) {
+        unjournaled.removeAll()
         if segments.contains(where: { !$0.nameIsDurable }) { try makeNamesDurable(on: disk) }
         do throws(DiskFault) {
             for number in firstUnsettled..<segments.count {
@@ -132,6 +150,5 @@ extension PartitionLog {
             throw .failed(error)
         }
         durableOffset = writtenOffset
-        unjournaled.removeAll()
     }
 }

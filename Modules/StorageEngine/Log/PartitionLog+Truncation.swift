@@ -111,7 +111,7 @@ extension PartitionLog {
             fresh.file = try disk.open(path(fresh, LogFiles.log), .createOrOpen)
         } catch { throw .disk(error) }
         (fresh.index, fresh.aborted) = (SegmentIndex(), [])
-        (segments, loadedIndexes, damages, synchronizing) = ([fresh], [], [], nil)
+        (segments, loadedIndexes, damages, synchronizing, catchingUp) = ([fresh], [], [], nil, nil)
         recent.forgetAll()
         mustCut = false
         revision += 1
@@ -157,6 +157,7 @@ extension PartitionLog {
         logStartOffset = min(logStartOffset, kept.nextOffset)
         // A synchronize in flight must not count for bytes that are later written in place of the truncated ones.
         synchronizing = synchronizing?.covering(atMost: kept)
+        catchingUp = catchingUp?.covering(atMost: kept)
     }
 
     /// Removes the dropped segments and any misplaced files that recovery found, so that none reappears after the new

@@ -56,7 +56,10 @@ public struct PartitionLog: Sendable {
     var epochs = LeaderEpochs()
     var staging = Staging()
     var recent = RecentPositions()
+    /// The synchronize or write of the journal that makes new records durable.
     var synchronizing: Synchronizing?
+    /// The synchronize that frees the log's part of the journal. Writes of the journal go on beside it.
+    var catchingUp: Synchronizing?
     /// The number in the name of the folder's key file; nil while the journal has no valid entry of this log.
     var journalKey: UInt64?
     /// Whether the key file's name is on stable storage. The log uses the journal only from then on.
@@ -112,6 +115,8 @@ public struct PartitionLog: Sendable {
         /// Whether the names in the folder are synchronized first, and the key that is among them.
         var coversNames = false
         var journalKey: UInt64?
+        /// Of a catch-up: the position of the first entry of the journal that it may not cover.
+        var journalStart: Int64?
     }
 
     /// Opens the folder, creating it if absent, and recovers from a crash if necessary.

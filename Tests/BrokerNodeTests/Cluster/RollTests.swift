@@ -25,7 +25,10 @@ struct RollTests {
         var rolledCount: Int {
             (0..<100).count { cluster.brokers[0].partition($0, of: topic)?.log.segmentByteCounts.count == 2 }
         }
-        #expect(try cluster.ask(request, version: 11).firstErrorCode == 0)
+        let beginner = cluster.send(request, version: 11, to: 1, by: nil)
+        cluster.run(milliseconds: 5)
+        let writtenCount = (0..<100).count { cluster.brokers[0].partition($0, of: topic)?.log.byteCount != 0 }
+        #expect((1..<100).contains(writtenCount) && beginner.output.isEmpty)
         cluster.run(milliseconds: 1_100)
 
         let client = cluster.send(request, version: 11, to: 1, by: nil)

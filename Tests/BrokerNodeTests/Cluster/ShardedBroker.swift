@@ -119,8 +119,11 @@ final class ShardedBroker {
         func wake(at deadline: Instant) {}
     }
 
-    /// A producer's connection to the first shard.
-    final class Producer {
+    typealias Producer = Client<ProduceRequest>
+    typealias Consumer = Client<FetchRequest>
+
+    /// A connection to the first shard that sends one kind of request.
+    final class Client<Request: ProtocolRequest> {
         let client = HandDrivenClient()
         private let broker: ShardedBroker
         private let connection: KafkaConnection
@@ -134,36 +137,38 @@ final class ShardedBroker {
             connection.opened(on: client, by: identity)
         }
 
-        func send(_ request: ProduceRequest) {
+        func send(_ request: Request) {
             var writer = ByteWriter()
-            RequestHeader(apiKey: APIKey.produce.rawValue, apiVersion: version, correlationID: 1, clientID: clientID)
-                .encode(into: &writer, headerVersion: APIKey.produce.requestHeaderVersion(for: version))
+            RequestHeader(apiKey: Request.apiKey.rawValue, apiVersion: version, correlationID: 1, clientID: clientID)
+                .encode(into: &writer, headerVersion: Request.apiKey.requestHeaderVersion(for: version))
             request.encode(into: &writer, version: version)
             connection.received(writer.shared)
         }
 
         /// The responses that have arrived since the last call.
-        func responses() throws -> [ProduceResponse] {
+        func responses() throws -> [Request.Response] {
             var reader = ByteReader(SharedBytes(Array(client.output.dropFirst(readByteCount))))
             readByteCount = client.output.count
-            var responses: [ProduceResponse] = []
+            var responses: [Request.Response] = []
             while reader.remaining > 0 {
                 _ = try reader.readInt32()
                 _ = try ResponseHeader(
-                    decoding: &reader, headerVersion: APIKey.produce.responseHeaderVersion(for: version))
-                responses.append(try ProduceResponse(decoding: &reader, version: version))
+                    decoding: &reader, headerVersion: Request.apiKey.responseHeaderVersion(for: version))
+                responses.append(try Request.Response(decoding: &reader, version: version))
             }
             return responses
         }
 
-        func ask(_ request: ProduceRequest) throws -> [ProduceResponse] {
+        func ask(_ request: Request) throws -> [Request.Response] {
             send(request)
             broker.run(rounds: 10)
             return try responses()
         }
-
-        func write(_ request: ProduceRequest) throws -> [Int64] { try ask(request).flatMap(\.outcomes) }
     }
+}
+
+extension ShardedBroker.Producer {
+    func write(_ request: ProduceRequest) throws -> [Int64] { try ask(request).flatMap(\.outcomes) }
 }
 
 extension ProduceResponse {

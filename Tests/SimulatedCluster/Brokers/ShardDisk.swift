@@ -92,5 +92,6 @@ final class ShardDisk: Disk {
     func isCached(_ file: FileID, at position: Int64, count: Int) -> Bool {
         disk.isCached(file, at: position, count: count)
     }
+    var folioByteCount: Int64? { disk.folioByteCount }
     var mechanism: String { disk.mechanism }
 }

@@ -68,6 +68,7 @@ final class SimulatedBroker {
         var limits = BrokerLimits(settings)
         // A scene has few partitions, and some of them should have to wait for their roll.
         limits.rollCountMax = 1
+        limits.guardsLoop = true
         let kafka = KafkaService.Shared()
         lanes = shared.views.indices.map { ShardLane(self, index: $0) }
         for (index, view) in shared.views.enumerated() {

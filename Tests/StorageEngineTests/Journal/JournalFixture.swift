@@ -65,10 +65,13 @@ struct JournalFixture {
         for number in logs.indices {
             if try journal.add(&logs[number], ticket: shared, on: disk) {
                 journaledCount += 1
-            } else if logs[number].needsSynchronize || logs[number].journalPosition.map(journal.isBehind) == true {
+            } else if logs[number].needsSynchronize {
                 ticketCount += 1
                 _ = logs[number].beginSynchronize(on: disk, ticket: DiskTicket(ticketCount))
             }
+            guard journal.isBehind(logs[number]) else { continue }
+            ticketCount += 1
+            _ = logs[number].beginCatchUp(on: disk, ticket: DiskTicket(ticketCount))
         }
         try journal.submit(ticket: shared, on: disk)
         disk.flushSubmissions()

@@ -215,6 +215,29 @@ struct JournalTests {
         #expect(try fixture.values(of: 0) == ["key", "first"])
     }
 
+    @Test("takes appends while a file catches up, and then keeps only those", arguments: [false, true])
+    func catchingUp(fails: Bool) throws {
+        var fixture = try started()
+        let (ticket, oldest) = (DiskTicket(1_000), fixture.logs[0].journalPosition)
+        if fails { fixture.disk.plan(.failure(errno: 5), of: .synchronize) }
+        try #require(fixture.logs[0].beginCatchUp(on: fixture.disk, ticket: ticket))
+        // The log hears of the outcome only after two more rounds.
+        let outcome = try #require(fixture.disk.completions(1)[1_000])
+        let next = fixture.journal.position
+        for value in ["second", "third"] {
+            try fixture.write(value, to: 0)
+            #expect(!fixture.logs[0].beginSynchronize(on: fixture.disk, ticket: DiskTicket(1_001)))
+            try fixture.endRound()
+        }
+        #expect(fixture.promisedCounts[0] == 4 && fixture.logs[0].journalPosition == oldest)
+        let fault: DiskFault? = if case .failed(let fault) = outcome { fault } else { nil }
+        fixture.logs[0].synchronizeCompleted(ticket, fault: fault)
+        #expect(fixture.logs[0].journalPosition == (fails ? oldest : next))
+        fixture = try afterWorstPowerCut(fixture)
+        try fixture.open()
+        #expect(try fixture.values(of: 0) == ["key", "first", "second", "third"])
+    }
+
     @Test("never overwrites a record that a log still needs")
     func fullRing() throws {
         var fixture = try started()

@@ -36,6 +36,20 @@ struct LogAppendTests {
         #expect(fixture.log.writtenOffset == Offset(10))
     }
 
+    @Test("padding to whole folios changes no byte of the file", arguments: UInt64(1)...3)
+    func padding(seed: UInt64) throws {
+        let files = try [nil, 1024].map { (folioByteCount: Int64?) in
+            var (fixture, entropy) = (try LogFixture(), Entropy(seed: seed))
+            fixture.disk.folioByteCount = folioByteCount
+            for _ in 0..<200 {
+                try fixture.write(clientBatch([String(repeating: "x", count: entropy.index(below: 700))]))
+            }
+            fixture.synchronize()
+            return try fixture.disk.durableBytes(of: "payments-0/00000000000000000000.log")
+        }
+        #expect(files[0] == files[1])
+    }
+
     @Test("a replaced header is stored in place of the batch's own")
     func replacement() throws {
         var fixture = try LogFixture()
