@@ -47,9 +47,10 @@ final class DurabilityChecker {
                 start >= promise.start, "a restart brings no deleted record back",
                 "\(broker.process.address) has partition \(partition.id.index) from \(start), not \(promise.start)")
         }
-        // A log that has failed while it began anew comes back empty, at its old start or at the new one.
+        // A log that has failed while it began anew comes back empty, at its old start or at the new one. An old
+        // start inside a batch has become the start of that batch.
         if case .failed = partition.log.state, start == partition.log.writtenOffset {
-            return promises[replica] = (promise.start, .zero, life, promise.epoch)
+            return promises[replica] = (min(promise.start, start), .zero, life, promise.epoch)
         }
         // A truncation that the leader has ordered takes a part of the promise back.
         let end = min(max(promise.end, partition.log.durableOffset), partition.log.writtenOffset)

@@ -220,13 +220,15 @@ struct JournalTests {
         var fixture = try started()
         let (ticket, oldest) = (DiskTicket(1_000), fixture.logs[0].journalPosition)
         if fails { fixture.disk.plan(.failure(errno: 5), of: .synchronize) }
-        try #require(fixture.logs[0].beginCatchUp(on: fixture.disk, ticket: ticket))
+        let hasBegun = fixture.logs[0].beginCatchUp(on: fixture.disk, ticket: ticket)
+        try #require(hasBegun)
         // The log hears of the outcome only after two more rounds.
         let outcome = try #require(fixture.disk.completions(1)[1_000])
         let next = fixture.journal.position
         for value in ["second", "third"] {
             try fixture.write(value, to: 0)
-            #expect(!fixture.logs[0].beginSynchronize(on: fixture.disk, ticket: DiskTicket(1_001)))
+            let hasBegunAnother = fixture.logs[0].beginSynchronize(on: fixture.disk, ticket: DiskTicket(1_001))
+            #expect(!hasBegunAnother)
             try fixture.endRound()
         }
         #expect(fixture.promisedCounts[0] == 4 && fixture.logs[0].journalPosition == oldest)
