@@ -4,25 +4,33 @@ internal import DequeModule
 internal import Primitives
 
 /// The partitions whose staged appends begin a segment. A shard writes a few of them and then pauses for a millisecond,
-/// so that the rounds of other clients are free of them.
+/// so that the rounds of other clients are free of them. Topics take turns, so none waits for all partitions of another.
 struct RollQueue {
-    private var waiting = Deque<Partition>()
+    private var waiting: [TopicID: Deque<Partition>] = [:]
+    /// The keys of `waiting`, in the order of their turns.
+    private var topics = Deque<TopicID>()
     /// How many have been taken since the last pause.
     private var takenCount = 0
     private(set) var pauseEnd = Instant(nanoseconds: 0)
 
-    var isEmpty: Bool { waiting.isEmpty }
+    var isEmpty: Bool { topics.isEmpty }
 
-    func contains(_ partition: Partition) -> Bool { waiting.contains { $0 === partition } }
+    func contains(_ partition: Partition) -> Bool { waiting[partition.id.topic]?.contains { $0 === partition } == true }
 
-    mutating func append(_ partition: Partition) { waiting.append(partition) }
+    mutating func append(_ partition: Partition) {
+        let topic = partition.id.topic
+        if waiting[topic] == nil { topics.append(topic) }
+        waiting[topic, default: []].append(partition)
+    }
 
     /// The next partition to write, or nil once `countMax` have been taken without a pause.
     mutating func next(among countMax: Int, at now: Instant) -> Partition? {
         if now >= pauseEnd { takenCount = 0 }
-        guard takenCount < countMax else { return nil }
+        guard takenCount < countMax, let topic = topics.popFirst() else { return nil }
         takenCount += 1
-        return waiting.popFirst()
+        let partition = waiting[topic]?.popFirst()
+        if waiting[topic]?.isEmpty == true { waiting[topic] = nil } else { topics.append(topic) }
+        return partition
     }
 
     mutating func written(at now: Instant) { pauseEnd = now.advanced(byMilliseconds: 1) }

@@ -233,6 +233,7 @@ public final class SimulatedDisk: Disk {
     public func allocate(_ file: FileID, size: Int64) throws(DiskFault) {
         let handle = opened(file)
         try perform(.allocate, handle.path) { step throws(SystemError) in
+            guard handle.isWritable || size > files[handle.file]!.size else { return }
             guard handle.isWritable else { throw .badDescriptor }
             let needed = files[handle.file]!.neededByteCount(reserving: size)
             guard needed == 0 || needed <= freeBytes else { throw refuseAsFull() }
@@ -244,6 +245,7 @@ public final class SimulatedDisk: Disk {
     public func truncate(_ file: FileID, to size: Int64) throws(DiskFault) {
         let handle = opened(file)
         try perform(.truncate, handle.path) { step throws(SystemError) in
+            guard handle.isWritable || size != files[handle.file]!.size else { return }
             guard handle.isWritable, size >= 0 else { throw .invalid }
             files[handle.file]!.truncate(to: size, ordinal: step.ordinal)
             record(.truncate(file, to: size), step.ordinal)
