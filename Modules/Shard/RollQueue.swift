@@ -4,7 +4,7 @@ internal import DequeModule
 internal import Primitives
 
 /// The partitions whose staged appends begin a segment. A shard writes a few of them and then pauses for a millisecond,
-/// so that the rounds of other clients are free of them. Topics take turns, so none waits for all partitions of another.
+/// so that the rounds of other clients are free of them. Topics take turns, so that a large one delays no other.
 struct RollQueue {
     private var waiting: [TopicID: Deque<Partition>] = [:]
     /// The keys of `waiting`, in the order of their turns.
