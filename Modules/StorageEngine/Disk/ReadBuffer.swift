@@ -16,16 +16,27 @@ import Primitives
 
     deinit { unsafe base.deallocate() }
 
-    /// A copy of `pieces` in one run of memory that begins at a multiple of `alignment`.
+    /// `pieces` in one run of memory that begins at a multiple of `alignment`. They are copied unless they are that.
     static func joined(_ pieces: [SharedBytes], alignment: Int) -> SharedBytes {
+        if pieces.count == 1,
+            unsafe pieces[0].withUnsafeBytes({ Int(bitPattern: $0.baseAddress) }).isMultiple(of: alignment)
+        {
+            return pieces[0]
+        }
         let buffer = ReadBuffer(count: pieces.reduce(0) { $0 + $1.count }, alignment: alignment)
         var filled = 0
         for piece in pieces {
-            let target = unsafe UnsafeMutableRawBufferPointer(start: buffer.base + filled, count: piece.count)
-            unsafe piece.withUnsafeBytes { unsafe target.copyMemory(from: $0) }
+            buffer.copy(piece, to: filled)
             filled += piece.count
         }
         return buffer.shared(count: filled)
+    }
+
+    func copy(_ piece: SharedBytes, to position: Int) {
+        precondition(
+            position >= 0 && piece.count <= count - position, "\(piece.count) bytes at \(position) of \(count)")
+        let target = unsafe UnsafeMutableRawBufferPointer(start: base + position, count: piece.count)
+        unsafe piece.withUnsafeBytes { unsafe target.copyMemory(from: $0) }
     }
 
     /// The first `count` bytes, which must already be written and must not change again.

@@ -111,11 +111,11 @@ package struct Journal {
             try disk.allocate(file, size: paddedEnd)
             fileByteCount = paddedEnd
         }
-        let padding = DiskBlock.zeros(count: Int(paddedEnd - start) - record.byteCount)
+        let bytes = record.encoded(paddedTo: Int(paddedEnd - start))
         position += end - start
         // A record never wraps, so the lap ends as soon as the largest one would not fit.
         if end + recordLimit > capacity { endLap() }
-        try disk.submitDurableWrite(record.pieces + [padding], to: file, at: start, ticket: ticket)
+        try disk.submitDurableWrite([bytes], to: file, at: start, ticket: ticket)
     }
 
     /// Goes back to the start of the file. If the logs had to synchronize their files for every few entries, and none

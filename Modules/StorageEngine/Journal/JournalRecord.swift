@@ -25,7 +25,6 @@ struct JournalRecord {
     private static let magic: UInt32 = 0x4d59_4c4a
 
     private var body: [SharedBytes] = []
-    private var checksum = CRC32C()
     /// The size so far, header included.
     private(set) var byteCount = headerByteCount
 
@@ -44,18 +43,28 @@ struct JournalRecord {
     }
 
     private mutating func add(_ piece: SharedBytes) {
-        checksum.update(piece)
         byteCount += piece.count
         body.append(piece)
     }
 
-    /// The header and the entries, which share the memory of their batches.
-    var pieces: [SharedBytes] {
+    /// The header, the entries and zeros up to `paddedByteCount`, in memory that suits a direct write.
+    func encoded(paddedTo paddedByteCount: Int) -> SharedBytes {
+        let buffer = ReadBuffer(count: paddedByteCount, alignment: DiskBlock.byteCount)
+        var checksum = CRC32C()
+        var position = Self.headerByteCount
+        for piece in body {
+            buffer.copy(piece, to: position)
+            // The copy has just brought the piece into the processor's cache.
+            checksum.update(piece)
+            position += piece.count
+        }
+        buffer.copy(DiskBlock.zeros(count: paddedByteCount - position), to: position)
         var header = ByteWriter(capacity: Self.headerByteCount)
         header.writeInteger(Self.magic)
         header.writeInteger(UInt32(byteCount - Self.headerByteCount))
         header.writeInteger(checksum.value)
-        return [header.shared] + body
+        buffer.copy(header.shared, to: 0)
+        return buffer.shared(count: paddedByteCount)
     }
 
     /// The entries of all intact records of a journal file.
