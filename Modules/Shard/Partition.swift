@@ -536,22 +536,24 @@ extension Partition {
 
     /// The next append to send to a follower, or nil if there is none.
     func nextAppend(to follower: NodeID, byteCountMax: Int) -> AppendPlan? {
-        leader?.nextAppend(to: follower, byteCountMax: byteCountMax, epochs: log)
+        inspectLog { leader?.nextAppend(to: follower, byteCountMax: byteCountMax, epochs: $0) }
     }
 
     /// A header that tells a follower of a higher high watermark or log start, or nil if it is up to date.
-    func announcement(to follower: NodeID) -> AppendHeader? { leader?.announcement(to: follower, epochs: log) }
+    func announcement(to follower: NodeID) -> AppendHeader? {
+        inspectLog { leader?.announcement(to: follower, epochs: $0) }
+    }
 
     /// Handles a follower's answer to an append.
     func acknowledged(_ answer: ReplicaAnswer, by follower: NodeID, at now: Instant) {
-        leader?.acknowledged(from: follower, answer.answer, in: answer.leaderEpoch, at: now, epochs: log)
+        inspectLog { leader?.acknowledged(from: follower, answer.answer, in: answer.leaderEpoch, at: now, epochs: $0) }
         raiseHighWatermark()
     }
 
     /// Decides how this follower responds to an append, given the state of its log.
     func decide(_ header: AppendHeader) -> FollowerDecision {
         guard var replica = follower.take() else { return .answer(.fenced(current: leaderEpoch)) }
-        let decision = replica.decide(on: header, status: status, epochs: log)
+        let decision = inspectLog { [status] in replica.decide(on: header, status: status, epochs: $0) }
         follower = replica
         leaderEpoch = max(leaderEpoch, replica.leaderEpoch)
         raiseHighWatermark()

@@ -307,6 +307,7 @@ extension BrokerShard {
     /// Call this only on a follower, or on a replica that is about to copy from a peer. Never call it on a replica that
     /// may have the only copy.
     func cutUnprovable(_ partition: Partition) throws(LogFault) {
+        guard !partition.log.damages.isEmpty else { return }
         let log = partition.log
         let holes = log.damages.filter {
             $0.offsets.lowerBound >= log.durableOffset || $0.offsets.upperBound >= log.writtenOffset

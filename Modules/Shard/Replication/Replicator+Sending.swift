@@ -117,7 +117,7 @@ extension Replicator {
             } catch { throw .disk(error) }
             if let cached, cached.count == slice.byteCount {
                 let run = WrittenBatches.Run(cached, nextOffset: slice.nextOffset)
-                if partition.log.isVerified(slice) { return run }
+                if partition.inspectLog({ $0.isVerified(slice) }) { return run }
                 if try shard.verify(cached, of: slice, in: partition) { return run }
                 // The next lookup returns a slice that ends before the damage.
                 shard.schedule(afterMilliseconds: 0) { [unowned self, weak broker] in
