@@ -15,6 +15,16 @@ extension AdminClient {
         return try await call(Admin.topicList, request).topics
     }
 
+    /// Like `topics`, but without sizes. It costs the brokers little, and waits for no broker that is down.
+    public func topicsWithoutSizes(
+        _ names: [String] = [], includingInternal: Bool = false
+    ) async throws(RPCError) -> [Admin.TopicSummary] {
+        let request = Admin.TopicListRequest.with {
+            ($0.names, $0.includesInternal, $0.skipsReplicas) = (names, includingInternal, true)
+        }
+        return try await call(Admin.topicList, request).topics
+    }
+
     /// A summary of each topic, and the brokers whose figures are missing from the summaries.
     public func topicList(includingInternal: Bool = false) async throws(RPCError) -> Admin.TopicListResponse {
         try await call(Admin.topicList, .with { $0.includesInternal = includingInternal })

@@ -10,12 +10,15 @@ extension Admin {
         public var names: [String] = []
         /// Also topics whose name begins with `__`.
         public var includesInternal = false
+        /// Answers from the metadata alone, without a look at any replica. Sizes are then −1, and `tier` is nil.
+        public var skipsReplicas = false
 
         public init() {}
 
         public mutating func fields<Visitor: FieldVisitor>(_ visitor: inout Visitor) throws(DecodeError) {
             try visitor.field(1, "names", &names)
             try visitor.field(2, "includesInternal", &includesInternal)
+            try visitor.field(3, "skipsReplicas", &skipsReplicas)
         }
     }
 

@@ -15,7 +15,6 @@ extension AdminService {
     func brokerState(_ request: Admin.BrokerStateRequest) async -> Admin.BrokerStateResponse {
         let view = await ownView()
         let free = await ask { $1($0.freeByteCount) }
-        let names = Set(request.topics)
         return .with {
             $0.version = process.version
             $0.startedAt = identity.startedAt
@@ -25,9 +24,8 @@ extension AdminService {
             $0.logDirectory = identity.dataDirectory
             $0.imageOffset = view.imageOffset
             guard request.includesPartitions else { return }
-            let wanted = view.partitions.values.filter { state in
-                names.isEmpty || (view.image.topic(state.id.topic).map { names.contains($0.name) } ?? false)
-            }
+            let ids = Set(request.topics.compactMap { view.image.topic(named: $0)?.id })
+            let wanted = view.partitions.values.filter { request.topics.isEmpty || ids.contains($0.id.topic) }
             $0.partitions = wanted.sorted { $0.id < $1.id }.map { Admin.ReplicaState($0) }
         }
     }

@@ -10,14 +10,16 @@ internal import WireProtocol
 
 extension AdminService {
     func topicList(_ request: Admin.TopicListRequest) async -> Admin.TopicListResponse {
-        let view = await view(of: request.names.isEmpty ? nil : Set(request.names))
+        let view =
+            request.skipsReplicas
+            ? await ownView(of: []) : await view(of: request.names.isEmpty ? nil : Set(request.names))
         let names =
             request.names.isEmpty
             ? view.image.topicsByName().filter { request.includesInternal || !$0.isInternal }.map(\.name)
             : Set(request.names).sorted()
         var topics: [Admin.TopicSummary] = []
         for name in names {
-            topics.append(summary(name, view))
+            topics.append(summary(name, view, skippingReplicas: request.skipsReplicas))
             // Thousands of topics take long enough to hold up the other requests that wait for this thread.
             if topics.count.isMultiple(of: 100) { await Task.yield() }
         }
@@ -27,34 +29,38 @@ extension AdminService {
         }
     }
 
-    private func summary(_ name: String, _ view: NodeView) -> Admin.TopicSummary {
+    private func summary(_ name: String, _ view: NodeView, skippingReplicas: Bool) -> Admin.TopicSummary {
         .with {
             $0.name = name
             guard let topic = view.image.topic(named: name) else {
                 $0.error = .unknownTopic(name, in: view.image)
                 return
             }
-            let states = view.states(of: topic)
-            let known = states.compactMap(\.self)
-            // Report no totals if a partition is missing, because a partial sum would look complete.
-            let isWhole = known.count == states.count
             $0.topicID = topic.id
             $0.isInternal = topic.isInternal
             $0.partitionCount = Int32(topic.partitions.count)
             $0.replicationFactor = topic.replicationFactor
-            $0.byteCount = isWhole ? known.reduce(0) { $0 + $1.byteCount } : -1
-            $0.recordCount =
-                isWhole ? known.reduce(0) { $0 + $1.highWatermark.distance(from: $1.logStartOffset) } : -1
-            $0.tier = Admin.TierSummary(of: topic, in: view)
+            ($0.byteCount, $0.recordCount) = (-1, -1)
             $0.mirror = Admin.MirrorStatus(of: topic.id, in: view.image)
             $0.cleanupPolicy = view.configs.topicEntry("cleanup.policy", of: name)?.value ?? ""
-            $0.underReplicatedPartitionCount = Int32(
-                zip(topic.partitions, states).count { partition, state in partition.isUnderReplicated || state == nil })
             $0.offlinePartitionCount = Int32(topic.partitions.count(where: \.isOffline))
             // A log keeps no count of its markers. There are none before the cluster's first transaction.
             $0.isRecordCountUpperBound =
                 $0.cleanupPolicy.contains("compact")
                 || view.image.topic(named: InternalTopic.transactionState.name) != nil
+            guard !skippingReplicas else {
+                $0.underReplicatedPartitionCount = topic.underReplicatedPartitionCount
+                return
+            }
+            let states = view.states(of: topic)
+            $0.tier = Admin.TierSummary(of: topic, in: view)
+            $0.underReplicatedPartitionCount = Int32(
+                zip(topic.partitions, states).count { partition, state in partition.isUnderReplicated || state == nil })
+            // Report no totals if a partition is missing, because a partial sum would look complete.
+            let known = states.compactMap(\.self)
+            guard known.count == states.count else { return }
+            $0.byteCount = known.reduce(0) { $0 + $1.byteCount }
+            $0.recordCount = known.reduce(0) { $0 + $1.highWatermark.distance(from: $1.logStartOffset) }
         }
     }
 

@@ -27,6 +27,9 @@ struct AdminTopicTests {
             #expect(listed.recordCount == 3)
             #expect(listed.byteCount > 0)
             #expect(listed.cleanupPolicy == "delete")
+            var unsized = listed
+            (unsized.byteCount, unsized.recordCount) = (-1, -1)
+            #expect(try await node.client.topicsWithoutSizes() == [unsized])
 
             let topic = try await node.client.describeTopic("orders")
             #expect(topic.partitions.map(\.highWatermark) == [Offset(0), Offset(0), Offset(3)])

@@ -91,7 +91,8 @@ extension ClusterEnvironment {
         while !rest.isEmpty {
             let batch = Array(rest.prefix(PortalWorker.batchCount))
             rest = rest.dropFirst(batch.count)
-            let replicas = Dictionary(try await admin.topics(batch).map { ($0.name, Int($0.replicationFactor)) }) { $1 }
+            let topics = try await admin.topicsWithoutSizes(batch)
+            let replicas = Dictionary(topics.map { ($0.name, Int($0.replicationFactor)) }) { $1 }
             for topic in try await admin.describeConfigs(batch.map { .topic($0) }, names: wanted) {
                 guard topic.error == nil, let replicaCount = replicas[topic.resource.name] else { continue }
                 let values = Dictionary(topic.entries.map { ($0.name, $0.value ?? "") }) { $1 }

@@ -58,7 +58,7 @@ struct MonthCloser: Sendable {
     private func brokersConfirm(_ time: Timestamp, _ known: Coverage) async throws -> Bool {
         if known.span?.upperBound ?? .none >= time { return true }
         for environment in service.environments where !known.unreachable.contains(environment.name) {
-            if try await environment.admin.topics().contains(where: { MeteredTopic.isMetered($0.name) }) {
+            if try await environment.admin.topicsWithoutSizes().contains(where: { MeteredTopic.isMetered($0.name) }) {
                 return false
             }
         }

@@ -28,7 +28,7 @@ extension SelfService {
         }
         // The names of teams have only small letters, so `Shop.*` is most likely a slip.
         if let topics = edit.topics, topics != topics.lowercased() {
-            let existing = try await self.environment(environment).admin.topics()
+            let existing = try await self.environment(environment).admin.topicsWithoutSizes()
             guard existing.contains(where: { $0.name.hasPrefix(topics.prefix { $0 != "*" }) }) else {
                 throw TenancyRefusal.invalid(
                     field: "topics", "has capital letters, and covers no topic", validValue: topics.lowercased())

@@ -53,7 +53,7 @@ private struct StandbyWatch {
 
     /// The environment under which the rows have the link's topics; nil if they have none of them.
     private func sourceEnvironment(of link: String) async throws -> String? {
-        let mirrors = try await home.admin.topics().compactMap(\.mirror).filter { $0.link == link }
+        let mirrors = try await home.admin.topicsWithoutSizes().compactMap(\.mirror).filter { $0.link == link }
         let sample = mirrors.filter { !$0.topic.hasPrefix("_") }.prefix(Self.sampleCount)
         let ids = Set(sample.map(\.sourceTopicID))
         return try await service.store.readWhileStandingBy { [name = home.name] rows in

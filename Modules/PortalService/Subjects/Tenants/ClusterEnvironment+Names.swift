@@ -17,9 +17,8 @@ extension ClusterEnvironment {
     ///   hold nothing of value.
     func firstBearer(ofTenant tenant: String, freedAt: Timestamp?) async throws -> String? {
         let claims = NameClaim.all(of: tenant)
-        if let topic = try await admin.topics(includingInternal: true).first(where: { claims.cover(.topic, $0.name) }) {
-            return "topic '\(topic.name)'"
-        }
+        let topics = try await admin.topicsWithoutSizes(includingInternal: true)
+        if let topic = topics.first(where: { claims.cover(.topic, $0.name) }) { return "topic '\(topic.name)'" }
         if let user = try await admin.users().first(where: { $0.name.hasPrefix("\(tenant).") }) {
             return "user '\(user.name)'"
         }
@@ -46,7 +45,7 @@ extension ClusterEnvironment {
             guard let error = outcome.error, error.code != .notFound else { continue }
             throw TenancyRefusal.conflict("group '\(outcome.groupID)' of cluster '\(name)' stays: \(error.message)")
         }
-        let topics = Set(try await admin.topics(includingInternal: true).map(\.name))
+        let topics = Set(try await admin.topicsWithoutSizes(includingInternal: true).map(\.name))
         func remains() async throws -> [SubjectName] {
             try await self.subjects(within: claims).filter { !topics.contains($0.topic(where: topics.contains)) }
         }

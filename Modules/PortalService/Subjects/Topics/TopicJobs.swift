@@ -55,7 +55,7 @@ private struct Reconciler {
     /// Updates the catalogue, and returns the users whose rules differ.
     private mutating func compare() async throws -> Set<String> {
         let (name, scope) = (environment.name, AccessScope(environment: environment.name))
-        let topics = try await environment.admin.topics().filter { !TopicNamespace.isPlatform($0.name) }
+        let topics = try await environment.admin.topicsWithoutSizes().filter { !TopicNamespace.isPlatform($0.name) }
         let inputs = Inputs(
             topics: Dictionary(topics.map { ($0.name, $0.topicID) }) { $1 },
             access: try await environment.access(in: scope),
