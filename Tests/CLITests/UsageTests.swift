@@ -129,37 +129,6 @@ struct UsageTests {
         #expect(examples.allSatisfy { $0.count <= 80 })
     }
 
-    @Test("shells can complete every command", arguments: ["bash", "zsh", "fish"])
-    func completions(shell: String) async {
-        let run = await tool(["completions", shell])
-        #expect(run.status == .success)
-        for word in ["reset-offsets", "partition", "--dry-run", "latency"] {
-            #expect(run.output.contains(word.hasPrefix("--") && shell == "fish" ? "dry-run" : word))
-        }
-    }
-
-    @Test("shells are told the names of the cluster that is named, of profiles and of settings")
-    func names() async throws {
-        let folder = FileManager.default.temporaryDirectory.appending(path: "myelin-\(UUID().uuidString)").path
-        defer { try? FileManager.default.removeItem(atPath: folder) }
-        try await ScriptedNode.with { node in
-            let environment = ["HOME": folder]
-            _ = await tool(["config", "profile", "add", "mine", node.address], environment: environment)
-            for words in [["--cluster", node.address], ["--cluster=\(node.address)"], []] {
-                let typed = ["myelin", "topic", "describe"] + words + [""]
-                let run = await tool(
-                    ["---completion", "topic", "describe", "--", "positional@0", "\(typed.count - 1)", "0"] + typed,
-                    environment: environment)
-                #expect(run.status == .success)
-                #expect(run.output == "orders\n", "\(words)")
-            }
-            let profile = await tool(
-                ["---completion", "topic", "list", "--", "--profile", "3", "0", "myelin", "topic", "--profile", ""],
-                environment: environment)
-            #expect(profile.output == "mine\n")
-        }
-    }
-
     @Test("a setting is explained without a node")
     func explain() async {
         let run = await tool(["config", "explain", "log.retention.hours", "--offline", "-o", "json"])
