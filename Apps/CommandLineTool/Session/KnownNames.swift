@@ -44,7 +44,7 @@ struct KnownNames: Sendable {
         guard let address = try? connection(in: arguments).address(in: silent),
             let client = try? await address.open(deadlineMilliseconds: context.completionMilliseconds)
         else { return names }
-        async let topics = try? client.topics()
+        async let topics = try? client.topicsWithoutSizes()
         async let groups = try? client.groups()
         async let users = try? client.users()
         async let policies = try? client.policies()

@@ -35,7 +35,7 @@ extension NodeSession {
         guard error.code == .notFound else { return Failure(error, name: subject.name, subject: subject.text) }
         switch subject {
         case .topic(let name):
-            let names = (try? await client.topics(includingInternal: true))?.map(\.name) ?? []
+            let names = (try? await client.topicsWithoutSizes(includingInternal: true))?.map(\.name) ?? []
             return missing(subject, Spelling.nearest(to: name, among: names), list: "myelin topic list")
         case .group(let id):
             let ids = (try? await client.groups())?.map(\.groupID) ?? []
@@ -57,7 +57,7 @@ extension NodeSession {
     func checkNames(of selections: [TopicSelection]) async throws {
         let doubtful = selections.filter { $0.asPartition != nil }
         guard !doubtful.isEmpty else { return }
-        let names = try await client.topics(includingInternal: true).map(\.name)
+        let names = try await client.topicsWithoutSizes(includingInternal: true).map(\.name)
         for selection in doubtful where !names.contains(selection.message.topic) {
             throw Failure(
                 "there is no topic '\(selection.message.topic)'",

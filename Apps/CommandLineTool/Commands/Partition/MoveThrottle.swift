@@ -45,7 +45,9 @@ struct MoveThrottle {
 
     /// The replicas in the topics' throttle lists. The wildcard `*` is ignored, because a move never sets it.
     private func throttledReplicas() async throws -> [ThrottledReplica] {
-        let topics = try await node.client.topics(includingInternal: true).map { Admin.ConfigResource.topic($0.name) }
+        let topics = try await node.client.topicsWithoutSizes(includingInternal: true).map {
+            Admin.ConfigResource.topic($0.name)
+        }
         guard !topics.isEmpty else { return [] }
         let lists = try await node.client.describeConfigs(topics, names: [Self.leaderReplicas, Self.followerReplicas])
         return lists.flatMap { topic in
