@@ -9,8 +9,9 @@ import shutil
 import signal
 import subprocess
 import tempfile
-import time
 from pathlib import Path
+
+from waiting import until
 
 FLAGS = [
     "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--hide-scrollbars", "--remote-debugging-pipe",
@@ -130,13 +131,11 @@ class Browser:
         if loads:
             self._wait_for_load()
 
-    def wait_for(self, name, text, seconds=20):
+    def wait_for(self, name, text):
         """Waits until an element has a text, wherever its lines break, and returns all of it."""
-        deadline = time.monotonic() + seconds
-        while text not in (found := self.run(f"{self._find(name)}?.innerText.replace(/\\s+/g, ' ') ?? ''")):
-            assert time.monotonic() < deadline, f"no {text!r} in {name}: {found!r}"
-            time.sleep(0.05)
-        return found
+        def read():
+            return self.run(f"{self._find(name)}?.innerText.replace(/\\s+/g, ' ') ?? ''")
+        return until(lambda: text in (found := read()) and [found], f"{name} has {text!r}", read)[0]
 
     def show(self, width, dark=False):
         """The size and the colours of the window."""

@@ -9,7 +9,6 @@ import signal
 import subprocess
 import sys
 import tempfile
-import time
 import urllib.request
 from pathlib import Path
 
@@ -18,6 +17,7 @@ import ports
 import wire
 from confluent_kafka.admin import AdminClient, NewTopic
 from node import BINARIES, ROOT, clean_environment
+from waiting import PATIENCE, briefly, until
 
 TOOL = ROOT / "infra" / "local" / "cluster"
 sys.path.append(str(TOOL.parent))
@@ -72,8 +72,10 @@ class Cluster:
 
     def tool(self, *arguments, check=True):
         result = subprocess.run(
-            [sys.executable, TOOL, "--dir", str(self.directory), "--binaries", str(self.binaries), *arguments],
-            capture_output=True, text=True, timeout=180, env=clean_environment(self.environment))
+            [sys.executable, TOOL, "--dir", str(self.directory), "--binaries", str(self.binaries),
+             "--timeout", str(PATIENCE), *arguments],
+            # The tool gives up first, because it says which node is not ready.
+            capture_output=True, text=True, timeout=2 * PATIENCE, env=clean_environment(self.environment))
         if check and result.returncode != 0:
             raise AssertionError(f"cluster {' '.join(arguments)}: exit {result.returncode}\n{result.stderr}")
         return result
@@ -90,7 +92,7 @@ class Cluster:
         for node in self.nodes():
             if node["pid"]:
                 os.kill(node["pid"], signal.SIGKILL)
-        self.until("all nodes are gone", lambda: not any(node["pid"] for node in self.nodes()), 60)
+        until(lambda: not any(node["pid"] for node in self.nodes()), "all nodes are gone")
 
     def begin(self, role, number, wait=True):
         self.tool("start", role, str(number), *([] if wait else ["--no-wait"]))
@@ -141,19 +143,19 @@ class Cluster:
     def log(self, role, number):
         return Path(self.node(role, number)["log"]).read_text(errors="replace")
 
-    def ask(self, question, seconds=30):
+    def ask(self, question):
         """The answer of the first broker that has one to `question`, a function of a connection."""
-        deadline = time.monotonic() + seconds
-        while True:
+        troubles = {}
+
+        def answers():
             for address in self.bootstrap.split(","):
                 try:
-                    with cluster_wire.connect(address, 3) as connection:
-                        return question(connection)
+                    # A paused broker accepts the connection and never answers.
+                    with cluster_wire.connect(address, briefly(3)) as connection:
+                        return [question(connection)]
                 except (OSError, AssertionError) as error:
-                    trouble = error
-            if time.monotonic() > deadline:
-                raise AssertionError(f"no broker answers for {seconds} s: {trouble}")
-            time.sleep(0.05)
+                    troubles[address] = error
+        return until(answers, "a broker answers", lambda: troubles)[0]
 
     def metadata(self, topics=None):
         return self.ask(lambda connection: cluster_wire.metadata(connection, topics))
@@ -162,8 +164,8 @@ class Cluster:
         return self.metadata([topic]).topics[topic][1]
 
     def leader(self, topic, partition=0):
-        return self.until(
-            f"{topic}-{partition} has a leader", lambda: max(self.partitions(topic)[partition].leader, 0))
+        return until(
+            lambda: max(self.partitions(topic)[partition].leader, 0), f"{topic}-{partition} has a leader")
 
     def active_controller(self):
         return self.ask(active_controller)
@@ -173,31 +175,21 @@ class Cluster:
         def find():
             answer = self.ask(lambda connection: connection.ask(cluster_wire.FIND_COORDINATOR, 0, wire.string(group)))
             return 0 if answer.int16() else answer.int32()
-        return self.until(f"{group} has a coordinator", find)
+        return until(find, f"{group} has a coordinator")
 
-    def until(self, text, condition, seconds=30):
-        """Waits for a true value of `condition` and returns it."""
-        deadline = time.monotonic() + seconds
-        while True:
-            found = condition()
-            if found:
-                return found
-            assert time.monotonic() < deadline, f"not after {seconds} s: {text}"
-            time.sleep(0.05)
-
-    def until_in_sync(self, topic, count=3, seconds=60):
+    def until_in_sync(self, topic, count=3, seconds=PATIENCE):
         """Waits until every partition has a leader and `count` replicas in sync."""
         def whole():
             partitions = self.partitions(topic).values()
             return partitions and all(one.leader > 0 and len(one.isr) == count for one in partitions)
-        self.until(f"{count} replicas of {topic} are in sync", whole, seconds)
+        until(whole, f"{count} replicas of {topic} are in sync", lambda: self.partitions(topic), seconds=seconds)
 
     def cpu_seconds(self, role):
         return sum(cpu_seconds(node["pid"]) for node in self.nodes(role) if node["pid"])
 
     def metrics(self, node):
         """name{labels} → value."""
-        with urllib.request.urlopen(f"http://{node['admin']}/metrics", timeout=20) as answer:
+        with urllib.request.urlopen(f"http://{node['admin']}/metrics", timeout=PATIENCE) as answer:
             lines = answer.read().decode().splitlines()
         found = (re.fullmatch(r"(\S+) (\S+)", line) for line in lines if not line.startswith("#"))
         return {match[1]: float(match[2]) for match in found if match}
@@ -227,10 +219,10 @@ class Cluster:
     def create(self, topic, partitions=1, replicas=3, **config):
         admin = AdminClient(self.client)
         for future in admin.create_topics([NewTopic(topic, partitions, replicas, config=config)]).values():
-            future.result(30)
+            future.result(PATIENCE)
         self.until_in_sync(topic, replicas)
 
-    def myelin(self, *arguments, check=True, broker=None, input=None, seconds=120):
+    def myelin(self, *arguments, check=True, broker=None, input=None, seconds=PATIENCE):
         """Runs the ops CLI against one broker, the first that runs when none is named."""
         running = [node for node in self.nodes("broker") if node["pid"] and broker in (None, node["id"])]
         result = subprocess.run(
@@ -242,7 +234,7 @@ class Cluster:
 
     def kcat(self, *arguments, input=None):
         result = subprocess.run(
-            ["kcat", "-b", self.bootstrap, *arguments], input=input, capture_output=True, text=True, timeout=60)
+            ["kcat", "-b", self.bootstrap, *arguments], input=input, capture_output=True, text=True, timeout=PATIENCE)
         assert result.returncode == 0, f"kcat {' '.join(arguments)}: exit {result.returncode}\n{result.stderr}"
         return result
 

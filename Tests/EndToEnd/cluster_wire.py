@@ -6,6 +6,7 @@ import struct
 from typing import NamedTuple
 
 import wire
+from waiting import PATIENCE
 
 FIND_COORDINATOR, OFFSET_FETCH = 10, 9
 NONE, OFFSET_OUT_OF_RANGE, NOT_LEADER, NOT_ENOUGH_REPLICAS, NOT_ENOUGH_AFTER_APPEND = 0, 1, 6, 19, 20
@@ -49,7 +50,7 @@ class Batch(NamedTuple):
     raw: bytes
 
 
-def connect(address, seconds=5):
+def connect(address, seconds=PATIENCE):
     """`address` is host:port."""
     host, _, port = address.rpartition(":")
     return wire.Connection(int(port), seconds, host)

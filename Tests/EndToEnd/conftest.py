@@ -6,7 +6,7 @@ from contextlib import ExitStack, closing
 import pytest
 from cluster import Cluster
 from links import Site
-from node import Node
+from node import PATIENT, Node
 from object_store import Bucket, S3Server
 
 counter = itertools.count()
@@ -15,7 +15,7 @@ counter = itertools.count()
 @pytest.fixture(scope="module")
 def shared_node():
     """One node for the tests of a file that only use it."""
-    node = Node(settings={"group.initial.rebalance.delay.ms": 100}).start()
+    node = Node(settings={"group.initial.rebalance.delay.ms": 100, **PATIENT}).start()
     yield node
     node.close()
 

@@ -14,6 +14,7 @@ import threading
 import time
 
 import wire
+from waiting import PATIENCE, briefly, turns_for, turns_until, until
 
 PRODUCE, METADATA, OFFSET_COMMIT, OFFSET_FETCH, FIND_COORDINATOR, JOIN_GROUP = 0, 3, 8, 9, 10, 11
 DESCRIBE_GROUPS, API_VERSIONS, DELETE_RECORDS, INIT_PRODUCER_ID, DESCRIBE_CONFIGS = 15, 18, 21, 22, 32
@@ -41,20 +42,19 @@ def crowd(port, _):
     """Clients that are idle, that never say anything, and that send a byte a second: only the idle ones may stay."""
     idle = []
     while len(idle) < IDLE:
-        opened = [wire.Connection(port, seconds=60) for _ in range(100)]
+        opened = [wire.Connection(port) for _ in range(100)]
         for one in opened:
             one.send(one.request(API_VERSIONS, 0, b""))
         assert all(one.receive() is not None for one in opened)
         idle += opened
-    silent = [socket.create_connection(("127.0.0.1", port), timeout=60) for _ in range(HALF_OPEN)]
-    dripping = [socket.create_connection(("127.0.0.1", port), timeout=60) for _ in range(DRIPPING)]
+    silent = [socket.create_connection(("127.0.0.1", port), timeout=PATIENCE) for _ in range(HALF_OPEN)]
+    dripping = [socket.create_connection(("127.0.0.1", port), timeout=PATIENCE) for _ in range(DRIPPING)]
     for one in dripping:
         one.sendall(wire.int32(64 << 10))
     print("open", flush=True)
-    left, end = [(one, False) for one in silent] + [(one, True) for one in dripping], time.monotonic() + 120
-    while left:
-        assert time.monotonic() < end, f"{len(left)} connections are still open"
-        time.sleep(1)
+    left = [(one, False) for one in silent] + [(one, True) for one in dripping]
+    for _ in turns_until(lambda: not left, "the node closes slow connections", lambda: len(left)):
+        time.sleep(briefly(1))
         for one, drips in left:
             if drips:
                 try:
@@ -64,7 +64,7 @@ def crowd(port, _):
         left = [(one, drips) for one, drips in left if not is_closed(one)]
     assert not any(is_closed(one.socket) for one in idle)
     for one in idle[::100]:
-        one.socket.settimeout(60)
+        one.socket.settimeout(PATIENCE)
         assert one.ask(API_VERSIONS, 0, b"").int16() == 0
 
 
@@ -72,8 +72,7 @@ def crowd(port, _):
 
 def sizes(port, _):
     """Frames of no size, of less than none, and of more than there can be."""
-    end = time.monotonic() + SECONDS
-    while time.monotonic() < end:
+    for _ in turns_for(SECONDS):
         for size in (0, -1, 1, 7, -HUGE - 1, HUGE):
             with wire.Connection(port) as connection:
                 connection.send(wire.int32(size))
@@ -82,7 +81,7 @@ def sizes(port, _):
 
 def nested_counts(port, _):
     """Counts of 2^31 at each depth."""
-    end, huge = time.monotonic() + SECONDS, wire.int32(HUGE)
+    huge = wire.int32(HUGE)
     produce = wire.string(None) + wire.int16(-1) + wire.int32(1_000)
     bodies = [
         (METADATA, 3, huge), (PRODUCE, 3, produce + huge),
@@ -92,7 +91,7 @@ def nested_counts(port, _):
         (JOIN_GROUP, 4, wire.string("g") + wire.int32(6_000) * 2 + wire.string("") + wire.string("consumer") + huge),
         (METADATA, 9, b"\xff\xff\xff\xff\x0f"), (49, 1, b"\xff\xff\xff\xff\x0f"),
     ]
-    while time.monotonic() < end:
+    for _ in turns_for(SECONDS):
         for key, version, body in bodies:
             with wire.Connection(port) as connection:
                 connection.send(connection.request(key, version, body, flexible=version == 9 or key == 49))
@@ -101,8 +100,8 @@ def nested_counts(port, _):
 
 def fuzz(port, _):
     """Requests of every kind whose bytes were changed; whatever comes back, nobody waits for it."""
-    chance, end = random.Random(5), time.monotonic() + SECONDS
-    while time.monotonic() < end:
+    chance = random.Random(5)
+    for _ in turns_for(SECONDS):
         with wire.Connection(port) as connection:
             try:
                 for _ in range(20):
@@ -126,8 +125,7 @@ def bombs(port, topic):
     zstd = b"\x28\xb5\x2f\xfd\x00\x38" + block * 8_191 + last
     contents = {1: gzip.compress(zeros), 2: snappy_encode(zeros[:20 << 20]), 3: lz4_encode(zeros), 4: zstd}
     batches = [wire.batch(content, count=1, codec=codec) for codec, content in contents.items()]
-    end = time.monotonic() + SECONDS
-    while time.monotonic() < end:
+    for _ in turns_for(SECONDS):
         for content in batches:
             with wire.Connection(port) as connection:
                 code, _ = wire.produce(connection, topic, content)
@@ -145,7 +143,7 @@ def repeats(port, topic):
         (DELETE_RECORDS, 1, wire.int32(1) + name + count + (wire.int32(0) + wire.int64(0)) * 100_000 + wire.int32(30_000)),
         (FIND_COORDINATOR, 4, wire.int8(0) + keys + b"\0"),
     ]
-    with wire.Connection(port, seconds=60) as connection:
+    with wire.Connection(port) as connection:
         for key, version, body in requests:
             size = len(connection.ask(key, version, body, flexible=key == FIND_COORDINATOR).rest)
             assert size < 64 << 10, f"{size} bytes answer API {key}"
@@ -155,7 +153,7 @@ def repeats(port, topic):
 
 def flood(port, requests):
     """Sends requests, each with a number of names, one behind the other and as fast as their answers come; says how many."""
-    with wire.Connection(port, seconds=60) as connection:
+    with wire.Connection(port) as connection:
         waiting = threading.Semaphore(200)
         counts = {"sent": 0, "answered": 0}
 
@@ -165,18 +163,14 @@ def flood(port, requests):
                 waiting.release()
         receiver = threading.Thread(target=receive, daemon=True)
         receiver.start()
-        names, end = 0, time.monotonic() + FLOOD_SECONDS
-        for count, request in requests(connection):
-            if time.monotonic() > end:
-                break
-            assert waiting.acquire(timeout=60), "no answer for a minute"
+        names = 0
+        for (count, request), _ in zip(requests(connection), turns_for(FLOOD_SECONDS)):
+            assert waiting.acquire(timeout=PATIENCE), "no answer comes"
             connection.send(request)
             counts["sent"] += 1
             names += count
-        end = time.monotonic() + 60
-        while counts["answered"] < counts["sent"]:
-            assert receiver.is_alive() and time.monotonic() < end, counts
-            time.sleep(0.05)
+        until(lambda: counts["answered"] == counts["sent"] or not receiver.is_alive(), "all is answered", lambda: counts)
+        assert counts["answered"] == counts["sent"], counts
     print(names, flush=True)
 
 

@@ -18,7 +18,7 @@ OPERATIONS = {2: "all", 3: "read", 4: "write", 5: "create", 6: "delete", 7: "alt
 
 def log_in(config):
     """A connection after SCRAM-SHA-512; None if the broker refuses the password."""
-    connection = cluster_wire.connect(config["bootstrap.servers"], 30)
+    connection = cluster_wire.connect(config["bootstrap.servers"])
     assert connection.ask(SASL_HANDSHAKE, 1, wire.string("SCRAM-SHA-512")).int16() == 0
 
     def say(text):

@@ -8,8 +8,7 @@ import json
 import shutil
 import subprocess
 import tempfile
-import time
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -18,9 +17,9 @@ from confluent_kafka.admin import AdminClient, NewTopic, OffsetSpec
 from delaying_proxy import DelayingProxy
 from node import BINARIES, Node, clean_environment
 from ports import free_ports
+from waiting import PATIENCE, briefly, turns_until, until
 
 # The machine may be busy, and no test waits this long unless it fails.
-SECONDS = 60
 PASSWORD = "a made-up password"
 
 
@@ -56,7 +55,7 @@ class Site(Node):
             "ssl.truststore.location": self.folder / "ca.pem", "authorizer.class.name": "StandardAuthorizer",
             "super.users": "User:CN=admin;User:admin"}
 
-    def start(self, seconds: float = SECONDS) -> "Site":
+    def start(self, seconds: float = PATIENCE) -> "Site":
         super().start(seconds)
         if not self._has_administrator:
             self.add_user("admin")
@@ -94,15 +93,6 @@ class Site(Node):
         return file.with_suffix(".new").replace(file)
 
 
-def until(text: str, condition: Callable[[], Any], seconds: float = SECONDS, facts: Callable[[], Any] = str) -> Any:
-    """Waits for a true value of `condition` and returns it. A failure also shows what `facts` returns."""
-    deadline = time.monotonic() + seconds
-    while not (found := condition()):
-        assert time.monotonic() < deadline, f"not after {seconds} s: {text}\n{facts()}"
-        time.sleep(0.1)
-    return found
-
-
 # MARK: Links
 
 def tool(site: Any, *words: str) -> Any:
@@ -138,7 +128,7 @@ def until_trouble(target: Any, name: str, topic: str, text: str = "") -> dict:
     def trouble() -> dict | None:
         found = mirror(target, name, topic).get("trouble")
         return found if found and text in f"{found['cause']} {found['message']}" else None
-    return until(f"{topic} has a trouble with {text!r}", trouble, facts=lambda: status(target, name))
+    return until(trouble, f"{topic} has a trouble with {text!r}", facts=lambda: status(target, name))
 
 
 def until_mirrored(source: Any, target: Any, topic: str, mirror_topic: str | None = None) -> None:
@@ -146,7 +136,7 @@ def until_mirrored(source: Any, target: Any, topic: str, mirror_topic: str | Non
     wanted = ends(source, topic)
     assert wanted, f"the source has no topic {topic}"
     until(
-        f"the mirror of {topic} ends at {wanted}", lambda: ends(target, mirror_topic or topic) == wanted,
+        lambda: ends(target, mirror_topic or topic) == wanted, f"the mirror of {topic} ends at {wanted}",
         facts=lambda: (ends(target, mirror_topic or topic), target.myelin("link", "status", check=False).stdout))
 
 
@@ -165,8 +155,8 @@ def quiet(site: Any) -> dict:
 
 def create(site: Any, topic: str, partitions: int = 1, settings: dict | None = None) -> None:
     admin = AdminClient(quiet(site))
-    admin.create_topics([NewTopic(topic, partitions, config=settings or {})])[topic].result(SECONDS)
-    until(f"{topic} has leaders", lambda: len(ends(site, topic)) == partitions)
+    admin.create_topics([NewTopic(topic, partitions, config=settings or {})])[topic].result(PATIENCE)
+    until(lambda: len(ends(site, topic)) == partitions, f"{topic} has leaders")
 
 
 def produce(
@@ -178,7 +168,7 @@ def produce(
         key, value = record if isinstance(record, tuple) else (None, record)
         producer.produce(
             topic, value, key, partition=partition, on_delivery=lambda error, sent: answers.append(error or sent.offset()))
-    assert producer.flush(SECONDS) == 0, f"{topic} takes no records"
+    assert producer.flush(PATIENCE) == 0, f"{topic} takes no records"
     if refusal := next((answer for answer in answers if isinstance(answer, KafkaError)), None):
         raise KafkaException(refusal)
     return answers
@@ -186,7 +176,7 @@ def produce(
 
 def transactional(site: Any, name: str) -> Producer:
     producer = Producer({**quiet(site), "transactional.id": name})
-    producer.init_transactions(SECONDS)
+    producer.init_transactions(PATIENCE)
     return producer
 
 
@@ -195,9 +185,9 @@ def transact(producer: Producer, topic: str, values: Iterable[Any], commit: bool
     producer.begin_transaction()
     for value in values:
         producer.produce(topic, value, partition=partition)
-    assert producer.flush(SECONDS) == 0
+    assert producer.flush(PATIENCE) == 0
     if commit is not None:
-        (producer.commit_transaction if commit else producer.abort_transaction)(SECONDS)
+        (producer.commit_transaction if commit else producer.abort_transaction)(PATIENCE)
 
 
 def _reader(site: Any, committed: bool = False) -> Consumer:
@@ -211,9 +201,9 @@ def ends(site: Any, topic: str) -> dict[int, int]:
     """partition → high watermark; empty while the topic or a leader is missing."""
     admin = AdminClient({**quiet(site), "allow.auto.create.topics": False})
     try:
-        indices = admin.list_topics(topic, timeout=10).topics[topic].partitions
+        indices = admin.list_topics(topic, timeout=briefly(10)).topics[topic].partitions
         asked = {TopicPartition(topic, index): OffsetSpec.latest() for index in indices}
-        answers = admin.list_offsets(asked, request_timeout=10) if asked else {}
+        answers = admin.list_offsets(asked, request_timeout=briefly(10)) if asked else {}
         return {partition.partition: answer.result().offset for partition, answer in answers.items()}
     except KafkaException:
         return {}
@@ -221,14 +211,13 @@ def ends(site: Any, topic: str) -> dict[int, int]:
 
 def dump(site: Any, topic: str, committed: bool = False) -> dict[tuple[int, int], Record]:
     """(partition, offset) → record, as a consumer sees the topic at one isolation level."""
-    unfinished = set(until(f"{topic} has leaders", lambda: ends(site, topic)))
-    reader, found, deadline = _reader(site, committed), {}, time.monotonic() + SECONDS
+    unfinished = set(until(lambda: ends(site, topic), f"{topic} has leaders"))
+    reader, found = _reader(site, committed), {}
     try:
         # -2 is the log's start.
         reader.assign([TopicPartition(topic, index, -2) for index in unfinished])
-        while unfinished:
-            assert time.monotonic() < deadline, f"partitions {unfinished} of {topic} do not end"
-            for message in reader.consume(10_000, 0.05):
+        for _ in turns_until(lambda: not unfinished, facts=lambda: f"partitions {unfinished} of {topic} do not end"):
+            for message in reader.consume(10_000, briefly(0.05)):
                 if not (error := message.error()):
                     found[message.partition(), message.offset()] = Record(
                         message.key(), message.value(), message.headers(), message.timestamp())
@@ -258,12 +247,12 @@ def assert_same(source: Any, target: Any, topic: str, mirror_topic: str | None =
 def commit(site: Any, group: str, topic: str, offsets: dict[int, int]) -> None:
     admin = AdminClient(quiet(site))
     partitions = [TopicPartition(topic, index, offset) for index, offset in offsets.items()]
-    answer = admin.alter_consumer_group_offsets([ConsumerGroupTopicPartitions(group, partitions)])[group].result(SECONDS)
+    answer = admin.alter_consumer_group_offsets([ConsumerGroupTopicPartitions(group, partitions)])[group].result(PATIENCE)
     assert not any(partition.error for partition in answer.topic_partitions), answer.topic_partitions
 
 
 def committed(site: Any, group: str, topic: str) -> dict[int, int]:
     """partition → the group's offset."""
     admin = AdminClient(quiet(site))
-    answer = admin.list_consumer_group_offsets([ConsumerGroupTopicPartitions(group)])[group].result(SECONDS)
+    answer = admin.list_consumer_group_offsets([ConsumerGroupTopicPartitions(group)])[group].result(PATIENCE)
     return {one.partition: one.offset for one in answer.topic_partitions if one.topic == topic and one.offset >= 0}

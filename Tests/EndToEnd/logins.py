@@ -2,6 +2,7 @@
 """Real clients that prove who they are: each returns whether the cluster lets it in."""
 
 import asyncio
+import contextlib
 import subprocess
 import time
 
@@ -13,6 +14,7 @@ from confluent_kafka.admin import AdminClient
 from kafka import KafkaAdminClient
 from kafka.errors import KafkaError as PythonKafkaError
 from kafka.net.sasl.oauth import AbstractTokenProvider
+from waiting import PATIENCE, briefly, turns_until
 
 TOKEN = "OAUTHBEARER"
 
@@ -36,19 +38,17 @@ class Librdkafka:
         if error.code() == KafkaError._AUTHENTICATION:
             self.refusals.append(error)
 
-    def asks(self, seconds=20):
+    def asks(self):
         self.refusals.clear()
-        deadline = time.monotonic() + seconds
-        while time.monotonic() < deadline:
-            self.client.poll(0.02)
-            if self.refusals:
-                return False
-            try:
-                self.client.list_topics(timeout=0.3)
+
+        def is_refused():
+            self.client.poll(briefly(0.02))
+            return self.refusals
+        for _ in turns_until(is_refused, "the client is let in or refused"):
+            with contextlib.suppress(KafkaException):
+                self.client.list_topics(timeout=briefly(0.3))
                 return True
-            except KafkaException:
-                continue
-        raise AssertionError("neither let in nor refused")
+        return False
 
 
 def confluent_kafka(bootstrap, mechanism, user, secret):
@@ -61,13 +61,13 @@ def kcat(bootstrap, mechanism, user, secret):
              if mechanism == TOKEN else [f"sasl.username={user}", f"sasl.password={secret}"])
     settings = ["security.protocol=SASL_PLAINTEXT", f"sasl.mechanism={mechanism}", *proof]
     process = subprocess.Popen(
-        ["kcat", "-b", bootstrap, "-L", "-m", "20", *(part for one in settings for part in ("-X", one))],
+        ["kcat", "-b", bootstrap, "-L", "-m", str(PATIENCE), *(part for one in settings for part in ("-X", one))],
         stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
     try:
         for line in process.stderr:
             if "SASL authentication error" in line:
                 return False
-        assert process.wait(20) == 0
+        assert process.wait(PATIENCE) == 0
         return True
     finally:
         process.kill()
@@ -99,7 +99,7 @@ def python_settings(bootstrap, mechanism, user, secret, source=TokenSource):
 
 def kafka_python(bootstrap, mechanism, user, secret):
     try:
-        client = KafkaAdminClient(**python_settings(bootstrap, mechanism, user, secret), bootstrap_timeout_ms=3_000)
+        client = KafkaAdminClient(**python_settings(bootstrap, mechanism, user, secret), bootstrap_timeout_ms=briefly(3_000))
     except PythonKafkaError:
         return False
     client.list_topics()

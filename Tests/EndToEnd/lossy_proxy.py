@@ -8,6 +8,8 @@ import struct
 import threading
 from dataclasses import dataclass, field
 
+from waiting import PATIENCE
+
 PRODUCE, INIT_PRODUCER_ID, ADD_PARTITIONS, ADD_OFFSETS, END_TXN, TXN_OFFSET_COMMIT = 0, 22, 24, 25, 26, 28
 
 
@@ -31,7 +33,7 @@ class LossyProxy:
         listening = threading.Event()
         self.thread = threading.Thread(target=self._run, args=(listening,), daemon=True)
         self.thread.start()
-        assert listening.wait(10)
+        assert listening.wait(PATIENCE)
 
     def lose(self, client: str, api: int, is_answer: bool) -> Loss:
         """Arms one loss. The client stays cut off after it until `heal`."""
@@ -47,7 +49,7 @@ class LossyProxy:
                 task.cancel()
             self.loop.call_soon(self.loop.stop)
         self.loop.call_soon_threadsafe(end)
-        self.thread.join(10)
+        self.thread.join(PATIENCE)
 
     def _run(self, listening: threading.Event) -> None:
         asyncio.set_event_loop(self.loop)

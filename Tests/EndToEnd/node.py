@@ -7,13 +7,15 @@ import signal
 import subprocess
 import tempfile
 import threading
-import time
 from pathlib import Path
 
 from ports import free_ports, release
+from waiting import PATIENCE, PATIENCE_MS, until
 
 ROOT = Path(__file__).resolve().parents[2]
 BINARIES = Path(os.environ.get("MYELIN_BINARIES", ROOT / ".build" / "release"))
+# With these a node never closes a connection for being slow, so a test that waits for a close sees the one it caused.
+PATIENT = {"myelin.connection.first.request.ms": 2 * PATIENCE_MS, "myelin.request.receive.timeout.ms": 2 * PATIENCE_MS}
 
 
 def clean_environment(additions=None):
@@ -61,46 +63,47 @@ class Node:
             "--registry-port", str(self.registry_port), "--login-port", str(self.login_port), *settings, *self.arguments,
         ]
 
-    def start(self, seconds=30):
+    def start(self, seconds=PATIENCE):
         self.output, self.errors = [], []
         self.process = subprocess.Popen(
             self.command(), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
             env=self.environment)
-        ready = threading.Event()
-        self._follow(self.process.stdout, self.output, ready)
-        self._follow(self.process.stderr, self.errors, None)
-        deadline = time.monotonic() + seconds
-        while not ready.wait(0.01):
-            if self.process.poll() is not None:
-                time.sleep(0.1)
-                raise AssertionError(f"exit {self.process.returncode} before ready:\n" + "".join(self.errors[-20:]))
-            if time.monotonic() > deadline:
-                raise AssertionError(f"not ready after {seconds} s:\n" + "".join(self.errors[-20:]))
+        # Set when the node says that it is ready, or ends without having said so.
+        settled = threading.Event()
+        self._follow(self.process.stdout, self.output, settled)
+        error_reader = self._follow(self.process.stderr, self.errors, threading.Event())
+        assert settled.wait(seconds), f"not ready after {seconds} s:\n{self.last_errors()}"
+        if "ready\n" not in self.output:
+            status = self.process.wait(PATIENCE)
+            error_reader.join(PATIENCE)
+            raise AssertionError(f"exit {status} before ready:\n{self.last_errors()}")
         return self
 
     @staticmethod
-    def _follow(stream, lines, ready):
+    def _follow(stream, lines, settled):
         def read():
             for line in stream:
                 lines.append(line)
-                if ready is not None and line.strip() == "ready":
-                    ready.set()
-        threading.Thread(target=read, daemon=True).start()
+                if line == "ready\n":
+                    settled.set()
+            settled.set()
+        reader = threading.Thread(target=read, daemon=True)
+        reader.start()
+        return reader
 
-    def says(self, text, seconds=20):
+    def last_errors(self):
+        return "".join(self.errors[-20:])
+
+    def says(self, text):
         """Waits for a line on stderr that contains `text`, and returns it."""
-        deadline = time.monotonic() + seconds
-        while True:
-            for line in list(self.errors):
-                if text in line:
-                    return line
-            assert time.monotonic() < deadline, f"no {text!r} in:\n" + "".join(self.errors[-20:])
-            time.sleep(0.01)
+        return until(
+            lambda: next((line for line in list(self.errors) if text in line), None), f"the node says {text!r}",
+            self.last_errors)
 
-    def stop(self, seconds=30):
+    def stop(self):
         """SIGTERM; the exit status."""
         self.process.send_signal(signal.SIGTERM)
-        return self.process.wait(seconds)
+        return self.process.wait(PATIENCE)
 
     def kill(self):
         self.process.kill()
@@ -128,14 +131,14 @@ class Node:
         """Runs the ops CLI against this node."""
         result = subprocess.run(
             [str(BINARIES / "myelin"), "--cluster", self.cluster, *arguments], input=input, text=True,
-            capture_output=True, timeout=60, env=clean_environment(environment))
+            capture_output=True, timeout=PATIENCE, env=clean_environment(environment))
         if check and result.returncode != 0:
             raise AssertionError(f"myelin {' '.join(arguments)}: exit {result.returncode}\n{result.stderr}")
         return result
 
     def kcat(self, *arguments, input=None, check=True, binary=False):
         result = subprocess.run(
-            ["kcat", "-b", self.bootstrap, *arguments], input=input, capture_output=True, text=not binary, timeout=60)
+            ["kcat", "-b", self.bootstrap, *arguments], input=input, capture_output=True, text=not binary, timeout=PATIENCE)
         if check and result.returncode != 0:
             raise AssertionError(f"kcat {' '.join(arguments)}: exit {result.returncode}\n{result.stderr}")
         return result

@@ -27,6 +27,7 @@ from xml.etree import ElementTree
 
 from node import ROOT
 from ports import free_ports, release
+from waiting import PATIENCE, briefly, until
 
 KEY_ID, SECRET_KEY, REGION = "dummy", "dummysecret", "us-east-1"
 # What a node needs in its environment. An empty value hides the user's own.
@@ -66,15 +67,18 @@ class S3Server:
             raise
 
     def _wait(self) -> None:
-        deadline = time.monotonic() + 90
-        while self.process.poll() is None and time.monotonic() < deadline:
+        def has_bucket() -> bool:
+            assert self.process.poll() is None, f"the S3 server has ended:\n{log()}"
             try:
                 self.request("PUT", "/test")
-                return
             except (OSError, AssertionError):
-                time.sleep(0.05)
-        with open(f"{self.folder}/log") as log:
-            raise AssertionError(f"the S3 server has not started:\n{log.read()[-2000:]}")
+                return False
+            return True
+
+        def log() -> str:
+            with open(f"{self.folder}/log") as file:
+                return file.read()[-2000:]
+        until(has_bucket, "the S3 server has started", log)
 
     def close(self) -> None:
         self.process.kill()
@@ -95,7 +99,7 @@ class S3Server:
             key = hmac.digest(key, part.encode(), "sha256")
         headers["authorization"] = (
             f"AWS4-HMAC-SHA256 Credential={KEY_ID}/{scope}, SignedHeaders={names}, Signature={key.hex()}")
-        with closing(HTTPConnection("127.0.0.1", self.port, timeout=60)) as connection:
+        with closing(HTTPConnection("127.0.0.1", self.port, timeout=PATIENCE)) as connection:
             connection.request(method, f"{path}?{pairs}" if pairs else path, body, headers)
             answer = connection.getresponse()
             content = answer.read()
@@ -180,7 +184,7 @@ class _Relay(BaseHTTPRequestHandler):
 
     def handle(self) -> None:
         self.server.count("CONNECT")
-        with closing(HTTPConnection("127.0.0.1", self.server.s3.port, timeout=60)) as self.upstream:
+        with closing(HTTPConnection("127.0.0.1", self.server.s3.port, timeout=PATIENCE)) as self.upstream:
             super().handle()
 
     def relay(self) -> None:
@@ -190,7 +194,7 @@ class _Relay(BaseHTTPRequestHandler):
         time.sleep(bucket.delay)
         # The request then lands, although the node may have given it up.
         while bucket.fault == "hangs":
-            time.sleep(0.02)
+            time.sleep(briefly(0.02))
         if bucket.fault == "away" or len(body) < byte_count:
             self.close_connection = True
         elif bucket.fault == "refuses":

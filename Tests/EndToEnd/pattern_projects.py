@@ -5,7 +5,6 @@ import io
 import json
 import subprocess
 import sys
-import time
 import uuid
 import zipfile
 
@@ -17,6 +16,7 @@ from node import BINARIES, clean_environment
 from portal import Portal
 from ports import free_ports
 from tenant_clients import answered
+from waiting import PATIENCE, briefly, turns_until, until
 
 
 def secure_portal(folder):
@@ -57,7 +57,7 @@ class Project:
     def run(self, *arguments, status=0):
         done = subprocess.run(
             [self.python, *arguments], cwd=self.folder, env=clean_environment(self.variables), text=True,
-            capture_output=True, timeout=120)
+            capture_output=True, timeout=PATIENCE)
         assert done.returncode == status, done.stdout + done.stderr
         return done
 
@@ -66,16 +66,16 @@ class Project:
             self.processes.append(subprocess.Popen(
                 [self.python, *arguments], cwd=self.folder, env=clean_environment(self.variables), stdout=log, stderr=log))
 
-    def wait(self, look, seconds=180):
+    def wait(self, look):
         """Waits for `look`, and fails at once if the program that was started last has ended instead."""
-        deadline = time.monotonic() + seconds
-        while True:
-            began, has_ended = time.monotonic(), self.processes[-1].poll() is not None
-            if found := look():
-                return found
-            assert not has_ended and began < deadline, self.log.read_text()[-4000:]
-            # An expensive look must leave the program some of the machine.
-            time.sleep(0.01 + time.monotonic() - began)
+        def log():
+            return self.log.read_text()[-4000:]
+
+        def look_while_it_runs():
+            has_ended, found = self.processes[-1].poll() is not None, look()
+            assert found or not has_ended, log()
+            return found
+        return until(look_while_it_runs, "the program gets on", log)
 
     def kill(self):
         """Ends the programs that run with `kill -9`."""
@@ -91,20 +91,19 @@ class Project:
             producer.produce(
                 topic, key=record[key], value=encode(record, SerializationContext(topic, MessageField.VALUE)),
                 on_delivery=lambda error, _: error and errors.append(error), **more)
-        assert (producer.flush(60), errors) == (0, [])
+        assert (producer.flush(PATIENCE), errors) == (0, [])
 
     def read(self, suffix, isolation="read_committed"):
         """All records of one of the project's topics."""
-        topic, records, deadline = self.name + suffix, [], time.monotonic() + 60
+        topic, records = self.name + suffix, []
         consumer = Consumer(self.config | {
             "group.id": f"{self.name}-test-{uuid.uuid4()}", "enable.auto.commit": False, "isolation.level": isolation,
             "enable.partition.eof": True, "fetch.wait.max.ms": 10})
         try:
-            unread = set(consumer.list_topics(topic, 30).topics[topic].partitions)
+            unread = set(consumer.list_topics(topic, PATIENCE).topics[topic].partitions)
             consumer.assign([TopicPartition(topic, partition, OFFSET_BEGINNING) for partition in unread])
-            while unread:
-                assert time.monotonic() < deadline, f"{topic} has no end"
-                if (record := consumer.poll(0.1)) is None:
+            for _ in turns_until(lambda: not unread, facts=lambda: f"{topic} has no end"):
+                if (record := consumer.poll(briefly(0.1))) is None:
                     continue
                 if record.error():
                     assert record.error().code() == KafkaError._PARTITION_EOF, record.error()

@@ -4,7 +4,8 @@
 import links
 from node import Node
 from portal import Portal
-from tenant_clients import Application, answered, until
+from tenant_clients import Application, answered
+from waiting import until
 
 OVERSEAS = "?environment=overseas"
 SETTINGS = {"myelin.usage.interval.ms": 200, "group.initial.rebalance.delay.ms": 0}

@@ -7,6 +7,7 @@ import uuid
 from confluent_kafka import Consumer, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 from node import ROOT
+from waiting import PATIENCE
 
 POLICIES = (ROOT / "docs" / "operations" / "policies.md").read_text()
 
@@ -21,21 +22,21 @@ def under(prefix, settings):
 
 def create(config, name, settings, partitions=1, replicas=-1):
     admin = AdminClient(config)
-    admin.create_topics([NewTopic(name, partitions, replicas, config=settings)])[name].result(30)
+    admin.create_topics([NewTopic(name, partitions, replicas, config=settings)])[name].result(PATIENCE)
 
 
 def transact(config, transactional_id, topics, group=None):
     """Writes a record to each topic, and the group's offset in the first, in one transaction."""
     producer = Producer(config | {"transactional.id": transactional_id})
-    producer.init_transactions(60)
+    producer.init_transactions(PATIENCE)
     producer.begin_transaction()
     for topic in topics:
         producer.produce(topic, key="key", value="value", partition=0)
     if group:
         consumer = Consumer(config | {"group.id": group})
-        producer.send_offsets_to_transaction([TopicPartition(topics[0], 0, 1)], consumer.consumer_group_metadata(), 60)
+        producer.send_offsets_to_transaction([TopicPartition(topics[0], 0, 1)], consumer.consumer_group_metadata(), PATIENCE)
         consumer.close()
-    producer.commit_transaction(60)
+    producer.commit_transaction(PATIENCE)
 
 
 def replay_streams(key):
@@ -54,7 +55,7 @@ def replay_streams(key):
     transact(config, f"{application}-{uuid.uuid4()}-1", names, group=application)
     admin = AdminClient(config)
     (trimmed,) = admin.delete_records([TopicPartition(names[0], 0, 1)]).values()
-    assert trimmed.result(30).low_watermark == 1
+    assert trimmed.result(PATIENCE).low_watermark == 1
     return names
 
 

@@ -17,7 +17,7 @@ from aiosmtpd.controller import Controller
 from aiosmtpd.smtp import AuthResult
 from node import BINARIES, clean_environment
 from ports import free_ports
-from tenant_clients import until
+from waiting import PATIENCE, until
 
 SENDER = "Myelin Zürich <portal@example.com>"
 USER, PASSWORD = "portal", "pässword of this test"
@@ -70,7 +70,7 @@ class MailServer:
                 "ssl_context" if security == "tls" else "tls_context": certify(folder),
                 "authenticator": self.check_login, "auth_required": True, "auth_require_tls": security == "starttls"}
         self.controller = Controller(
-            self, hostname="127.0.0.1", port=port, server_hostname="mail.example.com", ready_timeout=30, **options)
+            self, hostname="127.0.0.1", port=port, server_hostname="mail.example.com", ready_timeout=PATIENCE, **options)
 
     def __enter__(self) -> Self:
         self.controller.start()

@@ -4,13 +4,13 @@
 import hashlib
 import http.client
 import json
-import time
 import uuid
 from typing import Any, NamedTuple
 from urllib.parse import urlsplit
 
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
+from waiting import PATIENCE
 
 MEDIA_TYPE = "application/vnd.schemaregistry.v1+json"
 TOPIC = "_schemas"
@@ -29,7 +29,7 @@ class Answer(NamedTuple):
 class Registry:
     """Keeps one connection, and sends paths and bodies exactly as they are given."""
 
-    def __init__(self, url, seconds=30):
+    def __init__(self, url, seconds=PATIENCE):
         self.connection = http.client.HTTPConnection(urlsplit(url).netloc, timeout=seconds)
 
     def send(self, method, path, body=None, headers=None):
@@ -89,7 +89,7 @@ def create_topic(bootstrap, replicas=1, config=None):
     admin = AdminClient({"bootstrap.servers": bootstrap})
     topic = NewTopic(TOPIC, 1, replicas, config={"cleanup.policy": "compact", **(config or {})})
     try:
-        admin.create_topics([topic])[TOPIC].result(30)
+        admin.create_topics([topic])[TOPIC].result(PATIENCE)
     except KafkaException as error:
         assert error.args[0].code() == KafkaError.TOPIC_ALREADY_EXISTS, error
 
@@ -105,7 +105,7 @@ def write_topic(bootstrap, records):
         "delivery.report.only.error": True, "on_delivery": lambda error, _: failures.append(error)})
     for key, value in records:
         producer.produce(TOPIC, encoded(value), encoded(key), partition=0)
-    assert producer.flush(120) == 0 and not failures, failures[:3]
+    assert producer.flush(PATIENCE) == 0 and not failures, failures[:3]
 
 
 def read_topic(bootstrap):
@@ -117,7 +117,7 @@ def read_topic(bootstrap):
     found = []
     try:
         while True:
-            message = consumer.poll(30)
+            message = consumer.poll(PATIENCE)
             assert message is not None, f"no end after {len(found)} records"
             if message.error():
                 assert message.error().code() == KafkaError._PARTITION_EOF, message.error()
@@ -125,12 +125,3 @@ def read_topic(bootstrap):
             found.append((message.key(), message.value()))
     finally:
         consumer.close()
-
-
-def until(text, condition, seconds=30):
-    """Waits for a true value of `condition` and returns it."""
-    deadline = time.monotonic() + seconds
-    while not (found := condition()):
-        assert time.monotonic() < deadline, f"not after {seconds} s: {text}"
-        time.sleep(0.02)
-    return found

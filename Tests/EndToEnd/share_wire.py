@@ -17,7 +17,7 @@ class Member(wire.Connection):
     """Speaks for a group about partition 0 of one topic."""
 
     def __init__(self, port, group, topic, topic_id, name="raw"):
-        super().__init__(port, seconds=60)
+        super().__init__(port)
         self.group, self.topic, self.topic_id, self.name, self.epoch = group, topic, topic_id, name, 0
 
     def _ask(self, key, version, body):

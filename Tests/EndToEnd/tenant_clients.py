@@ -2,9 +2,9 @@
 """Tenants of a portal, whose applications write and read with a real Kafka client."""
 
 import itertools
-import time
 
 from confluent_kafka import Consumer, Producer, TopicPartition
+from waiting import PATIENCE, briefly, turns_until
 
 numbers = itertools.count()
 
@@ -12,16 +12,6 @@ numbers = itertools.count()
 def answered(answer, status=200):
     assert answer.status_code == status, answer.text
     return answer.json()
-
-
-def until(look, seconds=30):
-    """The first true value that `look` returns. It looks ever less often, so as not to slow down what it waits for."""
-    start = time.monotonic()
-    while not (found := look()):
-        waited = time.monotonic() - start
-        assert waited < seconds, f"waited for {seconds} s"
-        time.sleep(min(0.05 + waited / 4, 1))
-    return found
 
 
 class Team:
@@ -58,7 +48,7 @@ class Application:
         producer = Producer(self.config)
         for record in records:
             producer.produce(topic, **record, on_delivery=lambda error, _: error and errors.append(error))
-        assert producer.flush(60) == 0
+        assert producer.flush(PATIENCE) == 0
         return errors
 
     def consumer(self, topic, group, partition=None):
@@ -73,11 +63,10 @@ class Application:
 
     def read(self, topic, count, group, errors=None, partition=None):
         """Reads and commits `count` records. It goes on after errors if it has a list to put them in."""
-        consumer, records, deadline = self.consumer(topic, group, partition), [], time.monotonic() + 30
+        consumer, records = self.consumer(topic, group, partition), []
         try:
-            while len(records) < count:
-                assert time.monotonic() < deadline, f"read {len(records)} of {count} records"
-                if (record := consumer.poll(0.05)) is None:
+            for _ in turns_until(lambda: len(records) >= count, facts=lambda: f"read {len(records)} of {count} records"):
+                if (record := consumer.poll(briefly(0.05))) is None:
                     continue
                 if record.error():
                     assert errors is not None, record.error()

@@ -3,7 +3,6 @@
 
 import asyncio
 import itertools
-import time
 
 import pytest
 from aiokafka import AIOKafkaConsumer, AIOKafkaProducer
@@ -27,10 +26,10 @@ from kafka import KafkaConsumer, KafkaProducer
 from kafka.errors import KafkaError as PythonKafkaError
 from logins import librdkafka_settings, python_settings
 from node import Node, free_ports
+from waiting import PATIENCE, PATIENCE_MS
 
 TOPIC_REFUSED, GROUP_REFUSED, CLUSTER_REFUSED, TRANSACTION_REFUSED = 29, 30, 31, 53
 LOGIN = "SCRAM-SHA-256"
-SECONDS = 20
 numbers = itertools.count()
 
 
@@ -53,25 +52,25 @@ class Guarded:
         change = UserScramCredentialUpsertion(
             name, ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), b"secret")
         for future in self.admin.alter_user_scram_credentials([change]).values():
-            future.result(SECONDS)
+            future.result(PATIENCE)
         return self.bootstrap, LOGIN, name, "secret"
 
     def topic(self):
         name = f"topic-{next(numbers)}"
-        self.admin.create_topics([NewTopic(name, 1, 1)])[name].result(SECONDS)
+        self.admin.create_topics([NewTopic(name, 1, 1)])[name].result(PATIENCE)
         return name
 
     def allow(self, user, operation, kind, name, *, pattern="LITERAL", permission="ALLOW"):
         rule = AclBinding(
             ResourceType[kind], name, ResourcePatternType[pattern], f"User:{user[2]}", "*", AclOperation[operation],
             AclPermissionType[permission])
-        self.admin.create_acls([rule])[rule].result(SECONDS)
+        self.admin.create_acls([rule])[rule].result(PATIENCE)
 
     def revoke(self, user):
         rules = AclBindingFilter(
             ResourceType.ANY, None, ResourcePatternType.ANY, f"User:{user[2]}", None, AclOperation.ANY,
             AclPermissionType.ANY)
-        assert self.admin.delete_acls([rules])[rules].result(SECONDS)
+        assert self.admin.delete_acls([rules])[rules].result(PATIENCE)
 
 
 @pytest.fixture(scope="module")
@@ -85,7 +84,7 @@ def guarded():
 def refusal(future):
     """The error that something asked of an admin client ends with; 0 for none."""
     try:
-        future.result(SECONDS)
+        future.result(PATIENCE)
         return 0
     except KafkaException as error:
         return error.args[0].code()
@@ -95,13 +94,13 @@ def send(producer, topic, value=b"x"):
     """The error that a record is answered with; 0 for none."""
     codes = []
     producer.produce(topic, value, on_delivery=lambda error, _: codes.append(error.code() if error else 0))
-    assert producer.flush(SECONDS) == 0
+    assert producer.flush(PATIENCE) == 0
     return codes[0]
 
 
 def receive(consumer):
     """The next record, or the error that comes instead."""
-    message = consumer.poll(SECONDS)
+    message = consumer.poll(PATIENCE)
     assert message is not None, "neither a record nor an error"
     return message.value() if message.error() is None else message.error().code()
 
@@ -130,9 +129,9 @@ class Confluent:
 class Python:
     @staticmethod
     def produce(user, topic):
-        producer = KafkaProducer(**python_settings(*user), max_block_ms=SECONDS * 1000)
+        producer = KafkaProducer(**python_settings(*user), max_block_ms=PATIENCE_MS)
         try:
-            producer.send(topic, b"x").get(SECONDS)
+            producer.send(topic, b"x").get(PATIENCE)
             return 0
         except PythonKafkaError as error:
             return error.errno
@@ -143,7 +142,7 @@ class Python:
     def consume(user, topic, group):
         consumer = KafkaConsumer(
             topic, **python_settings(*user), group_id=group, auto_offset_reset="earliest",
-            consumer_timeout_ms=SECONDS * 1000)
+            consumer_timeout_ms=PATIENCE_MS)
         try:
             assert next(consumer).value == b"x"
             return 0
@@ -179,7 +178,7 @@ class Async:
     @staticmethod
     def run(work):
         try:
-            asyncio.run(asyncio.wait_for(work, SECONDS))
+            asyncio.run(asyncio.wait_for(work, PATIENCE))
             return 0
         except AsyncKafkaError as error:
             return error.errno
@@ -205,7 +204,7 @@ def test_transactions(guarded):
 
     def begin():
         producer = Producer(librdkafka_settings(*user) | {"transactional.id": name, "log_level": 0})
-        producer.init_transactions(SECONDS)
+        producer.init_transactions(PATIENCE)
         producer.begin_transaction()
         return producer
 
@@ -215,7 +214,7 @@ def test_transactions(guarded):
     guarded.allow(user, "WRITE", "TRANSACTIONAL_ID", name)
     producer = begin()
     assert send(producer, topic) == TOPIC_REFUSED
-    producer.abort_transaction(SECONDS)
+    producer.abort_transaction(PATIENCE)
     guarded.allow(user, "WRITE", "TOPIC", topic)
     guarded.allow(user, "READ", "TOPIC", topic)
     producer = begin()
@@ -224,15 +223,15 @@ def test_transactions(guarded):
     consumer = Consumer({"bootstrap.servers": guarded.inside, "group.id": group})
     with pytest.raises(KafkaException) as refused:
         producer.send_offsets_to_transaction(
-            [TopicPartition(topic, 0, 1)], consumer.consumer_group_metadata(), SECONDS)
+            [TopicPartition(topic, 0, 1)], consumer.consumer_group_metadata(), PATIENCE)
     assert refused.value.args[0].code() == GROUP_REFUSED
-    producer.abort_transaction(SECONDS)
+    producer.abort_transaction(PATIENCE)
     guarded.allow(user, "READ", "GROUP", group)
     producer.begin_transaction()
     assert send(producer, topic, b"whole") == 0
-    producer.send_offsets_to_transaction([TopicPartition(topic, 0, 3)], consumer.consumer_group_metadata(), SECONDS)
-    producer.commit_transaction(SECONDS)
-    assert consumer.committed([TopicPartition(topic, 0)], SECONDS)[0].offset == 3
+    producer.send_offsets_to_transaction([TopicPartition(topic, 0, 3)], consumer.consumer_group_metadata(), PATIENCE)
+    producer.commit_transaction(PATIENCE)
+    assert consumer.committed([TopicPartition(topic, 0)], PATIENCE)[0].offset == 3
     consumer.close()
 
 
@@ -250,9 +249,9 @@ def test_administration(guarded):
     assert create(mine) == 0
     assert create(f"x{mine}") == TOPIC_REFUSED
     # Others' topics do not exist for this user, whether or not they do.
-    assert set(admin.list_topics(timeout=SECONDS).topics) == {mine}
+    assert set(admin.list_topics(timeout=PATIENCE).topics) == {mine}
     for name in (other, "never-created"):
-        assert admin.list_topics(name, timeout=SECONDS).topics[name].error.code() == TOPIC_REFUSED
+        assert admin.list_topics(name, timeout=PATIENCE).topics[name].error.code() == TOPIC_REFUSED
         assert refusal(admin.delete_topics([name])[name]) == TOPIC_REFUSED
         resource = ConfigResource(ConfigResource.Type.TOPIC, name)
         assert refusal(admin.describe_configs([resource])[resource]) == TOPIC_REFUSED
@@ -270,12 +269,12 @@ def test_what_a_client_may_do_is_told(guarded):
     guarded.allow(user, "READ", "TOPIC", topic)
     admin = AdminClient(librdkafka_settings(*user))
     description = next(iter(admin.describe_topics(
-        TopicCollection([topic]), include_authorized_operations=True).values())).result(SECONDS)
+        TopicCollection([topic]), include_authorized_operations=True).values())).result(PATIENCE)
     assert set(description.authorized_operations) == {AclOperation.READ, AclOperation.DESCRIBE}
-    cluster = admin.describe_cluster(include_authorized_operations=True).result(SECONDS)
+    cluster = admin.describe_cluster(include_authorized_operations=True).result(PATIENCE)
     assert not cluster.authorized_operations
     guarded.allow(user, "ALTER", "BROKER", "kafka-cluster")
-    cluster = admin.describe_cluster(include_authorized_operations=True).result(SECONDS)
+    cluster = admin.describe_cluster(include_authorized_operations=True).result(PATIENCE)
     assert set(cluster.authorized_operations) == {AclOperation.ALTER, AclOperation.DESCRIBE}
 
 
@@ -291,7 +290,7 @@ def test_listings_show_what_may_be_described(guarded):
     admin = AdminClient(librdkafka_settings(*user))
 
     def listed():
-        return {group.group_id for group in admin.list_consumer_groups().result(SECONDS).valid}
+        return {group.group_id for group in admin.list_consumer_groups().result(PATIENCE).valid}
 
     assert listed() == {groups[0]}
     guarded.allow(user, "DESCRIBE", "BROKER", "kafka-cluster")
@@ -304,15 +303,13 @@ def test_a_right_that_is_taken_away_is_gone_on_open_connections(guarded):
         for operation in operations:
             guarded.allow(user, operation, kind, name)
     producer, inside = Producer(librdkafka_settings(*user)), Producer({"bootstrap.servers": guarded.inside})
-    # The fetch that waits when the right is taken away would wait for longer than that may take.
+    # A node that refused only later requests would answer the waiting fetch with the secret.
     consumer = confluent_consumer(user, group, **{"fetch.wait.max.ms": 8_000})
     consumer.subscribe([topic])
     assert send(producer, topic, b"before") == 0
     assert receive(consumer) == b"before"
     guarded.revoke(user)
-    start = time.monotonic()
     assert send(producer, topic, b"after") == TOPIC_REFUSED
     assert send(inside, topic, b"secret") == 0
     assert receive(consumer) in (TOPIC_REFUSED, GROUP_REFUSED)
-    assert time.monotonic() - start < 5
     consumer.close()

@@ -9,6 +9,7 @@ from kafka import KafkaAdminClient
 from kafka.admin import ACL, ACLFilter, ACLOperation, ACLPermissionType, ACLResourcePatternType, ResourcePattern
 from kafka.admin import ResourceType as Resource
 from node import Node
+from waiting import PATIENCE
 
 INVALID_REQUEST, POLICY_VIOLATION, INVALID_PRINCIPAL_TYPE = 42, 44, 67
 
@@ -43,9 +44,9 @@ def anything(**fields):
 def create(admin, *bindings):
     """The error code of each; 0: none."""
     codes = []
-    for future in admin.create_acls(list(bindings), request_timeout=20).values():
+    for future in admin.create_acls(list(bindings), request_timeout=PATIENCE).values():
         try:
-            future.result(20)
+            future.result(PATIENCE)
             codes.append(0)
         except KafkaException as error:
             codes.append(error.args[0].code())
@@ -53,11 +54,11 @@ def create(admin, *bindings):
 
 
 def listed(admin, **fields):
-    return set(admin.describe_acls(anything(**fields), request_timeout=20).result(20))
+    return set(admin.describe_acls(anything(**fields), request_timeout=PATIENCE).result(PATIENCE))
 
 
 def remove(admin, wanted):
-    return set(admin.delete_acls([wanted], request_timeout=20)[wanted].result(20))
+    return set(admin.delete_acls([wanted], request_timeout=PATIENCE)[wanted].result(PATIENCE))
 
 
 def test_rules_are_added_found_by_every_kind_of_filter_and_removed(admin):

@@ -13,6 +13,7 @@ from confluent_kafka import Consumer
 from confluent_kafka.admin import AdminClient
 from node import Node
 from test_clients import create
+from waiting import PATIENCE, briefly
 
 ADDRESSES = Path("/proc/net/if_inet6")
 needs_ipv6 = pytest.mark.skipif(
@@ -39,7 +40,7 @@ def listening():
 
 
 def connect(host, port):
-    socket.create_connection((host, port), timeout=5).close()
+    socket.create_connection((host, port), timeout=PATIENCE).close()
 
 
 def test_localhost_is_reached_at_its_ipv4_address(listening, tmp_path):
@@ -67,12 +68,12 @@ def test_an_ipv4_client_has_its_own_address_on_a_port_of_both_families(listening
     node = listening("[::]", settings={"group.initial.rebalance.delay.ms": 0})
     create(node, topic)
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
-    assert [broker.host for broker in admin.list_topics(timeout=20).brokers.values()] == ["127.0.0.1"]
+    assert [broker.host for broker in admin.list_topics(timeout=PATIENCE).brokers.values()] == ["127.0.0.1"]
     consumer = Consumer({"bootstrap.servers": node.bootstrap, "group.id": topic})
     consumer.subscribe([topic])
     while not consumer.assignment():
-        consumer.poll(0.1)
-    (member,) = admin.describe_consumer_groups([topic])[topic].result(20).members
+        consumer.poll(briefly(0.1))
+    (member,) = admin.describe_consumer_groups([topic])[topic].result(PATIENCE).members
     assert member.host == "/127.0.0.1"
     consumer.close()
 
@@ -95,6 +96,6 @@ def test_hundreds_can_connect_at_once_to_every_port(listening):
         with contextlib.ExitStack() as stack:
             for port in node.ports:
                 for _ in range(300):
-                    stack.enter_context(socket.create_connection(("127.0.0.1", port), timeout=5))
+                    stack.enter_context(socket.create_connection(("127.0.0.1", port), timeout=PATIENCE))
     finally:
         node.process.send_signal(signal.SIGCONT)

@@ -16,6 +16,7 @@ from confluent_kafka.admin import (
 )
 from test_clients import create
 from test_records import consume, produce
+from waiting import PATIENCE
 
 
 @pytest.fixture
@@ -27,25 +28,25 @@ def refusal(futures):
     """The Kafka error code that the only future of a call ends with."""
     (future,) = futures.values()
     with pytest.raises(KafkaException) as raised:
-        future.result(20)
+        future.result(PATIENCE)
     return raised.value.args[0].code()
 
 
 def configs(admin, topic):
     ((_, future),) = admin.describe_configs([ConfigResource("topic", topic)]).items()
-    return future.result(20)
+    return future.result(PATIENCE)
 
 
 def topic_names(admin):
-    return set(admin.list_topics(timeout=20).topics)
+    return set(admin.list_topics(timeout=PATIENCE).topics)
 
 
 # MARK: Topics
 
 def test_a_topic_is_created_described_and_deleted(admin, topic):
     for future in admin.create_topics([NewTopic(topic, 3, 1)]).values():
-        future.result(20)
-    (described,) = [f.result(20) for f in admin.describe_topics(TopicCollection([topic])).values()]
+        future.result(PATIENCE)
+    (described,) = [f.result(PATIENCE) for f in admin.describe_topics(TopicCollection([topic])).values()]
     assert described.name == topic and not described.is_internal
     assert [partition.id for partition in described.partitions] == [0, 1, 2]
     assert {partition.leader.id for partition in described.partitions} == {1}
@@ -53,14 +54,14 @@ def test_a_topic_is_created_described_and_deleted(admin, topic):
     first = str(described.topic_id)
 
     for future in admin.delete_topics([topic]).values():
-        future.result(20)
+        future.result(PATIENCE)
     assert topic not in topic_names(admin)
     assert refusal(admin.describe_topics(TopicCollection([topic]))) == KafkaError.UNKNOWN_TOPIC_OR_PART
     assert refusal(admin.delete_topics([topic])) == KafkaError.UNKNOWN_TOPIC_OR_PART
 
     for future in admin.create_topics([NewTopic(topic, 1, 1)]).values():
-        future.result(20)
-    (again,) = [f.result(20) for f in admin.describe_topics(TopicCollection([topic])).values()]
+        future.result(PATIENCE)
+    (again,) = [f.result(PATIENCE) for f in admin.describe_topics(TopicCollection([topic])).values()]
     assert str(again.topic_id) != first and len(again.partitions) == 1
 
 
@@ -68,7 +69,7 @@ def test_records_of_a_deleted_topic_do_not_come_back_with_its_name(node, admin, 
     create(node, topic)
     produce(node, topic, ["old"] * 10)
     for future in admin.delete_topics([topic]).values():
-        future.result(20)
+        future.result(PATIENCE)
     create(node, topic)
     assert produce(node, topic, ["new"]) == [0]
     assert [message.value() for message in consume(node, topic, 1)] == [b"new"]
@@ -76,7 +77,7 @@ def test_records_of_a_deleted_topic_do_not_come_back_with_its_name(node, admin, 
 
 def test_validation_alone_creates_nothing(admin, topic):
     for future in admin.create_topics([NewTopic(topic, 3, 1)], validate_only=True).values():
-        future.result(20)
+        future.result(PATIENCE)
     assert topic not in topic_names(admin)
     bad = NewTopic(topic, 1, 1, config={"retention.ms": "soon"})
     assert refusal(admin.create_topics([bad], validate_only=True)) == KafkaError.INVALID_CONFIG
@@ -129,16 +130,16 @@ def test_a_topic_exists_only_once(node, admin, topic):
 
 def test_the_number_of_partitions_defaults_to_the_setting_of_the_node(admin, topic):
     for future in admin.create_topics([NewTopic(topic, -1, -1)]).values():
-        future.result(20)
-    assert len(admin.list_topics(topic, timeout=20).topics[topic].partitions) >= 1
+        future.result(PATIENCE)
+    assert len(admin.list_topics(topic, timeout=PATIENCE).topics[topic].partitions) >= 1
 
 
 def test_partitions_are_added_and_never_taken_away(node, admin, topic):
     create(node, topic, partitions=2)
     assert produce(node, topic, ["before"], partition=1) == [0]
     for future in admin.create_partitions([NewPartitions(topic, 5)]).values():
-        future.result(20)
-    assert len(admin.list_topics(topic, timeout=20).topics[topic].partitions) == 5
+        future.result(PATIENCE)
+    assert len(admin.list_topics(topic, timeout=PATIENCE).topics[topic].partitions) == 5
     assert produce(node, topic, ["after"], partition=4) == [0]
     assert consume(node, topic, 1, partition=1)[0].value() == b"before"
     assert refusal(admin.create_partitions([NewPartitions(topic, 3)])) == KafkaError.INVALID_PARTITIONS
@@ -154,13 +155,13 @@ def test_records_are_deleted_up_to_an_offset(node, admin, topic):
     def delete_before(offset):
         return admin.delete_records([TopicPartition(topic, 0, offset)])
 
-    (deleted,) = [future.result(20) for future in delete_before(7).values()]
+    (deleted,) = [future.result(PATIENCE) for future in delete_before(7).values()]
     assert deleted.low_watermark == 7
     place = TopicPartition(topic, 0)
-    assert admin.list_offsets({place: OffsetSpec.earliest()})[place].result(20).offset == 7
+    assert admin.list_offsets({place: OffsetSpec.earliest()})[place].result(PATIENCE).offset == 7
     assert [m.value() for m in consume(node, topic, 13, offset=7)] == [b"%d" % index for index in range(7, 20)]
     assert refusal(delete_before(21)) == KafkaError.OFFSET_OUT_OF_RANGE
-    (deleted,) = [future.result(20) for future in delete_before(-1).values()]
+    (deleted,) = [future.result(PATIENCE) for future in delete_before(-1).values()]
     assert deleted.low_watermark == 20
 
 
@@ -170,11 +171,11 @@ def test_deleted_records_stay_deleted_after_a_crash(own_node, topic):
     produce(node, topic, [f"{index}" for index in range(20)])
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
     for future in admin.delete_records([TopicPartition(topic, 0, 7)]).values():
-        assert future.result(20).low_watermark == 7
+        assert future.result(PATIENCE).low_watermark == 7
     node.restart(kill=True)
     place = TopicPartition(topic, 0)
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
-    assert admin.list_offsets({place: OffsetSpec.earliest()})[place].result(20).offset == 7
+    assert admin.list_offsets({place: OffsetSpec.earliest()})[place].result(PATIENCE).offset == 7
 
 
 # MARK: Configs
@@ -200,7 +201,7 @@ def test_configs_change_one_at_a_time(node, admin, topic):
 
     def alter(name, value, operation):
         for future in admin.incremental_alter_configs([change(topic, name, value, operation)]).values():
-            future.result(20)
+            future.result(PATIENCE)
         return configs(admin, topic)
 
     entries = alter("retention.ms", "2000", AlterConfigOpType.SET)
@@ -225,7 +226,7 @@ def test_configs_change_one_at_a_time(node, admin, topic):
 def test_altering_all_configs_forgets_those_not_named(node, admin, topic):
     create(node, topic, **{"retention.ms": "1000", "max.message.bytes": "5000"})
     for future in admin.alter_configs([ConfigResource("topic", topic, set_config={"retention.ms": "9000"})]).values():
-        future.result(20)
+        future.result(PATIENCE)
     entries = configs(admin, topic)
     assert entries["retention.ms"].value == "9000" and entries["max.message.bytes"].is_default
 
@@ -250,12 +251,12 @@ def test_configs_survive_a_crash(own_node, topic):
     node.restart(kill=True)
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
     assert configs(admin, topic)["retention.ms"].value == "1234567"
-    assert len(admin.list_topics(topic, timeout=20).topics[topic].partitions) == 2
+    assert len(admin.list_topics(topic, timeout=PATIENCE).topics[topic].partitions) == 2
 
 
 def test_the_settings_of_a_broker_are_told(admin):
     ((_, future),) = admin.describe_configs([ConfigResource("broker", "1")]).items()
-    entries = future.result(20)
+    entries = future.result(PATIENCE)
     assert entries["log.retention.ms"].value is not None or "log.retention.hours" in entries
     assert "message.max.bytes" in entries and "num.partitions" in entries
 
@@ -274,11 +275,11 @@ def test_loggers_have_no_settings_of_their_own(node):
 # MARK: The cluster
 
 def test_the_cluster_is_described(node, admin):
-    described = admin.describe_cluster().result(20)
+    described = admin.describe_cluster().result(PATIENCE)
     assert [broker.id for broker in described.nodes] == [described.controller.id] == [1]
     assert f"{described.nodes[0].host}:{described.nodes[0].port}" == node.bootstrap
     assert described.cluster_id in (node.data / "meta.properties").read_text()
-    assert admin.list_topics(timeout=20).cluster_id == described.cluster_id
+    assert admin.list_topics(timeout=PATIENCE).cluster_id == described.cluster_id
 
 
 def test_log_dirs_tell_what_partitions_weigh(node, topic):

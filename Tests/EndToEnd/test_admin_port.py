@@ -6,6 +6,7 @@ import requests
 from cluster import Cluster
 from confluent_kafka.admin import AdminClient, ScramCredentialInfo, ScramMechanism, UserScramCredentialUpsertion
 from portal import Account
+from waiting import PATIENCE, until
 
 # A metric that only this kind of node has.
 OWN_METRIC = {"broker": "myelin_connections ", "controller": "myelin_controller_active ", "portal": "myelin_portal_ready "}
@@ -21,7 +22,7 @@ class AdminPort:
     def get(self, path="/metrics", user=None, password=None, certificate=None):
         return requests.get(
             self.url + path, auth=user and (user, password or f"secret of {user}"), verify=str(self.folder / "ca.pem"),
-            cert=certificate and str(self.folder / "certs" / f"{certificate}.pem"), timeout=30)
+            cert=certificate and str(self.folder / "certs" / f"{certificate}.pem"), timeout=PATIENCE)
 
     def status(self, *arguments, **options):
         return self.get(*arguments, **options).status_code
@@ -43,7 +44,7 @@ def secure():
         admin = AdminClient(cluster.client)
         info = ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096)
         admin.alter_user_scram_credentials(
-            [UserScramCredentialUpsertion("watcher", info, b"secret of watcher")])["watcher"].result(30)
+            [UserScramCredentialUpsertion("watcher", info, b"secret of watcher")])["watcher"].result(PATIENCE)
         cluster.myelin("acl", "allow", "--operation", "all", "--user", "shop", "--topic", "shop.*")
         cluster.myelin("acl", "allow", "--operation", "describe", "--role", "watchers", "--whole-cluster")
         cluster.myelin("role", "grant", "watchers", "watcher")
@@ -57,7 +58,7 @@ def secure():
 def test_health_and_readiness_need_no_login(secure, role):
     port = AdminPort(secure, role)
     assert port.status("/healthz") == 200
-    secure.until(f"the {role} is ready", lambda: port.status("/readyz") == 200)
+    until(lambda: port.status("/readyz") == 200, f"the {role} is ready")
 
 
 @every_role
@@ -100,7 +101,7 @@ def test_a_portal_tells_costs_to_a_caller_with_the_right(secure):
     port = AdminPort(secure, "portal")
     # A portal keeps no books before its first account.
     Account(secure.node("portal", 1)["portal"], "root@example.com", authorities=str(secure.directory / "ca.pem"))
-    secure.until("the costs are computed", lambda: COSTS in port.get(user="scraper").text, 90)
+    until(lambda: COSTS in port.get(user="scraper").text, "the costs are computed")
 
 
 def test_without_brokers_a_portal_refuses_and_a_controller_still_answers(secure):
@@ -114,7 +115,7 @@ def test_without_brokers_a_portal_refuses_and_a_controller_still_answers(secure)
         assert controller.status(user="scraper") == 200
     finally:
         secure.begin("broker", 1)
-    secure.until("the portal checks logins again", lambda: portal.status(user="scraper") == 200)
+    until(lambda: portal.status(user="scraper") == 200, "the portal checks logins again")
 
 
 def test_without_tls_only_a_portal_on_loopback_tells_costs():
@@ -123,13 +124,13 @@ def test_without_tls_only_a_portal_on_loopback_tells_costs():
         cluster.start()
         root = Account(cluster.node("portal", 1)["portal"], "root@example.com")
         url = f"http://{cluster.node('portal', 1)['admin']}/metrics"
-        cluster.until("the costs are computed", lambda: COSTS in requests.get(url, timeout=30).text, 90)
+        until(lambda: COSTS in requests.get(url, timeout=PATIENCE).text, "the costs are computed")
 
         cluster.set({"myelin.portal.host": "::"})
         cluster.stop("portal", 1)
         cluster.begin("portal", 1)
-        cluster.until("the costs are computed again", lambda: COSTS in root.get("metrics").text, 90)
-        answer = requests.get(url, timeout=30)
+        until(lambda: COSTS in root.get("metrics").text, "the costs are computed again")
+        answer = requests.get(url, timeout=PATIENCE)
         assert answer.status_code == 200
         assert OWN_METRIC["portal"] in answer.text
         assert "myelin_tenant" not in answer.text

@@ -27,6 +27,7 @@ from confluent_kafka.admin import (
 )
 from logins import librdkafka_settings
 from node import Node, free_ports
+from waiting import PATIENCE, briefly, until
 
 SECRET = "canary-secret"
 HOSTILE = "group\r\nDELETED \x1b[2J\u202e"
@@ -48,7 +49,7 @@ class Audited:
         change = UserScramCredentialUpsertion(
             name, ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), SECRET.encode())
         for future in self.admin.alter_user_scram_credentials([change]).values():
-            future.result(20)
+            future.result(PATIENCE)
 
     def settings(self, user, secret=SECRET):
         return librdkafka_settings(self.outside, "SCRAM-SHA-256", user, secret) | {"log_level": 0}
@@ -57,13 +58,11 @@ class Audited:
         lines = self.node.myelin("audit", "search", *filters, "--output", "json").stdout.splitlines()
         return [json.loads(line) for line in lines]
 
-    def finds(self, *filters, count=1, seconds=20):
+    def finds(self, *filters, count=1):
         """Waits for records: those of logins and refusals come soon after the answer."""
-        deadline = time.monotonic() + seconds
-        while len(found := self.search(*filters)) < count:
-            assert time.monotonic() < deadline, f"{filters}: {found}"
-            time.sleep(0.05)
-        return found
+        return until(
+            lambda: len(found := self.search(*filters)) >= count and found, f"{count} records with {filters}",
+            lambda: self.search(*filters))
 
     def copy(self, path):
         path.write_text(self.node.myelin("audit", "search", "--output", "json").stdout)
@@ -87,7 +86,7 @@ def audited():
 
 def done(futures):
     for future in futures.values():
-        future.result(20)
+        future.result(PATIENCE)
 
 
 def refusal(futures):
@@ -133,9 +132,9 @@ def test_moved_offsets_are_on_record(audited, topic):
 def test_each_part_has_its_own_outcome(audited, topic):
     done(audited.admin.create_topics([NewTopic(topic, 1, 1)]))
     futures = audited.admin.delete_topics([topic, f"no-{topic}"])
-    futures[topic].result(20)
+    futures[topic].result(PATIENCE)
     with pytest.raises(KafkaException):
-        futures[f"no-{topic}"].result(20)
+        futures[f"no-{topic}"].result(PATIENCE)
     assert len(audited.search("--resource", topic, "--action", "DeleteTopics", "--outcome", "done")) == 1
     (failed,) = audited.search("--resource", f"no-{topic}", "--outcome", "failed")
     assert failed["status_detail"] == "UNKNOWN_TOPIC_OR_PARTITION"
@@ -147,7 +146,7 @@ def test_logins_and_refusals_are_on_record(audited, topic):
     client = AdminClient(audited.settings("ben"))
     assert refusal(client.delete_topics([topic])) == KafkaError.TOPIC_AUTHORIZATION_FAILED
     with pytest.raises(KafkaException):
-        AdminClient(audited.settings("carl", "wrong")).list_topics(timeout=2)
+        AdminClient(audited.settings("carl", "wrong")).list_topics(timeout=briefly(2))
     (denied,) = audited.finds("--resource", topic, "--outcome", "denied")
     assert denied["actor"]["user"]["name"] == "ben"
     assert denied["activity_name"] == "DeleteTopics"
@@ -160,7 +159,7 @@ def test_a_flood_of_refusals_is_counted_together(audited):
     client = AdminClient(audited.settings("dora"))
     before = len(audited.search())
     for number in range(300):
-        found = client.list_topics(f"hidden-{number}", timeout=20).topics[f"hidden-{number}"]
+        found = client.list_topics(f"hidden-{number}", timeout=PATIENCE).topics[f"hidden-{number}"]
         assert found.error.code() == KafkaError.TOPIC_AUTHORIZATION_FAILED
     assert len(audited.search()) - before < 20
 
@@ -177,7 +176,7 @@ def test_names_forge_nothing(audited):
 
 def test_clients_read_the_audit_with_the_right_rule(audited):
     audited.add_user("eve")
-    seen = AdminClient(audited.settings("eve")).list_topics("__audit", timeout=20).topics["__audit"]
+    seen = AdminClient(audited.settings("eve")).list_topics("__audit", timeout=PATIENCE).topics["__audit"]
     assert seen.error.code() == KafkaError.TOPIC_AUTHORIZATION_FAILED
 
     def allow(kind, name):
@@ -189,7 +188,7 @@ def test_clients_read_the_audit_with_the_right_rule(audited):
     allow(ResourceType.GROUP, "auditors")
     consumer = Consumer(audited.settings("eve") | {"group.id": "auditors", "enable.auto.commit": False})
     consumer.assign([TopicPartition("__audit", 0, 0)])
-    (first,) = consumer.consume(1, 20)
+    (first,) = consumer.consume(1, PATIENCE)
     consumer.close()
     assert json.loads(first.value())["activity_name"] == "Start"
 
@@ -198,7 +197,7 @@ def test_nobody_writes_trims_or_deletes_the_audit(audited):
     errors = []
     producer = Producer({"bootstrap.servers": audited.node.settings["listeners"].split(",")[0][12:]})
     producer.produce("__audit", b"{}", on_delivery=lambda error, _: errors.append(error))
-    producer.flush(20)
+    producer.flush(PATIENCE)
     assert errors[0] is not None
     assert refusal(audited.admin.delete_topics(["__audit"]))
     assert refusal(audited.admin.delete_records([TopicPartition("__audit", 0, 1)]))
@@ -253,7 +252,7 @@ def test_every_broker_writes_wherever_the_topic_is_led(own_cluster, topic):
         return listed["partitions"][0]
 
     # The first broker made the topic when it was alone.
-    cluster.until("the audit is on three brokers", lambda: len(partition()["inSyncReplicas"]) == 3)
+    until(lambda: len(partition()["inSyncReplicas"]) == 3, "the audit is on three brokers")
     leader = partition()["leaderId"]
     cluster.kill("broker", leader)
     other = admins[0 if leader != 1 else 1]
@@ -263,6 +262,6 @@ def test_every_broker_writes_wherever_the_topic_is_led(own_cluster, topic):
         return cluster.myelin("audit", "search", "--resource", f"{topic}-*", "--output", "json").stdout.splitlines()
 
     # The last act may have been answered before the topic had a leader again.
-    cluster.until("four acts are on record", lambda: len(found()) == 4)
+    until(lambda: len(found()) == 4, "four acts are on record")
     report = json.loads(cluster.myelin("audit", "verify", "--output", "json").stdout)
     assert report["isWhole"] and len(report["writers"]) == 3

@@ -6,7 +6,6 @@ import ipaddress
 import os
 import socket
 import ssl
-import time
 
 import pytest
 from confluent_kafka import KafkaError, KafkaException
@@ -17,6 +16,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 from cryptography.x509.oid import NameOID
 from node import Node, free_ports
+from waiting import PATIENCE, until
 
 API_VERSIONS = bytes.fromhex("0000000a" "0012" "0000" "00000001" "ffff")
 ANN_AS_IN_KAFKA = "1.2.840.113549.1.9.1=#160f" + b"ann@example.org".hex() + ",CN=ann"
@@ -54,13 +54,6 @@ ISSUING, SIBLING = (Certificate(name, ROOT, is_authority=True) for name in ("iss
 SERVER, CLIENT = Certificate("broker", ISSUING), Certificate("shop", ISSUING)
 
 
-def eventually(condition):
-    deadline = time.monotonic() + 30
-    while not condition():
-        assert time.monotonic() < deadline
-        time.sleep(0.1)
-
-
 class Secured:
     """A node that trusts the intermediate authority ISSUING alone, until a test gives it other files."""
 
@@ -91,7 +84,7 @@ class Secured:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.load_verify_locations(cadata=ROOT.pem)
         context.load_cert_chain(self.write("client.pem", client.chain + client.key_pem))
-        with socket.create_connection(("127.0.0.1", self.port), 30) as plain:
+        with socket.create_connection(("127.0.0.1", self.port), PATIENCE) as plain:
             try:
                 with context.wrap_socket(plain, server_hostname="127.0.0.1") as link:
                     link.sendall(API_VERSIONS)
@@ -103,7 +96,7 @@ class Secured:
         admin = AdminClient({
             "bootstrap.servers": f"127.0.0.1:{self.port}", "security.protocol": "SSL", "ssl.ca.pem": ROOT.pem,
             "ssl.certificate.pem": client.pem, "ssl.key.pem": client.key_pem})
-        admin.create_topics([NewTopic(name, 1)])[name].result(30)
+        admin.create_topics([NewTopic(name, 1)])[name].result(PATIENCE)
 
 
 @pytest.fixture(scope="module")
@@ -116,7 +109,7 @@ def started(tmp_path_factory):
 @pytest.fixture
 def secured(started):
     started.reset()
-    eventually(lambda: started.serves(CLIENT) == SERVER.x509)
+    until(lambda: started.serves(CLIENT) == SERVER.x509)
     return started
 
 
@@ -138,21 +131,21 @@ def test_a_whole_name_is_one_user_in_the_spelling_of_kafka_and_in_that_of_openss
 def test_a_revocation_list_from_a_clock_that_is_ahead_applies_at_once(secured):
     revoked = Certificate("revoked", ISSUING)
     secured.write("ca.crl", ISSUING.revocations(revoked, made=3600))
-    eventually(lambda: not secured.serves(revoked))
+    until(lambda: not secured.serves(revoked))
     assert secured.serves(CLIENT)
 
 
 def test_a_root_in_the_trust_file_can_revoke_an_intermediate_in_it(secured):
     secured.write("ca.pem", ISSUING.pem + SIBLING.pem + ROOT.pem)
     secured.write("ca.crl", ROOT.revocations(ISSUING))
-    eventually(lambda: not secured.serves(CLIENT))
+    until(lambda: not secured.serves(CLIENT))
     assert secured.serves(Certificate("shop", SIBLING))
 
 
 def test_a_certificate_that_arrives_early_is_used_when_it_begins(secured):
     renewed = Certificate("broker", ISSUING, begins=3)
     secured.write("own.pem", renewed.chain + renewed.key_pem)
-    eventually(lambda: secured.serves(CLIENT) == renewed.x509)
+    until(lambda: secured.serves(CLIENT) == renewed.x509)
 
 
 def test_files_are_read_as_windows_saves_them(secured):
@@ -160,5 +153,5 @@ def test_files_are_read_as_windows_saves_them(secured):
     files = {"ca.pem": ISSUING.pem, "ca.crl": ISSUING.revocations(revoked), "own.pem": renewed.chain + renewed.key_pem}
     for name, text in files.items():
         secured.write(name, text.replace("\n", "\r\n"), "utf-16")
-    eventually(lambda: secured.serves(CLIENT) == renewed.x509)
+    until(lambda: secured.serves(CLIENT) == renewed.x509)
     assert not secured.serves(revoked)

@@ -5,7 +5,6 @@ import functools
 import gzip
 import random
 import struct
-import time
 
 import pytest
 import wire
@@ -13,6 +12,7 @@ from confluent_kafka import KafkaError, Producer
 from kafka.codec import snappy_encode
 from test_clients import create
 from test_records import consume, produce
+from waiting import PATIENCE, PATIENCE_MS, briefly, until
 
 CORRUPT_MESSAGE, UNKNOWN_TOPIC_OR_PARTITION, MESSAGE_TOO_LARGE, INVALID_RECORD = 2, 3, 10, 87
 INVALID_REQUIRED_ACKS, OUT_OF_ORDER_SEQUENCE, UNSUPPORTED_VERSION, INVALID_TIMESTAMP = 21, 45, 35, 32
@@ -32,10 +32,9 @@ def sturdy(node, topic):
     yield node
     assert node.process.poll() is None
     # What a request needed is given back when the node is quiet.
-    deadline = time.monotonic() + 10
-    while (growth := node.resident_kibibytes() - before) >= GROWTH_KIBIBYTES_MAX:
-        assert time.monotonic() < deadline, f"{growth} KiB more"
-        time.sleep(0.2)
+    until(
+        lambda: node.resident_kibibytes() - before < GROWTH_KIBIBYTES_MAX, "memory is given back",
+        lambda: f"{node.resident_kibibytes() - before} KiB more")
     end = produce(node, topic, ["after"])[0]
     assert [message.value() for message in consume(node, topic, 1, offset=end)] == [b"after"]
     assert not any("Fatal error" in line for line in node.errors)
@@ -116,7 +115,7 @@ def test_a_client_that_sends_and_never_reads_is_bounded(sturdy, topic):
     produce(sturdy, topic, [b"x" * 100_000] * 20)
     fetch = wire.int32(-1) + wire.int32(100) + wire.int32(1) + wire.int32(50 << 20) + wire.int8(0)
     fetch += wire.array([wire.string(topic) + wire.array([wire.int32(0) + wire.int64(0) + wire.int32(50 << 20)])])
-    with wire.Connection(sturdy.kafka_port, seconds=2) as connection:
+    with wire.Connection(sturdy.kafka_port, seconds=briefly(2)) as connection:
         before = sturdy.resident_kibibytes()
         try:
             for _ in range(5000):
@@ -295,8 +294,7 @@ def test_an_unknown_partition_is_refused_and_not_created(sturdy, topic, name, pa
 
 def test_clients_do_not_write_to_internal_topics(sturdy):
     with wire.Connection(sturdy.kafka_port) as connection:
-        while connection.ask(wire.FIND_COORDINATOR, 0, wire.string("group")).int16() != 0:
-            time.sleep(0.1)
+        until(lambda: connection.ask(wire.FIND_COORDINATOR, 0, wire.string("group")).int16() == 0)
         assert wire.produce(connection, "__consumer_offsets", wire.batch(GOOD)) == (INVALID_TOPIC_EXCEPTION, -1)
         assert wire.produce(connection, "__cluster_metadata", wire.batch(GOOD)) == (UNKNOWN_TOPIC_OR_PARTITION, -1)
         body = wire.array([wire.string("__consumer_offsets") + wire.array([wire.int32(0) + wire.int64(-1)])])
@@ -312,7 +310,7 @@ def test_every_record_without_a_key_is_named(sturdy, topic):
         producer.produce(
             topic + "-compacted", b"x", key=b"k" if number % 2 else None,
             on_delivery=lambda error, _, number=number: told.update({number: error}))
-    assert producer.flush(30) == 0
+    assert producer.flush(PATIENCE) == 0
     innocent = [number for number, error in told.items() if error.code() == KafkaError._INVALID_DIFFERENT_RECORD]
     assert innocent == [1, 3], told
 
@@ -382,4 +380,4 @@ def test_a_compressed_bomb_is_refused_in_bounded_memory(sturdy, topic, codec):
     # What the codec was left with does not trouble the next batch on the same shard.
     name = ["gzip", "snappy", "lz4", "zstd"][codec - 1]
     good = [b"good " * 100] * 3
-    assert produce(sturdy, topic, good, **{"compression.type": name, "message.timeout.ms": 20_000}) == [2, 3, 4]
+    assert produce(sturdy, topic, good, **{"compression.type": name, "message.timeout.ms": PATIENCE_MS}) == [2, 3, 4]

@@ -9,7 +9,8 @@ from datetime import timedelta
 import pytest
 from node import Node
 from portal import Portal
-from test_ledger import MONTH, NEXT_MONTH_START, RECORD_COUNT, Company, ok, produce, shift_clock, until
+from test_ledger import MONTH, NEXT_MONTH_START, RECORD_COUNT, Company, ok, produce, shift_clock
+from waiting import until
 
 SETTINGS = {"myelin.usage.interval.ms": 200}
 
@@ -150,7 +151,7 @@ def test_usage_outlasts_a_cluster_the_brokers_reports_and_the_portals_folder(req
     home.settings["myelin.portal.environments"] = environments
     shift_clock(home, NEXT_MONTH_START + timedelta(days=50), tmp_path)
     home.settings["log.retention.check.interval.ms"] = 100
-    home.start().says(f"the month {MONTH} is closed", seconds=60)
+    home.start().says(f"the month {MONTH} is closed")
     closed = statement(root, "pay")
     assert (closed["state"], written(closed)) == ("closed", expected)
     assert any("does not answer" in warning for warning in closed["warnings"])

@@ -10,6 +10,7 @@ import time
 import pytest
 from node import BINARIES, clean_environment
 from test_clients import create
+from waiting import PATIENCE, turns_until
 
 TEXT = "ann,1\nMüller,2\n"
 FORMS = {
@@ -74,7 +75,7 @@ def test_following_reads_partitions_that_are_added(node, topic):
         assert follower.stdout.readline() == "new\n"
         node.myelin("topic", "produce", topic, "--value", "old again", "--partition", "0")
         assert follower.stdout.readline() == "old again\n"
-        assert follower.wait(30) == 0
+        assert follower.wait(PATIENCE) == 0
     finally:
         follower.kill()
 
@@ -107,22 +108,20 @@ def test_what_is_typed_at_a_terminal_is_answered(node, topic):
     os.close(theirs)
     seen = b""
 
-    def until(text):
+    def expect(text):
         nonlocal seen
-        deadline = time.monotonic() + 30
-        while text not in seen:
-            assert time.monotonic() < deadline, seen
+        for _ in turns_until(lambda: text in seen, facts=lambda: seen):
             seen += os.read(ours, 4096)
 
     try:
-        until(b"One record a line; Ctrl-D ends.")
+        expect(b"One record a line; Ctrl-D ends.")
         os.write(ours, b"first\n")
-        until(b"partition 0, offset 0")
+        expect(b"partition 0, offset 0")
         os.write(ours, b"second\n")
-        until(b"partition 0, offset 1")
+        expect(b"partition 0, offset 1")
         os.write(ours, b"\x04")
-        until(b"produced 2 records")
-        assert tool.wait(30) == 0
+        expect(b"produced 2 records")
+        assert tool.wait(PATIENCE) == 0
         # Nothing was drawn over what was typed.
         assert b"\x1b" not in seen
     finally:
@@ -144,7 +143,7 @@ def test_it_is_said_what_a_record_waits_for(cluster, topic):
         assert "waiting for replicas" in line and f"{topic}-0" in line
     finally:
         cluster.begin("broker", victim)
-    output, _ = tool.communicate(timeout=60)
+    output, _ = tool.communicate(timeout=PATIENCE)
     assert tool.returncode == 0 and "produced 1 record" in output
 
 
@@ -165,7 +164,7 @@ def test_bash_completes_names_of_the_cluster(node, topic, words):
         printf '%s\\n' "${COMPREPLY[@]}"
     """
     told = subprocess.run(
-        ["bash", "-c", script], capture_output=True, text=True, timeout=60,
+        ["bash", "-c", script], capture_output=True, text=True, timeout=PATIENCE,
         env=clean_environment({
             "MYELIN": str(BINARIES / "myelin"), "TYPED": typed,
             "LINE": typed.replace(" : ", ":").replace(" = ", "="),

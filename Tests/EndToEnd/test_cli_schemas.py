@@ -19,6 +19,7 @@ from confluent_kafka.serialization import MessageField, SerializationContext
 from google.protobuf import descriptor_pb2, descriptor_pool, message_factory
 from node import BINARIES, Node, clean_environment
 from test_clients import create
+from waiting import PATIENCE
 
 ID = {"name": "id", "type": "long"}
 NOTE = {"name": "note", "type": ["null", "string"], "default": None}
@@ -38,7 +39,7 @@ def register(node, subject, text, *arguments):
 
 def without_cluster(*arguments, **environment):
     return subprocess.run(
-        [BINARIES / "myelin", *arguments], capture_output=True, text=True, timeout=60, env=clean_environment(environment))
+        [BINARIES / "myelin", *arguments], capture_output=True, text=True, timeout=PATIENCE, env=clean_environment(environment))
 
 
 def test_a_subject_from_its_first_version_to_its_deletion(node, topic):
@@ -134,14 +135,14 @@ def send(node, topic, *records):
     producer = Producer({"bootstrap.servers": node.bootstrap})
     for one in records:
         producer.produce(topic, **one)
-    assert producer.flush(30) == 0
+    assert producer.flush(PATIENCE) == 0
 
 
 def receive(node, topic):
     consumer = Consumer({"bootstrap.servers": node.bootstrap, "group.id": topic})
     try:
         consumer.assign([TopicPartition(topic, 0, 0)])
-        return consumer.poll(30)
+        return consumer.poll(PATIENCE)
     finally:
         consumer.close()
 
@@ -239,7 +240,7 @@ def test_an_import_keeps_all_that_its_source_has(source, own_node, tmp_path, for
         "yaml": lambda: source.myelin("schema", "export", "-o", "yaml").stdout,
         "console": lambda: source.myelin("topic", "consume", "_schemas", "--format", "%k\\t%v\\r\\n").stdout,
         "records": lambda: source.myelin("topic", "consume", "_schemas", "-o", "json").stdout,
-        "list": lambda: requests.get(f"{source.registry}/schemas?deleted=true&subjectPrefix=:*:", timeout=30).text,
+        "list": lambda: requests.get(f"{source.registry}/schemas?deleted=true&subjectPrefix=:*:", timeout=PATIENCE).text,
     }
     if form != "url":
         path.write_text(texts[form](), encoding="utf-16" if form == "console" else "utf-8")
@@ -287,7 +288,7 @@ def in_front_of(node, interfere):
             if own is None:
                 passed = requests.request(
                     self.command, node.registry + self.path, data=body, headers={"content-type": "application/json"},
-                    timeout=30)
+                    timeout=PATIENCE)
                 own = passed.status_code, passed.json()
             content = json.dumps(own[1]).encode()
             self.send_response(own[0])

@@ -11,7 +11,8 @@ import pytest
 from confluent_kafka import Consumer, TopicPartition
 from node import BINARIES, clean_environment
 from portal import Portal
-from tenant_clients import Team, until, values
+from tenant_clients import Team, values
+from waiting import PATIENCE, until
 
 MONTH = f"{datetime.now(UTC):%Y-%m}"
 # Dear enough that a kilobyte costs more than a cent. Storage is free, so that the sums stand still.
@@ -38,7 +39,7 @@ class Tool:
 
     def __call__(self, *arguments, input="", status=0):
         run = subprocess.run(
-            [BINARIES / "myelin", *arguments], input=input.encode(), capture_output=True, timeout=60, env=self.environment)
+            [BINARIES / "myelin", *arguments], input=input.encode(), capture_output=True, timeout=PATIENCE, env=self.environment)
         assert run.returncode == status, (run.stdout + run.stderr).decode()
         return (run.stdout or run.stderr).decode()
 

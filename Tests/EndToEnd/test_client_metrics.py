@@ -2,13 +2,13 @@
 """Metrics of clients (KIP-714): a subscription makes librdkafka push, and the node exports what it says."""
 
 import gzip
-import time
 import urllib.request
 
 import pytest
 import wire
 from confluent_kafka import Consumer, Producer
 from test_clients import create
+from waiting import PATIENCE, briefly, until
 
 GET_SUBSCRIPTIONS, PUSH, LIST_CONFIG_RESOURCES = 71, 72, 74
 INVALID_REQUEST, UNSUPPORTED_COMPRESSION, INVALID_RECORD, THROTTLED = 42, 76, 87, 89
@@ -30,15 +30,8 @@ def subscribe(node):
 
 def exported(node, client):
     """What the node exports of one client id: lines of the text format."""
-    text = urllib.request.urlopen(f"http://127.0.0.1:{node.admin_port}/metrics", timeout=20).read().decode()
+    text = urllib.request.urlopen(f"http://127.0.0.1:{node.admin_port}/metrics", timeout=PATIENCE).read().decode()
     return [line for line in text.splitlines() if line.startswith(f'myelin_client_metric{{client_id="{client}"')]
-
-
-def until(condition, seconds=60):
-    end = time.monotonic() + seconds
-    while not condition():
-        assert time.monotonic() < end, "it never came to be"
-        time.sleep(0.2)
 
 
 class Client:
@@ -87,14 +80,14 @@ def test_librdkafka_pushes_what_a_subscription_asks_for(node, topic, subscribe):
         for one in (producer, other):
             one.produce(topic, b"x")
             one.poll(0)
-        consumer.poll(0.1)
+        consumer.poll(briefly(0.1))
         return exported(node, client) and exported(node, f"{client}-reader")
     until(both_told)
     assert any('metric="org.apache.kafka.producer.' in line for line in exported(node, client))
     assert any('metric="org.apache.kafka.consumer.' in line for line in exported(node, f"{client}-reader"))
     assert exported(node, f"{topic}-silent") == []
-    producer.flush(10)
-    other.flush(10)
+    producer.flush(PATIENCE)
+    other.flush(PATIENCE)
     consumer.close()
 
 
@@ -106,7 +99,7 @@ def told(connection, metrics):
         client.instance = bytes(16)
         assert client.get() == 0
         return client.metrics == metrics
-    until(is_told, 20)
+    until(is_told)
     return client
 
 

@@ -9,6 +9,7 @@ import pytest
 from confluent_kafka import Consumer, Producer
 from confluent_kafka.admin import AdminClient, NewTopic
 from kafka import KafkaConsumer, KafkaProducer, TopicPartition
+from waiting import PATIENCE, PATIENCE_MS
 
 CODECS = ["none", "gzip", "snappy", "lz4", "zstd"]
 RECORDS = [(f"key-{index}".encode(), f"value-{index} ".encode() * 20) for index in range(500)]
@@ -17,7 +18,7 @@ RECORDS = [(f"key-{index}".encode(), f"value-{index} ".encode() * 20) for index 
 def create(node, topic, partitions=1, **config):
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
     for future in admin.create_topics([NewTopic(topic, partitions, 1, config=config)]).values():
-        future.result(20)
+        future.result(PATIENCE)
 
 
 @pytest.mark.parametrize("codec", CODECS)
@@ -41,7 +42,7 @@ def test_confluent_kafka(node, topic, codec, idempotent):
         producer.produce(
             topic, value, key, headers=[("h", b"1"), ("n", None)],
             on_delivery=lambda error, message: offsets.append((error, message.offset())))
-    assert producer.flush(30) == 0
+    assert producer.flush(PATIENCE) == 0
     assert offsets == [(None, offset) for offset in range(len(RECORDS))]
 
     consumer = Consumer({
@@ -50,7 +51,7 @@ def test_confluent_kafka(node, topic, codec, idempotent):
     consumer.subscribe([topic])
     read = []
     while len(read) < len(RECORDS):
-        message = consumer.poll(20)
+        message = consumer.poll(PATIENCE)
         assert message is not None and message.error() is None, message and message.error()
         read.append((message.key(), message.value()))
         assert message.headers() == [("h", b"1"), ("n", None)]
@@ -66,10 +67,10 @@ def test_kafka_python(node, topic, codec, acks):
         bootstrap_servers=node.bootstrap, acks=acks, compression_type=None if codec == "none" else codec, linger_ms=5)
     for key, value in RECORDS:
         producer.send(topic, key=key, value=value, headers=[("h", b"1")], timestamp_ms=1_700_000_000_000)
-    producer.flush(30)
+    producer.flush(PATIENCE)
     producer.close()
     consumer = KafkaConsumer(
-        bootstrap_servers=node.bootstrap, auto_offset_reset="earliest", consumer_timeout_ms=20_000)
+        bootstrap_servers=node.bootstrap, auto_offset_reset="earliest", consumer_timeout_ms=PATIENCE_MS)
     consumer.assign([TopicPartition(topic, 0)])
     read = []
     for message in consumer:
@@ -100,7 +101,7 @@ def test_aiokafka(node, topic, codec):
         await consumer.start()
         read = []
         while len(read) < len(RECORDS):
-            message = await asyncio.wait_for(consumer.getone(), 20)
+            message = await asyncio.wait_for(consumer.getone(), PATIENCE)
             read.append((message.key, message.value))
         await consumer.stop()
         return read
@@ -128,7 +129,7 @@ def test_a_record_of_one_codec_is_read_by_another_client(node, topic):
     for codec in CODECS:
         node.kcat("-P", "-t", topic, "-z", codec, input=f"{codec}\n")
     consumer = KafkaConsumer(topic, bootstrap_servers=node.bootstrap, auto_offset_reset="earliest",
-                             consumer_timeout_ms=20_000)
+                             consumer_timeout_ms=PATIENCE_MS)
     read = [next(consumer).value.decode() for _ in CODECS]
     consumer.close()
     assert read == CODECS

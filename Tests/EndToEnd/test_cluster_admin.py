@@ -10,6 +10,7 @@ from confluent_kafka.admin import AdminClient, NewPartitions, NewTopic
 from kafka import KafkaAdminClient
 from kafka import TopicPartition as Place
 from test_cluster_clients import produce, stored
+from waiting import PATIENCE, until
 
 
 @pytest.fixture
@@ -37,15 +38,15 @@ def test_replicas_are_on_distinct_brokers_and_racks(cluster, topic):
 def test_more_replicas_than_brokers_are_refused(admin, topic):
     (future,) = admin.create_topics([NewTopic(topic, 1, 4)]).values()
     with pytest.raises(KafkaException) as raised:
-        future.result(20)
+        future.result(PATIENCE)
     assert raised.value.args[0].code() == KafkaError.INVALID_REPLICATION_FACTOR
 
 
 def test_partitions_are_added(cluster, admin, topic):
     cluster.create(topic, 2)
     for future in admin.create_partitions([NewPartitions(topic, 5)]).values():
-        future.result(20)
-    cluster.until("five partitions", lambda: len(cluster.partitions(topic)) == 5)
+        future.result(PATIENCE)
+    until(lambda: len(cluster.partitions(topic)) == 5, "five partitions")
     cluster.until_in_sync(topic)
     assert len(produce(cluster, topic, 50)) == 50
 
@@ -54,16 +55,16 @@ def test_a_deleted_topic_is_gone_on_every_broker(cluster, admin, topic):
     cluster.create(topic, 3)
     produce(cluster, topic, 30)
     for future in admin.delete_topics([topic]).values():
-        future.result(20)
+        future.result(PATIENCE)
     for node in cluster.nodes("broker"):
         client = AdminClient({"bootstrap.servers": node["kafka"]})
-        cluster.until(f"broker {node['id']} forgets it", lambda: topic not in client.list_topics(timeout=20).topics)
+        until(lambda: topic not in client.list_topics(timeout=PATIENCE).topics, f"broker {node['id']} forgets it")
 
 
 # MARK: The cluster
 
 def test_the_cluster_is_described(cluster, admin):
-    described = admin.describe_cluster().result(20)
+    described = admin.describe_cluster().result(PATIENCE)
     assert described.cluster_id == cluster.metadata().cluster_id
     assert sorted((node.id, node.rack) for node in described.nodes) == [(1, "a"), (2, "b"), (3, "c")]
     addresses = {f"{node.host}:{node.port}" for node in described.nodes}
@@ -86,8 +87,8 @@ def test_another_controller_takes_over_and_clients_notice_nothing(cluster, topic
     before = cluster.partitions(topic)
     old = cluster.active_controller()
     cluster.kill("controller", old)
-    new = cluster.until(
-        "another controller is active", lambda: (found := cluster.active_controller()) != old and found)
+    new = until(
+        lambda: (found := cluster.active_controller()) != old and found, "another controller is active")
     assert new != old
     assert {index: (one.leader, one.epoch) for index, one in cluster.partitions(topic).items()} == {
         index: (one.leader, one.epoch) for index, one in before.items()}
@@ -109,9 +110,9 @@ def test_replicas_move_and_records_with_them(own_cluster, topic):
         wanted[index] = [spare, *one.replicas[1:]]
     answers = client.alter_partition_reassignments({Place(topic, index): brokers for index, brokers in wanted.items()})
     assert set(answers.values()) == {None}
-    cluster.until(
-        "the replicas are there",
-        lambda: {index: one.replicas for index, one in cluster.partitions(topic).items()} == wanted, 60)
+    until(
+        lambda: {index: one.replicas for index, one in cluster.partitions(topic).items()} == wanted,
+        "the replicas are there")
     cluster.until_in_sync(topic)
     assert client.list_partition_reassignments() == {}
     assert stored(cluster, topic) == told
@@ -119,7 +120,7 @@ def test_replicas_move_and_records_with_them(own_cluster, topic):
 
 
 def brokers_known_by(address):
-    with cluster_wire.connect(address, 3) as connection:
+    with cluster_wire.connect(address) as connection:
         return cluster_wire.metadata(connection, None).brokers
 
 
@@ -133,15 +134,15 @@ def test_a_reassignment_is_cancelled(own_cluster, topic):
     cluster.kill("broker", spare)
     addresses = [cluster.address(broker) for broker in before]
     # The client asks whatever broker it is told of, and gives up when that one does not answer.
-    cluster.until("nobody names it", lambda: all(spare not in brokers_known_by(address) for address in addresses))
+    until(lambda: all(spare not in brokers_known_by(address) for address in addresses), "nobody names it")
     running = ",".join(addresses)
     client = KafkaAdminClient(bootstrap_servers=running)
     client.alter_partition_reassignments({Place(topic, 0): [*before[:2], spare]})
-    moves = cluster.until("it is under way", client.list_partition_reassignments)
+    moves = until(client.list_partition_reassignments, "it is under way")
     (move,) = moves.values()
     assert (move["adding_replicas"], move["removing_replicas"]) == ([spare], [before[2]])
     assert client.alter_partition_reassignments({Place(topic, 0): None}) == {Place(topic, 0): None}
-    cluster.until("it is over", lambda: client.list_partition_reassignments() == {})
+    until(lambda: client.list_partition_reassignments() == {}, "it is over")
     assert cluster.partitions(topic)[0].replicas == before
     client.close()
 
@@ -158,12 +159,12 @@ def test_the_preferred_leader_is_elected(cluster, admin, topic):
     cluster.create(topic)
     preferred = cluster.partitions(topic)[0].replicas[0]
     cluster.kill("broker", preferred)
-    cluster.until("another leads", lambda: cluster.leader(topic) != preferred)
+    until(lambda: cluster.leader(topic) != preferred, "another leads")
     cluster.begin("broker", preferred)
     cluster.until_in_sync(topic)
-    answer = admin.elect_leaders(ElectionType.PREFERRED, [TopicPartition(topic, 0)]).result(20)
+    answer = admin.elect_leaders(ElectionType.PREFERRED, [TopicPartition(topic, 0)]).result(PATIENCE)
     assert list(answer.values()) in ([None], [KafkaError.ELECTION_NOT_NEEDED]) or cluster.leader(topic) == preferred
-    cluster.until("the preferred replica leads", lambda: cluster.leader(topic) == preferred)
+    until(lambda: cluster.leader(topic) == preferred, "the preferred replica leads")
 
 
 # MARK: The ops CLI
@@ -208,10 +209,10 @@ def test_the_tool_produces_and_consumes_through_every_broker(cluster, topic):
 def test_a_cluster_that_serves_without_a_broker_is_degraded(own_cluster, topic):
     cluster = own_cluster()
     cluster.create(topic, 3)
-    cluster.until("all is well", lambda: told(cluster, "cluster", "health")["status"] == "healthy")
+    until(lambda: told(cluster, "cluster", "health")["status"] == "healthy", "all is well")
     cluster.kill("broker", 3)
-    cluster.until("it is out of sync", lambda: all(3 not in one.isr for one in cluster.partitions(topic).values()))
-    cluster.until("the others lead", lambda: told(cluster, "cluster", "health")["status"] == "degraded")
+    until(lambda: all(3 not in one.isr for one in cluster.partitions(topic).values()), "it is out of sync")
+    until(lambda: told(cluster, "cluster", "health")["status"] == "degraded", "the others lead")
     cluster.myelin("cluster", "health")  # with status 0
     checks = {one["name"]: one for one in told(cluster, "cluster", "health")["checks"]}
     behind = checks["under-replicated-partitions"]
@@ -227,7 +228,7 @@ def test_a_cluster_that_serves_without_a_broker_is_degraded(own_cluster, topic):
 
 def test_health_notices_a_dead_controller_at_once_and_knows_what_it_cannot_know(own_cluster):
     cluster = own_cluster()
-    cluster.until("all is well", lambda: told(cluster, "cluster", "health")["status"] == "healthy")
+    until(lambda: told(cluster, "cluster", "health")["status"] == "healthy", "all is well")
     active = cluster.active_controller()
     first, second = (number for number in (1, 2, 3) if number != active)
 
@@ -238,8 +239,8 @@ def test_health_notices_a_dead_controller_at_once_and_knows_what_it_cannot_know(
     quorum = checks()["quorum"]
     assert quorum["status"] == "degraded" and f"Controller {first} does not answer" in quorum["summary"], quorum
     cluster.kill("controller", second)
-    found = cluster.until(
-        "no controller is active", lambda: (now := checks())["quorum"]["status"] == "unhealthy" and now)
+    found = until(
+        lambda: (now := checks())["quorum"]["status"] == "unhealthy" and now, "no controller is active")
     assert {name for name, one in found.items() if one["status"] == "unknown"} == {
         "offline-partitions", "under-replicated-partitions", "fenced-brokers", "under-min-in-sync"}
 
@@ -271,7 +272,7 @@ def test_a_controller_gets_a_vote_only_where_it_answers(own_cluster):
         controllers = told(cluster, "cluster", "controllers")["controllers"]
         return [one["endpoints"] for one in controllers if not one["isVoter"]]
 
-    ((endpoint,),) = cluster.until("it follows", observers)
+    ((endpoint,),) = until(observers, "it follows")
     assert f"{endpoint['host']}:{endpoint['port']}" == newcomer["rpc"]
     refused = cluster.myelin("cluster", "controllers", "add", "2", voter["rpc"], "--yes", check=False)
     assert refused.returncode == 1 and "this is controller 1, not 2" in refused.stderr, refused.stderr
@@ -284,7 +285,7 @@ def test_the_tool_moves_replicas_and_elects_the_preferred_leader(cluster, topic)
     cluster.myelin("partition", "move", f"{topic}:0", "--replicas", f"{third},{first},{second}", "--yes")
     assert cluster.partitions(topic)[0].replicas == [third, first, second]
     cluster.myelin("partition", "elect-leader", f"{topic}:0")
-    cluster.until("the first replica leads", lambda: cluster.leader(topic) == third)
+    until(lambda: cluster.leader(topic) == third, "the first replica leads")
 
 
 def test_a_partition_with_fewer_replicas_than_the_others_is_found(cluster, topic):
@@ -302,7 +303,7 @@ def test_a_broker_is_drained_and_forgotten(own_cluster, topic):
     cluster.myelin("cluster", "drain", "4", "--yes")
     assert all(4 not in one.replicas for one in cluster.partitions(topic).values())
     cluster.stop("broker", 4)
-    cluster.until("it is fenced", lambda: 4 not in cluster.metadata().brokers)
+    until(lambda: 4 not in cluster.metadata().brokers, "it is fenced")
     cluster.myelin("cluster", "brokers", "unregister", "4", "--yes")
     assert sorted(one["nodeId"] for one in told(cluster, "cluster", "brokers")["brokers"]) == [1, 2, 3]
     assert stored(cluster, topic) == records
@@ -322,7 +323,7 @@ def test_a_lone_controller_with_an_emptied_folder_is_found(own_cluster):
         findings = told(cluster, "doctor", "quorum")["findings"]
         return [one for one in findings if "runs on a new data folder" in one["summary"]]
 
-    (finding,) = cluster.until("the doctor finds it", found)
+    (finding,) = until(found, "the doctor finds it")
     assert (finding["severity"], finding["subject"]) == ("critical", "controller 1")
 
 

@@ -3,7 +3,6 @@
 
 import asyncio
 import base64
-import time
 
 import cluster_wire
 import pytest
@@ -11,6 +10,7 @@ import wire
 from confluent_kafka import Consumer, KafkaError, Producer, TopicCollection, TopicPartition
 from confluent_kafka.admin import AdminClient
 from kafka import KafkaConsumer, KafkaProducer
+from waiting import PATIENCE, PATIENCE_MS, briefly, turns_until, until
 
 PARTITIONS = 6
 RECORDS = [(f"key-{index}".encode(), f"value-{index} ".encode() * 20) for index in range(600)]
@@ -20,7 +20,7 @@ def produce(cluster, topic, count, byte_count=1, **settings):
     """Sends numbered records of at least so many bytes round the partitions; (partition, offset) of each, by its number."""
     told, producer = {}, Producer({
         "bootstrap.servers": cluster.bootstrap, "acks": "all", "enable.idempotence": True, "retry.backoff.ms": 50,
-        "reconnect.backoff.max.ms": 500, "message.timeout.ms": 60_000, **settings})
+        "reconnect.backoff.max.ms": 500, "message.timeout.ms": PATIENCE_MS, **settings})
 
     def acknowledge(error, message):
         assert error is None, error
@@ -30,7 +30,7 @@ def produce(cluster, topic, count, byte_count=1, **settings):
     for number in range(count):
         producer.produce(
             topic, str(number).ljust(byte_count), partition=number % partitions, on_delivery=acknowledge)
-    assert producer.flush(60) == 0
+    assert producer.flush(PATIENCE) == 0
     return told
 
 
@@ -39,11 +39,11 @@ def stored(cluster, topic):
     found = {}
     for partition in cluster.partitions(topic):
         address, offset = cluster.address(cluster.leader(topic, partition)), 0
-        with cluster_wire.connect(address, 20) as connection:
+        with cluster_wire.connect(address) as connection:
             def ask():
                 answer = cluster_wire.list_offsets(connection, topic, {partition: -1})[partition]
                 return answer if answer[0] == cluster_wire.NONE else None
-            _, end = cluster.until(f"the leader of {topic}-{partition} tells its end", ask)
+            _, end = until(ask, f"the leader of {topic}-{partition} tells its end")
             while offset < end:
                 batches = list(cluster_wire.batches(
                     cluster_wire.fetch(connection, topic, partition, offset).content))
@@ -73,10 +73,10 @@ def test_kafka_python(cluster, topic):
     producer = KafkaProducer(bootstrap_servers=cluster.bootstrap, acks="all")
     for key, value in RECORDS:
         producer.send(topic, key=key, value=value)
-    producer.flush(60)
+    producer.flush(PATIENCE)
     producer.close()
     consumer = KafkaConsumer(
-        topic, bootstrap_servers=cluster.bootstrap, auto_offset_reset="earliest", consumer_timeout_ms=20_000)
+        topic, bootstrap_servers=cluster.bootstrap, auto_offset_reset="earliest", consumer_timeout_ms=PATIENCE_MS)
     read = []
     for message in consumer:
         read.append((message.key, message.value))
@@ -102,7 +102,7 @@ def test_aiokafka(cluster, topic):
         await consumer.start()
         read = []
         while len(read) < len(RECORDS):
-            message = await asyncio.wait_for(consumer.getone(), 30)
+            message = await asyncio.wait_for(consumer.getone(), PATIENCE)
             read.append((message.key, message.value))
         await consumer.stop()
         return read
@@ -122,12 +122,12 @@ def test_a_follower_takes_no_records_and_names_nobody_elses_end(cluster, topic):
     cluster.create(topic)
     leader = cluster.leader(topic)
     follower = next(node for node in cluster.nodes("broker") if node["id"] != leader)
-    with cluster_wire.connect(follower["kafka"], 20) as connection:
+    with cluster_wire.connect(follower["kafka"]) as connection:
         def refuses():
             code, _ = wire.produce(connection, topic, wire.batch([wire.record(b"x")]))
             assert code != cluster_wire.NONE
             return code == cluster_wire.NOT_LEADER
-        cluster.until("the follower knows the topic", refuses)
+        until(refuses, "the follower knows the topic")
         assert cluster_wire.list_offsets(connection, topic, {0: -1})[0][0] == cluster_wire.NOT_LEADER
 
 
@@ -141,23 +141,23 @@ def test_a_refusal_names_the_leader_and_where_it_is_reached(cluster, topic):
         return {node: (host, str(port)) for node, (host, port, _) in hints.endpoints.items()}
     batch = wire.batch([wire.record(b"x")])
     follower = next(broker for broker in before.replicas if broker != before.leader)
-    with cluster_wire.connect(cluster.address(follower), 20) as connection:
+    with cluster_wire.connect(cluster.address(follower)) as connection:
         def ask():
             told = cluster_wire.produce_hints(connection, topic, batch)
             return told if told.error == cluster_wire.NOT_LEADER else None
-        told = cluster.until("the follower knows the topic", ask)
+        told = until(ask, "the follower knows the topic")
         assert told[1:3] == (before.leader, before.epoch)
         assert where(told) == {before.leader: at[before.leader]}
-    with cluster_wire.connect(cluster.address(before.leader), 20) as connection:
+    with cluster_wire.connect(cluster.address(before.leader)) as connection:
         assert cluster_wire.produce_hints(connection, topic, batch) == (0, -1, -1, {})
     cluster.kill("broker", before.leader)
-    after = cluster.until(
-        "another leads", lambda: next((one for one in cluster.partitions(topic).values() if one.epoch > before.epoch
-                                       and one.leader > 0), None))
+    after = until(
+        lambda: next((one for one in cluster.partitions(topic).values() if one.epoch > before.epoch
+                                       and one.leader > 0), None), "another leads")
     admin = AdminClient({"bootstrap.servers": cluster.bootstrap})
-    topic_id = str(admin.describe_topics(TopicCollection([topic]))[topic].result(20).topic_id)
+    topic_id = str(admin.describe_topics(TopicCollection([topic]))[topic].result(PATIENCE).topic_id)
     raw = base64.urlsafe_b64decode(topic_id + "==")
-    with cluster_wire.connect(cluster.address(after.leader), 20) as connection:
+    with cluster_wire.connect(cluster.address(after.leader)) as connection:
         told = cluster_wire.fetch_hints(connection, raw, before.epoch)
         assert told[:3] == (cluster_wire.FENCED_LEADER_EPOCH, after.leader, after.epoch)
         assert where(told) == {after.leader: at[after.leader]}
@@ -168,13 +168,13 @@ def test_a_leader_tells_a_client_of_an_older_and_of_a_newer_epoch(cluster, topic
     cluster.create(topic)
     before = cluster.partitions(topic)[0]
     cluster.kill("broker", before.leader)
-    cluster.until("another leads", lambda: cluster.partitions(topic)[0].leader not in (before.leader, -1))
+    until(lambda: cluster.partitions(topic)[0].leader not in (before.leader, -1), "another leads")
     after = cluster.partitions(topic)[0]
     assert after.epoch > before.epoch and after.leader in before.isr
-    with cluster_wire.connect(cluster.address(after.leader), 20) as connection:
+    with cluster_wire.connect(cluster.address(after.leader)) as connection:
         def ask(epoch):
             return cluster_wire.list_offsets(connection, topic, {0: epoch})[0][0]
-        cluster.until("the new leader tells its end", lambda: ask(after.epoch) == cluster_wire.NONE)
+        until(lambda: ask(after.epoch) == cluster_wire.NONE, "the new leader tells its end")
         assert ask(before.epoch) == cluster_wire.FENCED_LEADER_EPOCH
         assert ask(after.epoch + 1) == cluster_wire.UNKNOWN_LEADER_EPOCH
 
@@ -185,17 +185,17 @@ def test_a_consumer_reads_from_the_replica_in_its_rack(cluster, topic):
     told = produce(cluster, topic, 100)
     leader = cluster.leader(topic)
     near = next(node for node in cluster.nodes("broker") if node["id"] != leader)
-    with cluster_wire.connect(cluster.address(leader), 20) as connection:
+    with cluster_wire.connect(cluster.address(leader)) as connection:
         answer = cluster_wire.fetch(connection, topic, 0, 0, rack=near["rack"])
         assert (answer.error, answer.preferred_replica) == (0, near["id"])
         same = cluster_wire.fetch(connection, topic, 0, 0, rack=cluster.node("broker", leader)["rack"])
         assert same.error == 0 and same.preferred_replica == -1 and same.content
-    with cluster_wire.connect(near["kafka"], 20) as connection:
+    with cluster_wire.connect(near["kafka"]) as connection:
         def read():
             answer = cluster_wire.fetch(connection, topic, 0, 0, rack=near["rack"])
             assert answer.error == 0 and answer.high_watermark <= 100
             return answer if answer.high_watermark == 100 else None
-        answer = cluster.until("the follower knows the high watermark", read)
+        answer = until(read, "the follower knows the high watermark")
         numbers = [int(value) for batch in cluster_wire.batches(answer.content) for _, _, value in batch.records]
         assert numbers == sorted(told)
         assert cluster_wire.fetch(connection, topic, 0, 101).error in (
@@ -206,7 +206,7 @@ def test_the_leader_serves_every_rack_where_nearest_replicas_are_switched_off(ow
     cluster = own_cluster(brokers=2, controllers=1, racks=["a", "b"], settings={"myelin.fetch.nearest.replica": "false"})
     cluster.create(topic, replicas=2)
     produce(cluster, topic, 10)
-    with cluster_wire.connect(cluster.address(cluster.leader(topic)), 20) as connection:
+    with cluster_wire.connect(cluster.address(cluster.leader(topic))) as connection:
         for rack in ("a", "b"):
             answer = cluster_wire.fetch(connection, topic, 0, 0, rack=rack)
             assert answer.error == 0 and answer.preferred_replica == -1 and answer.content
@@ -221,10 +221,10 @@ def test_a_follower_that_was_away_shows_all_that_is_committed_though_nothing_new
     produce(cluster, topic, 100)
     cluster.begin("broker", near["id"])
     cluster.until_in_sync(topic)
-    with cluster_wire.connect(cluster.node("broker", near["id"])["kafka"], 20) as connection:
-        cluster.until(
-            "the follower knows the high watermark",
-            lambda: cluster_wire.fetch(connection, topic, 0, 0, rack=near["rack"]).high_watermark == 110)
+    with cluster_wire.connect(cluster.node("broker", near["id"])["kafka"]) as connection:
+        until(
+            lambda: cluster_wire.fetch(connection, topic, 0, 0, rack=near["rack"]).high_watermark == 110,
+            "the follower knows the high watermark")
 
 
 def test_confluent_kafka_with_a_rack_reads_what_the_leader_has(cluster, topic):
@@ -235,10 +235,9 @@ def test_confluent_kafka_with_a_rack_reads_what_the_leader_has(cluster, topic):
             "bootstrap.servers": cluster.bootstrap, "group.id": topic, "client.rack": rack,
             "auto.offset.reset": "earliest", "enable.auto.commit": False})
         consumer.assign([TopicPartition(topic, partition, 0) for partition in range(3)])
-        read, deadline = {}, time.monotonic() + 30
-        while len(read) < 300:
-            assert time.monotonic() < deadline, f"{len(read)} of 300 records in rack {rack}"
-            message = consumer.poll(1)
+        read = {}
+        for _ in turns_until(lambda: len(read) >= 300, facts=lambda: f"{len(read)} of 300 records in rack {rack}"):
+            message = consumer.poll(briefly(1))
             if message is not None and message.error() is None:
                 read[int(message.value())] = (message.partition(), message.offset())
         consumer.close()
@@ -263,8 +262,8 @@ def test_without_enough_replicas_nothing_is_acknowledged_and_later_everything(cl
     followers = [node["id"] for node in cluster.nodes("broker") if node["id"] != leader]
     for number in followers:
         cluster.kill("broker", number)
-    cluster.until("the leader is alone", lambda: cluster.partitions(topic)[0].isr == [leader])
-    with cluster_wire.connect(cluster.address(leader), 20) as connection:
+    until(lambda: cluster.partitions(topic)[0].isr == [leader], "the leader is alone")
+    with cluster_wire.connect(cluster.address(leader)) as connection:
         code, _ = wire.produce(connection, topic, wire.batch([wire.record(b"refused")]))
         assert code in (cluster_wire.NOT_ENOUGH_REPLICAS, cluster_wire.NOT_ENOUGH_AFTER_APPEND)
         # acks=1 asks for less than the topic's minimum and gets it; readers do not, until a second replica has it.
@@ -275,9 +274,9 @@ def test_without_enough_replicas_nothing_is_acknowledged_and_later_everything(cl
 
     errors = []
     impatient = Producer({
-        "bootstrap.servers": cluster.bootstrap, "acks": "all", "retries": 0, "message.timeout.ms": 8000})
+        "bootstrap.servers": cluster.bootstrap, "acks": "all", "retries": 0, "message.timeout.ms": briefly(8000)})
     impatient.produce(topic, b"x", on_delivery=lambda error, _: errors.append(error.code()))
-    impatient.flush(30)
+    impatient.flush(PATIENCE)
     assert errors and errors[0] in (
         KafkaError.NOT_ENOUGH_REPLICAS, KafkaError.NOT_ENOUGH_REPLICAS_AFTER_APPEND, KafkaError._MSG_TIMED_OUT)
 
@@ -295,8 +294,8 @@ def test_a_topic_with_one_copy_required_goes_on_while_brokers_die(cluster, topic
     dead = [node["id"] for node in cluster.nodes("broker")][:victims]
     for number in dead:
         cluster.kill("broker", number)
-        cluster.until(
-            f"broker {number} leads nothing and is in no set of replicas in sync",
-            lambda: all(one.leader > 0 and number not in one.isr for one in cluster.partitions(topic).values()))
+        until(
+            lambda: all(one.leader > 0 and number not in one.isr for one in cluster.partitions(topic).values()),
+            f"broker {number} leads nothing and is in no set of replicas in sync")
     assert stored(cluster, topic) == told
     assert len(produce(cluster, topic, 30)) == 30

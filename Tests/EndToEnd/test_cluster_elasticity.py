@@ -9,6 +9,7 @@ from confluent_kafka import Producer
 from confluent_kafka.admin import AdminClient, ConfigResource, NewTopic
 from test_cluster_admin import told
 from test_cluster_clients import produce
+from waiting import PATIENCE, until
 
 MIB = 1 << 20
 
@@ -23,7 +24,7 @@ def fill(cluster, topic, partition, mebibytes):
     for _ in range(mebibytes * 16):
         producer.produce(topic, b"x" * 65_000, partition=partition)
         producer.poll(0)
-    assert producer.flush(120) == 0
+    assert producer.flush(PATIENCE) == 0
 
 
 def throttled(cluster, topic):
@@ -32,7 +33,7 @@ def throttled(cluster, topic):
     found = {}
     for resource in [ConfigResource("topic", topic)] + [ConfigResource("broker", str(id)) for id in (1, 2, 3)]:
         (future,) = admin.describe_configs([resource]).values()
-        for name, entry in future.result(20).items():
+        for name, entry in future.result(PATIENCE).items():
             if "replication.throttled" in name and not entry.is_default:
                 found[f"{resource.name}/{name}"] = entry.value
     return {key: value for key, value in found.items() if value}
@@ -54,7 +55,7 @@ def test_a_throttled_move_takes_its_time_and_takes_the_throttle_away(own_cluster
     with ThreadPoolExecutor() as pool:
         move = pool.submit(
             cluster.myelin, "partition", "move", f"{topic}:0", "--replicas", str(target), "--throttle", "2MiB", "--yes")
-        cluster.until("the throttle is set", lambda: are_whole(throttled(cluster, topic), topic))
+        until(lambda: are_whole(throttled(cluster, topic), topic), "the throttle is set")
         move.result()
     # A second's bytes may go at once, and one batch more than is allowed.
     assert time.monotonic() - start >= (12 - 2 - 1) / 2
@@ -72,7 +73,7 @@ def test_the_rate_of_writes_is_told_of_the_broker_that_leads(own_cluster, topic)
         fill(cluster, topic, 0, 1)
         return [one["nodeId"] for one in told(cluster, "cluster", "balance")["brokers"] if one["bytesInPerSecond"] > 0]
 
-    assert cluster.until("a rate is told", writers) == [cluster.leader(topic)]
+    assert until(writers, "a rate is told") == [cluster.leader(topic)]
 
 
 def test_bytes_move_off_the_broker_that_has_most_though_counts_are_even(own_cluster, topic):
@@ -80,14 +81,14 @@ def test_bytes_move_off_the_broker_that_has_most_though_counts_are_even(own_clus
     admin = AdminClient({"bootstrap.servers": cluster.bootstrap})
     hot = [[1], [1], [2], [2], [3], [3]]
     for future in admin.create_topics([NewTopic(topic, 6, replica_assignment=hot)]).values():
-        future.result(30)
+        future.result(PATIENCE)
     cluster.until_in_sync(topic, 1)
-    cluster.until("nothing moves while it is even", lambda: told(cluster, "cluster", "balance")["isBalanced"])
+    until(lambda: told(cluster, "cluster", "balance")["isBalanced"], "nothing moves while it is even")
     for partition in (0, 1):
         fill(cluster, topic, partition, 48)
-    cluster.until("the two full partitions are on two brokers", lambda: len({
-        cluster.partitions(topic)[index].replicas[0] for index in (0, 1)}) == 2, 120)
-    cluster.until("the moves are done", lambda: not told(cluster, "cluster", "balance", "--status")["moves"], 120)
+    until(lambda: len({
+        cluster.partitions(topic)[index].replicas[0] for index in (0, 1)}) == 2, "the two full partitions are on two brokers")
+    until(lambda: not told(cluster, "cluster", "balance", "--status")["moves"], "the moves are done")
     cluster.until_in_sync(topic, 1)
     sizes = {one["nodeId"]: one["byteCount"] for one in told(cluster, "cluster", "balance")["brokers"]}
     assert max(sizes.values()) < 80 * MIB, sizes
@@ -111,7 +112,7 @@ def test_replication_shows_in_the_metrics(cluster, topic):
         return (total(numbers, "myelin_partitions_under_replicated") >= 1
                 and total(numbers, "myelin_isr_shrinks_total") > total(before, "myelin_isr_shrinks_total")
                 and numbers)
-    cluster.until("the set is smaller", lagging)
+    until(lagging, "the set is smaller")
     records |= {number + 500: place for number, place in produce(cluster, topic, 500).items()}
     lagging_now = metrics(cluster, leader)
     assert lagging_now[f'myelin_follower_lag_records{{follower="{gone}"}}'] >= 500
@@ -123,4 +124,4 @@ def test_replication_shows_in_the_metrics(cluster, topic):
         numbers = metrics(cluster, leader)
         return (total(numbers, "myelin_isr_expands_total") > total(before, "myelin_isr_expands_total")
                 and numbers.get(f'myelin_follower_lag_records{{follower="{gone}"}}') == 0)
-    cluster.until("it has everything", level)
+    until(level, "it has everything")

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Half of the controllers away, and nodes that must not join: what goes on, and how the rest is refused."""
 
+import itertools
 import json
 import shutil
 import subprocess
@@ -13,9 +14,10 @@ from confluent_kafka import KafkaException
 from confluent_kafka.admin import AdminClient, NewTopic
 from node import BINARIES, clean_environment, free_ports
 from test_cluster_clients import produce, stored
+from waiting import PATIENCE, briefly, turns_for, turns_until, until
 
 
-def refusal(cluster, role, config, seconds=25, environment=None, may_answer=False):
+def refusal(cluster, role, config, seconds=briefly(25), environment=None, may_answer=False):
     """Starts a node that must not run: what it says until it ends, or for as long as it keeps trying.
 
     One that `may_answer` says that it is ready: a controller is, before it knows of any other."""
@@ -54,9 +56,9 @@ def test_without_a_majority_of_controllers_records_flow_and_admin_says_why_not(c
     more = produce(cluster, topic, 60, **{"enable.idempotence": False})
     assert len(more) == 60 and stored(cluster, topic) == more
     admin = AdminClient({"bootstrap.servers": cluster.bootstrap})
-    (future,) = admin.create_topics([NewTopic(f"{topic}-refused", 1, 3)], operation_timeout=5).values()
+    (future,) = admin.create_topics([NewTopic(f"{topic}-refused", 1, 3)], operation_timeout=briefly(5)).values()
     with pytest.raises(KafkaException):
-        future.result(60)
+        future.result(PATIENCE)
     told = cluster.myelin("topic", "create", f"{topic}-refused", "--partitions", "1", check=False)
     assert told.returncode != 0 and "controller" in told.stderr, told.stderr
     quorum = json.loads(cluster.myelin("cluster", "controllers", "--output", "json", check=False).stdout)
@@ -65,7 +67,7 @@ def test_without_a_majority_of_controllers_records_flow_and_admin_says_why_not(c
     assert {number: f"{one['host']}:{one['port']}" for number, one in addresses.items()} == {
         one["id"]: one["rpc"] for one in cluster.nodes("controller")}
     cluster.begin("controller", first["id"])
-    cluster.until("a controller is active", cluster.active_controller)
+    until(cluster.active_controller, "a controller is active")
     cluster.create(f"{topic}-after", 3)
 
 
@@ -167,8 +169,8 @@ def test_a_broker_with_an_older_folder_does_not_take_the_place_of_a_newer_one(ow
     shutil.rmtree(node["data"])
     shutil.copytree(tmp_path / "old", node["data"])
     cluster.tool("start", "broker", str(number), check=False)
-    cluster.until(
-        "the others lead", lambda: all(one.leader > 0 for one in cluster.partitions(topic).values()))
+    until(
+        lambda: all(one.leader > 0 for one in cluster.partitions(topic).values()), "the others lead")
     found = stored(cluster, topic)
     assert {number: found.get(number) for number in told} == told
 
@@ -184,12 +186,11 @@ def test_a_broker_serves_clients_only_as_a_member(cluster, topic, victims):
         cluster.begin("broker", number, wait=False)
     asked = {number: 0 for number in victims}
     addresses = {number: cluster.address(number) for number in victims}
-    began = time.monotonic()
     # Longer than the sessions of those that were killed last, which is how long nobody can take their places.
-    while time.monotonic() < began + 5 or not all(asked.values()) and time.monotonic() < began + 60:
+    for _ in itertools.chain(turns_for(5), turns_until(lambda: all(asked.values()), facts=lambda: asked)):
         for number, address in addresses.items():
             try:
-                with cluster_wire.connect(address, 5) as connection:
+                with cluster_wire.connect(address, briefly(5)) as connection:
                     known = cluster_wire.metadata(connection, [topic]).brokers
             except OSError:
                 continue
@@ -245,8 +246,8 @@ def test_a_lost_disk_is_filled_again_by_the_others(own_cluster, topic):
     cluster.until_in_sync(topic)
     for number in (2, 3):
         cluster.kill("broker", number)
-        cluster.until("broker 1 goes on", lambda: all(
-            number not in one.isr for one in cluster.partitions(topic).values()))
+        until(lambda: all(
+            number not in one.isr for one in cluster.partitions(topic).values()), "broker 1 goes on")
         assert stored(cluster, topic) == told
         cluster.begin("broker", number)
         cluster.until_in_sync(topic)
@@ -254,17 +255,17 @@ def test_a_lost_disk_is_filled_again_by_the_others(own_cluster, topic):
 
 def test_a_process_that_has_ended_is_not_waited_for(own_cluster, topic):
     """With time-outs of minutes, so that nothing else can bring the next leader."""
-    cluster = own_cluster(settings={"broker.session.timeout.ms": 300_000})
+    cluster = own_cluster(settings={"broker.session.timeout.ms": 600_000})
     cluster.create(topic, 3)
     for node in cluster.nodes("controller"):
         cluster.stop("controller", node["id"])
         with open(node["config"], "a") as config:
-            config.write('controller.quorum.election.timeout.ms: "60000"\n')
+            config.write('controller.quorum.election.timeout.ms: "600000"\n')
             # Spreads the first attempts to be elected: after a split vote the time-out counts.
             config.write('myelin.quorum.heartbeat.interval.ms: "2000"\n')
         cluster.begin("controller", node["id"])
     controller, broker = cluster.active_controller(), cluster.leader(topic)
     cluster.kill("controller", controller)
     cluster.kill("broker", broker)
-    cluster.until("another broker leads", lambda: cluster.leader(topic) != broker, 30)
+    until(lambda: cluster.leader(topic) != broker, "another broker leads")
     assert cluster.active_controller() != controller

@@ -1,28 +1,28 @@
 # SPDX-License-Identifier: Apache-2.0
 """Consumer groups whose coordinator dies: members and committed offsets are with the next one."""
 
-import time
 
 import pytest
-from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, TopicPartition
+from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, KafkaException, TopicPartition
 from confluent_kafka.admin import AdminClient
 from test_cluster_clients import produce
 from test_groups import consumer, poll_until
+from waiting import briefly, until
 
 
 def committed(cluster, group, topic, partitions):
     """Committed offsets as the present coordinator tells them."""
     asked = ConsumerGroupTopicPartitions(group, [TopicPartition(topic, partition) for partition in range(partitions)])
     admin = AdminClient({"bootstrap.servers": cluster.bootstrap})
-    deadline = time.monotonic() + 40
-    while True:
+    failures = []
+
+    def answers():
         try:
-            (answer,) = [future.result(10) for future in admin.list_consumer_group_offsets([asked]).values()]
-            return {place.partition: place.offset for place in answer.topic_partitions}
-        except Exception:
-            if time.monotonic() > deadline:
-                raise
-            time.sleep(0.2)
+            return [future.result(briefly(10)) for future in admin.list_consumer_group_offsets([asked]).values()]
+        except (KafkaException, TimeoutError) as failure:
+            failures.append(failure)
+    (answer,) = until(answers, "the coordinator tells the offsets", lambda: failures[-1])
+    return {place.partition: place.offset for place in answer.topic_partitions}
 
 
 def places(read):
@@ -65,11 +65,11 @@ def test_members_and_offsets_survive_their_coordinator(cluster, topic, end, make
 
     old = cluster.coordinator(topic)
     getattr(cluster, end)("broker", old)
-    cluster.until("another broker coordinates", lambda: cluster.coordinator(topic) != old)
+    until(lambda: cluster.coordinator(topic) != old, "another broker coordinates")
     assert committed(cluster, topic, topic, 4) == done
     produce(cluster, topic, 40)
     new = {(partition, offset) for partition in range(4) for offset in range(100, 110)}
-    poll_until(members, lambda more: places(more) >= new, seconds=60)
+    poll_until(members, lambda more: places(more) >= new)
     # The next coordinator knows the members: nobody lost a partition.
     assert revocations == [] and all(len(member.assignment()) == 2 for member in members)
     done = {}
@@ -95,7 +95,7 @@ def test_offsets_survive_all_nodes(cluster, topic):
     again = consumer(cluster, topic)
     again.subscribe([topic])
     produce(cluster, topic, 10)
-    (rest,) = poll_until([again], lambda rest: len(rest[0]) == 10, seconds=60)
+    (rest,) = poll_until([again], lambda rest: len(rest[0]) == 10)
     assert sorted(message.offset() for message in rest) == sorted([50, 51, 52, 53, 54] * 2)
     again.close()
 
@@ -111,4 +111,4 @@ def test_groups_are_spread_over_the_brokers_also_one_that_was_down_at_first(own_
         cluster.myelin("partition", "elect-leader", "--all", check=False)
         return {cluster.coordinator(f"group-{number}") for number in range(40)} == {1, 2, 3}
 
-    cluster.until("every broker coordinates a group", are_spread)
+    until(are_spread, "every broker coordinates a group")

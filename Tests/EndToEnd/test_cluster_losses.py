@@ -7,6 +7,7 @@ from confluent_kafka import Consumer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 from test_cluster_admin import told
 from test_cluster_clients import produce, stored
+from waiting import PATIENCE, until
 
 
 def commit(cluster, group, topic, offset):
@@ -38,20 +39,20 @@ def test_a_loss_is_written_down_by_all_who_know_of_it(own_cluster, topic):
 
     # Ten records that one replica does not have, and a group that has read them.
     cluster.kill("broker", behind)
-    cluster.until("it has left the set in sync", lambda: behind not in cluster.partitions(topic)[0].isr)
+    until(lambda: behind not in cluster.partitions(topic)[0].isr, "it has left the set in sync")
     assert len(produce(cluster, topic, 10)) == 10
     commit(cluster, "eager", topic, 20)
     cluster.kill("broker", other)
     # Else it may be taken for the last one in sync, and the leader is not waited for.
-    cluster.until("the leader is alone", lambda: cluster.partitions(topic)[0].isr == [leader])
+    until(lambda: cluster.partitions(topic)[0].isr == [leader], "the leader is alone")
     cluster.kill("broker", leader)
     cluster.begin("broker", behind)
-    cluster.until("nobody leads", lambda: cluster.partitions(topic)[0].leader < 0)
+    until(lambda: cluster.partitions(topic)[0].leader < 0, "nobody leads")
 
     cluster.myelin("partition", "elect-leader", topic, "--unclean", "--yes")
     assert cluster.leader(topic) == behind
-    found = cluster.until("the leader has told", lambda: [
-        one for one in manifests_if_any(cluster) if one["topic"] == topic and "logEndOffset" in one])[0]
+    found = until(lambda: [
+        one for one in manifests_if_any(cluster) if one["topic"] == topic and "logEndOffset" in one], "the leader has told")[0]
     assert found["logEndOffset"] == 10 and not found["isComplete"]
     assert found["electedLeader"] == behind and leader in found["awaitedReplicas"]
     assert found["replicas"] == [] and "firstLostOffset" not in found
@@ -63,9 +64,9 @@ def test_a_loss_is_written_down_by_all_who_know_of_it(own_cluster, topic):
     cluster.begin("broker", leader)
     cluster.begin("broker", other)
     cluster.until_in_sync(topic)
-    whole = cluster.until("the manifest is complete", lambda: [
+    whole = until(lambda: [
         one for one in manifests_if_any(cluster)
-        if one["topic"] == topic and one["isComplete"] and len(one["replicas"]) == 2 and one["groups"]])[0]
+        if one["topic"] == topic and one["isComplete"] and len(one["replicas"]) == 2 and one["groups"]], "the manifest is complete")[0]
     assert (whole["firstLostOffset"], whole["endLostOffset"]) == (10, 20)
     for account in whole["replicas"]:
         assert (account["firstOffset"], account["endOffset"], account["recordCount"]) == (10, 20, 10)
@@ -89,22 +90,22 @@ def test_who_is_elected_takes_over_what_another_that_lives_has_more(own_cluster,
     admin = AdminClient({"bootstrap.servers": cluster.bootstrap})
     (future,) = admin.create_topics([
         NewTopic(topic, 1, replica_assignment=[[1, 2, 3]], config={"min.insync.replicas": "1"})]).values()
-    future.result(30)
+    future.result(PATIENCE)
     cluster.until_in_sync(topic)
     # The second has 10 records, the third 20, the first 30. All but the first stop in order, and so have nothing to look after.
     for broker in (2, 3):
         assert len(produce(cluster, topic, 10)) == 10
         cluster.stop("broker", broker)
-        cluster.until("it has left the set in sync", lambda: broker not in cluster.partitions(topic)[0].isr)
+        until(lambda: broker not in cluster.partitions(topic)[0].isr, "it has left the set in sync")
     assert len(produce(cluster, topic, 10)) == 10
     cluster.kill("broker", 1)
     cluster.begin("broker", 2)
     cluster.begin("broker", 3)
-    cluster.until("nobody leads", lambda: cluster.partitions(topic)[0].leader < 0)
+    until(lambda: cluster.partitions(topic)[0].leader < 0, "nobody leads")
 
     cluster.myelin("partition", "elect-leader", topic, "--unclean", "--yes")
     assert cluster.leader(topic) == 2
     assert [place for _, place in produce(cluster, topic, 3).values()] == [20, 21, 22]
-    found = cluster.until("the leader has told", lambda: [
-        one for one in manifests_if_any(cluster) if one["topic"] == topic and "logEndOffset" in one])[0]
+    found = until(lambda: [
+        one for one in manifests_if_any(cluster) if one["topic"] == topic and "logEndOffset" in one], "the leader has told")[0]
     assert found["logEndOffset"] == 20

@@ -11,6 +11,7 @@ from confluent_kafka.admin import AdminClient, NewTopic
 from test_cluster_admin import told
 from test_cluster_clients import produce
 from test_cluster_elasticity import MIB, fill, metrics, total
+from waiting import PATIENCE, PATIENCE_MS, until
 
 # Nothing moves by itself.
 STILL = {"myelin.balance.enable": "false"}
@@ -20,7 +21,7 @@ STILL = {"myelin.balance.enable": "false"}
 def producing(cluster, topic, size, pause, **settings):
     """A producer that waits for all replicas, until the block ends; it must not lose a record."""
     trouble, over = [], threading.Event()
-    producer = Producer({"bootstrap.servers": cluster.bootstrap, "acks": "all", "message.timeout.ms": 60_000, **settings})
+    producer = Producer({"bootstrap.servers": cluster.bootstrap, "acks": "all", "message.timeout.ms": PATIENCE_MS, **settings})
 
     def run():
         while not over.wait(pause):
@@ -34,14 +35,14 @@ def producing(cluster, topic, size, pause, **settings):
     finally:
         over.set()
         thread.join()
-        assert producer.flush(60) == 0
+        assert producer.flush(PATIENCE) == 0
     assert not trouble, trouble[0]
 
 
 def place(cluster, topic, replicas):
     admin = AdminClient({"bootstrap.servers": cluster.bootstrap})
     (future,) = admin.create_topics([NewTopic(topic, 1, replica_assignment=[replicas])]).values()
-    future.result(30)
+    future.result(PATIENCE)
     cluster.until_in_sync(topic, len(replicas))
 
 
@@ -74,14 +75,14 @@ def test_a_move_keeps_its_rate_until_the_settings_change(own_cluster, topic):
     with producing(cluster, f"{topic}-clients", 100, 0.01, **{"linger.ms": 0}):
         began = time.monotonic()
         begin_move(cluster, topic, 2)
-        cluster.until("it copies", lambda: received(cluster, 2) >= 3 * MIB, 60)
+        until(lambda: received(cluster, 2) >= 3 * MIB, "it copies")
         # What is in flight and one batch may be ahead of the rate. A slow machine only loosens this bound.
         assert received(cluster, 2) <= slow * (time.monotonic() - began) + 2 * MIB
         assert (rate(cluster, 1), slowdowns(cluster, 1)) == (slow, 0)
         assert [one["partition"] for one in moves(cluster)] == [0]
         cluster.myelin("config", "alter", "--broker", "all", "--set", f"myelin.move.rate.min={64 * MIB}",
                        "--set", f"myelin.move.rate.max={64 * MIB}")
-        cluster.until("it ends", lambda: not moves(cluster), 60)
+        until(lambda: not moves(cluster), "it ends")
         copied = received(cluster, 2)
     assert copied >= 64 * MIB * 0.95
     assert cluster.partitions(topic)[0].replicas == [2]
@@ -95,7 +96,7 @@ def test_a_move_ends_though_more_is_written_than_the_least_rate(own_cluster, top
     fill(cluster, topic, 0, 4)
     with producing(cluster, topic, 10_000, 0.01, **{"linger.ms": 0}):
         begin_move(cluster, topic, 3)
-        cluster.until("it is level and has moved", lambda: not moves(cluster), 90)
+        until(lambda: not moves(cluster), "it is level and has moved")
         assert cluster.partitions(topic)[0].replicas == [3]
     assert rate(cluster, 1) == least
 
@@ -106,14 +107,14 @@ def test_records_that_are_deleted_leave_the_followers_too_and_stop_no_move(own_c
     produce(cluster, topic, 20)
     admin = AdminClient({"bootstrap.servers": cluster.bootstrap})
     (future,) = admin.delete_records([TopicPartition(topic, 0, 15)]).values()
-    assert future.result(30).low_watermark == 15
-    with cluster_wire.connect(cluster.address(2), 20) as connection:
-        cluster.until("the follower's log begins there", lambda: cluster_wire.fetch(
-            connection, topic, 0, 15, rack="any").log_start == 15)
+    assert future.result(PATIENCE).low_watermark == 15
+    with cluster_wire.connect(cluster.address(2)) as connection:
+        until(lambda: cluster_wire.fetch(
+            connection, topic, 0, 15, rack="any").log_start == 15, "the follower's log begins there")
     begin_move(cluster, topic, 3)
-    cluster.until("it has moved", lambda: cluster.partitions(topic)[0].replicas == [3], 60)
-    cluster.until("the new replica leads", lambda: cluster.leader(topic) == 3)
-    with cluster_wire.connect(cluster.address(3), 20) as connection:
+    until(lambda: cluster.partitions(topic)[0].replicas == [3], "it has moved")
+    until(lambda: cluster.leader(topic) == 3, "the new replica leads")
+    with cluster_wire.connect(cluster.address(3)) as connection:
         answer = cluster_wire.fetch(connection, topic, 0, 15)
         assert answer.log_start == 15
         assert [batch.last for batch in cluster_wire.batches(answer.content)][-1] == 19

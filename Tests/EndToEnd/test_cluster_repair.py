@@ -2,7 +2,6 @@
 """What a disk has changed on one replica is never served, and is mended from another, byte for byte."""
 
 import json
-import time
 from pathlib import Path
 
 import cluster_wire
@@ -10,6 +9,7 @@ import pytest
 import test_compaction
 from confluent_kafka import Consumer, Producer, TopicPartition
 from test_cluster_clients import produce, stored
+from waiting import PATIENCE, PATIENCE_MS, briefly, turns_until, until
 
 KAFKA_STORAGE_ERROR = 56
 SEGMENT = 1 << 20
@@ -30,7 +30,7 @@ def write(cluster, topic, numbers):
     told = {}
     producer = Producer({
         "bootstrap.servers": cluster.bootstrap, "acks": "all", "enable.idempotence": True, "linger.ms": 0,
-        "batch.num.messages": 1, "message.timeout.ms": 60_000})
+        "batch.num.messages": 1, "message.timeout.ms": PATIENCE_MS})
 
     def acknowledge(error, message):
         assert error is None, error
@@ -38,18 +38,18 @@ def write(cluster, topic, numbers):
 
     for number in numbers:
         producer.produce(topic, value(number), partition=0, on_delivery=acknowledge)
-    assert producer.flush(60) == 0
+    assert producer.flush(PATIENCE) == 0
     return told
 
 
-def read(cluster, topic, count, seconds=60):
+def read(cluster, topic, count):
     """offset → value as a client that checks nothing itself gets them from the leader."""
     consumer = Consumer({
         "bootstrap.servers": cluster.bootstrap, "group.id": "none", "enable.auto.commit": False, "check.crcs": False})
     consumer.assign([TopicPartition(topic, 0, 0)])
-    found, deadline = {}, time.monotonic() + seconds
-    while len(found) < count and time.monotonic() < deadline:
-        message = consumer.poll(0.5)
+    found = {}
+    for _ in turns_until(lambda: len(found) >= count, facts=lambda: len(found)):
+        message = consumer.poll(briefly(0.5))
         if message is not None and not message.error():
             found[message.offset()] = message.value()
     consumer.close()
@@ -83,12 +83,12 @@ def used(path):
     return sum(len(batch.raw) for batch in cluster_wire.batches(path.read_bytes()))
 
 
-def until_equal(cluster, topic, seconds=60):
+def until_equal(cluster, topic):
     """Waits until all replicas hold the same bytes, all of which check."""
     def equal():
         logs = [content(cluster, topic, broker) for broker in (1, 2, 3)]
         return logs[0] == logs[1] == logs[2] and all(batch.sound for batch in cluster_wire.batches(logs[0]))
-    cluster.until("all replicas are equal and sound", equal, seconds)
+    until(equal, "all replicas are equal and sound")
 
 
 def damaged(cluster):
@@ -118,7 +118,7 @@ def test_a_killed_broker_with_flipped_and_cut_files_is_mended(own_cluster, topic
     cluster.until_in_sync(topic)
     until_equal(cluster, topic)
     assert read(cluster, topic, len(told)) == told
-    cluster.until("no damage is known", lambda: not damaged(cluster))
+    until(lambda: not damaged(cluster), "no damage is known")
 
 
 def test_damage_below_running_brokers_is_found_by_the_scrub_and_mended(own_cluster, topic):
@@ -128,7 +128,7 @@ def test_damage_below_running_brokers_is_found_by_the_scrub_and_mended(own_clust
         first, second, *_ = segments(cluster, topic, broker)
         flip(first, 100_000 * broker)
         flip(second, 100_000 * broker)
-    cluster.until("six ranges are mended", lambda: counted(cluster, "myelin_log_damages_mended_total") >= 6)
+    until(lambda: counted(cluster, "myelin_log_damages_mended_total") >= 6, "six ranges are mended")
     until_equal(cluster, topic)
     assert read(cluster, topic, len(told)) == told
     assert counted(cluster, "myelin_log_damaged_ranges") == 0 and not damaged(cluster)
@@ -141,7 +141,7 @@ def test_what_is_damaged_on_every_replica_is_refused_and_the_rest_goes_on(own_cl
     for broker in (1, 2, 3):
         flip(segments(cluster, topic, broker)[0], 100_000)
     cluster.begin("broker", "all")
-    cluster.until("all replicas know", lambda: counted(cluster, "myelin_log_damaged_ranges") == 3, 60)
+    until(lambda: counted(cluster, "myelin_log_damaged_ranges") == 3, "all replicas know")
     cluster.until_in_sync(topic)
     told |= write(cluster, topic, range(300, 310))
     cluster.until_in_sync(topic)
@@ -174,9 +174,9 @@ def test_a_replica_is_copied_anew_when_the_others_have_compacted_what_is_damaged
         # Who has all records counts as in sync until there is one more.
         test_compaction.produce(cluster.bootstrap, topic, [("end", b"x")])
         return "copying the log again" in cluster.log("broker", 2)
-    cluster.until("the others have compacted", lambda: has_compacted(1) and has_compacted(3))
+    until(lambda: has_compacted(1) and has_compacted(3), "the others have compacted")
     flip(segments(cluster, topic, 2)[0], 200_000)
-    cluster.until("it begins anew", begins_anew)
+    until(begins_anew, "it begins anew")
     cluster.until_in_sync(topic)
     assert all(batch.sound for batch in cluster_wire.batches(content(cluster, topic, 2)))
     assert not has_compacted(1), "it has no more than they have"

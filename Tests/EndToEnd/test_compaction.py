@@ -7,6 +7,7 @@ import time
 import pytest
 from confluent_kafka import Consumer, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, OffsetSpec
+from waiting import PATIENCE, until
 
 # A pass every moment, small segments, and tombstones that stay until a test is over.
 SETTINGS = {"log.cleaner.backoff.ms": 50, "group.initial.rebalance.delay.ms": 100}
@@ -26,29 +27,29 @@ def produce(bootstrap, topic, records, codec="none"):
             topic, key=key, value=value, partition=0,
             on_delivery=lambda error, _: failures.append(error) if error else None)
         producer.poll(0)
-    assert producer.flush(60) == 0
+    assert producer.flush(PATIENCE) == 0
     assert not failures, failures[:3]
 
 
-def read(bootstrap, topic, start=0, isolation="read_committed"):
-    """Every record from `start` to the end, in order; fails when the end does not come."""
+def messages(bootstrap, topic, start=0, isolation="read_committed"):
+    """Every message from `start` to the end, in order; fails when the end does not come."""
     consumer = Consumer({
         "bootstrap.servers": bootstrap, "group.id": "nobody", "enable.auto.commit": False, "enable.partition.eof": True,
-        "auto.offset.reset": "error", "isolation.level": isolation})
+        "auto.offset.reset": "error", "isolation.level": isolation, "fetch.wait.max.ms": 10})
     consumer.assign([TopicPartition(topic, 0, start)])
-    found, deadline = [], time.monotonic() + 60
+    found = []
     try:
-        while True:
-            message = consumer.poll(1)
-            assert time.monotonic() < deadline, f"no end after {len(found)} records of {topic}"
-            if message is None:
-                continue
-            if message.error():
-                assert message.error().name() == "_PARTITION_EOF", message.error()
-                return found
-            found.append((message.offset(), message.key().decode(), message.value()))
+        while (message := consumer.poll(PATIENCE)) is not None and not message.error():
+            found.append(message)
+        assert message is not None, f"no end after {len(found)} records of {topic}"
+        assert message.error().name() == "_PARTITION_EOF", message.error()
+        return found
     finally:
         consumer.close()
+
+
+def read(bootstrap, topic, start=0, isolation="read_committed"):
+    return [(one.offset(), one.key().decode(), one.value()) for one in messages(bootstrap, topic, start, isolation)]
 
 
 def table(records):
@@ -77,15 +78,11 @@ def close_segment(bootstrap, topic):
     produce(bootstrap, topic, [("end", b"x")])
 
 
-def until_small(bootstrap, topic, count, seconds=40):
+def until_small(bootstrap, topic, count):
     """Waits until so few records are left, and returns them."""
-    deadline = time.monotonic() + seconds
-    while True:
-        found = read(bootstrap, topic)
-        if len(found) <= count:
-            return found
-        assert time.monotonic() < deadline, f"{len(found)} records are left, not {count}"
-        time.sleep(0.2)
+    return until(
+        lambda: len(found := read(bootstrap, topic)) <= count and [found], f"{count} records are left",
+        lambda: len(read(bootstrap, topic)))[0]
 
 
 @pytest.mark.parametrize("codec", ["none", "gzip", "snappy", "lz4", "zstd"])
@@ -104,8 +101,8 @@ def test_last_values_stay_at_their_offsets(own_node, topic, codec):
     assert read(node.bootstrap, topic, start=7)[0] == found[0]
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
     partition = TopicPartition(topic, 0)
-    earliest = admin.list_offsets({partition: OffsetSpec.earliest()})[partition].result(10)
-    latest = admin.list_offsets({partition: OffsetSpec.latest()})[partition].result(10)
+    earliest = admin.list_offsets({partition: OffsetSpec.earliest()})[partition].result(PATIENCE)
+    latest = admin.list_offsets({partition: OffsetSpec.latest()})[partition].result(PATIENCE)
     assert (earliest.offset, latest.offset) == (0, len(records) + 1)
     node.restart()
     assert read(node.bootstrap, topic) == found
@@ -129,7 +126,7 @@ def test_last_values_survive_kill_9_in_the_middle_of_compaction(own_node, topic)
         found.pop("end", None)
         assert found == expected
     close_segment(node.bootstrap, topic)
-    until_small(node.bootstrap, topic, 220, seconds=90)
+    until_small(node.bootstrap, topic, 220)
     found = table(read(node.bootstrap, topic))
     found.pop("end")
     assert found == expected
@@ -147,10 +144,7 @@ def test_tombstones_go_after_their_time(own_node, topic):
     assert [(key, value) for _, key, value in found][:2] == [("b", b"1"), ("a", None)]
     time.sleep(2)
     close_segment(node.bootstrap, topic)
-    deadline = time.monotonic() + 20
-    while any(key == "a" for _, key, _ in read(node.bootstrap, topic)):
-        assert time.monotonic() < deadline
-        time.sleep(0.2)
+    until(lambda: not any(key == "a" for _, key, _ in read(node.bootstrap, topic)))
     assert table(read(node.bootstrap, topic)) == {"b": b"1", "end": b"x"}
 
 
@@ -164,7 +158,7 @@ def test_an_idempotent_producer_goes_on_after_its_records_are_compacted_away(own
         producer.produce(
             topic, key="mine", value=str(number), partition=0,
             on_delivery=lambda error, _: failures.append(error) if error else None)
-        assert producer.flush(30) == 0
+        assert producer.flush(PATIENCE) == 0
     produce(node.bootstrap, topic, [("mine", b"others'")])
     close_segment(node.bootstrap, topic)
     until_small(node.bootstrap, topic, 2)
@@ -172,7 +166,7 @@ def test_an_idempotent_producer_goes_on_after_its_records_are_compacted_away(own
     producer.produce(
         topic, key="mine", value="20", partition=0,
         on_delivery=lambda error, _: failures.append(error) if error else None)
-    assert producer.flush(60) == 0
+    assert producer.flush(PATIENCE) == 0
     assert not failures
     assert table(read(node.bootstrap, topic))["mine"] == b"20"
 
@@ -180,7 +174,7 @@ def test_an_idempotent_producer_goes_on_after_its_records_are_compacted_away(own
 def transactional(bootstrap, name):
     producer = Producer({
         "bootstrap.servers": bootstrap, "transactional.id": name, "retry.backoff.ms": 50, "reconnect.backoff.max.ms": 500})
-    producer.init_transactions(60)
+    producer.init_transactions(PATIENCE)
     return producer
 
 
@@ -215,28 +209,26 @@ def test_a_transactional_log_is_compacted_to_what_was_committed(own_node, topic)
             producer.begin_transaction()
             if part % 2 == 1:
                 write(producer, topic, aborted(records))
-                producer.flush(60)
-                producer.abort_transaction(60)
+                producer.flush(PATIENCE)
+                producer.abort_transaction(PATIENCE)
             else:
                 write(producer, topic, records)
-                producer.commit_transaction(60)
+                producer.commit_transaction(PATIENCE)
                 expected = last_values(records, expected)
         producer.begin_transaction()
         write(producer, topic, aborted(random_records(round_number, 200, 60)))
-        assert producer.flush(60) == 0
+        assert producer.flush(PATIENCE) == 0
         time.sleep(entropy.random())
         node.restart(kill=True)
         assert committed() == expected
     transactional(node.bootstrap, "writer")
     close_segment(node.bootstrap, topic)
-    deadline = time.monotonic() + 90
-    while True:
+
+    def is_compacted():
         # Nobody is shown an aborted record any more, who asks for all of them either.
         found = read(node.bootstrap, topic, isolation="read_uncommitted")
-        if len(found) <= 64 and all(value != b"aborted" for _, _, value in found):
-            break
-        assert time.monotonic() < deadline, f"{len(found)} records are left"
-        time.sleep(0.2)
+        return len(found) <= 64 and all(value != b"aborted" for _, _, value in found)
+    until(is_compacted, facts=lambda: len(read(node.bootstrap, topic, isolation="read_uncommitted")))
     assert committed() == committed("read_uncommitted") == expected
     node.restart(kill=True)
     assert committed() == committed("read_uncommitted") == expected
@@ -258,13 +250,11 @@ def test_the_topics_of_coordinators_are_compacted_and_load(own_node, topic):
         producer.begin_transaction()
         write(producer, topic, [("a", str(number))])
         producer.send_offsets_to_transaction(
-            [TopicPartition(topic, 0, number)], consumer.consumer_group_metadata(), 60)
-        producer.commit_transaction(60)
+            [TopicPartition(topic, 0, number)], consumer.consumer_group_metadata(), PATIENCE)
+        producer.commit_transaction(PATIENCE)
 
     produce(node.bootstrap, topic, [("first", b"x")])
-    deadline = time.monotonic() + 60
-    while consumer.poll(1) is None:
-        assert time.monotonic() < deadline
+    assert consumer.poll(PATIENCE) is not None
     for number in range(30):
         step(number)
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
@@ -274,20 +264,17 @@ def test_the_topics_of_coordinators_are_compacted_and_load(own_node, topic):
             ConfigEntry(key, value, incremental_operation=AlterConfigOpType.SET)
             for key, value in [("segment.ms", "50"), ("min.cleanable.dirty.ratio", "0.01")]]
         resource = ConfigResource(ConfigResource.Type.TOPIC, name, incremental_configs=entries)
-        admin.incremental_alter_configs([resource])[resource].result(30)
+        admin.incremental_alter_configs([resource])[resource].result(PATIENCE)
     time.sleep(0.1)
     # The record that closes the segments of before.
     step(30)
     for name in internal:
-        deadline = time.monotonic() + 60
-        while len(found := raw(node.bootstrap, name)) > 12:
-            assert time.monotonic() < deadline, f"{len(found)} records are left in {name}"
-            time.sleep(0.2)
+        until(lambda: len(raw(node.bootstrap, name)) <= 12, f"{name} is compacted", lambda: raw(node.bootstrap, name))
     node.restart(kill=True)
     # Loads what is left of its id; the consumer is still a member of what is left of its group.
     producer = transactional(node.bootstrap, "writer")
     step(31)
-    found = consumer.committed([TopicPartition(topic, 0)], 60)
+    found = consumer.committed([TopicPartition(topic, 0)], PATIENCE)
     assert found[0].offset == 31
     consumer.close()
     node.restart()
@@ -298,23 +285,7 @@ def test_the_topics_of_coordinators_are_compacted_and_load(own_node, topic):
 
 def raw(bootstrap, topic):
     """Offsets of all records of a partition whose keys are nobody's text."""
-    consumer = Consumer({
-        "bootstrap.servers": bootstrap, "group.id": "nobody", "enable.auto.commit": False, "enable.partition.eof": True,
-        "auto.offset.reset": "error", "isolation.level": "read_uncommitted"})
-    consumer.assign([TopicPartition(topic, 0, 0)])
-    found, deadline = [], time.monotonic() + 60
-    try:
-        while True:
-            message = consumer.poll(1)
-            assert time.monotonic() < deadline, f"no end after {len(found)} records of {topic}"
-            if message is None:
-                continue
-            if message.error():
-                assert message.error().name() == "_PARTITION_EOF", message.error()
-                return found
-            found.append(message.offset())
-    finally:
-        consumer.close()
+    return [message.offset() for message in messages(bootstrap, topic, isolation="read_uncommitted")]
 
 
 def test_a_follower_that_was_away_catches_up_from_a_compacted_leader(own_cluster, topic):
@@ -338,7 +309,7 @@ def test_a_follower_that_was_away_catches_up_from_a_compacted_leader(own_cluster
         assert found == expected
         leader = cluster.leader(topic)
         cluster.stop("broker", leader)
-        cluster.until("another leads", lambda: cluster.leader(topic) not in (leader, -1))
+        until(lambda: cluster.leader(topic) not in (leader, -1), "another leads")
         found = table(read(cluster.bootstrap, topic))
         found.pop("end")
         assert found == expected

@@ -4,13 +4,13 @@
 import json
 import queue
 import threading
-import time
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import pytest
 from confluent_kafka import Consumer, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient
 from portal import Account, Portal
+from waiting import PATIENCE, briefly, turns_until, until
 
 SETTINGS = {"myelin.usage.interval.ms": 200, "group.initial.rebalance.delay.ms": 0}
 
@@ -32,31 +32,30 @@ class Team:
         answer = self.account.post(f"tenants/{self.name}/topics", {"name": name, "partitions": partitions})
         assert answer.status_code == 201, answer.text
         # An answer shows that the brokers count.
-        until(self.account, f"topics/{self.name}.{name}/completeness", lambda _: True)
+        until_page(self.account, f"topics/{self.name}.{name}/completeness", lambda _: True)
         return answer.json()["name"]
 
     def application(self, name):
         return self.account.post(f"tenants/{self.name}/applications", {"name": name}).json()["clientConfig"]
 
     def audit(self, topic, condition):
-        return until(self.account, f"topics/{topic}/completeness", condition)
+        return until_page(self.account, f"topics/{topic}/completeness", condition)
 
 
-def until(account, path, condition, seconds=60):
-    deadline = time.monotonic() + seconds
-    while True:
+def until_page(account, path, condition):
+    """The first document at `path` for which `condition` holds."""
+    def look():
         answer = account.get(path)
-        if answer.ok and condition(answer.json()):
-            return answer.json()
-        assert answer.status_code in (200, 503) and time.monotonic() < deadline, answer.text
-        time.sleep(0.1)
+        assert answer.status_code in (200, 503), answer.text
+        return answer.ok and condition(answer.json()) and answer.json()
+    return until(look, path, lambda: account.get(path).text)
 
 
 def write(config, topic, count, partitions=1):
     producer = Producer(config)
     for number in range(count):
         producer.produce(topic, str(number), partition=number % partitions)
-    assert producer.flush(30) == 0
+    assert producer.flush(PATIENCE) == 0
 
 
 def consumer_of(config, group):
@@ -65,10 +64,9 @@ def consumer_of(config, group):
 
 
 def take(consumer, count):
-    messages, deadline = [], time.monotonic() + 30
-    while len(messages) < count:
-        assert time.monotonic() < deadline, f"{len(messages)} of {count} records arrived"
-        messages += consumer.consume(count - len(messages), 0.2)
+    messages = []
+    for _ in turns_until(lambda: len(messages) >= count, facts=lambda: f"{len(messages)} of {count} records arrived"):
+        messages += consumer.consume(count - len(messages), briefly(0.2))
     assert not any(message.error() for message in messages)
     return messages
 
@@ -109,14 +107,14 @@ def test_three_hops_agree_to_the_record(portal):
     consumer = consumer_of(billing, "flow.billing")
     consumer.assign([TopicPartition(orders, partition, 0) for partition in (0, 1)])
     producer = Producer(billing | {"transactional.id": "flow.billing"})
-    producer.init_transactions(30)
+    producer.init_transactions(PATIENCE)
     for _ in range(10):
         messages = take(consumer, 100)
         producer.begin_transaction()
         for message in messages:
             producer.produce(invoices, message.value(), partition=message.partition())
-        producer.send_offsets_to_transaction(after(messages), consumer.consumer_group_metadata(), 30)
-        producer.commit_transaction(30)
+        producer.send_offsets_to_transaction(after(messages), consumer.consumer_group_metadata(), PATIENCE)
+        producer.commit_transaction(PATIENCE)
     consumer.close()
 
     # The next application stops half-way, with markers before and behind it.
@@ -125,7 +123,7 @@ def test_three_hops_agree_to_the_record(portal):
     messages = take(consumer, 1_000)
     write(books, entries, 750, partitions=2)
     consumer.commit(offsets=after(messages[:750]), asynchronous=False)
-    found = until(team.account, path, lambda found: [
+    found = until_page(team.account, path, lambda found: [
         figures(hop["reader"]) for hop in found["hops"] if "reader" in hop
     ] == [{"read": 1_000}, {"read": 750, "pending": 250}])
     assert found["firstDisagreement"] == invoices and found["hops"][1]["isExact"]
@@ -133,7 +131,7 @@ def test_three_hops_agree_to_the_record(portal):
     consumer.commit(offsets=after(messages), asynchronous=False)
     consumer.close()
 
-    found = until(team.account, path, lambda found: found["agrees"] and found["hops"][2]["written"] == 1_000)
+    found = until_page(team.account, path, lambda found: found["agrees"] and found["hops"][2]["written"] == 1_000)
     assert [(hop["written"], hop["stored"], hop["isExact"], hop["gaps"]) for hop in found["hops"]] == [
         (1_000, 1_000, True, [])] * 3
     assert [figures(hop["reader"]) for hop in found["hops"][:2]] == [{"read": 1_000}] * 2
@@ -187,13 +185,13 @@ def test_one_skipped_record_is_named_and_uses_up_the_budget(portal, hook):
     path = f"topics/{topic}/objectives"
     objectives = {"completeness": {"percent": "99,999 %"}, "freshness": {"percent": "99", "lagMinutes": 5}}
     assert team.account.call("PUT", path, objectives).status_code == 200
-    status = until(team.account, path, lambda status: status["freshness"]["budget"]["total"] > 0)
+    status = until_page(team.account, path, lambda status: status["freshness"]["budget"]["total"] > 0)
     assert (status["freshness"]["budget"]["bad"], status["freshness"]["budget"]["remaining"]) == (0, 432)
     budget = status["completeness"]["budget"]
     # An objective counts from the hour in which it was set, and a new hour may just have begun.
     if budget["since"][:13] == audit["windows"][0]["start"][:13]:
         assert (budget["total"], budget["bad"], budget["achievedPercent"]) == (10_000, 1, "99.99")
-        message = messages.get(timeout=30)
+        message = messages.get(timeout=PATIENCE)
         assert message["type"] == "objective.missed" and "99.999 %" in message["data"]["text"]
     assert team.account.call("PUT", path, {}).json() == team.account.get(path).json() == {}
 
@@ -208,7 +206,7 @@ def test_a_trimmed_log_loses_nothing_but_a_slow_group_misses_records(portal):
     read(quick, "trim.quick", topic, 0, 100)
     admin = AdminClient({"bootstrap.servers": portal.node.bootstrap})
     for future in admin.delete_records([TopicPartition(topic, 0, 50)]).values():
-        future.result(30)
+        future.result(PATIENCE)
 
     def check(slow_figures):
         expected = {"trim.quick": {"read": 100}, "trim.slow": slow_figures}
@@ -245,16 +243,16 @@ def test_a_loss_is_counted_once_although_its_offsets_are_used_again(own_cluster)
     (behind,) = set(cluster.partitions(topic)[0].replicas) - {leader}
     write(cluster.client, topic, 10)
     cluster.stop("broker", behind)
-    cluster.until("the leader is alone", lambda: cluster.partitions(topic)[0].isr == [leader])
+    until(lambda: cluster.partitions(topic)[0].isr == [leader], "the leader is alone")
     write(cluster.client, topic, 10)
     team.audit(topic, lambda audit: audit["written"] == 20)
     cluster.stop("broker", leader)
     cluster.begin("broker", behind)
-    cluster.until("nobody leads", lambda: cluster.partitions(topic)[0].leader < 0)
+    until(lambda: cluster.partitions(topic)[0].leader < 0, "nobody leads")
     cluster.myelin("partition", "elect-leader", topic, "--unclean", "--yes")
 
     def await_manifest(text):
-        cluster.until(text, lambda: text in cluster.myelin("topic", "consume", "__loss_manifest", check=False).stdout)
+        until(lambda: text in cluster.myelin("topic", "consume", "__loss_manifest", check=False).stdout, text)
 
     # The new leader would copy the old one's records if that came back before it leads.
     await_manifest('"logEndOffset":10')

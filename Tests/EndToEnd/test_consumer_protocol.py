@@ -2,7 +2,6 @@
 """Consumers with `group.protocol=consumer` (KIP-848), alone and beside classic ones."""
 
 import itertools
-import time
 
 import pytest
 from confluent_kafka import (
@@ -30,8 +29,8 @@ from confluent_kafka.admin import (
 )
 from logins import librdkafka_settings
 from node import Node, free_ports
+from waiting import PATIENCE, briefly, turns_until
 
-SECONDS = 60
 MEMBERS_MAX = 3
 numbers = itertools.count()
 
@@ -58,7 +57,7 @@ class Member:
         self.revoked += places
 
     def poll(self):
-        for message in self.consumer.consume(100, 0.01):
+        for message in self.consumer.consume(100, briefly(0.01)):
             if message.error():
                 self.errors.append(message.error())
             else:
@@ -85,9 +84,7 @@ class Group:
             "group.protocol": "classic", "partition.assignment.strategy": strategy, "heartbeat.interval.ms": 100})
 
     def until(self, condition):
-        deadline = time.monotonic() + SECONDS
-        while not condition():
-            assert time.monotonic() < deadline, [(member.owned, member.errors) for member in self.members]
+        for _ in turns_until(condition, facts=lambda: [(member.owned, member.errors) for member in self.members]):
             for member in self.members:
                 member.poll()
 
@@ -98,11 +95,11 @@ class Group:
         self.until(lambda: any(text in error.str() for error in member.errors))
 
     def describe(self):
-        return self.admin.describe_consumer_groups([self.name])[self.name].result(SECONDS)
+        return self.admin.describe_consumer_groups([self.name])[self.name].result(PATIENCE)
 
     def committed(self):
         (future,) = self.admin.list_consumer_group_offsets([ConsumerGroupTopicPartitions(self.name)]).values()
-        return {one.partition: one.offset for one in future.result(SECONDS).topic_partitions}
+        return {one.partition: one.offset for one in future.result(PATIENCE).topic_partitions}
 
 
 class Broker:
@@ -122,25 +119,25 @@ class Broker:
 
     def topic(self, partitions, name=None):
         name = name or f"topic-{next(numbers)}"
-        self.admin.create_topics([NewTopic(name, partitions, 1)])[name].result(SECONDS)
+        self.admin.create_topics([NewTopic(name, partitions, 1)])[name].result(PATIENCE)
         return name
 
     def produce(self, topic, *values):
         producer = Producer({"bootstrap.servers": self.bootstrap})
         for value in values:
             producer.produce(topic, value, partition=0)
-        assert producer.flush(SECONDS) == 0
+        assert producer.flush(PATIENCE) == 0
 
     def user(self, name):
         """The settings of a client that logs in as a new user."""
         change = UserScramCredentialUpsertion(name, ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), b"secret")
-        self.admin.alter_user_scram_credentials([change])[name].result(SECONDS)
+        self.admin.alter_user_scram_credentials([change])[name].result(PATIENCE)
         return librdkafka_settings(self.guarded, "SCRAM-SHA-256", name, "secret")
 
     def let_read(self, user, kind, name):
         rule = AclBinding(
             kind, name, ResourcePatternType.LITERAL, f"User:{user}", "*", AclOperation.READ, AclPermissionType.ALLOW)
-        self.admin.create_acls([rule])[rule].result(SECONDS)
+        self.admin.create_acls([rule])[rule].result(PATIENCE)
 
 
 @pytest.fixture(scope="module")
@@ -162,7 +159,7 @@ def group(broker):
 
 def code(future):
     with pytest.raises(KafkaException) as raised:
-        future.result(SECONDS)
+        future.result(PATIENCE)
     return raised.value.args[0].code()
 
 
@@ -185,7 +182,7 @@ def test_only_the_partitions_that_move_are_revoked(broker, group):
         frozenset((one.topic, one.partition) for one in member.assignment.topic_partitions)
         for member in described.members} == {frozenset(first.owned), frozenset(second.owned)}
     for kind, is_listed in (ConsumerGroupType.CONSUMER, True), (ConsumerGroupType.CLASSIC, False):
-        listed = broker.admin.list_consumer_groups(types={kind}).result(SECONDS).valid
+        listed = broker.admin.list_consumer_groups(types={kind}).result(PATIENCE).valid
         assert (group.name in [one.group_id for one in listed]) == is_listed
 
 
@@ -203,7 +200,7 @@ def test_the_next_member_goes_on_from_the_commit_and_an_empty_group_can_be_delet
     assert second.records == [b"c"]
     second.close()
     group.until(lambda: group.describe().state == ConsumerGroupState.EMPTY)
-    broker.admin.delete_consumer_groups([group.name])[group.name].result(SECONDS)
+    broker.admin.delete_consumer_groups([group.name])[group.name].result(PATIENCE)
     assert group.committed() == {}
 
 
@@ -233,10 +230,10 @@ def test_a_pattern_follows_topics_that_come_grow_and_are_made_again(broker, grou
     member = group.join(rf"^{group.name}\..*")
     group.until(lambda: member.owned == {(first, 0)})
     later = broker.topic(1, f"{group.name}.later")
-    broker.admin.create_partitions([NewPartitions(first, 2)])[first].result(SECONDS)
+    broker.admin.create_partitions([NewPartitions(first, 2)])[first].result(PATIENCE)
     group.until(lambda: member.owned == {(first, 0), (first, 1), (later, 0)})
     assert member.revoked == []
-    broker.admin.delete_topics([later])[later].result(SECONDS)
+    broker.admin.delete_topics([later])[later].result(PATIENCE)
     group.until_sizes(2)
     broker.topic(1, later)
     broker.produce(later, b"new")
@@ -251,7 +248,7 @@ def test_a_running_member_skips_nothing_of_a_topic_that_is_made_again(broker, gr
     settings = {"enable.auto.commit": True, "auto.commit.interval.ms": 600_000, "group.protocol": protocol}
     member = group.join(topic, **settings, **({"heartbeat.interval.ms": 100} if protocol == "classic" else {}))
     group.until(lambda: len(member.records) == 3)
-    broker.admin.delete_topics([topic])[topic].result(SECONDS)
+    broker.admin.delete_topics([topic])[topic].result(PATIENCE)
     broker.topic(1, topic)
     broker.produce(topic, *new)
     group.until(lambda: set(new) <= set(member.records))
@@ -284,10 +281,10 @@ def test_a_transaction_commits_offsets_only_for_a_member(broker, group):
     group.until_sizes(1)
     metadata = member.consumer.consumer_group_metadata()
     producer = Producer({"bootstrap.servers": broker.bootstrap, "transactional.id": group.name})
-    producer.init_transactions(SECONDS)
+    producer.init_transactions(PATIENCE)
     producer.begin_transaction()
-    producer.send_offsets_to_transaction([TopicPartition(topic, 0, 7)], metadata, SECONDS)
-    producer.commit_transaction(SECONDS)
+    producer.send_offsets_to_transaction([TopicPartition(topic, 0, 7)], metadata, PATIENCE)
+    producer.commit_transaction(PATIENCE)
     group.until(lambda: group.committed() == {0: 7})
 
     member.close()
@@ -295,9 +292,9 @@ def test_a_transaction_commits_offsets_only_for_a_member(broker, group):
     group.until_sizes(1)
     producer.begin_transaction()
     with pytest.raises(KafkaException) as raised:
-        producer.send_offsets_to_transaction([TopicPartition(topic, 0, 9)], metadata, SECONDS)
+        producer.send_offsets_to_transaction([TopicPartition(topic, 0, 9)], metadata, PATIENCE)
     assert raised.value.args[0].code() == KafkaError.UNKNOWN_MEMBER_ID
-    producer.abort_transaction(SECONDS)
+    producer.abort_transaction(PATIENCE)
 
 
 @pytest.mark.parametrize("strategy", ["range", "cooperative-sticky"])
@@ -340,8 +337,8 @@ def test_members_keep_their_partitions_when_the_coordinator_is_killed(broker, gr
     for member in members:
         member.revoked.clear()
     broker.node.kill()
-    broker.node.start(SECONDS)
+    broker.node.start()
     broker.admin = group.admin = AdminClient({"bootstrap.servers": broker.bootstrap})
-    broker.admin.create_partitions([NewPartitions(topic, 6)])[topic].result(SECONDS)
+    broker.admin.create_partitions([NewPartitions(topic, 6)])[topic].result(PATIENCE)
     group.until_sizes(3, 3)
     assert [member.revoked for member in members] == [[], []]

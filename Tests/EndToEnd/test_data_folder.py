@@ -7,6 +7,7 @@ import time
 
 import pytest
 from node import Node
+from waiting import PATIENCE
 
 # Holds the lock as a killed node does whose disk has still to answer: its first thread has ended, another one has not.
 ENDING = """
@@ -35,7 +36,7 @@ def test_a_start_waits_for_a_killed_process_that_is_still_ending(tmp_path):
     try:
         time.sleep(1.5)
         assert node.process.poll() is None, node.process.stderr.read()
-        former.communicate("\n", timeout=10)
+        former.communicate("\n", timeout=PATIENCE)
         assert "ready\n" in iter(node.process.stdout.readline, "")
     finally:
         former.kill()
@@ -46,4 +47,4 @@ def test_a_folder_in_use_is_refused(own_node):
     first = own_node()
     second = Node(data=first.data)
     with pytest.raises(AssertionError, match=f"in use by process {first.process.pid}"):
-        second.start(seconds=20)
+        second.start()

@@ -9,6 +9,7 @@ import pytest
 from confluent_kafka import Consumer
 from node import BINARIES, ROOT, clean_environment
 from portal import PASSWORD, Portal
+from waiting import PATIENCE
 
 
 @pytest.fixture(scope="module")
@@ -27,7 +28,7 @@ class Person:
 
     def myelin(self, *arguments, input="", status=0):
         run = subprocess.run(
-            [BINARIES / "myelin", *arguments], input=input, capture_output=True, text=True, timeout=60, env=self.environment)
+            [BINARIES / "myelin", *arguments], input=input, capture_output=True, text=True, timeout=PATIENCE, env=self.environment)
         assert run.returncode == status, run.stdout + run.stderr
         return run.stdout + run.stderr
 
@@ -60,7 +61,7 @@ def test_the_example_of_the_page(portal, person, tmp_path):
     settings = json.loads((tmp_path / "reports.json").read_text())
     reader = Consumer({**settings, "group.id": "shop.reports", "auto.offset.reset": "earliest"})
     reader.subscribe(["payments.orders"])
-    record = reader.poll(20)
+    record = reader.poll(PATIENCE)
     assert record and record.error() is None and record.value() == b"first"
     reader.close()
 

@@ -9,7 +9,8 @@ import pytest
 from node import BINARIES, ROOT, clean_environment
 from portal import Account
 from ports import free_ports, release
-from tenant_clients import answered, until
+from tenant_clients import answered
+from waiting import until
 
 
 @pytest.fixture(scope="module")
@@ -38,7 +39,7 @@ def test_the_teams_reach_their_stages(administrator):
         found = answered(administrator.get("adoption"))
         return found if len(found["network"]["links"]) == 5 and found["stage"] == 4 else None
 
-    found = until(report, 120)
+    found = until(report)
     assert {(link["from"], link["to"]) for link in found["network"]["links"]} == {
         ("tills", "inventory"), ("tills", "fraud"), ("tills", "marketing"), ("inventory", "fulfilment"),
         ("inventory", "marketing")}
@@ -52,8 +53,8 @@ def test_a_product_has_its_factors(administrator, product, lacking):
     def missing():
         return {name for name, factor in answered(administrator.get(f"products/{product}"))["factors"].items() if not factor["holds"]}
 
-    until(lambda: missing() == lacking, 120)
+    until(lambda: missing() == lacking)
 
 
 def test_the_join_picks_from_the_stores(administrator):
-    until(lambda: answered(administrator.get("topics/fulfilment.picks/records", params={"contains": "Ashford"}))["items"], 120)
+    until(lambda: answered(administrator.get("topics/fulfilment.picks/records", params={"contains": "Ashford"}))["items"])

@@ -3,7 +3,6 @@
 
 import os
 import subprocess
-import time
 
 import pytest
 import wire
@@ -13,6 +12,7 @@ from node import Node
 from test_clients import create
 from test_durability import read_all
 from test_records import produce
+from waiting import PATIENCE, PATIENCE_MS, briefly, turns_until
 
 KAFKA_STORAGE_ERROR = 56
 NOT_LEADER_OR_FOLLOWER = 6
@@ -70,10 +70,8 @@ def test_a_full_disk_refuses_producers_and_heals_without_a_restart(mounts, topic
 
         # Some space is preallocated; write until it is used up, then all is refused with a code that clients retry.
         stored, refusals = [], []
-        deadline = time.monotonic() + 60
         with wire.Connection(node.kafka_port) as connection:
-            while len(refusals) < 3:
-                assert time.monotonic() < deadline, "a full disk takes everything"
+            for _ in turns_until(lambda: len(refusals) >= 3, "the full disk refuses"):
                 code, offset = wire.produce(connection, topic, wire.batch([wire.record(b"x" * 200_000)]))
                 if code == 0:
                     stored.append((offset, b"x" * 200_000))
@@ -85,18 +83,18 @@ def test_a_full_disk_refuses_producers_and_heals_without_a_restart(mounts, topic
         # Reading and looking go on.
         assert read_all(node, topic) == expected + stored
         admin = AdminClient({"bootstrap.servers": node.bootstrap})
-        assert topic in admin.list_topics(timeout=20).topics
+        assert topic in admin.list_topics(timeout=PATIENCE).topics
         node.says("full")
 
         # A client that retries gets through once there is space.
         told = []
         producer = Producer({
-            "bootstrap.servers": node.bootstrap, "enable.idempotence": True, "message.timeout.ms": 60_000,
+            "bootstrap.servers": node.bootstrap, "enable.idempotence": True, "message.timeout.ms": PATIENCE_MS,
             "retry.backoff.ms": 100, "retry.backoff.max.ms": 200})
         producer.produce(topic, b"patient", on_delivery=lambda error, message: told.append((error, message.offset())))
-        producer.poll(1)
+        producer.poll(briefly(1))
         ballast.unlink()
-        assert producer.flush(60) == 0
+        assert producer.flush(PATIENCE) == 0
         assert told == [(None, 10 + len(stored))]
         create(node, topic + "-after")
         assert produce(node, topic + "-after", ["x"]) == [0]
@@ -113,7 +111,7 @@ def test_a_full_disk_refuses_producers_and_heals_without_a_restart(mounts, topic
 def alter(admin, topic, name, value):
     entry = ConfigEntry(name, value, incremental_operation=AlterConfigOpType.SET)
     for future in admin.incremental_alter_configs([ConfigResource("topic", topic, incremental_configs=[entry])]).values():
-        future.result(20)
+        future.result(PATIENCE)
 
 
 @pytest.mark.parametrize("way", ["trim", "retention.ms", "retention.bytes"])
@@ -133,7 +131,7 @@ def test_a_full_disk_has_room_as_soon_as_records_may_go(mounts, topic, way):
         admin = AdminClient({"bootstrap.servers": node.bootstrap})
         if way == "trim":
             for future in admin.delete_records([TopicPartition(topic, 0, OFFSET_END)]).values():
-                assert future.result(20).low_watermark == count
+                assert future.result(PATIENCE).low_watermark == count
         else:
             alter(admin, topic, way, "0")
         assert produce(node, topic, ["there is room"]) == [count]
@@ -156,10 +154,8 @@ def test_a_failed_synchronize_acknowledges_nothing(mounts, tmp_path, topic):
         create(node, topic)
         acknowledged = []
         failed = []
-        deadline = time.monotonic() + 120
-        with wire.Connection(node.kafka_port, seconds=60) as connection:
-            while not failed:
-                assert time.monotonic() < deadline, "the disk never failed"
+        with wire.Connection(node.kafka_port) as connection:
+            for _ in turns_until(lambda: failed, "the disk fails"):
                 code, offset = wire.produce(connection, topic, wire.batch([wire.record(os.urandom(500_000))]))
                 acknowledged.append(offset) if code == 0 else failed.append(code)
             assert set(failed) == {KAFKA_STORAGE_ERROR}

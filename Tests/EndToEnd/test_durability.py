@@ -11,6 +11,7 @@ import wire
 from confluent_kafka import Producer
 from kafka import KafkaConsumer, TopicPartition
 from test_clients import create
+from waiting import PATIENCE, PATIENCE_MS, briefly, until
 
 # `make torture` asks for more.
 KILLS = int(os.environ.get("MYELIN_KILLS", "15"))
@@ -24,7 +25,7 @@ def read_all(node, topic, partition=0):
     end = consumer.end_offsets([place])[place]
     read = []
     while consumer.position(place) < end:
-        for messages in consumer.poll(timeout_ms=1000).values():
+        for messages in consumer.poll(timeout_ms=briefly(1000)).values():
             read += [(message.offset, message.value) for message in messages]
     consumer.close()
     return read
@@ -37,7 +38,7 @@ def test_kill_in_the_middle_of_produce(own_node, topic, partitions, kills):
     acknowledged = {}
     producer = Producer({
         "bootstrap.servers": node.bootstrap, "enable.idempotence": True, "acks": "all", "linger.ms": 1,
-        "message.timeout.ms": 120_000, "retry.backoff.ms": 20, "reconnect.backoff.ms": 10,
+        "message.timeout.ms": PATIENCE_MS, "retry.backoff.ms": 20, "reconnect.backoff.ms": 10,
         "reconnect.backoff.max.ms": 100, "queue.buffering.max.messages": 20_000})
     stopping = threading.Event()
     failures = []
@@ -55,7 +56,7 @@ def test_kill_in_the_middle_of_produce(own_node, topic, partitions, kills):
                 producer.produce(topic, str(number), partition=number % partitions, on_delivery=acknowledge)
                 number += 1
             except BufferError:
-                producer.poll(0.01)
+                producer.poll(briefly(0.01))
             producer.poll(0)
             time.sleep(0.0002)
 
@@ -64,15 +65,12 @@ def test_kill_in_the_middle_of_produce(own_node, topic, partitions, kills):
     chance = random.Random(7)
     for _ in range(kills):
         before = len(acknowledged)
-        deadline = time.monotonic() + 60
-        while len(acknowledged) < before + 50:
-            assert time.monotonic() < deadline, "no acknowledgement for 60 s"
-            time.sleep(0.005)
+        until(lambda: len(acknowledged) >= before + 50, "more records are acknowledged")
         time.sleep(chance.random() * 0.2)
         node.restart(kill=True)
     stopping.set()
     thread.join()
-    assert producer.flush(120) == 0
+    assert producer.flush(PATIENCE) == 0
     assert failures == []
 
     stored = {}
@@ -119,7 +117,7 @@ def test_the_journal_restores_what_a_power_cut_took_from_the_segments(own_node, 
     # One record at a time: the first of each partition goes to its own file, and the others to the journal.
     for number in range(30):
         producer.produce(topic, str(number), partition=number % 3)
-        assert producer.flush(10) == 0
+        assert producer.flush(PATIENCE) == 0
     node.kill()
     for segment in node.data.glob(f"{topic}-*/*.log"):
         length = int.from_bytes(segment.read_bytes()[8:12])

@@ -15,8 +15,9 @@ import links
 import pytest
 import requests
 from confluent_kafka import Producer
-from links import SECONDS, Site, dump, tool, until
+from links import Site, dump, tool
 from test_share_groups import LETTERS, REJECT, Queue
+from waiting import PATIENCE, until
 
 CODECS = ["none", "gzip", "snappy", "lz4", "zstd"]
 DECOMPRESS = {1: gzip.decompress, 2: cramjam.snappy.decompress_raw, 3: cramjam.lz4.decompress, 4: cramjam.zstd.decompress}
@@ -64,7 +65,7 @@ def write(producer, topic, canary, partition=0, count=20):
     for keys in ([canary if number % 5 == 1 else b"other-%d" % number for number in range(count)], [canary]):
         for key in keys:
             producer.produce(topic, b"the order of %s, " % key * 10, key, partition=partition, headers={"person": key})
-        assert producer.flush(SECONDS) == 0
+        assert producer.flush(PATIENCE) == 0
 
 
 def fill(site, topic, canary, partition=0, codecs=CODECS):
@@ -85,14 +86,14 @@ def erase(site, topic, canary, *flags):
 def certified(site, order):
     def status():
         return tool(site, "erase", "status", order["id"])
-    until("the order is certified", lambda: status()["stage"] == "certified", facts=status)
+    until(lambda: status()["stage"] == "certified", "the order is certified", facts=status)
     return tool(site, "erase", "certificate", order["id"])
 
 
 def until_it_awaits(site, order, text):
     def awaited():
         return tool(site, "erase", "status", order["id"])["awaited"]
-    until(f"the order waits only for {text!r}", lambda: [text in line for line in awaited()] == [True], facts=awaited)
+    until(lambda: [text in line for line in awaited()] == [True], f"the order waits only for {text!r}", facts=awaited)
     refusal = site.myelin("erase", "certificate", order["id"], check=False)
     assert refusal.returncode != 0 and text in refusal.stderr
 
@@ -119,10 +120,10 @@ def test_no_file_has_the_canary_and_all_else_is_unchanged(site, topic, canary):
     for end in (producer.abort_transaction, producer.commit_transaction, None):
         producer.begin_transaction()
         producer.produce(topic, b"opens the transaction", canary, partition=0)
-        producer.flush(SECONDS)
+        producer.flush(PATIENCE)
         write(producer, topic, canary)
         if end:
-            end(SECONDS)
+            end(PATIENCE)
     assert any(name.endswith(".journal") for name in holders(site.data, canary))
     before = {committed: without(dump(site, topic, committed), canary) for committed in (False, True)}
     ends = links.ends(site, topic)
@@ -132,15 +133,15 @@ def test_no_file_has_the_canary_and_all_else_is_unchanged(site, topic, canary):
     assert erased(order, "replicas", topic) == 2 * 25 + 3 * 6 and links.ends(site, topic) == ends
     site.restart(kill=True)
     assert {committed: dump(site, topic, committed) for committed in (False, True)} == before
-    producer.commit_transaction(SECONDS)
-    until("the open transaction is read", lambda: len(dump(site, topic, True)) == len(before[True]) + 16)
+    producer.commit_transaction(PATIENCE)
+    until(lambda: len(dump(site, topic, True)) == len(before[True]) + 16, "the open transaction is read")
 
     text = site.myelin("erase", "certificate", order["id"]).stdout
     assert "DPO-7" in text and f"replicas of {topic} on broker" in text and "Backups" in text
     assert hashlib.sha256(text.encode()).hexdigest() == order["certificateHash"]
     assert order["certificateHash"] in site.myelin("audit", "search", "--action", "ErasureCertify").stdout
     site.myelin("audit", "verify")
-    assert "myelin_erasure_open_orders 0" in requests.get(f"http://127.0.0.1:{site.admin_port}/metrics", timeout=30).text
+    assert "myelin_erasure_open_orders 0" in requests.get(f"http://127.0.0.1:{site.admin_port}/metrics", timeout=PATIENCE).text
 
 
 def test_a_header_names_the_subjects_and_a_file_lists_them_and_a_stray_is_reached(site, topic, canary, tmp_path):
@@ -176,10 +177,10 @@ def test_the_tier_is_rewritten_and_a_deleted_namesake_is_named(site, topic, cana
     for end in (producer.abort_transaction, producer.commit_transaction):
         producer.begin_transaction()
         write(producer, topic, canary)
-        end(SECONDS)
+        end(PATIENCE)
     before = {committed: without(dump(site, topic, committed), canary) for committed in (False, True)}
     site.myelin("tier", "flush", topic)
-    until("a segment waits for its deletion", lambda: any(name.endswith(".deleted") for name in holders(site.data, canary)))
+    until(lambda: any(name.endswith(".deleted") for name in holders(site.data, canary)), "a segment waits for its deletion")
     assert any(name.endswith(".piece") for name in holders(site.data, canary))
 
     order = certified(site, erase(site, topic, canary))
@@ -204,7 +205,7 @@ def test_dead_letters_and_the_unmirrored_tail_go_but_letters_of_other_topics_sta
         queue.set({f"{LETTERS}.topic.name": rejected, f"{LETTERS}.copy.record.enable": "true"})
         queue.write(2, key=canary)
         member, held = queue.member(), []
-        until("both records are delivered", lambda: held.extend(member.take()) or held and held[-1][1] == 1)
+        until(lambda: held.extend(member.take()) or held and held[-1][1] == 1, "both records are delivered")
         assert member.acknowledge((0, 1, REJECT)) == 0 and len(queue.letters(rejected, 2)) == 2
     validating = {"myelin.schema.validation": "id", "myelin.schema.dead.letter.topic": invalid}
     site.myelin("topic", "alter", topic, *(f"--set={name}={value}" for name, value in {**validating, **BY_KEY}.items()))
@@ -251,7 +252,7 @@ def test_no_certificate_while_a_replica_is_away_and_it_never_serves_the_canary(o
         fill(cluster, topic, canary, partition, ["none", "zstd"])
     before = without(dump(cluster, topic), canary)
     cluster.kill("broker", 3)
-    cluster.until("broker 3 is out", lambda: all(3 not in one.isr for one in cluster.partitions(topic).values()), SECONDS)
+    until(lambda: all(3 not in one.isr for one in cluster.partitions(topic).values()), "broker 3 is out")
     # It loses its replica of one partition, and it misses records of another.
     cluster.myelin("partition", "move", f"{topic}:0", "--replicas", "1,2", "--yes")
     fill(cluster, topic, canary, 1, ["lz4"])
@@ -266,7 +267,7 @@ def test_no_certificate_while_a_replica_is_away_and_it_never_serves_the_canary(o
     order = certified(cluster, order)
     assert holders(cluster.directory, canary) == []
     assert {place["broker"] for place in order["places"] if place["kind"] == "replicas"} == {1, 2, 3}
-    cluster.until("broker 3 is in sync", lambda: 3 in cluster.partitions(topic)[1].isr, SECONDS)
+    until(lambda: 3 in cluster.partitions(topic)[1].isr, "broker 3 is in sync")
     assert dump(cluster, topic) == before
 
 
@@ -283,7 +284,7 @@ def test_a_chain_of_mirrors_erases_and_a_paused_link_holds_the_certificate_back(
 
     order = erase(site, topic, canary)
     until_it_awaits(site, order, "Link standby")
-    until("the middle has the order", lambda: tool(middle, "erase", "status")["erasures"])
+    until(lambda: tool(middle, "erase", "status")["erasures"], "the middle has the order")
     until_it_awaits(middle, {"id": f"{order['id']}.standby"}, "Link far")
     assert holders(last.data, canary)
     last.myelin("link", "resume", "far")
@@ -312,12 +313,12 @@ def test_after_a_failback_a_repeated_order_reaches_the_former_source_and_its_sav
     assert "which is no mirror" in first["certificate"] and holders(old.data, canary)
 
     new.myelin("link", "failback", "dr", "--yes")
-    until("the mirror is announced", lambda: "no mirror" not in str(tool(new, "erase", "repeat", first["id"], "--dry-run")))
-    until("the former source lacks the order", lambda: f"erase repeat {first['id']}" in str(links.status(old, "dr")))
+    until(lambda: "no mirror" not in str(tool(new, "erase", "repeat", first["id"], "--dry-run")), "the mirror is announced")
+    until(lambda: f"erase repeat {first['id']}" in str(links.status(old, "dr")), "the former source lacks the order")
     (second,) = tool(new, "erase", "repeat", first["id"], "--yes", "--wait")["erasures"]
     assert holders(old.data, canary) == [] and erased(second, "replicas", f"{topic}.unmirrored") == 5
     assert not any("no mirror" in limit for limit in second["limits"])
-    until("it lacks nothing", lambda: "erase repeat" not in str(links.status(old, "dr")))
+    until(lambda: "erase repeat" not in str(links.status(old, "dr")), "it lacks nothing")
     links.assert_same(new, old, topic)
 
 
@@ -336,7 +337,7 @@ def test_kills_a_move_compaction_and_a_producer_do_not_disturb_an_order(own_clus
             person, key = people[number % len(people)], b"%d" % number
             producer.produce(topic, person * 5, key, headers={"person": person})
             expected[key] = person
-        assert producer.flush(SECONDS) == 0
+        assert producer.flush(PATIENCE) == 0
 
     for _ in range(10):
         write_some([canary, b"one", b"two"])

@@ -2,20 +2,20 @@
 """Consumer groups with real members that join, leave, crash and come back."""
 
 import multiprocessing
-import time
 
 import pytest
 import wire
 from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient
 from test_clients import create
+from waiting import PATIENCE, briefly, turns_until, until
 
 
 def fill(node, topic, count, partitions):
     producer = Producer({"bootstrap.servers": node.bootstrap})
     for index in range(count):
         producer.produce(topic, f"{index}", partition=index % partitions)
-    assert producer.flush(30) == 0
+    assert producer.flush(PATIENCE) == 0
 
 
 def consumer(node, group, **settings):
@@ -27,13 +27,10 @@ def consumer(node, group, **settings):
 LOADING, NOT_AVAILABLE, NOT_COORDINATOR = 14, 15, 16
 
 
-def until_coordinated(attempt, seconds=30):
+def until_coordinated(attempt):
     """Repeats `attempt` while its code says that the coordinator is on its way."""
-    deadline = time.monotonic() + seconds
-    while (code := attempt()) in (LOADING, NOT_AVAILABLE, NOT_COORDINATOR):
-        assert time.monotonic() < deadline, f"code {code} for {seconds} s"
-        time.sleep(0.02)
-    assert code == 0
+    on_its_way = (LOADING, NOT_AVAILABLE, NOT_COORDINATOR)
+    assert until(lambda: (code := attempt()) not in on_its_way and [code], "the coordinator is ready", attempt) == [0]
 
 
 def find_coordinator(connection, group):
@@ -70,13 +67,11 @@ def committed(node, group, topic, partitions):
     return offsets
 
 
-def poll_until(members, condition, seconds=40):
-    deadline = time.monotonic() + seconds
+def poll_until(members, condition):
     read = [[] for _ in members]
-    while not condition(read):
-        assert time.monotonic() < deadline, f"timed out with {[len(part) for part in read]} records"
+    for _ in turns_until(lambda: condition(read), facts=lambda: f"{[len(part) for part in read]} records"):
         for place, member in enumerate(members):
-            message = member.poll(0.05)
+            message = member.poll(briefly(0.05))
             if message is not None and message.error() is None:
                 read[place].append(message)
     return read
@@ -159,17 +154,17 @@ def test_a_crashed_member_is_replaced_after_its_session(node, topic):
         member = Consumer({"bootstrap.servers": bootstrap, "group.id": group, "session.timeout.ms": 6000})
         member.subscribe([group], on_assign=lambda *_: joined.set())
         while True:
-            member.poll(0.1)
+            member.poll(briefly(0.1))
 
     joined = multiprocessing.get_context("fork").Event()
     process = multiprocessing.get_context("fork").Process(target=crash, args=(node.bootstrap, topic, joined))
     process.start()
-    assert joined.wait(30)
+    assert joined.wait(PATIENCE)
     process.kill()
     process.join()
     survivor = consumer(node, topic)
     survivor.subscribe([topic])
-    poll_until([survivor], lambda _: len(survivor.assignment()) == 2, seconds=30)
+    poll_until([survivor], lambda _: len(survivor.assignment()) == 2)
     survivor.close()
 
 
@@ -182,24 +177,24 @@ def test_group_administration(node, topic):
     member.commit(asynchronous=False)
 
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
-    listed = {group.group_id: group for group in admin.list_consumer_groups().result(20).valid}
+    listed = {group.group_id: group for group in admin.list_consumer_groups().result(PATIENCE).valid}
     assert listed[topic].state.name == "STABLE"
-    (described,) = [future.result(20) for future in admin.describe_consumer_groups([topic]).values()]
+    (described,) = [future.result(PATIENCE) for future in admin.describe_consumer_groups([topic]).values()]
     assert [m.client_id for m in described.members] == ["reader"]
     assert len(described.members[0].assignment.topic_partitions) == 2
 
-    (offsets,) = [f.result(20) for f in admin.list_consumer_group_offsets([ConsumerGroupTopicPartitions(topic)]).values()]
+    (offsets,) = [f.result(PATIENCE) for f in admin.list_consumer_group_offsets([ConsumerGroupTopicPartitions(topic)]).values()]
     assert sum(p.offset for p in offsets.topic_partitions) == 20
     member.close()
 
     change = ConsumerGroupTopicPartitions(topic, [TopicPartition(topic, 0, 3)])
     for future in admin.alter_consumer_group_offsets([change]).values():
-        future.result(20)
-    (offsets,) = [f.result(20) for f in admin.list_consumer_group_offsets([ConsumerGroupTopicPartitions(topic)]).values()]
+        future.result(PATIENCE)
+    (offsets,) = [f.result(PATIENCE) for f in admin.list_consumer_group_offsets([ConsumerGroupTopicPartitions(topic)]).values()]
     assert {p.partition: p.offset for p in offsets.topic_partitions} == {0: 3, 1: 10}
     for future in admin.delete_consumer_groups([topic]).values():
-        future.result(20)
-    assert topic not in {group.group_id for group in admin.list_consumer_groups().result(20).valid}
+        future.result(PATIENCE)
+    assert topic not in {group.group_id for group in admin.list_consumer_groups().result(PATIENCE).valid}
 
 
 def test_offsets_of_single_partitions_are_deleted(node, topic):
@@ -207,7 +202,7 @@ def test_offsets_of_single_partitions_are_deleted(node, topic):
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
     places = [TopicPartition(topic, partition, 5) for partition in range(3)]
     for future in admin.alter_consumer_group_offsets([ConsumerGroupTopicPartitions(topic, places)]).values():
-        future.result(20)
+        future.result(PATIENCE)
     assert committed(node, topic, topic, 3) == [5, 5, 5]
 
     def delete(group, partitions):
@@ -241,10 +236,7 @@ def test_offsets_expire(own_node, topic):
         find_coordinator(connection, "idle")
         commit(connection, "idle", topic, 0, 7, retention=3_600_000)
         commit(connection, "idle", topic, 1, 7, retention=500)
-    deadline = time.monotonic() + 30
-    while committed(node, "idle", topic, 2) != [7, -1]:
-        assert time.monotonic() < deadline, committed(node, "idle", topic, 2)
-        time.sleep(0.05)
+    until(lambda: committed(node, "idle", topic, 2) == [7, -1], facts=lambda: committed(node, "idle", topic, 2))
     node.restart(kill=True)
     assert committed(node, "idle", topic, 2) == [7, -1]
 
@@ -263,6 +255,6 @@ def test_a_thousand_groups(own_node, topic):
     assert node.resident_kibibytes() - before < 20 << 10
     node.restart(kill=True)
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
-    assert {group.group_id for group in admin.list_consumer_groups().result(20).valid} == set(names)
+    assert {group.group_id for group in admin.list_consumer_groups().result(PATIENCE).valid} == set(names)
     for number in (0, 1, 500, 999):
         assert committed(node, names[number], topic, 1) == [number]

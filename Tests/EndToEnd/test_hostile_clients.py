@@ -16,6 +16,7 @@ import hostile
 import pytest
 from confluent_kafka import Consumer, Producer
 from test_clients import create
+from waiting import PATIENCE, briefly, until
 
 # What docs/decisions/0021-limits.md states: all attacks of this page together.
 RESIDENT_KIBIBYTES_MAX = 512 << 10
@@ -57,8 +58,8 @@ class Healthy:
                 self.producer.produce(
                     self.topic, b"%d" % self.sent, on_delivery=lambda error, _, began=began: self._note(error, began))
                 self.sent += 1
-            self.producer.poll(0.005)
-        self.producer.flush(0 if self.abandoned.is_set() else 60)
+            self.producer.poll(briefly(0.005))
+        self.producer.flush(0 if self.abandoned.is_set() else PATIENCE)
 
     def _note(self, error, began):
         if error is not None:
@@ -69,7 +70,7 @@ class Healthy:
 
     def _consume(self):
         while not self.abandoned.is_set() and (self.producing.is_alive() or self.consumed < self.sent):
-            message = self.consumer.poll(0.1)
+            message = self.consumer.poll(briefly(0.1))
             if message is None:
                 continue
             if message.error() is not None:
@@ -84,7 +85,7 @@ class Healthy:
     def finish(self):
         self.stopping.set()
         for thread in (self.producing, self.consuming):
-            thread.join(90)
+            thread.join(PATIENCE)
             assert not thread.is_alive(), f"{self.sent} sent, {self.delivered} delivered, {self.consumed} consumed"
 
     def close(self):
@@ -105,9 +106,9 @@ class Attack:
     def has_opened(self):
         return self.process.stdout.readline() == "open\n"
 
-    def finish(self, seconds):
+    def finish(self):
         try:
-            self.output, said = self.process.communicate(timeout=seconds)
+            self.output, said = self.process.communicate(timeout=PATIENCE)
         except subprocess.TimeoutExpired:
             return f"{self.name} did not end"
         return None if self.process.returncode == 0 else f"{self.name}: {said[-2_000:]}"
@@ -126,7 +127,7 @@ class Watcher:
         self.thread.start()
 
     def _run(self):
-        while not self.stopping.wait(0.2) and self.node.process.poll() is None:
+        while not self.stopping.wait(briefly(0.2)) and self.node.process.poll() is None:
             try:
                 self.most = max(self.most, self.node.resident_kibibytes())
             except (AssertionError, OSError):
@@ -134,7 +135,7 @@ class Watcher:
 
     def finish(self):
         self.stopping.set()
-        self.thread.join(10)
+        self.thread.join(PATIENCE)
 
 
 @pytest.fixture
@@ -157,7 +158,7 @@ def closing():
 
 
 def metric(node, name):
-    text = urllib.request.urlopen(f"http://127.0.0.1:{node.admin_port}/metrics", timeout=20).read().decode()
+    text = urllib.request.urlopen(f"http://127.0.0.1:{node.admin_port}/metrics", timeout=PATIENCE).read().decode()
     return sum(float(line.split()[-1]) for line in text.splitlines() if line.startswith(name))
 
 
@@ -172,9 +173,9 @@ def write_much(bootstrap, topic, producer_count, record_count):
                 producer.produce(topic, b"x" * 1_024, on_delivery=lambda error, _: error and failures.append(error))
                 break
             except BufferError:
-                producer.poll(0.01)
+                producer.poll(briefly(0.01))
         producer.poll(0)
-    return len(failures) + sum(producer.flush(120) for producer in producers)
+    return len(failures) + sum(producer.flush(PATIENCE) for producer in producers)
 
 
 @pytest.mark.long
@@ -188,10 +189,7 @@ def test_what_a_crowd_of_producers_needed_is_given_back(own_node, topic):
     watcher.finish()
     print(f"\nresident: {watcher.most >> 10} MiB at most")
     assert watcher.most < RESIDENT_KIBIBYTES_MAX, f"{watcher.most} KiB"
-    deadline = time.monotonic() + 30
-    while node.resident_kibibytes() > 200 << 10:
-        assert time.monotonic() < deadline, f"{node.resident_kibibytes()} KiB are kept"
-        time.sleep(0.2)
+    until(lambda: node.resident_kibibytes() <= 200 << 10, facts=lambda: f"{node.resident_kibibytes()} KiB are kept")
 
 
 @pytest.mark.long
@@ -208,7 +206,7 @@ def test_a_healthy_client_notices_nothing(own_node, topic, descriptors, closing)
     assert attacks[0].has_opened()
     assert metric(node, "myelin_connections ") > hostile.IDLE
     attacks += [closing(Attack(one.__name__, node, victim)) for one in hostile.ATTACKS if one is not hostile.crowd]
-    failures = [failure for failure in (attack.finish(300) for attack in attacks) if failure is not None]
+    failures = [failure for failure in (attack.finish() for attack in attacks) if failure is not None]
     seconds = time.monotonic() - began
     assert node.process.poll() is None, "the node died:\n" + "".join(node.errors[-30:])
     healthy.finish()

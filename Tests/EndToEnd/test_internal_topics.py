@@ -6,6 +6,7 @@ import json
 from confluent_kafka.admin import AdminClient, ConfigResource
 from portal import PASSWORD, Account
 from registry import Registry, record
+from waiting import PATIENCE, until
 
 TOPICS = ["__usage", "_portal", "_schemas"]
 SERVICE_TOPICS = ["_portal", "_schemas"]
@@ -14,7 +15,7 @@ SERVICE_TOPICS = ["_portal", "_schemas"]
 def in_sync_minimums(cluster):
     admin = AdminClient(cluster.client)
     answers = admin.describe_configs([ConfigResource("topic", topic) for topic in SERVICE_TOPICS])
-    return [answer.result(30)["min.insync.replicas"].value for answer in answers.values()]
+    return [answer.result(PATIENCE)["min.insync.replicas"].value for answer in answers.values()]
 
 
 def short_of_replicas(cluster):
@@ -37,27 +38,27 @@ def test_accounts_and_schemas_outlive_the_broker_that_a_cluster_began_with(own_c
             "leader.imbalance.check.interval.seconds": 1})
     ann = Account(cluster.node("portal", 1)["portal"], "ann@example.com")
     order = registry_of(cluster, 1).register("orders", record("Order", "id"))
-    cluster.until("the portal has started the metering", lambda: "__usage" in cluster.metadata().topics)
+    until(lambda: "__usage" in cluster.metadata().topics, "the portal has started the metering")
     assert in_sync_minimums(cluster) == ["1", "1"]
     assert short_of_replicas(cluster) == []
 
     cluster.tool("add-broker")
     cluster.tool("add-broker")
-    cluster.until("the doctor warns", lambda: short_of_replicas(cluster) == TOPICS)
+    until(lambda: short_of_replicas(cluster) == TOPICS, "the doctor warns")
     cluster.myelin("config", "alter", "--broker", "all", "--set", "myelin.balance.interval.ms=1000")
     for topic in TOPICS:
         cluster.until_in_sync(topic)
-    cluster.until("two replicas have to acknowledge", lambda: in_sync_minimums(cluster) == ["2", "2"])
+    until(lambda: in_sync_minimums(cluster) == ["2", "2"], "two replicas have to acknowledge")
     assert short_of_replicas(cluster) == []
 
-    cluster.until("the portal knows all brokers", lambda: len(ann.get("cluster").json()["brokers"]) == 3)
+    until(lambda: len(ann.get("cluster").json()["brokers"]) == 3, "the portal knows all brokers")
     cluster.kill("broker", 1)
-    cluster.until("other brokers lead", lambda: all(cluster.leader(topic) != 1 for topic in TOPICS))
+    until(lambda: all(cluster.leader(topic) != 1 for topic in TOPICS), "other brokers lead")
     registry = registry_of(cluster, 2)
     assert registry.get("/subjects/orders/versions/1")["id"] == order
     assert registry.register("parcels", record("Parcel", "id")) == order + 1
     # This portal was started with the address of the first broker alone.
-    cluster.until("the portal takes changes", lambda: ann.post("tenants", {"name": "shop"}).status_code in (201, 409), 60)
+    until(lambda: ann.post("tenants", {"name": "shop"}).status_code in (201, 409), "the portal takes changes")
     # A new portal has no index, so it knows only what the topic has.
     cluster.tool("add-portal")
     stranger = Account(cluster.node("portal", 2)["portal"])

@@ -3,26 +3,26 @@
 
 import json
 import re
-import time
 import urllib.request
 
 from confluent_kafka import ConsumerGroupTopicPartitions, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient
 from test_clients import create
 from test_compaction import SETTINGS, TOPIC, close_segment, produce, until_small
+from waiting import PATIENCE, until
 
 
 def commit(node, group, topic, offsets):
     places = [TopicPartition(topic, partition, offset) for partition, offset in offsets.items()]
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
     for future in admin.alter_consumer_group_offsets([ConsumerGroupTopicPartitions(group, places)]).values():
-        future.result(20)
+        future.result(PATIENCE)
 
 
 def lag(node, group):
     """What the tool says; the metrics must say the same of each partition."""
     (found,) = json.loads(node.myelin("group", "lag", group, "--output", "json").stdout)["groups"]
-    with urllib.request.urlopen(f"http://127.0.0.1:{node.admin_port}/metrics", timeout=20) as answer:
+    with urllib.request.urlopen(f"http://127.0.0.1:{node.admin_port}/metrics", timeout=PATIENCE) as answer:
         text = answer.read().decode()
 
     def metric(name):
@@ -56,13 +56,13 @@ def test_a_partition_without_a_commit_is_listed_and_counted_apart(node, topic):
 def test_markers_and_aborted_records_are_no_lag(node, topic):
     create(node, topic)
     producer = Producer({"bootstrap.servers": node.bootstrap, "transactional.id": topic})
-    producer.init_transactions(30)
+    producer.init_transactions(PATIENCE)
 
     def transaction(end):
         producer.begin_transaction()
         for value in "abc":
             producer.produce(topic, value)
-        producer.flush(30)
+        producer.flush(PATIENCE)
         end(30)
 
     transaction(producer.commit_transaction)
@@ -73,9 +73,9 @@ def test_markers_and_aborted_records_are_no_lag(node, topic):
     # What an open transaction has written is there, and is waited for.
     producer.begin_transaction()
     producer.produce(topic, "d")
-    producer.flush(30)
+    producer.flush(PATIENCE)
     assert lag(node, topic)["recordLag"] == 1
-    producer.abort_transaction(30)
+    producer.abort_transaction(PATIENCE)
     assert lag(node, topic)["recordLag"] == 0
     transaction(producer.commit_transaction)
     assert lag(node, topic)["recordLag"] == 4
@@ -98,7 +98,4 @@ def test_removed_and_compacted_records_are_no_lag(own_node, topic):
     commit(node, compacted, compacted, {0: 0})
     close_segment(node.bootstrap, compacted)
     until_small(node.bootstrap, compacted, 2)
-    deadline = time.monotonic() + 20
-    while lag(node, compacted)["recordLag"] != 2:
-        assert time.monotonic() < deadline, lag(node, compacted)
-        time.sleep(0.1)
+    until(lambda: lag(node, compacted)["recordLag"] == 2, facts=lambda: lag(node, compacted))

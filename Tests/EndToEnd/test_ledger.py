@@ -17,6 +17,7 @@ from pathlib import Path
 import pytest
 from confluent_kafka import Consumer, Producer
 from portal import Portal
+from waiting import PATIENCE, briefly, until
 
 NOW = datetime.now(UTC)
 MONTH = f"{NOW:%Y-%m}"
@@ -40,26 +41,18 @@ def ok(answer):
     return answer.json() if answer.content else None
 
 
-def until(find, seconds=30):
-    deadline = time.monotonic() + seconds
-    while not (found := find()):
-        assert time.monotonic() < deadline, "it did not happen"
-        time.sleep(0.1)
-    return found
-
-
 def produce(config, topic):
     producer = Producer(config)
     for number in range(RECORD_COUNT):
         producer.produce(topic, f"{number:0500}".encode())
-    assert producer.flush(20) == 0
+    assert producer.flush(PATIENCE) == 0
 
 
 def consume(config, topic, group):
     consumer = Consumer(config | {"group.id": group, "auto.offset.reset": "earliest"})
     consumer.subscribe([topic])
     records = []
-    until(lambda: records.extend(consumer.consume(RECORD_COUNT, 0.2)) or len(records) == RECORD_COUNT)
+    until(lambda: records.extend(consumer.consume(RECORD_COUNT, briefly(0.2))) or len(records) == RECORD_COUNT)
     consumer.commit(asynchronous=False)
     consumer.close()
 
@@ -266,7 +259,7 @@ def test_a_month_is_closed_and_then_never_changes(own_company, tmp_path):
     until(lambda: 'tenant="reports"' not in root.get("metrics").text)
 
     company.restart_at(NEXT_MONTH_START + timedelta(days=1, hours=12), tmp_path)
-    company.portal.node.says(f"the month {MONTH} is closed", seconds=60)
+    company.portal.node.says(f"the month {MONTH} is closed")
     assert {bill["tenant"]: bill["sum"] for bill in ok(root.get(f"statements/{MONTH}"))["tenants"]} == sums
     until(lambda: not ok(root.get("tenants/sales/budget"))["isSlowed"])
     last_day = f"{NEXT_MONTH_START - timedelta(days=1):%Y-%m-%d}"
@@ -307,7 +300,7 @@ def test_the_remembered_sums_of_many_teams_follow_a_correction_at_once():
             ok(root.post("tenants", {"name": f"team{number}"}))
             ok(root.post(f"tenants/team{number}/corrections", correction))
         # The outlook and the remembered bills come from the same round.
-        until(lambda: ok(root.get("outlook"))["forecast"] == 101, 400)
+        until(lambda: ok(root.get("outlook"))["forecast"] == 101)
         for total in (101, 102):
             assert ok(root.get(f"statements/{MONTH}"))["sum"] == total
             ok(root.post("tenants/team0/corrections", correction))

@@ -6,7 +6,8 @@ from types import SimpleNamespace
 
 import pytest
 from portal import Portal
-from tenant_clients import Team, answered, until, values
+from tenant_clients import Team, answered, values
+from waiting import briefly, until
 
 
 @pytest.fixture(scope="module")
@@ -118,7 +119,7 @@ def test_idle_things_come_with_evidence_and_a_command(world):
     assert not job.write(used, values(1))
     job.read(used, 1, "it's over")
     consumer = spare.consumer(awaited, "waiting")
-    until(lambda: consumer.poll(0.05) or consumer.assignment())
+    until(lambda: consumer.poll(briefly(0.05)) or consumer.assignment())
 
     def idle():
         items = {(item["kind"], item["name"]): item for item in team.get("idle", seconds=1)["items"]}

@@ -10,12 +10,13 @@ import links
 import pytest
 from confluent_kafka import KafkaException
 from confluent_kafka.admin import AdminClient, NewTopic
-from links import tool, until
+from links import tool
 from ports import free_ports
+from waiting import PATIENCE, until
 
 
 def exported(site):
-    with urllib.request.urlopen(f"http://127.0.0.1:{site.admin_port}/metrics", timeout=20) as answer:
+    with urllib.request.urlopen(f"http://127.0.0.1:{site.admin_port}/metrics", timeout=PATIENCE) as answer:
         return answer.read().decode()
 
 
@@ -66,7 +67,7 @@ def test_create_shows_what_it_made_and_what_not(source, target):
     assert made["parts"] == ["acls", "groups", "schemas", "settings"]
     assert "already" in refusal(target, *command)
 
-    until("the lag is known", lambda: links.status(target, "shop")["lagRecordCount"] == 0)
+    until(lambda: links.status(target, "shop")["lagRecordCount"] == 0, "the lag is known")
     (orders,) = links.status(target, "shop", "--topics", "shop.orders", "--partitions")["mirrors"]
     assert [(one["endOffset"], one["sourceEndOffset"]) for one in orders["partitions"]] == [(3, 3), (0, 0)]
     assert "shop.taken" in target.myelin("link", "status", "shop").stdout
@@ -117,13 +118,13 @@ def test_a_paused_link_copies_nothing_until_it_is_resumed(source, target):
     for _ in range(2):
         target.myelin("link", "pause", "slow")
     links.produce(source, "slow", [b"meanwhile"])
-    until("the lag grows", lambda: links.status(target, "slow")["lagMilliseconds"] > 1000)
+    until(lambda: links.status(target, "slow")["lagMilliseconds"] > 1000, "the lag grows")
     assert links.values(target, "slow") == [b"before"]
     assert [one["command"].split()[-3:] for one in findings(target, "slow")] == [["link", "resume", "slow"]]
 
     target.myelin("link", "resume", "slow")
     links.assert_same(source, target, "slow")
-    until("the doctor is content", lambda: findings(target, "slow") == [])
+    until(lambda: findings(target, "slow") == [], "the doctor is content")
 
 
 def test_alter_changes_the_selection_and_keeps_the_source(source, target):
@@ -178,7 +179,7 @@ def test_a_source_that_is_away_shows_everywhere_and_can_forget_its_copies(source
     stopped = 'myelin_mirror_stopped_partitions{link="away",cause="unreachable"}'
     source.proxy.cut()
     try:
-        until("both partitions have stopped", lambda: metric(target, stopped) == 2)
+        until(lambda: metric(target, stopped) == 2, "both partitions have stopped")
         assert "stopped: unreachable" in target.myelin("link", "status", "away").stdout
         assert target.myelin("link", "drill", "away", "--timeout", "1s", check=False).returncode == 1
         assert metric(target, 'myelin_link_drill_passed{link="away"}') == 0
@@ -221,7 +222,7 @@ def test_rights_logins_and_the_audit(own_site):
         lines = target.myelin("audit", "search", "--resource", "link:safe", "--output", "json").stdout.splitlines()
         return {(one["activity_name"], one["status_code"]) for one in map(json.loads, lines)}
     wanted = {("LinkCreate", "failed"), ("LinkCreate", "done"), ("LinkAlter", "denied"), ("LinkAlter", "done")}
-    until("the audit has the changes", lambda: wanted <= events(), facts=events)
+    until(lambda: wanted <= events(), "the audit has the changes", facts=events)
 
 
 @pytest.mark.long
@@ -230,7 +231,7 @@ def test_any_broker_knows_all_leaders_and_names_the_one_that_is_gone(source, own
     links.create(source, "spread", 6)
     links.produce(source, "spread", [b"a"])
     links.link(target, source, "spread", "spread")
-    until("the lag is known", lambda: links.status(target, "spread")["lagRecordCount"] == 0)
+    until(lambda: links.status(target, "spread")["lagRecordCount"] == 0, "the lag is known")
     lost = {index for index, one in target.partitions("spread").items() if one.leader == 3}
     assert 0 < len(lost) < 6
 
@@ -244,14 +245,14 @@ def test_any_broker_knows_all_leaders_and_names_the_one_that_is_gone(source, own
 def test_a_thousand_mirrors_keep_status_readable(own_site):
     source, target = own_site(), own_site()
     admin = AdminClient(links.quiet(source))
-    for made in admin.create_topics([NewTopic(f"t{number}", 1) for number in range(1000)], request_timeout=120).values():
+    for made in admin.create_topics([NewTopic(f"t{number}", 1) for number in range(1000)], request_timeout=PATIENCE).values():
         made.result()
     created = target.myelin("link", "create", "many", *links.source_flags(source), "--topics", "*").stdout
     assert "1,000 new mirrors" in created and len(created) < 500
-    until("the lag is known", lambda: links.status(target, "many")["lagRecordCount"] == 0)
+    until(lambda: links.status(target, "many")["lagRecordCount"] == 0, "the lag is known")
     assert len(links.status(target, "many")["mirrors"]) == 1000
 
     source.proxy.cut()
-    until("all have stopped", lambda: "1,000 mirrors stopped" in target.myelin("link", "list").stdout)
+    until(lambda: "1,000 mirrors stopped" in target.myelin("link", "list").stdout, "all have stopped")
     for site, words in ((target, ("link", "status")), (target, ("doctor", "stopped-mirrors", "standby")), (source, ("link", "list"))):
         assert len(site.myelin(*words, check=False).stdout.splitlines()) < 50

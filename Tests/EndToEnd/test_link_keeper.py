@@ -14,7 +14,8 @@ from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, KafkaExcepti
 from confluent_kafka.admin import AclBindingFilter, AclOperation, AclPermissionType, AdminClient, ConfigResource, NewPartitions
 from confluent_kafka.admin import ResourcePatternType as Pattern
 from confluent_kafka.admin import ResourceType as Resource
-from links import SECONDS, Site, until
+from links import Site
+from waiting import PATIENCE, briefly, until
 
 
 def findings(target, link, duty):
@@ -25,17 +26,17 @@ def findings(target, link, duty):
 def until_found(target, link, duty, text):
     """Waits for a finding of the duty that has `text`, and returns it."""
     return until(
-        f"{duty} finds {text!r}", lambda: next((one for one in findings(target, link, duty) if text in one["problem"]), None),
+        lambda: next((one for one in findings(target, link, duty) if text in one["problem"]), None), f"{duty} finds {text!r}",
         facts=lambda: findings(target, link, duty))
 
 
 def until_equal(read, expected):
-    until(f"it is {expected}", lambda: read() == expected, facts=read)
+    until(lambda: read() == expected, f"it is {expected}", facts=read)
 
 
 def own_settings(site, topic):
     admin, resource = AdminClient(links.quiet(site)), ConfigResource("topic", topic)
-    entries = admin.describe_configs([resource])[resource].result(SECONDS)
+    entries = admin.describe_configs([resource])[resource].result(PATIENCE)
     return {name: entry.value for name, entry in entries.items() if entry.source == 1}
 
 
@@ -69,11 +70,11 @@ def test_topics_follow_with_their_partitions_and_settings(source, target):
     configure(target, "dr.t.orders", "--set", "retention.bytes=5000000000")
     configure(source, "t.orders", "--set", "retention.ms=999999999", "--unset", "segment.ms")
     admin = AdminClient(links.quiet(source))
-    admin.create_partitions([NewPartitions("t.orders", 3)])["t.orders"].result(SECONDS)
+    admin.create_partitions([NewPartitions("t.orders", 3)])["t.orders"].result(PATIENCE)
     links.create(source, "t.late", settings={"cleanup.policy": "compact"})
     until_equal(lambda: own_settings(target, "dr.t.orders"), {"retention.ms": "999999999", "retention.bytes": "5000000000"})
     until_equal(lambda: len(links.ends(target, "dr.t.orders")), 3)
-    until("the new topic has a mirror", lambda: links.ends(target, "dr.t.late"))
+    until(lambda: links.ends(target, "dr.t.late"), "the new topic has a mirror")
     assert own_settings(target, "dr.t.late") == {"cleanup.policy": "compact"}
 
     links.produce(source, "t.orders", [b"kept"], partition=2)
@@ -125,7 +126,7 @@ def test_offsets_follow_with_metadata_and_without_the_leader_epoch(source, targe
     # The consumers move to the standby, read on, and restart.
     moved = Consumer({**links.quiet(target), "group.id": "g.reader", "enable.auto.commit": False})
     moved.subscribe(["dr.g.in"])
-    assert until("the group resumes", lambda: moved.poll(0.2)).offset() == 2
+    assert until(lambda: moved.poll(briefly(0.2)), "the group resumes").offset() == 2
     moved.commit(offsets=[TopicPartition("dr.g.in", 0, 9)], asynchronous=False)
     links.commit(source, "g.reader", "g.in", {0: 3})
     until_found(target, "groups", "groups", "'g.reader' has members here")
@@ -149,7 +150,7 @@ def test_an_offset_waits_for_the_output_that_was_written_before_it(source, targe
     links.commit(source, "p.pipeline", "p.in", {0: 5})
     assert "p.out-0 has a transaction open" in until_found(target, "pipeline", "groups", "held back")["problem"]
     assert links.committed(target, "p.pipeline", "p.in") == {0: 1}
-    writer.commit_transaction(SECONDS)
+    writer.commit_transaction(PATIENCE)
     until_equal(lambda: links.committed(target, "p.pipeline", "p.in"), {0: 5})
     until_equal(lambda: findings(target, "pipeline", "groups"), [])
     target.myelin("link", "pause", "pipeline")
@@ -163,9 +164,9 @@ def test_offsets_advance_and_a_drill_passes_under_constant_traffic(source, targe
     def work():
         producer = Producer({**links.quiet(source), "linger.ms": 0})
         consumer, count = Consumer({**links.quiet(source), "group.id": "c.worker"}), 0
-        while not stop.wait(0.01):
+        while not stop.wait(briefly(0.01)):
             producer.produce("c.busy", b"x")
-            producer.flush(SECONDS)
+            producer.flush(PATIENCE)
             count += 1
             consumer.commit(offsets=[TopicPartition("c.busy", 0, count)], asynchronous=False)
         consumer.close()
@@ -174,8 +175,8 @@ def test_offsets_advance_and_a_drill_passes_under_constant_traffic(source, targe
     source.proxy.round_trip = 0.08
     worker.start()
     try:
-        first = until("an offset arrives", lambda: links.committed(target, "c.worker", "c.busy"))[0]
-        later = until("it advances", lambda: (found := links.committed(target, "c.worker", "c.busy")[0]) > first and found)
+        first = until(lambda: links.committed(target, "c.worker", "c.busy"), "an offset arrives")[0]
+        later = until(lambda: (found := links.committed(target, "c.worker", "c.busy")[0]) > first and found, "it advances")
         assert later <= links.ends(target, "c.busy")[0]
         assert flaws(drill(target, "busy")) == []
     finally:
@@ -194,10 +195,10 @@ def test_ten_thousand_groups_follow(own_site):
     for start in range(0, len(names), 200):
         requests = [[ConsumerGroupTopicPartitions(name, [TopicPartition("many", 0, 1)])] for name in names[start:start + 200]]
         for answer in [future for request in requests for future in admin.alter_consumer_group_offsets(request).values()]:
-            answer.result(SECONDS)
+            answer.result(PATIENCE)
     links.link(target, source, "many", "many")
     standby = AdminClient(links.quiet(target))
-    until_equal(lambda: len(standby.list_consumer_groups().result(SECONDS).valid), len(names))
+    until_equal(lambda: len(standby.list_consumer_groups().result(PATIENCE).valid), len(names))
     links.commit(source, names[-1], "many", {0: 3})
     until_equal(lambda: links.committed(target, names[-1], "many"), {0: 3})
     (groups,) = (check for check in drill(target, "many")["checks"] if check["duty"] == "groups")
@@ -218,7 +219,7 @@ def rules(site, user):
     return sorted(
         f"{rule.permission_type.name} {rule.operation.name} {rule.restype.name} {rule.name}".lower()
         + ("*" if rule.resource_pattern_type == Pattern.PREFIXED else "")
-        for rule in admin.describe_acls(everything).result(SECONDS))
+        for rule in admin.describe_acls(everything).result(PATIENCE))
 
 
 def users(site):
@@ -227,7 +228,7 @@ def users(site):
 
 def can_log_in(site, user, password):
     try:
-        AdminClient({**site.login(user, password), "log_level": 0}).list_topics(timeout=2)
+        AdminClient({**site.login(user, password), "log_level": 0}).list_topics(timeout=briefly(2))
     except KafkaException:
         return False
     return True
@@ -266,16 +267,16 @@ def test_rights_follow_and_end_without_touching_those_of_the_standby(secure):
     until_equal(lambda: users(target), {"admin": [], "billing": ["readers"], "twin": []})
     assert until_found(target, "rights", "users", "its own user 'twin'")["kind"] == "lack"
     assert can_log_in(target, "twin", "twin on the standby")
-    until("the quotas follow", lambda: all(
-        word in target.myelin("quota", "list").stdout for word in ("billing", "pay", "twin")))
+    until(lambda: all(
+        word in target.myelin("quota", "list").stdout for word in ("billing", "pay", "twin")), "the quotas follow")
 
     reader = Consumer({**target.login("billing", "billing at the source"), "group.id": "billing", "auto.offset.reset": "earliest"})
     reader.subscribe(["pay.orders"])
-    assert until("the application reads on the standby", lambda: reader.poll(0.2)).value() == b"one"
+    assert until(lambda: reader.poll(briefly(0.2)), "the application reads on the standby").value() == b"one"
     reader.close()
 
     source.myelin("user", "password", "billing", "--keep-old", "--password-file", "-", input="the second password\n")
-    until("the second password follows", lambda: can_log_in(target, "billing", "the second password"))
+    until(lambda: can_log_in(target, "billing", "the second password"), "the second password follows")
     assert can_log_in(target, "billing", "billing at the source")
 
     # The link remembers what is its own across a restart, and misses no revocation meanwhile.
@@ -325,7 +326,7 @@ def registry(site, method, path, body=None):
         site.registry + path, json.dumps(body).encode() if body is not None else None, method=method,
         headers={"content-type": "application/json"})
     try:
-        with urllib.request.urlopen(request, timeout=SECONDS) as answer:
+        with urllib.request.urlopen(request, timeout=PATIENCE) as answer:
             return json.load(answer)
     except urllib.error.HTTPError as error:
         assert error.code == 404, error.read()
@@ -430,11 +431,11 @@ def test_another_broker_keeps_the_link_when_its_keeper_dies(source):
                 links.commit(source, group, "k.spread", {0: offset})
             for group in groups:
                 until(
-                    f"{group} is at {offset}",
                     lambda group=group, offset=offset: links.committed(target, group, "k.spread") == {0: offset},
+                    f"{group} is at {offset}",
                     facts=lambda: target.myelin("link", "status", "spread", check=False).stdout)
             assert flaws(drill(target, "spread")) == []
             if offset == 1:
                 keeper = links.status(target, "spread")["keeperId"]
                 target.kill("broker", keeper)
-                until("the keeper moves", lambda keeper=keeper: links.status(target, "spread")["keeperId"] != keeper)
+                until(lambda keeper=keeper: links.status(target, "spread")["keeperId"] != keeper, "the keeper moves")

@@ -9,8 +9,9 @@ import key_wire
 import links
 import pytest
 import wire
-from links import PASSWORD, Site, assert_same, until, until_trouble
+from links import PASSWORD, Site, assert_same, until_trouble
 from ports import free_ports
+from waiting import until
 
 SESSION_SECONDS = 4
 CARRIED_CALL, CLUSTER_INFO, QUOTA_LIST = 30_000, 0x0101, 0x0158
@@ -73,7 +74,7 @@ def test_a_refused_login_and_a_missing_right_stop_the_mirror_until_they_are_mend
 
     source.myelin("acl", "allow", *rule)
     assert_same(source, target, filled)
-    until("the trouble is over", lambda: links.mirror(target, filled, filled)["trouble"] is None)
+    until(lambda: links.mirror(target, filled, filled)["trouble"] is None, "the trouble is over")
     assert PASSWORD not in "".join(target.errors)
 
 
@@ -117,7 +118,7 @@ def test_a_kafka_port_serves_only_the_calls_of_links_and_only_with_their_rights(
         answer = connection.ask(CARRIED_CALL, 0, body(method))
         return answer.int8() and answer.take(answer.int32())
 
-    with cluster_wire.connect(address, 30) as stranger:
+    with cluster_wire.connect(address) as stranger:
         stranger.send(stranger.request(CARRIED_CALL, 0, body(QUOTA_LIST)))
         assert stranger.is_closed_by_node()
     with key_wire.log_in({"bootstrap.servers": address, "sasl.username": "ann", "sasl.password": PASSWORD}) as ann:
@@ -125,4 +126,4 @@ def test_a_kafka_port_serves_only_the_calls_of_links_and_only_with_their_rights(
         node.myelin("acl", "allow", "--user", "ann", "--operation", "all", "--whole-cluster")
         assert not refusal(ann, QUOTA_LIST)
         assert b"does not serve" in refusal(ann, CLUSTER_INFO)
-    until("the refusal is audited", lambda: "QuotaList" in node.myelin("audit", "tail", "--output", "json", check=False).stdout)
+    until(lambda: "QuotaList" in node.myelin("audit", "tail", "--output", "json", check=False).stdout, "the refusal is audited")

@@ -9,7 +9,8 @@ import links
 import pytest
 from cluster import Cluster
 from confluent_kafka import KafkaException, Producer
-from links import Site, assert_same, until, until_trouble
+from links import Site, assert_same, until_trouble
+from waiting import PATIENCE, briefly, until
 
 
 @pytest.fixture(scope="module")
@@ -38,7 +39,7 @@ def writing(site, topic, partitions) -> Iterator[None]:
 
     def write():
         number = 0
-        while not done.wait(0.005):
+        while not done.wait(briefly(0.005)):
             producer.produce(topic, f"{number}", partition=number % partitions)
             number += 1
 
@@ -49,16 +50,16 @@ def writing(site, topic, partitions) -> Iterator[None]:
     finally:
         done.set()
         thread.join()
-    assert producer.flush(links.SECONDS) == 0
+    assert producer.flush(PATIENCE) == 0
 
 
 def until_it_grows(site, topic):
-    before = until(f"{topic} has leaders", lambda: links.ends(site, topic))
-    until(f"{topic} grows", lambda: (now := links.ends(site, topic)) and all(now[index] > before[index] for index in now))
+    before = until(lambda: links.ends(site, topic), f"{topic} has leaders")
+    until(lambda: (now := links.ends(site, topic)) and all(now[index] > before[index] for index in now), f"{topic} grows")
 
 
 def until_well(target, name, topic):
-    until(f"{topic} has no trouble", lambda: links.mirror(target, name, topic)["trouble"] is None)
+    until(lambda: links.mirror(target, name, topic)["trouble"] is None, f"{topic} has no trouble")
 
 
 def test_every_codec_and_every_part_of_a_record_arrives(source, target, topic):
@@ -70,7 +71,7 @@ def test_every_codec_and_every_part_of_a_record_arrives(source, target, topic):
             value = None if number == 7 else f"{codec} {'x' * number}"
             producer.produce(
                 topic, value, f"key-{number}", number % 2, timestamp=1_700_000_000_000 + number, headers=[("n", f"{number}")])
-        assert producer.flush(links.SECONDS) == 0
+        assert producer.flush(PATIENCE) == 0
     links.produce(source, topic, [b"\xff" * 900_000])
     assert_same(source, target, topic)
     assert len(links.dump(target, topic)) == 251
@@ -85,7 +86,7 @@ def test_readers_of_a_mirror_see_transactions_as_on_the_source(source, target, m
     assert links.values(target, mirrored) == [b"a", b"b", b"c", b"aborted", b"open", b"committed"]
     assert links.values(target, mirrored, committed=True) == [b"a", b"b", b"c"]
     first.commit_transaction()
-    until("the commit arrives", lambda: links.values(target, mirrored, committed=True)[3:] == [b"open", b"committed"])
+    until(lambda: links.values(target, mirrored, committed=True)[3:] == [b"open", b"committed"], "the commit arrives")
     assert_same(source, target, mirrored)
 
 
@@ -100,7 +101,7 @@ def test_the_gaps_of_compaction_stay(source, target, topic):
         links.produce(source, topic, [(f"later-{next(later)}", "rolls the segment")])
         return sum(record.key.startswith(b"key-") for record in links.dump(source, topic).values()) == 5
 
-    until("the source is compacted", is_compacted)
+    until(is_compacted, "the source is compacted")
     links.link(target, source, topic, topic)
     assert_same(source, target, topic)
     assert sorted(links.dump(target, topic))[:2] == [(0, 0), (0, 156)]
@@ -176,7 +177,7 @@ def test_a_new_leader_on_the_target_goes_on(source, own_cluster, topic):
         until_it_grows(target, topic)
         leader = target.leader(topic)
         target.kill("broker", leader)
-        until("another broker leads", lambda: target.leader(topic) != leader)
+        until(lambda: target.leader(topic) != leader, "another broker leads")
         until_it_grows(target, topic)
         target.begin("broker", leader)
         target.until_in_sync(topic)
@@ -193,7 +194,7 @@ def test_a_new_leader_on_the_source_is_followed(own_cluster, target, topic):
             until_it_grows(target, topic)
             leader = source.leader(topic)
             end("broker", leader)
-            until("another broker leads", lambda leader=leader: source.leader(topic) != leader)
+            until(lambda leader=leader: source.leader(topic) != leader, "another broker leads")
             until_it_grows(target, topic)
             source.begin("broker", leader)
             source.until_in_sync(topic)
@@ -203,7 +204,7 @@ def test_a_new_leader_on_the_source_is_followed(own_cluster, target, topic):
 def test_a_source_that_is_not_myelin_is_mirrored(target, topic):
     """librdkafka's mock cluster is another implementation of the protocol, with three brokers and older versions."""
     producer = Producer({"test.mock.num.brokers": 3, "log_level": 0})
-    brokers = producer.list_topics(topic, timeout=links.SECONDS).brokers.values()
+    brokers = producer.list_topics(topic, timeout=PATIENCE).brokers.values()
 
     class Foreign:
         bootstrap = ",".join(f"{broker.host}:{broker.port}" for broker in brokers)

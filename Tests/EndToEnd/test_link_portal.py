@@ -9,6 +9,7 @@ import pytest
 from confluent_kafka import KafkaError
 from portal import PASSWORD, Account, Pages
 from tenant_clients import Team, answered, values
+from waiting import briefly, until
 
 QUICK = {"myelin.portal.password.cost": 4}
 numbers = itertools.count()
@@ -30,11 +31,11 @@ class SitePortal:
         return answer.json()["detail"] if answer.status_code == 503 else None
 
     def until_refuses(self, text):
-        links.until(f"the portal says {text!r}", lambda: text in (self.refusal() or ""), facts=self.refusal)
+        until(lambda: text in (self.refusal() or ""), f"the portal says {text!r}", facts=self.refusal)
 
     def serve(self, teams, applications):
         """Waits for the portal, and points people and programs at it, with the tokens and keys that they have."""
-        links.until("the portal serves", lambda: self.refusal() is None, facts=self.refusal)
+        until(lambda: self.refusal() is None, "the portal serves", facts=self.refusal)
         for team in teams:
             team.account.url = f"{self.address}/api/v1"
         port = (self.site.data / "portal" / "login.port").read_text().strip()
@@ -52,7 +53,7 @@ def findings(site, *command):
 def until_lacks(site, text):
     def lacks():
         return any(kind == "lack" and text in problem for kind, problem in findings(site, "status"))
-    links.until(f"the standby lacks {text!r}", lacks, facts=lambda: findings(site, "status"))
+    until(lacks, f"the standby lacks {text!r}", facts=lambda: findings(site, "status"))
 
 
 def switch(site, verb):
@@ -66,7 +67,7 @@ def read(application, topic, count):
 def is_refused(application, topic):
     consumer = application.consumer(topic, "refused", partition=0)
     try:
-        first = links.until("an answer", lambda: consumer.poll(0.2))
+        first = until(lambda: consumer.poll(briefly(0.2)), "an answer")
         return bool(first.error()) and first.error().code() == KafkaError.TOPIC_AUTHORIZATION_FAILED
     finally:
         consumer.close()
@@ -88,8 +89,8 @@ def test_keys_and_grants_outlive_a_failover_and_a_failback(own_site):
 
     links.link(new, old, "dr", f"{orders},{refunds}", "--portal")
     standby.until_refuses("this portal is a standby")
-    links.until(
-        "the drill passes", lambda: new.myelin("link", "drill", "dr", check=False).returncode == 0,
+    until(
+        lambda: new.myelin("link", "drill", "dr", check=False).returncode == 0, "the drill passes",
         facts=lambda: new.myelin("link", "drill", "dr", check=False).stdout)
     assert findings(new, "drill") == {
         ("note", f"the standby's portal would list topics that the link does not mirror: 1, such as '{drafts}'")}
@@ -104,7 +105,7 @@ def test_keys_and_grants_outlive_a_failover_and_a_failback(own_site):
 
     # The rules are the standby's portal's now: one that an operator removes comes back.
     new.myelin("acl", "remove", "--user", daily.name, "--topic", orders, "--yes")
-    links.until("the portal repairs the rule", lambda: not is_refused(daily, orders))
+    until(lambda: not is_refused(daily, orders), "the portal repairs the rule")
     assert [granted(shop, topic) for topic in grants] == [[daily.name]] * 3
     answered(shop.account.post(f"requests/{grants[refunds]}/revoke"))
     assert is_refused(daily, refunds) and len(read(daily, orders, 2)) == 2
@@ -119,7 +120,7 @@ def test_keys_and_grants_outlive_a_failover_and_a_failback(own_site):
     standby.until_refuses("another cluster has taken over")
     assert late.write(orders, values(1)) == [] and len(read(daily, orders, 3)) == 3
     assert [granted(shop, topic) for topic in grants] == [[daily.name], [], [daily.name]]
-    links.until("the revocation holds here too", lambda: is_refused(daily, refunds))
+    until(lambda: is_refused(daily, refunds), "the revocation holds here too")
     assert len(read(daily, drafts, 1)) == 1 and shop.get(f"topics/{drafts}")["description"] == "Not mirrored"
 
 

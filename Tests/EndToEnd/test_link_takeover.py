@@ -10,6 +10,7 @@ import links
 import pytest
 from cluster import Cluster
 from confluent_kafka import KafkaError, KafkaException, Producer
+from waiting import PATIENCE, briefly, until
 
 
 def switch(site, verb, name, *flags):
@@ -32,7 +33,7 @@ def state(site, name, topic):
 
 
 def until_superseded(site, name, topic):
-    links.until(f"{topic} is superseded", lambda: state(site, name, topic) == "superseded")
+    until(lambda: state(site, name, topic) == "superseded", f"{topic} is superseded")
 
 
 def test_a_promotion_under_load_loses_and_repeats_nothing(source, target):
@@ -51,18 +52,18 @@ def test_a_promotion_under_load_loses_and_repeats_nothing(source, target):
         while not refused.is_set():
             number += 1
             producer.produce("busy", b"%d" % number, partition=number % 4, on_delivery=note)
-            producer.poll(0.002)
-        producer.flush(links.SECONDS)
+            producer.poll(briefly(0.002))
+        producer.flush(PATIENCE)
 
     writer = threading.Thread(target=write, daemon=True)
     writer.start()
     try:
-        links.until("records flow", lambda: len(acknowledged) > 100)
+        until(lambda: len(acknowledged) > 100, "records flow")
         assert switch(target, "promote", "planned", "--dry-run")["changed"] is False
         assert not refused.is_set() and refuses(target, "busy")
         links.commit(source, "billing", "busy", {0: 7, 3: 9})
         done = switch(target, "promote", "planned")
-        assert refused.wait(links.SECONDS)
+        assert refused.wait(PATIENCE)
     finally:
         refused.set()
         writer.join()
@@ -94,7 +95,7 @@ def test_a_mirror_cannot_be_made_unfit_to_take_over(source, target):
     refusal = trim(target)
     assert refusal.returncode != 0 and "only as far as its source" in refusal.stdout + refusal.stderr
     assert trim(source).returncode == 0
-    links.until("the mirror knows of the source's trim", lambda: trim(target).returncode == 0)
+    until(lambda: trim(target).returncode == 0, "the mirror knows of the source's trim")
     assert links.values(target, "kept") == [b"new"]
 
 
@@ -157,7 +158,7 @@ def test_failback_saves_what_only_the_former_source_has(own_site, asked):
 
     old.proxy.cut()
     split.produce("orders", b"split 2", partition=0)
-    split.commit_transaction(links.SECONDS)
+    split.commit_transaction(PATIENCE)
     links.transact(abandoned, "orders", [b"never committed"], None, partition=1)
     links.produce(old, "orders", [b"late"], partition=1)
     links.produce(old, "state", [(b"k", b"late")])
@@ -201,7 +202,7 @@ def test_failback_saves_what_only_the_former_source_has(own_site, asked):
         found = [json.loads(value) for value in links.values(old, "__loss_manifest")]
         return {(one["topic"], one["partition"], one["cause"], one["firstLostOffset"]) for one in found}
     wanted = {("orders", 0, "failback", 1), ("orders", 1, "failback", 0), ("state", 0, "failback", 1), ("history", 0, "failback", 1)}
-    links.until("the manifests name the cut", lambda: manifests() == wanted, facts=manifests)
+    until(lambda: manifests() == wanted, "the manifests name the cut", facts=manifests)
 
 
 def test_the_cut_binds_a_replica_that_was_away(own_site):
@@ -222,7 +223,7 @@ def test_the_cut_binds_a_replica_that_was_away(own_site):
         old.begin("broker", away)
         old.until_in_sync("ledger")
         old.myelin("partition", "elect-leader", "ledger")
-        old.until("the returned replica leads", lambda: old.leader("ledger") == away)
+        until(lambda: old.leader("ledger") == away, "the returned replica leads")
         links.produce(new, "ledger", [b"later"])
         links.assert_same(new, old, "ledger")
         assert links.values(old, "ledger") == [b"both", b"only new", b"later"]
@@ -250,7 +251,7 @@ def test_a_source_that_is_not_myelin_is_closed_by_an_access_rule(own_site, targe
         assert refusal.returncode != 0 and reason in refusal.stderr
         assert denied() == {"frozen"}
 
-    producer.commit_transaction(links.SECONDS)
+    producer.commit_transaction(PATIENCE)
     switch(target, "promote", "move")
     with pytest.raises(KafkaException, match="TOPIC_AUTHORIZATION_FAILED"):
         links.produce(old, "moved", [b"too late"])

@@ -8,6 +8,7 @@ from confluent_kafka import Producer
 from confluent_kafka.admin import AdminClient
 from node import Node, free_ports
 from test_process import assert_refused, run
+from waiting import PATIENCE
 
 NAMES = "listener.security.protocol.map=INTERNAL:PLAINTEXT,EXTERNAL:PLAINTEXT"
 
@@ -27,12 +28,12 @@ def test_a_client_is_told_the_address_of_its_listener(listening, topic):
     _, inside, outside = listening
     for port, host in [(inside, "127.0.0.1"), (outside, "localhost")]:
         bootstrap = f"127.0.0.1:{port}"
-        brokers = AdminClient({"bootstrap.servers": bootstrap}).list_topics(timeout=20).brokers
+        brokers = AdminClient({"bootstrap.servers": bootstrap}).list_topics(timeout=PATIENCE).brokers
         assert [(broker.host, broker.port) for broker in brokers.values()] == [(host, port)]
         told = []
         producer = Producer({"bootstrap.servers": bootstrap})
         producer.produce(topic, host, on_delivery=lambda error, _, told=told: told.append(error))
-        assert producer.flush(30) == 0
+        assert producer.flush(PATIENCE) == 0
         assert told == [None]
 
 
@@ -40,8 +41,8 @@ def test_limits_count_the_connections_of_all_listeners_together(listening):
     _, inside, outside = listening
     with_answer, connections = 0, []
     for port in [inside, outside] * 8:
-        one = socket.create_connection(("127.0.0.1", port), 10)
-        one.settimeout(10)
+        one = socket.create_connection(("127.0.0.1", port), PATIENCE)
+        one.settimeout(PATIENCE)
         connections.append(one)
         try:
             one.sendall(bytes.fromhex("0000000a" "0012" "0000" "00000001" "ffff"))

@@ -21,6 +21,7 @@ from kafka.net.sasl import get_sasl_mechanism
 from logins import CLIENTS, TOKEN, Librdkafka, kcat, librdkafka_settings
 from node import Node, free_ports
 from tokens import KeyServer, Provider
+from waiting import PATIENCE, briefly, turns_for, turns_until
 
 SCRAM = {"SCRAM-SHA-256": ScramMechanism.SCRAM_SHA_256, "SCRAM-SHA-512": ScramMechanism.SCRAM_SHA_512}
 MECHANISMS = [*SCRAM, "PLAIN", TOKEN]
@@ -49,7 +50,7 @@ class Guarded:
 
     def _alter(self, changes):
         for future in self.admin.alter_user_scram_credentials(changes).values():
-            future.result(20)
+            future.result(PATIENCE)
 
     def add_user(self, mechanism=None):
         """A new user and its password; by default for both mechanisms."""
@@ -101,7 +102,7 @@ def guarded(provider):
 def silent(guarded):
     """A connection that never says anything, from before the first test on."""
     with wire.Connection(guarded.port) as connection:
-        yield connection, time.monotonic()
+        yield connection
 
 
 @pytest.mark.parametrize("mechanism", MECHANISMS)
@@ -128,7 +129,7 @@ def test_who_loses_the_password_is_cut_off(guarded, mechanism):
     user, secret = guarded.add_user()
     client = Librdkafka(guarded.bootstrap, mechanism, user, secret)
     assert client.asks()
-    with wire.Connection(guarded.port, seconds=5) as connection:
+    with wire.Connection(guarded.port) as connection:
         converse(connection, mechanism, user, secret)
         connection.ask(wire.METADATA, 1, wire.array([]))
         guarded.remove_user(user)
@@ -142,7 +143,7 @@ def is_served(connection):
 
 
 def registry_status(guarded, user, secret):
-    return requests.get(f"{guarded.node.registry}/subjects", auth=(user, secret), timeout=20).status_code
+    return requests.get(f"{guarded.node.registry}/subjects", auth=(user, secret), timeout=PATIENCE).status_code
 
 
 @pytest.mark.parametrize("mechanism", MECHANISMS[:3])
@@ -171,7 +172,7 @@ def test_users_can_change_their_own_passwords(guarded):
     # The salt is as short as in the tests of confluent-kafka.
     change = UserScramCredentialUpsertion(user, ScramCredentialInfo(SCRAM["SCRAM-SHA-512"], 4096), b"second", b"salt")
     own = Librdkafka(guarded.bootstrap, "SCRAM-SHA-512", user, secret).client
-    own.alter_user_scram_credentials([change])[user].result(20)
+    own.alter_user_scram_credentials([change])[user].result(PATIENCE)
     guarded.node.myelin("user", "password", user, "--password-file", "-", input="third", environment={
         "MYELIN_USER": user, "MYELIN_PASSWORD": secret, "MYELIN_MECHANISM": "SCRAM-SHA-256"})
     for mechanism in SCRAM:
@@ -240,8 +241,8 @@ def test_quotas_of_users_go_by_their_names(guarded, topic):
             "throttle_cb": lambda event, waits=waits: waits.append(event.throttle_time)})
         for _ in range(3):
             producer.produce(topic, b"x" * 20_000)
-            producer.flush(0.5)
-        producer.poll(0.1)
+            producer.flush(briefly(0.5))
+        producer.poll(briefly(0.1))
         assert bool(waits) == is_slow
 
 
@@ -362,12 +363,16 @@ def test_clients_prove_themselves_again_without_losing_their_connection(provider
             # The first request of an admin client may leave a connection in the middle of its login.
             for _ in range(20):
                 assert client.asks()
-                time.sleep(0.1)
-            before, deadline = logins_beyond_connections(), time.monotonic() + 16
-            while time.monotonic() < deadline:
+                time.sleep(briefly(0.1))
+            before = logins_beyond_connections()
+
+            def has_logged_in_again():
                 assert client.asks()
-                time.sleep(0.1)
-            assert logins_beyond_connections() > before
+                return logins_beyond_connections() > before
+            # The raw connection's session is over after these seconds. The client has to ask often to renew its own in time.
+            for _ in itertools.chain(turns_for(16), turns_until(has_logged_in_again)):
+                assert client.asks()
+                time.sleep(briefly(0.1))
             assert guarded.metric('myelin_frames_rejected_total{reason="not_logged_in"}') == 0
             connection.send(connection.request(wire.METADATA, 1, wire.array([])))
             assert connection.receive() is None
@@ -376,6 +381,4 @@ def test_clients_prove_themselves_again_without_losing_their_connection(provider
 
 
 def test_silent_connections_are_closed(silent):
-    connection, since = silent
-    connection.socket.settimeout(max(1, since + 13 - time.monotonic()))
-    assert connection.receive() is None
+    assert silent.receive() is None

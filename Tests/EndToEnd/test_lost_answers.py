@@ -5,6 +5,7 @@ What was committed is there once and in order, what was aborted is not, and no t
 """
 
 import asyncio
+import contextlib
 import itertools
 import json
 import threading
@@ -23,11 +24,13 @@ from kafka.structs import TopicPartition as PythonTopicPartition
 from lossy_proxy import (
     ADD_OFFSETS, ADD_PARTITIONS, END_TXN, INIT_PRODUCER_ID, PRODUCE, TXN_OFFSET_COMMIT, LossyProxy)
 from node import Node, free_ports
+from waiting import PATIENCE, briefly, until
 
 REQUESTS = {
     "InitProducerId": INIT_PRODUCER_ID, "AddPartitionsToTxn": ADD_PARTITIONS, "AddOffsetsToTxn": ADD_OFFSETS,
     "TxnOffsetCommit": TXN_OFFSET_COMMIT, "Produce": PRODUCE, "EndTxn": END_TXN}
-SECONDS = 30
+# A client that is stuck after a loss gives up after this time, and its application tries again.
+ATTEMPT_SECONDS = briefly(30)
 
 
 class Again(Exception):
@@ -69,7 +72,7 @@ class Confluent:
 
     def begin(self, is_first):
         if is_first:
-            self.call(self.producer.init_transactions, SECONDS)
+            self.call(self.producer.init_transactions, ATTEMPT_SECONDS)
         self.call(self.producer.begin_transaction)
 
     def send(self, value):
@@ -79,13 +82,13 @@ class Confluent:
     def send_offset(self, offset):
         self.call(
             self.producer.send_offsets_to_transaction, [TopicPartition(self.topic, 0, offset)],
-            self.group.consumer_group_metadata(), SECONDS)
+            self.group.consumer_group_metadata(), ATTEMPT_SECONDS)
 
     def commit(self):
-        self.call(self.producer.commit_transaction, SECONDS)
+        self.call(self.producer.commit_transaction, ATTEMPT_SECONDS)
 
     def abort(self):
-        self.call(self.producer.abort_transaction, SECONDS)
+        self.call(self.producer.abort_transaction, ATTEMPT_SECONDS)
 
     def close(self):
         self.group.close()
@@ -98,7 +101,7 @@ class PurePython:
         self.topic = name
         self.producer = KafkaProducer(
             bootstrap_servers=bootstrap, client_id=name, transactional_id=name, retry_backoff_ms=50,
-            reconnect_backoff_ms=50, reconnect_backoff_max_ms=100, max_block_ms=SECONDS * 1000)
+            reconnect_backoff_ms=50, reconnect_backoff_max_ms=100, max_block_ms=ATTEMPT_SECONDS * 1000)
 
     @staticmethod
     def call(step, *arguments, **options):
@@ -129,7 +132,7 @@ class PurePython:
         self.call(self.producer.abort_transaction)
 
     def close(self):
-        self.producer.close(1)
+        self.producer.close(briefly(1))
 
 
 class Async:
@@ -148,7 +151,7 @@ class Async:
 
     def run(self, step):
         try:
-            return asyncio.run_coroutine_threadsafe(asyncio.wait_for(step, SECONDS), self.loop).result()
+            return asyncio.run_coroutine_threadsafe(asyncio.wait_for(step, ATTEMPT_SECONDS), self.loop).result()
         except Exception as failure:
             if "Fenced" in type(failure).__name__ or "fatal" in str(failure):
                 raise Useless(repr(failure)) from failure
@@ -199,12 +202,10 @@ class Application:
         self.is_first = False
 
     def finish(self, step):
-        for _ in range(20):
-            try:
-                return step()
-            except Again:
-                time.sleep(0.05)
-        raise AssertionError(f"{self.name}: no end of retries")
+        def finished():
+            with contextlib.suppress(Again):
+                return [step()]
+        return until(finished, f"{self.name} needs no more retries")[0]
 
     def commit(self, value, offset):
         for _ in range(20):
@@ -228,7 +229,7 @@ class Application:
             self.begin()
             self.client.send(value)
             if loss.api in (PRODUCE, ADD_PARTITIONS):
-                loss.happened.wait(SECONDS)
+                loss.happened.wait(PATIENCE)
             else:
                 self.client.send_offset(offset)
         except (Abortable, Again):
@@ -250,24 +251,21 @@ def lossy():
 
 
 def read(bootstrap, topic):
-    """All committed records, up to the end; none where a transaction is left open."""
+    """All committed records, up to the end, and the offset of the group."""
     reader = Consumer({
         "bootstrap.servers": bootstrap, "group.id": topic, "auto.offset.reset": "earliest",
         "isolation.level": "read_committed", "enable.partition.eof": True, "enable.auto.commit": False})
     try:
-        _, end = reader.get_watermark_offsets(TopicPartition(topic, 0), SECONDS)
-        deadline = time.monotonic() + SECONDS
-        while True:
+        _, end = reader.get_watermark_offsets(TopicPartition(topic, 0), PATIENCE)
+
+        def whole():
             reader.assign([TopicPartition(topic, 0, 0)])
             values = []
-            while (message := reader.poll(SECONDS)) is not None and not message.error():
+            while (message := reader.poll(PATIENCE)) is not None and not message.error():
                 values.append(message.value())
-            position = reader.position([TopicPartition(topic, 0)])[0].offset
-            if position >= end:
-                return values, reader.committed([TopicPartition(topic, 0)], SECONDS)[0].offset
-            if time.monotonic() > deadline:
-                return f"a transaction is left open at {position} of {end}", None
-            time.sleep(0.1)
+            if reader.position([TopicPartition(topic, 0)])[0].offset >= end:
+                return values, reader.committed([TopicPartition(topic, 0)], PATIENCE)[0].offset
+        return until(whole, f"no transaction is left open in {topic}, which ends at {end}")
     finally:
         reader.close()
 
@@ -333,7 +331,7 @@ def run(case, proxy):
 def heal_after(proxy, name, loss):
     """Lets the client through again half a second after the loss, when it has noticed."""
     def heal():
-        loss.happened.wait(SECONDS)
+        loss.happened.wait(PATIENCE)
         time.sleep(0.5)
         proxy.heal(name)
     thread = threading.Thread(target=heal, daemon=True)
@@ -346,7 +344,7 @@ def test_no_lost_request_or_answer_changes_what_was_committed(lossy, kind):
     node, proxy = lossy
     admin = AdminClient({"bootstrap.servers": f"127.0.0.1:{proxy.port}"})
     for future in admin.create_topics([NewTopic(case.name, 1, 1) for case in cases(kind)]).values():
-        future.result(SECONDS)
+        future.result(PATIENCE)
     with ThreadPoolExecutor(16) as pool:
         wrong = [one for one in pool.map(lambda case: run(case, proxy), cases(kind)) if one]
     assert not wrong, "\n".join(wrong)

@@ -17,6 +17,7 @@ import requests
 from cluster import Cluster
 from confluent_kafka import Consumer, Producer, TopicPartition
 from portal import Account, Portal
+from waiting import PATIENCE, briefly, turns_for, turns_until, until
 
 SECONDS = float(os.environ.get("METERING_SECONDS", "12"))
 INTERVAL_SECONDS = 0.5
@@ -39,7 +40,7 @@ def write(config, topic, count, **settings):
     producer = Producer({**config, **settings})
     for number in range(count):
         producer.produce(topic, f"record {number} ".encode() * 10, partition=number % 2)
-    assert producer.flush(30) == 0
+    assert producer.flush(PATIENCE) == 0
 
 
 def stored(data, topic):
@@ -62,7 +63,7 @@ def stored(data, topic):
 def usage(account, tenant, fields, application=None):
     """The sums of some fields; None while the portal cannot tell."""
     try:
-        answer = account.get(f"tenants/{tenant}/usage", params={"from": "2020-01-01"}, timeout=20)
+        answer = account.get(f"tenants/{tenant}/usage", params={"from": "2020-01-01"}, timeout=PATIENCE)
     except requests.RequestException:
         return None
     if answer.status_code == 503:
@@ -71,11 +72,10 @@ def usage(account, tenant, fields, application=None):
     return {field: sum(item[field] for item in items) for field in fields}
 
 
-def awaits(account, tenant, expected, application=None, seconds=60):
-    deadline = time.monotonic() + seconds
-    while (found := usage(account, tenant, expected, application)) != expected and time.monotonic() < deadline:
-        time.sleep(0.1)
-    assert found == expected
+def awaits(account, tenant, expected, application=None):
+    def found():
+        return usage(account, tenant, expected, application)
+    until(lambda: found() == expected, f"the usage is {expected}", found)
 
 
 @pytest.fixture
@@ -95,7 +95,7 @@ def test_writes_and_reads_are_counted_for_their_application_and_survive_the_inde
     producer.init_transactions()
     consumer = Consumer({**shop, "group.id": "sales.daily", "enable.auto.commit": False})
     consumer.assign([TopicPartition("sales.orders", partition, 0) for partition in (0, 1)])
-    assert len(consumer.consume(1_010, 30)) == 1_010
+    assert len(consumer.consume(1_010, PATIENCE)) == 1_010
     consumer.close()
     # The portal is not a consumer.
     assert ann.get("topics/sales.orders/records").json()["items"]
@@ -158,17 +158,20 @@ class Traffic:
                 producer.produce(self.topic, os.urandom(random.randrange(200)), partition=self.sent % self.partitions)
                 self.sent += 1
             producer.poll(0)
-        producer.flush(120)
+        producer.flush(PATIENCE)
 
     def consume(self):
         consumer = Consumer({
             **self.config, "group.id": "sales.daily", "enable.auto.commit": False, "log_level": 0,
             "reconnect.backoff.max.ms": 300})
         consumer.assign([TopicPartition(self.topic, partition, 0) for partition in range(self.partitions)])
-        quiet_since = time.monotonic()
-        while self.threads[0].is_alive() or self.received < self.sent and time.monotonic() < quiet_since + 60:
-            if records := [record for record in consumer.consume(1_000, 0.1) if not record.error()]:
-                self.received, quiet_since = self.received + len(records), time.monotonic()
+
+        def receive():
+            self.received += sum(not record.error() for record in consumer.consume(1_000, briefly(0.1)))
+        while self.threads[0].is_alive():
+            receive()
+        for _ in turns_until(lambda: self.received >= self.sent, facts=lambda: (self.received, self.sent)):
+            receive()
         consumer.close()
 
     def end(self):
@@ -187,9 +190,9 @@ def test_usage_is_what_the_log_holds_while_brokers_and_portals_are_killed():
         other.session.headers.update(ann.session.headers)
         add_topic(ann, partitions=6)
         traffic = Traffic(cluster.client, "sales.orders", 6)
-        deadline, kills = time.monotonic() + SECONDS, 0
-        while time.monotonic() < deadline:
-            time.sleep(chance.uniform(0.5, 1.5))
+        kills = 0
+        for _ in turns_for(SECONDS):
+            time.sleep(briefly(chance.uniform(0.5, 1.5)))
             victims = [("broker", kills % 3 + 1), ("portal", chance.randint(1, 2))]
             for role, number in victims:
                 cluster.kill(role, number)

@@ -10,6 +10,7 @@ import pytest
 
 from node import BINARIES
 from test_clients import create
+from waiting import PATIENCE, briefly, turns_until, until
 
 EXAMPLE = BINARIES / "orders-example"
 
@@ -20,8 +21,8 @@ def orders(bootstrap, *arguments):
         stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
 
 
-def finished(process, seconds=60):
-    output, errors = process.communicate(timeout=seconds)
+def finished(process):
+    output, errors = process.communicate(timeout=PATIENCE)
     assert process.returncode == 0, errors
     wrote, read, customers, cents = map(int, re.findall(r"\d+", output))
     return wrote, read, customers, cents
@@ -38,9 +39,8 @@ def stored(bootstrap, topic):
         "enable.partition.eof": True})
     consumer.subscribe([topic])
     found, ends, partitions = {}, set(), len(consumer.list_topics(topic).topics[topic].partitions)
-    deadline = time.monotonic() + 60
-    while len(ends) < partitions and time.monotonic() < deadline:
-        message = consumer.poll(1)
+    for _ in turns_until(lambda: len(ends) == partitions, facts=lambda: ends):
+        message = consumer.poll(briefly(1))
         if message is None:
             continue
         if message.error():
@@ -48,7 +48,6 @@ def stored(bootstrap, topic):
             continue
         found.setdefault(message.key().decode(), []).append(message.value().decode())
     consumer.close()
-    assert len(ends) == partitions
     return found
 
 
@@ -81,13 +80,12 @@ def test_two_members_of_different_libraries_share_a_group(node, topic):
         "partition.assignment.strategy": "range", "enable.auto.commit": False})
     other.subscribe([topic])
     seen = 0
-    while len(other.assignment()) < 6:
-        other.poll(0.1)
+    for _ in turns_until(lambda: len(other.assignment()) == 6):
+        other.poll(briefly(0.1))
     native = orders(node.cluster, "--topic", topic, "--group", f"{topic}-g", "--count", "6000", "--read", "1")
-    deadline = time.monotonic() + 60
     shared = False
-    while native.poll() is None and time.monotonic() < deadline:
-        message = other.poll(0.05)
+    for _ in turns_until(lambda: native.poll() is not None):
+        message = other.poll(briefly(0.05))
         seen += message is not None and not message.error()
         shared = shared or len(other.assignment()) == 3
     assert finished(native)[0] == 6000
@@ -101,7 +99,7 @@ def test_a_large_topic_comes_through_the_credit_of_a_session(node, topic):
     for number in range(60_000):
         producer.produce(topic, b"x" * 1000, key=f"customer-{number % 100}")
         producer.poll(0)
-    assert producer.flush(60) == 0
+    assert producer.flush(PATIENCE) == 0
     read = finished(orders(node.cluster, "--topic", topic, "--group", f"{topic}-g", "--count", "0", "--read", "60000"))
     assert read == (0, 60_000, 100, 0)
 
@@ -116,7 +114,7 @@ def test_no_order_is_lost_or_doubled_while_leaders_are_killed(own_cluster):
     cluster.kill("broker", victim)
     time.sleep(3)
     cluster.begin("broker", victim)
-    wrote, read, customers, _ = finished(writing, 120)
+    wrote, read, customers, _ = finished(writing)
     assert (wrote, read, customers) == (8000, 8000, 100)
     assert stored(cluster.bootstrap, "orders") == expected(8000)
 
@@ -128,10 +126,9 @@ def committed_values(bootstrap, topic):
         "enable.partition.eof": True, "isolation.level": "read_committed", "enable.auto.commit": False})
     partitions = len(consumer.list_topics(topic).topics[topic].partitions)
     consumer.assign([confluent_kafka.TopicPartition(topic, partition, 0) for partition in range(partitions)])
-    found, ends, deadline = [], set(), time.monotonic() + 60
-    while len(ends) < partitions:
-        assert time.monotonic() < deadline, f"{len(found)} records and no end after 60 s"
-        message = consumer.poll(1)
+    found, ends = [], set()
+    for _ in turns_until(lambda: len(ends) >= partitions, facts=lambda: f"{len(found)} records"):
+        message = consumer.poll(briefly(1))
         if message is None:
             continue
         if message.error():
@@ -162,11 +159,11 @@ def test_each_order_has_one_invoice_though_everything_is_killed(own_cluster):
     cluster.kill("broker", victim)
     time.sleep(3)
     cluster.begin("broker", victim)
-    assert finished(writing, 120)[:2] == (6000, 0)
+    assert finished(writing)[:2] == (6000, 0)
     expected = sorted(f"invoice for {number},{number % 1000}" for number in range(6000))
-    cluster.until("all invoices are written", lambda: len(committed_values(cluster.bootstrap, "invoices")) >= 6000, 90)
+    until(lambda: len(committed_values(cluster.bootstrap, "invoices")) >= 6000, "all invoices are written")
     for process in (first, second):
-        _, errors = process.communicate(timeout=90)
+        _, errors = process.communicate(timeout=PATIENCE)
         assert process.returncode == 0, errors
     assert committed_values(cluster.bootstrap, "invoices") == expected
 
@@ -176,5 +173,5 @@ def test_each_order_has_one_invoice_though_everything_is_killed(own_cluster):
     (["--bootstrap", "", "--count", "1"], "bootstrap"),
 ])
 def test_what_cannot_work_is_said(arguments, says):
-    done = subprocess.run([EXAMPLE, *arguments], capture_output=True, text=True, timeout=60)
+    done = subprocess.run([EXAMPLE, *arguments], capture_output=True, text=True, timeout=PATIENCE)
     assert done.returncode != 0 and says in done.stderr

@@ -9,7 +9,8 @@ from confluent_kafka import KafkaError, KafkaException, TopicCollection
 from confluent_kafka.admin import AdminClient, NewTopic
 from node import Node
 from portal import Pages, Portal
-from tenant_clients import Team, answered, until, values
+from tenant_clients import Team, answered, values
+from waiting import PATIENCE, until
 
 
 @pytest.fixture(scope="module")
@@ -24,7 +25,7 @@ def kafka_error(application, call):
     client = AdminClient(application.config)
     (future,) = call(client).values()
     try:
-        future.result(20)
+        future.result(PATIENCE)
     except KafkaException as error:
         return error.args[0].code()
     return None
@@ -145,7 +146,7 @@ def test_lost_rules_come_back_and_those_of_operators_stay(portal):
     shop.grant(daily, topic)
     portal.node.myelin("acl", "remove", "--user", daily.name, "--yes")
     portal.node.myelin("acl", "allow", "--user", daily.name, "--operation", "read", "--group", "legacy")
-    assert f"allow read on topic {topic}" in portal.node.says(f"repaired the access rules of '{daily.name}'", 60)
+    assert f"allow read on topic {topic}" in portal.node.says(f"repaired the access rules of '{daily.name}'")
     assert sees(daily, topic)
     rules = tool(portal, reports.account, "tenant", "rules", reports.name, "--repair")["rules"]
     assert [rule["state"] for rule in rules] == ["extra"] + ["last-added"] * 4

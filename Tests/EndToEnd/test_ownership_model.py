@@ -9,7 +9,6 @@ Few names are in use, so that the same ones come back all the time.
 
 import os
 import random
-import time
 
 import cluster_wire
 import key_wire
@@ -18,10 +17,10 @@ import wire
 from ownership_model import Application, Grant, Model, Tenant, Topic
 from portal import Portal
 from tenant_clients import answered
+from waiting import until
 
 FIRST_SEED, LAST_SEED = map(int, os.environ.get("OWNERSHIP_SEEDS", "1..1").split(".."))
 STEP_COUNT = int(os.environ.get("OWNERSHIP_STEPS", "60"))
-SETTLE_SECONDS = int(os.environ.get("OWNERSHIP_SETTLE_SECONDS", "60"))
 TENANTS, TOPICS, APPLICATIONS = ["pay", "pay-eu", "shop"], ["orders", "notes"], ["app", "job"]
 
 
@@ -52,7 +51,7 @@ class Company:
 
     def __init__(self, portal, seed):
         self.portal, self.platform, self.random = portal, portal.administrator, random.Random(seed)
-        self.operator = cluster_wire.connect(portal.node.bootstrap, 30)
+        self.operator = cluster_wire.connect(portal.node.bootstrap)
         self.model, self.guest, self.ended_keys = Model(), portal.account(), []
 
     def pick(self, things):
@@ -278,10 +277,7 @@ class Company:
                     yield f"{application.name} has the wrong right to the {resource} {name}.new"
 
     def settle(self):
-        deadline = time.monotonic() + SETTLE_SECONDS
-        while differences := list(self.differences()):
-            assert time.monotonic() < deadline, "\n".join(differences)
-            time.sleep(0.25)
+        until(lambda: not list(self.differences()), "the cluster is like the model", lambda: "\n".join(self.differences()))
 
     def use(self):
         """Everybody tries everything, on connections that were open before the step."""

@@ -7,6 +7,7 @@ import threading
 import time
 
 from confluent_kafka import Producer
+from waiting import PATIENCE
 
 
 def epochs(node, topic):
@@ -26,7 +27,7 @@ def test_a_lone_node_keeps_its_leaders_while_the_disk_owes_it_something(own_node
             for partition in range(4):
                 producer.produce(
                     topic, b"x", partition=partition, on_delivery=lambda error, _: error and refusals.append(str(error)))
-            producer.flush(30)
+            producer.flush(PATIENCE)
 
     writer = threading.Thread(target=write)
     writer.start()

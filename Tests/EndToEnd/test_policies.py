@@ -10,6 +10,7 @@ from confluent_kafka.admin import (
     AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewPartitions, NewTopic, ResourceType)
 from test_released_data import RELEASES, unpack
 from test_rpc_access import as_admin, as_user, certificates, secure_node  # noqa: F401
+from waiting import PATIENCE
 
 POLICIES = """
 policies:
@@ -48,7 +49,7 @@ def refusal(futures):
     """The message of a refusal by policy; None where there was none."""
     for future in futures.values():
         try:
-            future.result(20)
+            future.result(PATIENCE)
         except KafkaException as error:
             assert error.args[0].code() == KafkaError.POLICY_VIOLATION, error
             return error.args[0].str()
@@ -72,7 +73,7 @@ def test_a_topic_is_created_as_the_policies_want(admin):
 
 
 def test_a_topic_is_changed_as_the_policies_want(admin):
-    admin.create_topics([NewTopic("payments.changes", 2, 1, config=OWNED)])["payments.changes"].result(20)
+    admin.create_topics([NewTopic("payments.changes", 2, 1, config=OWNED)])["payments.changes"].result(PATIENCE)
 
     def alter(name, value, operation=AlterConfigOpType.SET):
         entry = ConfigEntry(name, value, incremental_operation=operation)

@@ -9,7 +9,8 @@ import pytest
 from browser import Browser
 from portal import PASSWORD, Account, Portal
 from receivers import MailServer
-from tenant_clients import Team, answered, until, values
+from tenant_clients import Team, answered, values
+from waiting import until
 
 NEW_PASSWORD = "staple of the day"
 

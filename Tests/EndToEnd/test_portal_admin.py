@@ -10,8 +10,9 @@ import pytest
 import requests
 from confluent_kafka.admin import AdminClient, NewTopic
 from portal import PASSWORD, Account, Pages, Portal
-from tenant_clients import Team, answered, until, values
+from tenant_clients import Team, answered, values
 from visitor import Visitor
+from waiting import PATIENCE, until
 
 PAGES = ["admin", "admin/risks", "admin/teams", "admin/default-quota", "admin/policies", "admin/policies/new",
          "admin/access-rules", "admin/audit"]
@@ -165,8 +166,8 @@ def test_drift_is_listed_and_a_topic_that_a_client_makes_is_none(portal, browser
     # The name is outside the team's prefix, so the topic needs rules of its own.
     portal.node.myelin("topic", "create", "inventory", "--set", f"myelin.owner={team.name}")
     client = AdminClient(maker.config)
-    client.create_topics([NewTopic(f"{team.name}.made", 1)])[f"{team.name}.made"].result(30)
-    until(lambda: "inventory" in client.list_topics(timeout=30).topics)
+    client.create_topics([NewTopic(f"{team.name}.made", 1)])[f"{team.name}.made"].result(PATIENCE)
+    until(lambda: "inventory" in client.list_topics(timeout=PATIENCE).topics)
     topic = team.topic("levels")
     team.grant(guest, topic)
     portal.node.myelin("acl", "remove", "--user", guest.name, "--yes")
@@ -174,7 +175,7 @@ def test_drift_is_listed_and_a_topic_that_a_client_makes_is_none(portal, browser
     def repaired():
         return [one["application"] for one in items(portal.administrator, "access-drift") if "lastRepair" in one]
 
-    until(lambda: guest.name in repaired(), 60)
+    until(lambda: guest.name in repaired())
     assert maker.name not in repaired()
     browser.reload_until("admin/access-rules", f"allow read on topic {topic}")
     browser.examine("admin-access-rules")
@@ -238,7 +239,7 @@ def test_an_outage_shows_on_every_page_and_refuses_changes_with_its_cause(own_cl
     cluster.kill("broker", 3)
     until(lambda: health()["state"] == "degraded" and "1 of 3 brokers does not answer" in health()["summary"])
     cluster.kill("broker", 1)
-    until(lambda: health()["state"] == "down" and " cannot " in health()["summary"], 60)
+    until(lambda: health()["state"] == "down" and " cannot " in health()["summary"])
     assert "2 of 3 brokers do not answer" in "".join(notices())
     for page in ("", "topics", "topics/shop.orders", "teams/shop", "admin"):
         window.visit(page)
@@ -251,5 +252,5 @@ def test_an_outage_shows_on_every_page_and_refuses_changes_with_its_cause(own_cl
 
     for broker in (1, 3):
         cluster.begin("broker", broker, wait=False)
-    until(lambda: "brokers" not in health()["summary"] and "brokers" not in "".join(notices()), 90)
-    until(lambda: admin.post("tenants", {"name": "later"}).status_code in (201, 409), 60)
+    until(lambda: "brokers" not in health()["summary"] and "brokers" not in "".join(notices()))
+    until(lambda: admin.post("tenants", {"name": "later"}).status_code in (201, 409))

@@ -13,10 +13,11 @@ from pathlib import Path
 import pytest
 from confluent_kafka import Consumer, TopicPartition
 from portal import Portal
-from tenant_clients import Team, answered, until
+from tenant_clients import Team, answered
 from test_cli_usage import Tool
 from test_ledger import MONTH, shift_clock
 from visitor import Visitor
+from waiting import briefly, until
 
 # 10 cents for a MiB that is written and 20 for one that is read, so that the headers of batches are rounded away.
 PLAN = {"name": "basic", "rates": [
@@ -129,17 +130,14 @@ class Company:
     def shows(self, changes):
         """Waits until the figures are those by hand, but for `changes`. None stands for a figure that is gone."""
         expected = {name: value for name, value in (BY_HAND | changes).items() if value is not None}
-        try:
-            until(lambda: self.sheet() == expected, 90)
-        except AssertionError:
-            assert self.sheet() == expected
+        until(lambda: self.sheet() == expected, f"the sheet is {expected}", self.sheet)
 
 
 def read(application, topic, start, end):
     consumer = Consumer(application.config | {"group.id": f"{application.team.name}.main", "fetch.wait.max.ms": 50})
     try:
         consumer.assign([TopicPartition(topic, 0, start)])
-        until(lambda: any(record.offset() == end - 1 for record in consumer.consume(100, 0.05)))
+        until(lambda: any(record.offset() == end - 1 for record in consumer.consume(100, briefly(0.05))))
         consumer.commit(asynchronous=False)
     finally:
         consumer.close()

@@ -14,8 +14,9 @@ import pytest
 from mcp import Client
 from mcp.client.streamable_http import streamable_http_client
 from portal import Portal
-from tenant_clients import Team, answered, until
+from tenant_clients import Team, answered
 from visitor import Visitor
+from waiting import PATIENCE, until
 
 MONTH = f"{datetime.now(UTC):%Y-%m}"
 LATEST = "2026-07-28"
@@ -68,7 +69,7 @@ def with_client(account, use, mode="auto"):
     async def run():
         headers = {"authorization": account.session.headers["authorization"]}
         async with (
-            httpx2.AsyncClient(headers=headers, trust_env=False, timeout=60) as http,
+            httpx2.AsyncClient(headers=headers, trust_env=False, timeout=PATIENCE) as http,
             Client(streamable_http_client(account.mcp_url, http_client=http), mode=mode) as client,
         ):
             return await use(client)

@@ -15,6 +15,7 @@ from confluent_kafka import KafkaException
 from confluent_kafka.admin import AdminClient
 from openapi_spec_validator import validate
 from portal import PASSWORD, Account, Portal
+from waiting import PATIENCE, briefly, until
 
 numbers = itertools.count()
 
@@ -61,7 +62,7 @@ def problem(answer, status):
 def logs_in(config):
     settings = {name: value for name, value in config.items() if name != "ssl.ca.pem"}
     try:
-        return AdminClient(settings | {"log_level": 0}).list_topics(timeout=3).topics.keys() | {True}
+        return AdminClient(settings | {"log_level": 0}).list_topics(timeout=briefly(3)).topics.keys() | {True}
     except KafkaException:
         return set()
 
@@ -142,7 +143,7 @@ class World:
         """Setting its offsets makes a group. The first one of a cluster has to wait for its coordinator."""
         group, topic = f"{self.tenant}.g{next(numbers)}", self._topic(self.admin, self.tenant)
         reset = "group", "reset-offsets", group, "--topic", topic, "--to", "earliest", "--yes"
-        assert eventually(lambda: self.portal.node.myelin(*reset, check=False).returncode == 0, 30)
+        until(lambda: self.portal.node.myelin(*reset, check=False).returncode == 0)
         return group
 
     def _request(self, path, actor):
@@ -342,7 +343,7 @@ def test_every_change_and_refusal_is_in_the_audit_log_with_its_person(portal, wa
     done = {(entry["actor"]["user"]["name"], entry["activity_name"]) for entry in portal.audit("--outcome", "done")}
     assert len(changes) > 50 and not changes - done
     # Brokers write refusals shortly after the answer, and leave the names out when there are this many.
-    assert eventually(lambda: refusals <= {entry["activity_name"] for entry in portal.audit("--outcome", "denied")}, 30)
+    until(lambda: refusals <= {entry["activity_name"] for entry in portal.audit("--outcome", "denied")})
 
 
 def reference_to_wrong_login(operation, answer):
@@ -385,7 +386,7 @@ def test_nothing_is_answered_that_the_document_does_not_say(own_portal, tmp_path
          "--exclude-checks", "positive_data_acceptance",
          # Addresses that it thinks of would be sent messages.
          "--exclude-path-regex", "webhooks$"],
-        capture_output=True, text=True, cwd=tmp_path, timeout=280)
+        capture_output=True, text=True, cwd=tmp_path, timeout=PATIENCE)
     assert result.returncode == 0, result.stdout[-12_000:] + result.stderr[-2_000:]
 
 
@@ -460,7 +461,7 @@ def test_problems_of_http_are_problem_details(portal):
     account = portal.administrator
     url = f"{account.url}/tenants"
     problem(account.get("nothing"), 404)
-    problem(requests.get(f"{portal.address}/api/nothing", timeout=10), 404)
+    problem(requests.get(f"{portal.address}/api/nothing", timeout=PATIENCE), 404)
     not_allowed = account.call("DELETE", "tenants")
     problem(not_allowed, 405)
     assert not_allowed.headers["allow"] == "POST, GET"
@@ -547,9 +548,9 @@ def test_a_team_helps_itself_and_others(portal):
     assert waiting[0]["expires"] == "2099-12-31T23:59:59Z" and waiting[0]["application"] == application["name"]
     problem(reader.post(f"{request}/approve"), 403)
     assert owner.post(f"{request}/approve").json()["state"] == "approved"
-    assert eventually(lambda: topic in logs_in(application["clientConfig"]))
+    until(lambda: topic in logs_in(application["clientConfig"]))
     assert owner.post(f"{request}/revoke", {"reason": "Done"}).json()["state"] == "revoked"
-    assert eventually(lambda: topic not in logs_in(application["clientConfig"]))
+    until(lambda: topic not in logs_in(application["clientConfig"]))
 
 
 def test_a_topic_outside_the_guardrails_is_asked_for(portal):
@@ -568,15 +569,6 @@ def test_a_topic_outside_the_guardrails_is_asked_for(portal):
     assert portal.administrator.post(f"{request}/approve").json()["state"] == "approved"
     assert account.get(f"topics/{tenant}.clicks").json()["live"]["partitions"] == 5
     assert account.post(f"tenants/{tenant}/topics", wish, **key).json() == asked[0].json()
-
-
-def eventually(holds, seconds=30):
-    deadline = time.monotonic() + seconds
-    while not holds():
-        if time.monotonic() > deadline:
-            return False
-        time.sleep(0.05)
-    return True
 
 
 def test_lists_come_in_parts(portal):
@@ -636,7 +628,7 @@ def test_no_secret_and_no_line_of_a_user_is_in_the_log(portal):
 
 def test_browsers_are_told_to_be_careful(portal):
     for path in ("/api/v1/openapi.json", "/api/v1/nothing", "/api/v1/tenants", "/"):
-        headers = requests.get(portal.address + path, timeout=10).headers
+        headers = requests.get(portal.address + path, timeout=PATIENCE).headers
         assert "frame-ancestors 'none'" in headers["content-security-policy"]
         assert "unsafe-inline" not in headers["content-security-policy"]
         assert headers["x-content-type-options"] == "nosniff" and headers["referrer-policy"] == "same-origin"
@@ -646,7 +638,7 @@ def test_the_manual_of_the_api_runs_as_it_stands(portal, tmp_path):
     manual = (Path(__file__).parents[2] / "docs/portal/api.md").read_text()
     script = manual.partition("```bash\n")[2].partition("```")[0]
     result = subprocess.run(
-        ["bash", "-eu", "-c", script], capture_output=True, text=True, cwd=tmp_path, timeout=60,
+        ["bash", "-eu", "-c", script], capture_output=True, text=True, cwd=tmp_path, timeout=PATIENCE,
         env={"PATH": "/usr/bin:/bin", "PORTAL": portal.address, "EMAIL": f"new{next(numbers)}@example.com",
              "PASSWORD": PASSWORD, "TEAM": f"team{next(numbers)}"})
     assert result.returncode == 0, result.stderr

@@ -7,7 +7,8 @@ from contextlib import closing
 import pytest
 from browser import NARROW, WIDE, Browser
 from portal import PASSWORD, Account, Pages, Portal
-from tenant_clients import Team, answered, until
+from tenant_clients import Team, answered
+from waiting import until
 
 
 def product(team, name, *fields, **more):

@@ -17,8 +17,9 @@ import pytest
 import yaml
 from node import BINARIES, ROOT, clean_environment
 from portal import Account, Portal
-from tenant_clients import Team, answered, until
+from tenant_clients import Team, answered
 from visitor import Visitor
+from waiting import PATIENCE, until
 
 ODCS_SCHEMA = Path(open_data_contract_standard.__file__).with_name("schema.json")
 EXAMPLE = re.search(r"```yaml\n(.*?)```", (ROOT / "docs/portal/contracts.md").read_text(), re.S)[1]
@@ -115,7 +116,7 @@ def by_name(items, key="name"):
 
 def myelin(account, *arguments, status=0, input=""):
     token = account.session.headers["authorization"].split()[1]
-    run = subprocess.run([BINARIES / "myelin", *arguments], input=input, capture_output=True, text=True, timeout=60,
+    run = subprocess.run([BINARIES / "myelin", *arguments], input=input, capture_output=True, text=True, timeout=PATIENCE,
                          env=clean_environment({"MYELIN_PORTAL": account.address, "MYELIN_TOKEN": token}))
     assert run.returncode == status, run.stdout + run.stderr
     return run.stdout + run.stderr
@@ -137,7 +138,7 @@ def check_standards(account, product, folder):
         # With a schema on disk and no references to follow, it calls no host.
         lint = subprocess.run(
             [Path(program).resolve(), "lint", "contract.yaml", "--json-schema", ODCS_SCHEMA, "--no-inline-references"],
-            cwd=folder, env={"HOME": str(folder), "DO_NOT_TRACK": "1"}, capture_output=True, text=True, timeout=120)
+            cwd=folder, env={"HOME": str(folder), "DO_NOT_TRACK": "1"}, capture_output=True, text=True, timeout=PATIENCE)
         assert lint.returncode == 0, lint.stdout + lint.stderr
     return odcs, asyncapi
 

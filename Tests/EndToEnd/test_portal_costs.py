@@ -11,8 +11,9 @@ from pathlib import Path
 import pytest
 from confluent_kafka import TopicPartition
 from portal import Portal
-from tenant_clients import Team, answered, until, values
+from tenant_clients import Team, answered, values
 from visitor import Visitor
+from waiting import until
 
 MONTH = f"{datetime.now(UTC):%Y-%m}"
 MARKUP = "</text><b>\"&"

@@ -6,8 +6,9 @@ import json
 
 import pytest
 from portal_regions import OVERSEAS, LinkedPortal, notices, reader_overseas, until_copied
-from tenant_clients import Team, answered, until
+from tenant_clients import Team, answered
 from visitor import Visitor
+from waiting import until
 
 BY_KEY = {"myelin.erasure.subject": "key"}
 
@@ -43,11 +44,11 @@ def test_an_order_reaches_the_copy_tells_the_readers_and_keeps_no_key(portal):
         order, again = (answered(shop.account.post("erasures", wish, headers={"Idempotency-Key": "one"}), 202) for _ in range(2))
         assert (again["id"], order["subjectCount"]) == (order["id"], 10_000)
         path = f"erasures/{order['id']}"
-        until(lambda: shop.get(path)["stage"] == "awaitingMirrors", 60)
+        until(lambda: shop.get(path)["stage"] == "awaitingMirrors")
         assert "home" in answered(shop.account.get(f"{path}/certificate"), 409)["detail"]
     finally:
         portal.overseas.myelin("link", "resume", "home")
-    until(lambda: shop.get(path)["stage"] == "certified", 60)
+    until(lambda: shop.get(path)["stage"] == "certified")
     assert keys_of(shop, orders) == keys_of(shop, orders, environment="overseas") == ["bob"]
     certificate = shop.account.get(f"{path}/certificate", params={"format": "text"}).content
     assert hashlib.sha256(certificate).hexdigest() == shop.get(path)["certificateHash"]
@@ -106,7 +107,7 @@ def test_pages_name_the_subject_order_an_erasure_and_offer_its_certificate(porta
         browser.call("DOM.setFileInputFiles", files=[str(tmp_path / "people.txt")], objectId=chooser)
         until(lambda: browser.run("document.querySelector('#subjects').value") == "ann\ncy\n")
         browser.click("=Erase their records")
-        browser.wait_for("main", "Download the certificate", 60)
+        browser.wait_for("main", "Download the certificate")
         browser.screenshots("erasure-certified")
         link = "[...document.links].find(one => one.innerText.startsWith('Download')).href"
         (order,) = shop.get("erasures")["items"]

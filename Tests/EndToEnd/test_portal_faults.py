@@ -19,6 +19,7 @@ from cluster import Cluster
 from confluent_kafka.admin import AdminClient
 from node import Node, free_ports
 from portal import PASSWORD, Account
+from waiting import PATIENCE, briefly, until
 
 ROUNDS = int(os.environ.get("PORTAL_ROUNDS", "3"))
 numbers = itertools.count()
@@ -46,21 +47,21 @@ class Person:
         for portal in self.portals:
             portal.session.headers["authorization"] = f"Bearer {token}"
 
-    def persist(self, path, body=None, seconds=60):
+    def persist(self, path, body=None):
         """The answer once something is done; what was begun and not answered is not begun anew."""
         key = {"idempotency-key": f"{self.email} {next(numbers)}"}
-        deadline, told = time.monotonic() + seconds, []
-        for portal in itertools.cycle(self.portals):
+        portals, told = itertools.cycle(self.portals), []
+
+        def attempt():
             try:
-                answer = portal.post(path, body, headers=key, timeout=20)
+                answer = next(portals).post(path, body, headers=key, timeout=briefly(20))
                 if answer.ok:
-                    return answer.json()
+                    return answer
                 assert answer.status_code >= 500, f"{path}: {answer.text} after {told}"
                 told.append(answer.text)
             except requests.RequestException as error:
                 told.append(type(error).__name__)
-            assert time.monotonic() < deadline, f"{path}: {told}"
-            time.sleep(0.05)
+        return until(attempt, path, lambda: told).json()
 
     def get(self, path):
         return self.portals[0].get(path).json()
@@ -113,12 +114,12 @@ def test_each_thing_is_done_once_while_nodes_die(cluster, role):
     assert [item["name"] for item in bob.get(f"tenants/{reports}/applications")["items"]] == [daily["name"]]
     for _, config, name in grants[-2:]:
         client, count = AdminClient(config), 2 if name == topic["name"] else 0
-        cluster.until(f"{name} has {count} partitions for the application", lambda: partitions(client, name) == count)
+        until(lambda: partitions(client, name) == count, f"{name} has {count} partitions for the application")
 
 
 def partitions(client, topic):
     """As many as an application may see."""
-    found = client.list_topics(timeout=20).topics.get(topic)
+    found = client.list_topics(timeout=PATIENCE).topics.get(topic)
     return len(found.partitions) if found else 0
 
 
@@ -180,8 +181,8 @@ def test_applications_log_in_where_nobody_else_has_to(own_cluster):
     config = ann.post("tenants/sales/applications", {"name": "shop"}).json()["clientConfig"]
     assert ann.post("tenants/sales/topics", {"name": "orders"}).status_code == 201
     cluster.create("others", replicas=1)
-    assert AdminClient(config).list_topics(timeout=20).topics.keys() == {"sales.orders"}
-    assert {"others", "sales.orders"} <= AdminClient(cluster.client).list_topics(timeout=20).topics.keys()
+    assert AdminClient(config).list_topics(timeout=PATIENCE).topics.keys() == {"sales.orders"}
+    assert {"others", "sales.orders"} <= AdminClient(cluster.client).list_topics(timeout=PATIENCE).topics.keys()
 
 
 # One process for all
@@ -207,7 +208,7 @@ def test_two_nodes_of_one_machine_start_without_a_word_about_portals():
         addresses = {portal_of(node.start()) for node in nodes}
         assert len(addresses) == 2
         for address in addresses:
-            assert requests.get(f"{address}/api/v1/openapi.json", timeout=10).ok
+            assert requests.get(f"{address}/api/v1/openapi.json", timeout=PATIENCE).ok
         # A port that somebody asked for is not replaced.
         taken = str(nodes[0].admin_port)
         with pytest.raises(AssertionError, match="exit 2 before ready(.|\n)*in use by another process"):
@@ -236,10 +237,10 @@ def test_applications_find_a_node_after_a_restart(own_node):
     config = ann.post("tenants/sales/applications", {"name": "shop"}).json()["clientConfig"]
     assert config["bootstrap.servers"] != node.bootstrap
     node.restart(kill=True)
-    assert AdminClient(config).list_topics(timeout=20)
+    assert AdminClient(config).list_topics(timeout=PATIENCE)
     # Programs of the machine need no login, as ever; nor do they see anything of the portal's.
     assert json.loads(node.myelin("user", "list", "--output", "json").stdout)["users"][0]["name"] == "sales.shop"
-    assert AdminClient({"bootstrap.servers": node.bootstrap}).list_topics(timeout=20)
+    assert AdminClient({"bootstrap.servers": node.bootstrap}).list_topics(timeout=PATIENCE)
 
 
 @pytest.mark.parametrize("listeners", [
@@ -257,5 +258,5 @@ def test_listeners_of_a_node_stay_as_they_were_set(own_node, listeners):
     config = ann.post("tenants/sales/applications", {"name": "shop"}).json()["clientConfig"]
     port = int(config["bootstrap.servers"].rpartition(":")[2])
     assert port == ports[1] if "USERS" in settings["listeners"] else port not in ports
-    assert AdminClient(config).list_topics(timeout=20)
-    assert AdminClient({"bootstrap.servers": f"127.0.0.1:{ports[0]}"}).list_topics(timeout=20)
+    assert AdminClient(config).list_topics(timeout=PATIENCE)
+    assert AdminClient({"bootstrap.servers": f"127.0.0.1:{ports[0]}"}).list_topics(timeout=PATIENCE)

@@ -14,7 +14,8 @@ import pytest
 import requests
 from browser import LOOKS, WIDE, Browser
 from portal import PASSWORD, Pages, Portal
-from tenant_clients import Team, answered, until
+from tenant_clients import Team, answered
+from waiting import until
 
 TEMPLATES = Path(__file__).parents[2] / "Modules/PortalWeb"
 # The pages say record, application, team, consumer group, partition and webhook. Kafka's settings keep their names, and

@@ -8,8 +8,9 @@ import pytest
 from confluent_kafka import AcknowledgeType, Consumer, KafkaError, KafkaException, ShareConsumer
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, ConfigSource
 from portal import Portal
-from tenant_clients import Team, answered, until
+from tenant_clients import Team, answered
 from visitor import Visitor
+from waiting import PATIENCE, briefly, until
 
 DEAD_LETTERS, ENABLE = "errors.deadletterqueue.topic.name", "errors.deadletterqueue.group.enable"
 
@@ -20,7 +21,7 @@ def configure(application, group, settings):
     admin = AdminClient(application.config)
     (future,) = admin.incremental_alter_configs([ConfigResource("group", group, incremental_configs=entries)]).values()
     try:
-        return future.result(30)
+        return future.result(PATIENCE)
     except KafkaException as error:
         return error.args[0].code()
 
@@ -51,12 +52,12 @@ class Queue:
         verdicts, seen = {1: AcknowledgeType.REJECT, 3: AcknowledgeType.RELEASE}, set()
 
         def work():
-            for message in consumer.poll(0.2):
+            for message in consumer.poll(briefly(0.2)):
                 consumer.acknowledge(message, verdicts.get(message.offset(), AcknowledgeType.ACCEPT))
                 seen.add(message.offset())
             return len(seen) == 10
 
-        until(work, 60)
+        until(work)
         assert not any(consumer.commit_sync(30).values())
         consumer.close()
         until(lambda: lag(portal, self.group) == (3, 1, 1))
@@ -95,7 +96,7 @@ def test_a_key_configures_its_own_groups_within_the_bounds(portal):
     assert configure(application, group, {DEAD_LETTERS: foreign}) == KafkaError.TOPIC_AUTHORIZATION_FAILED
     admin = AdminClient(application.config)
     (described,) = admin.describe_configs([ConfigResource("group", group)]).values()
-    own = {name: entry.value for name, entry in described.result(30).items()
+    own = {name: entry.value for name, entry in described.result(PATIENCE).items()
            if entry.source == ConfigSource.GROUP_CONFIG.value}
     assert own == {lock: "20000"}
     until(lambda: f"{lock}=20000" in json.dumps(portal.audit()))
@@ -133,17 +134,17 @@ def test_the_api_has_a_share_group_with_its_dead_letters_lineage_and_completenes
     assert seen["partitions"] == [{"topic": queue.topic, "partition": 0, "committed": 3, "end": 10, "lag": 1, "inFlight": 1}]
     (letter,) = queue.team.get(f"topics/{queue.dead}/dead-letters")["items"]
     assert "a member rejected the record" in json.dumps(letter)
-    until(lambda: [one["groups"] for one in queue.team.get(f"topics/{queue.topic}/lineage")["consumers"]] == [[queue.group]], 120)
+    until(lambda: [one["groups"] for one in queue.team.get(f"topics/{queue.topic}/lineage")["consumers"]] == [[queue.group]])
 
     def writers():
         return [(one["application"], one["records"]) for one in queue.team.get(f"topics/{queue.dead}/lineage")["producers"]]
 
-    until(lambda: writers() == [(queue.worker.name, 1)], 120)
+    until(lambda: writers() == [(queue.worker.name, 1)])
 
     def fates():
         return [(one["group"], one["read"], one["missed"]) for one in queue.team.get(f"topics/{queue.topic}/completeness")["groups"]]
 
-    until(lambda: fates() == [(queue.group, 3, 0)], 120)
+    until(lambda: fates() == [(queue.group, 3, 0)])
 
 
 def test_the_pages_show_a_share_group(queue, browser):
@@ -177,7 +178,7 @@ def test_a_revoked_right_is_named_as_the_cause(portal):
     until(lambda: configure(worker, group, {DEAD_LETTERS: dead}) is None)
 
     def has_member():
-        assert not consumer.poll(0.05)
+        assert not consumer.poll(briefly(0.05))
         return team.account.get(f"groups/{group}").json().get("members")
 
     def findings():
@@ -186,7 +187,7 @@ def test_a_revoked_right_is_named_as_the_cause(portal):
 
     with ShareConsumer(worker.config | {"group.id": group}) as consumer:
         consumer.subscribe([topic])
-        until(has_member, 60)
+        until(has_member)
         assert findings() == [] and team.get(f"groups/{group}")["cause"] != "blocked"
         reasons = []
         for request, reason in [
@@ -206,13 +207,13 @@ def test_a_group_on_its_way_to_the_consumer_protocol(portal, browser):
     members = []
 
     def is_settled():
-        counts = {member.poll(0.05) or len(member.assignment()) for member in members}
+        counts = {member.poll(briefly(0.05)) or len(member.assignment()) for member in members}
         return counts == {2 // len(members)} and tool(portal, "group", "describe", group)["groups"][0]["state"] == "Stable"
 
     def join(settings):
         members.append(Consumer(application.config | {"group.id": group} | settings))
         members[-1].subscribe([topic])
-        until(is_settled, 60)
+        until(is_settled)
 
     try:
         join({"client.id": "old", "heartbeat.interval.ms": 100})

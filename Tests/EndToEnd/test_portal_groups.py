@@ -11,8 +11,9 @@ from urllib.parse import quote
 import pytest
 from confluent_kafka import Consumer, TopicPartition
 from portal import Portal
-from tenant_clients import Team, answered, until, values
+from tenant_clients import Team, answered, values
 from visitor import Visitor
+from waiting import PATIENCE, briefly, until
 
 HOUR = 3_600_000
 ADDRESS = "ann@secret.example"
@@ -29,7 +30,7 @@ def commit(application, group, offsets):
     name = f"{application.team.name}.{group}"
     consumer = Consumer(application.config | {"group.id": name})
     # This waits for the coordinator of a cluster's first group, which a commit does only briefly.
-    consumer.committed([TopicPartition(topic, 0) for topic in offsets], timeout=30)
+    consumer.committed([TopicPartition(topic, 0) for topic in offsets], timeout=PATIENCE)
     consumer.commit(offsets=[TopicPartition(topic, 0, offset) for topic, offset in offsets.items()], asynchronous=False)
     consumer.close()
     return name
@@ -152,7 +153,7 @@ def test_a_reset_is_tried_first_and_waits_for_the_members_to_stop(company):
 
     consumer = company.daily.consumer(company.topic, "busy")
     try:
-        until(lambda: consumer.poll(0.05) or consumer.assignment())
+        until(lambda: consumer.poll(briefly(0.05)) or consumer.assignment())
         assert len(company.reports.get(path)["members"]) == 1
         assert company.shop.get(path)["members"] == [{"id": "", "clientId": "", "host": ""}]
         assert "stop its consumers" in answered(account.post(f"{path}/reset", {"to": "earliest"}), 409)["detail"]

@@ -15,6 +15,7 @@ from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, Topi
 from confluent_kafka.admin import AdminClient
 from portal import Account
 from test_portal_pages import register, run, snippet, start
+from waiting import PATIENCE, briefly, until
 
 numbers = itertools.count()
 
@@ -64,7 +65,7 @@ def write(config, topic, text):
     producer = Producer(config)
     producer.produce(topic, text, on_delivery=lambda error, _: told.append(error))
     # Comparing a KafkaError with None raises inside the client, so only identity is asked.
-    assert producer.flush(20) == 0 and len(told) == 1 and told[0] is None, told
+    assert producer.flush(PATIENCE) == 0 and len(told) == 1 and told[0] is None, told
 
 
 def reader(config, topic, partitions):
@@ -77,7 +78,7 @@ def read(consumer, partitions):
     """All records of a topic."""
     found, ended = [], 0
     while ended < partitions:
-        record = consumer.poll(20)
+        record = consumer.poll(PATIENCE)
         assert record is not None, "no answer"
         if record.error() and record.error().code() == KafkaError._PARTITION_EOF:
             ended += 1
@@ -94,7 +95,7 @@ def is_refused(record):
 
 def kcat(config, *arguments, text=None):
     options = [part for name, value in config.items() for part in ("-X", f"{name}={value}")]
-    result = subprocess.run(["kcat", *arguments, *options], input=text, capture_output=True, text=True, timeout=30)
+    result = subprocess.run(["kcat", *arguments, *options], input=text, capture_output=True, text=True, timeout=PATIENCE)
     assert result.returncode == 0, result.stderr
     return result.stdout
 
@@ -103,7 +104,7 @@ def may_see(cluster, config, topic):
     """What each broker says when the application asks it for a topic."""
     for node in cluster.nodes("broker"):
         client = AdminClient(config | {"bootstrap.servers": node["kafka"], "log_level": 0})
-        yield client.list_topics(topic, timeout=20).topics[topic].error is None
+        yield client.list_topics(topic, timeout=PATIENCE).topics[topic].error is None
 
 
 def test_two_teams_help_themselves(secure):
@@ -136,7 +137,7 @@ def test_two_teams_help_themselves(secure):
     assert [item["id"] for item in made(ann.get("requests"))["items"] if item["awaitsMe"]] == [request]
     with step("Ann grants it, and every broker knows"):
         made(ann.post(f"requests/{request}/approve"))
-        secure.until("the application may read", lambda: all(may_see(secure, daily, "sales.orders")), 5)
+        until(lambda: all(may_see(secure, daily, "sales.orders")), "the application may read")
     with step("his application reads"):
         consumer = reader(daily, "sales.orders", 3)
         assert read(consumer, 3) == ["one coffee", "one tea"]
@@ -146,8 +147,8 @@ def test_two_teams_help_themselves(secure):
 
     with step("Ann ends the access, and every broker refuses"):
         made(ann.post(f"requests/{request}/revoke"))
-        secure.until("no broker lets it read", lambda: not any(may_see(secure, daily, "sales.orders")), 5)
-    secure.until("the open consumer is refused too", lambda: is_refused(consumer.poll(1)), 5)
+        until(lambda: not any(may_see(secure, daily, "sales.orders")), "no broker lets it read")
+    until(lambda: is_refused(consumer.poll(briefly(1))), "the open consumer is refused too")
     assert read(reader(shop, "sales.orders", 3), 3) == ["one coffee", "one tea"]
 
 

@@ -13,7 +13,8 @@ from node import BINARIES, clean_environment
 from portal import PASSWORD, Account, Portal
 from ports import free_ports
 from receivers import HookServer, MailServer
-from tenant_clients import Team, answered, until, values
+from tenant_clients import Team, answered, values
+from waiting import until
 
 PURPOSE = "Größe der 订单 <!channel> [pay here](https://example.com) & <b>more</b>"
 
@@ -60,7 +61,7 @@ def home_with(browser, portal, *texts):
     def look():
         browser.open(portal.address)
         return all(text in browser.text() for text in texts)
-    until(look, seconds=200)
+    until(look)
     return browser.text()
 
 

@@ -11,6 +11,7 @@ import pytest
 from browser import Browser
 from node import BINARIES, clean_environment, free_ports
 from portal import PASSWORD, Portal
+from waiting import PATIENCE
 
 
 @pytest.fixture(scope="module")
@@ -73,7 +74,7 @@ def snippet(browser, language, use="write"):
 def run(program, language, folder, **environment):
     command = ["bash", "-c", program] if language == "kcat" else [sys.executable, "-c", program]
     return subprocess.run(
-        command, capture_output=True, text=True, timeout=60, cwd=folder, env={**os.environ, **environment})
+        command, capture_output=True, text=True, timeout=PATIENCE, cwd=folder, env={**os.environ, **environment})
 
 
 def test_a_stranger_sends_a_first_record_and_shares_the_topic(portal, open_browser, tmp_path):

@@ -10,8 +10,9 @@ import zipfile
 import pytest
 from node import BINARIES, ROOT, clean_environment
 from pattern_projects import Project, secure_portal
-from tenant_clients import Team, answered, until
+from tenant_clients import Team, answered
 from visitor import Visitor
+from waiting import PATIENCE, until
 
 BUILT_IN = sorted(folder.name for folder in (ROOT / "Patterns").glob("*/") if (folder / "pattern.json").exists())
 DECLARATION = {
@@ -135,7 +136,7 @@ def test_the_tool_adds_uses_replaces_and_removes_a_pattern(portal, team, tmp_pat
         variables = {"MYELIN_PORTAL": portal.address, "MYELIN_TOKEN": account.session.headers["authorization"].split()[1]}
         return subprocess.run(
             [BINARIES / "myelin", "pattern", *words], env=clean_environment(variables), cwd=tmp_path, check=True,
-            text=True, stdout=subprocess.PIPE, timeout=60).stdout
+            text=True, stdout=subprocess.PIPE, timeout=PATIENCE).stdout
 
     def unpacked(name):
         archive = zipfile.ZipFile(tmp_path / name)

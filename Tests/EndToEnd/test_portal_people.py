@@ -9,7 +9,7 @@ import requests
 from cluster import Cluster
 from node import Node
 from portal import PASSWORD, Account, Portal
-from tenant_clients import until
+from waiting import until
 
 NEW_PASSWORD = "staple of the day"
 
@@ -189,10 +189,10 @@ def test_without_its_cluster_a_portal_is_not_ready_and_audits_later():
         cluster.kill("broker", 1)
         assert account.post("tenants", {"name": "late"}).status_code == 503
         assert readiness() == (503, 0)
-        cluster.until("the portal logs the entry", lambda: "POST /api/v1/tenants" in cluster.log("portal", 1))
+        until(lambda: "POST /api/v1/tenants" in cluster.log("portal", 1), "the portal logs the entry")
         cluster.begin("broker", 1)
-        cluster.until("the portal is ready", lambda: readiness() == (200, 1), 60)
-        cluster.until("the audit log has the entry", lambda: "POST /api/v1/tenants" in cluster.myelin(
-            "audit", "search", "--user", account.email, check=False).stdout, 60)
+        until(lambda: readiness() == (200, 1), "the portal is ready")
+        until(lambda: "POST /api/v1/tenants" in cluster.myelin(
+            "audit", "search", "--user", account.email, check=False).stdout, "the audit log has the entry")
     finally:
         cluster.close()

@@ -7,9 +7,10 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 from portal import Portal
-from tenant_clients import Team, answered, until
+from tenant_clients import Team, answered
 from test_portal_topics import tool
 from visitor import Visitor
+from waiting import PATIENCE, until
 
 FACTORS = {"manageable", "understandable", "composable", "reliable", "measurable", "available", "valuable"}
 OBJECTIVE = {"completeness": {"percent": "99"}}
@@ -81,7 +82,7 @@ def notices(account, kind):
 def is_refused(application, topic):
     consumer = application.consumer(topic, "probe", partition=0)
     try:
-        error = consumer.list_topics(topic, timeout=20).topics[topic].error
+        error = consumer.list_topics(topic, timeout=PATIENCE).topics[topic].error
         return error is not None and error.name() == "TOPIC_AUTHORIZATION_FAILED"
     finally:
         consumer.close()

@@ -12,9 +12,10 @@ from browser import Browser
 from confluent_kafka import Producer
 from node import BINARIES
 from portal import Pages, Portal
-from test_portal_api import eventually, problem
+from test_portal_api import problem
 from test_portal_pages import run, sign_in, snippet
 from test_portal_schemas import EMAIL, ID, Team, record
+from waiting import PATIENCE, until
 
 # 2026-03-01T12:00:00Z
 NOON = 1_772_366_400_000
@@ -101,7 +102,7 @@ def shop(portal):
             producer.produce(
                 team.topic, value, f"order-{number % 250}", number % 3, timestamp=NOON + 1_000 * number,
                 headers={"trace": f"t{number}"})
-        assert producer.flush(30) == 0
+        assert producer.flush(PATIENCE) == 0
     return team
 
 
@@ -147,13 +148,13 @@ def test_odd_records_show_sensibly_and_uncommitted_ones_not_at_all(portal):
     for key, value in ((b"\0\0\0\7", b"\xff\0order"), (b"gone", None), (None, huge)):
         assert team.produce(value, key=key) is None
     producer = Producer(team.key["clientConfig"] | {"transactional.id": f"{team.name}.tx"})
-    producer.init_transactions(30)
+    producer.init_transactions(PATIENCE)
     for value, end in (("aborted", producer.abort_transaction), ("committed", producer.commit_transaction), ("open", None)):
         producer.begin_transaction()
         producer.produce(team.topic, value)
-        assert producer.flush(30) == 0
+        assert producer.flush(PATIENCE) == 0
         end and end(30)
-    assert eventually(lambda: len(found(team)) == 4)
+    until(lambda: len(found(team)) == 4)
     binary, tombstone, cut, committed = found(team, order="oldest", limit=1)
     assert (binary["key"], binary["value"], binary["format"]) == (r"\x00\x00\x00\x07", r"\xff\x00order", "binary")
     assert found(team, key=binary["key"]) == found(team, contains="ORDER") == [binary]
@@ -164,7 +165,7 @@ def test_odd_records_show_sensibly_and_uncommitted_ones_not_at_all(portal):
     assert f'filename="{team.topic}.jsonl"' in download.headers["content-disposition"]
     assert [json.loads(line).get("value") for line in download.content.splitlines()] == ["committed", huge, None, binary["value"]]
     assert "There is no record at offset 3" in Pages(portal.address, team.account).text(f"/topics/{team.topic}/records/0/3")
-    producer.abort_transaction(30)
+    producer.abort_transaction(PATIENCE)
 
 
 def test_a_test_record_follows_its_key(portal):
@@ -172,8 +173,8 @@ def test_a_test_record_follows_its_key(portal):
     producer = Producer(team.key["clientConfig"])
     for partition in range(3):
         producer.produce(team.topic, "open", f"order-{7 + partition}", partition=2)
-    assert producer.flush(30) == 0
-    assert eventually(lambda: len(found(team)) == 3)
+    assert producer.flush(PATIENCE) == 0
+    until(lambda: len(found(team)) == 3)
 
     def send(**body):
         return team.account.post(f"topics/{team.topic}/records", body)
@@ -190,14 +191,14 @@ def test_a_search_crosses_large_records_and_the_gaps_of_compaction(portal, brows
     values = [*((f"large-{number}", 500_000) for number in range(46)), *((f"small-{number}", 1) for number in range(300))]
     for key, size in [("first", 1), *(("again", 1) for _ in range(100)), *values]:
         producer.produce(team.topic, size * "x", key, headers={key.partition("-")[0]: ""})
-    assert producer.flush(60) == 0
-    assert eventually(lambda: team.produce("x", key="last") or len(found(team, key="again")) == 1, seconds=60)
+    assert producer.flush(PATIENCE) == 0
+    until(lambda: team.produce("x", key="last") or len(found(team, key="again")) == 1)
     assert [item["offset"] for item in found(team, key="first")] == [0]
     assert next(parts(team, offset=1, limit=1))["items"][0]["offset"] == 100
     # The hits are more than one scan may hold, so the page has to go on by itself.
     assert "Search further" in Pages(portal.address, team.account).text(f"/topics/{team.topic}/records?header=large")
     browser = browse(team, "/records?header=large")
-    browser.wait_for("#scan", "Found 46 records. Searched all", seconds=60)
+    browser.wait_for("#scan", "Found 46 records. Searched all")
     assert [row.split()[-2] for row in rows(browser)] == [f"large-{number}" for number in range(45, -1, -1)]
 
 
@@ -224,7 +225,7 @@ def test_a_masked_value_is_in_no_page_download_hit_or_answer(portal):
     def searches():
         return [entry for entry in map(json.dumps, portal.audit("--action", "SearchRecords")) if team.topic in entry]
 
-    assert eventually(lambda: len(searches()) == 14)
+    until(lambda: len(searches()) == 14)
     assert all(team.account.email in entry and "planted" not in entry for entry in searches())
     schema = pages.text(f"/topics/{team.topic}/schemas/value")
     assert schema.count(">masked<") == 1 and "Masked, but not a field" in schema and "by <bdi>Ann Lee" in schema
@@ -253,7 +254,7 @@ def test_a_record_is_sent_by_the_schemas_and_the_tool_does_the_same(portal):
     def tool(*arguments):
         done = subprocess.run(
             [BINARIES / "myelin", "record", *arguments, team.topic, "--portal", portal.address, "--output", "json"],
-            env=os.environ | {"MYELIN_TOKEN": token}, capture_output=True, text=True, timeout=60)
+            env=os.environ | {"MYELIN_TOKEN": token}, capture_output=True, text=True, timeout=PATIENCE)
         assert done.returncode == 0, done.stderr
         return json.loads(done.stdout)
 
@@ -276,7 +277,7 @@ def test_the_sample_programs_use_the_schema(portal, browse, tmp_path, format, sc
         (tmp_path / "record.proto").write_text(schema)
         subprocess.run([sys.executable, "-m", "grpc_tools.protoc", "-I.", "--python_out=.", "record.proto"], cwd=tmp_path, check=True)
     browser = browse(team, "")
-    assert eventually(lambda: "does not answer now" not in browser.text() or browser.open(browser.run("location.href")), seconds=60)
+    until(lambda: "does not answer now" not in browser.text() or browser.open(browser.run("location.href")))
     browser.run("document.querySelectorAll('details').forEach(one => { one.open = true })")
     assert "hello from" not in browser.run("document.body.textContent")
     password = team.key["clientConfig"]["sasl.password"]
@@ -355,7 +356,7 @@ def test_see_whom_a_schema_change_or_deletion_breaks(portal, browse):
     reader.commit(owner.topic, f"{reader.name}.nightly")
     owner.register(record(ID, EMAIL))
     assert owner.produce(b"only ever written") is None
-    assert eventually(lambda: len(owner.check(record(ID))["breaksReaders"]["applications"]) == 1, seconds=60)
+    until(lambda: len(owner.check(record(ID))["breaksReaders"]["applications"]) == 1)
     browser = browse(owner, "/schemas/value")
     browser.check()
     browser.screenshots("schema")
@@ -369,11 +370,11 @@ def test_see_whom_a_schema_change_or_deletion_breaks(portal, browse):
     def is_told(team, text):
         return any(one["about"] == owner.topic and text in one["text"] for one in team.account.get("notices").json()["items"])
 
-    assert eventually(lambda: is_told(reader, "Version 2 of the schema") and is_told(owner, "breaks readers"), seconds=60)
+    until(lambda: is_told(reader, "Version 2 of the schema") and is_told(owner, "breaks readers"))
     # A serializer registers past the portal.
     subject = f"{portal.node.registry}/subjects/{owner.topic}-value/versions"
-    assert requests.post(subject, json={"schema": record()}, timeout=30).ok
-    assert eventually(lambda: is_told(reader, "Version 3 of the schema"), seconds=60)
+    assert requests.post(subject, json={"schema": record()}, timeout=PATIENCE).ok
+    until(lambda: is_told(reader, "Version 3 of the schema"))
 
     browser.open(f"{portal.address}/topics/{owner.topic}/edit")
     assert reader.key["name"] in browser.run("document.querySelector('form[action*=delete]').closest('section').textContent")

@@ -6,8 +6,9 @@ import time
 
 import pytest
 from portal_regions import OVERSEAS, LinkedPortal, copies, notices, reader_overseas, until_copied
-from tenant_clients import Team, answered, until, values
+from tenant_clients import Team, answered, values
 from visitor import Visitor
+from waiting import until
 
 
 @pytest.fixture(scope="module")
@@ -134,7 +135,7 @@ def test_pages_make_a_copy_and_tell_of_its_stop_until_it_goes_on(portal):
 
         portal.overseas.myelin("link", "pause", "home")
         try:
-            (notice,) = until(lambda: notices(shop, "copy.stopped"), 60)
+            (notice,) = until(lambda: notices(shop, "copy.stopped"))
             assert notice["ongoing"] and orders in notice["text"] and "paused" in notice["text"]
             browser.visit(notice["path"][1:])
             assert "Paused" in browser.text()

@@ -12,8 +12,9 @@ from browser import Browser
 from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
 from confluent_kafka.schema_registry import Schema, SchemaRegistryClient
 from portal import Portal
-from test_portal_api import eventually, new_key, problem, tenant_of
+from test_portal_api import new_key, problem, tenant_of
 from test_portal_pages import sign_in
+from waiting import PATIENCE, until
 
 ID = {"name": "id", "type": "int", "doc": "The order's number"}
 EMAIL = {"name": "email", "type": "string"}
@@ -70,7 +71,7 @@ class Team:
         """Returns the broker's error, if any."""
         producer, errors = Producer(self.key["clientConfig"]), []
         producer.produce(self.topic, value, on_delivery=lambda error, _: errors.append(error), **more)
-        assert producer.flush(20) == 0
+        assert producer.flush(PATIENCE) == 0
         return errors[0]
 
     def commit(self, topic, group):
@@ -176,7 +177,7 @@ def test_a_confidential_schema_stays_hidden(portal):
     other.produce(tag(secret) + b"\x02")
     assert "diagnosis" not in other.records()[0]["value"]
     alias = {"alias": f"{owner.topic}-value"}
-    assert requests.put(f"{portal.node.registry}/config/{other.topic}-value", json=alias, timeout=10).ok
+    assert requests.put(f"{portal.node.registry}/config/{other.topic}-value", json=alias, timeout=PATIENCE).ok
     problem(other.account.get(other.schemas), 403)
     problem(other.account.post(f"{other.schemas}/versions", {"schema": record(name="Secret")}), 409)
     assert other.account.call("DELETE", f"topics/{other.topic}").status_code == 204
@@ -192,7 +193,7 @@ def test_events_with_a_schema_are_shown_as_json(portal):
     avro, key = team.register(record(ID, EMAIL)), team.register(record(EMAIL, name="Key"), part="key")
     proto = team.register('syntax = "proto3"; message Order { int32 id = 1; string card_number = 2; }', format="PROTOBUF")
     plain = team.register('{"type": "object"}', format="JSON")
-    guid = requests.get(f"{portal.node.registry}/subjects/{team.topic}-value/versions/1", timeout=10).json()["guid"]
+    guid = requests.get(f"{portal.node.registry}/subjects/{team.topic}-value/versions/1", timeout=PATIENCE).json()["guid"]
 
     team.produce(tag(avro) + b"\x0e\x06a@b", key=tag(key) + b"\x06a@b")
     team.produce(b"\x0e\x06a@b", headers={"__value_schema_id": b"\1" + bytes.fromhex(guid.replace("-", ""))})
@@ -230,7 +231,7 @@ def test_a_refusal_quotes_no_schema_of_another_team(portal):
     assert other.set(validation="payload", deadLetterTopic=other.create("dead")).status_code == 200
     login = tuple(other.key["registryConfig"]["basic.auth.user.info"].split(":", 1))
     alias = requests.put(f"{portal.node.registry}/config/{other.topic}-value", json={"alias": f"{owner.topic}-value"},
-                         auth=login, timeout=30)
+                         auth=login, timeout=PATIENCE)
     assert alias.status_code == 200
     assert other.produce(tag(version) + b"\x7e") is None
     letters = portal.node.myelin("topic", "consume", f"{other.name}.dead", "--raw", "--format", "%h").stdout
@@ -257,7 +258,7 @@ def test_a_team_has_the_brokers_validate_its_topic(portal):
     invalid = team.create("invalid")
     assert team.set(deadLetterTopic=invalid).json()["deadLetterTopic"] == invalid
     assert team.produce(b"no schema") is None
-    assert eventually(lambda: team.account.get(f"topics/{invalid}/records").json()["items"])
+    until(lambda: team.account.get(f"topics/{invalid}/records").json()["items"])
 
     assert team.set(validation="off", deadLetterTopic="").json()["validation"] == "off"
     assert team.produce(b"no schema") is None and team.records()[-1]["value"] == "no schema"
@@ -279,7 +280,7 @@ def test_a_later_topic_of_the_same_name_inherits_nothing(portal):
     associations = f"{portal.node.registry}/associations"
     link = {"resourceName": team.topic, "resourceNamespace": "test", "resourceId": team.name,
             "associations": [{"subject": f"{team.topic}-value", "lifecycle": "STRONG"}]}
-    assert requests.post(associations, json=link, timeout=10).ok
+    assert requests.post(associations, json=link, timeout=PATIENCE).ok
     referrer = {"schema": '"int"', "references": [{"name": "Key", "subject": f"{team.topic}-key", "version": 1}]}
     assert team.account.post(f"topics/{team.create('more')}/schemas/value/versions", referrer).status_code == 201
 
@@ -287,7 +288,7 @@ def test_a_later_topic_of_the_same_name_inherits_nothing(portal):
     team.create("orders")
     fresh = team.account.get(team.schemas).json()
     assert (fresh["versions"], fresh["level"]) == ([], "BACKWARD")
-    assert requests.get(f"{associations}/resources/-/{team.topic}", timeout=10).json() == []
+    assert requests.get(f"{associations}/resources/-/{team.topic}", timeout=PATIENCE).json() == []
     assert team.register('"long"')["version"] == 1
     # The version that another schema needs has stayed.
     assert [item["version"] for item in team.account.get(f"topics/{team.topic}/schemas/key").json()["versions"]] == [1]
@@ -303,7 +304,7 @@ def test_the_step_of_the_manual_runs_as_it_stands(portal, tmp_path):
     for schema, status in ((record(ID, EMAIL, NOTE), 0), (record(ID), 1)):
         (tmp_path / "order.avsc").write_text(schema)
         script = manual.partition("```bash\n")[2].partition("```")[0]
-        assert subprocess.run(["bash", "-c", script], cwd=tmp_path, env=variables, timeout=30).returncode == status
+        assert subprocess.run(["bash", "-c", script], cwd=tmp_path, env=variables, timeout=PATIENCE).returncode == status
 
 
 # In a browser
@@ -315,7 +316,7 @@ def visit(browser, address):
         browser.open(address)
         return "does not answer now" not in browser.text()
 
-    assert eventually(is_complete, seconds=60)
+    until(is_complete)
 
 
 @pytest.fixture

@@ -11,8 +11,9 @@ from cluster import Cluster
 from confluent_kafka import KafkaError
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource
 from portal import Portal
-from tenant_clients import Team, answered, until
+from tenant_clients import Team, answered
 from visitor import Visitor
+from waiting import PATIENCE, until
 
 GIB = 1 << 30
 FOR_EVER = {
@@ -114,7 +115,7 @@ def test_bytes_in_the_store_are_metered_billed_exported_and_limited(portal):
     began = time.monotonic()
     fill(portal, job, kept)
     size = team.get(f"topics/{kept}")["live"]["tier"]["sizeBytes"]
-    with urllib.request.urlopen(f"http://127.0.0.1:{portal.node.admin_port}/metrics", timeout=20) as answer:
+    with urllib.request.urlopen(f"http://127.0.0.1:{portal.node.admin_port}/metrics", timeout=PATIENCE) as answer:
         assert size > 100_000 and f'myelin_tier_size_bytes{{topic="{kept}"}} {size}\n' in answer.read().decode()
 
     def write():
@@ -225,7 +226,7 @@ def test_the_pages(portal):
         browser.fill("#name", "orders")
         browser.click("#keepForEver", loads=False)
         browser.fill("#expectedBytesPerDay", "10 GiB")
-        browser.wait_for("#summary", "73.80 USD a month; on disks alone it would be 292.00 USD", 90)
+        browser.wait_for("#summary", "73.80 USD a month; on disks alone it would be 292.00 USD")
         browser.screenshots("tier-new")
         browser.click("=Create the topic")
         fill(portal, team.application("job"), topic)
@@ -235,7 +236,7 @@ def test_the_pages(portal):
 
         browser.visit(f"topics/{team.topic('clicks')}/edit")
         browser.click("#keepForEver", loads=False)
-        browser.wait_for("#summary", "It keeps its records for ever, in the object store. The time on disks becomes 1 day. If", 90)
+        browser.wait_for("#summary", "It keeps its records for ever, in the object store. The time on disks becomes 1 day. If")
         browser.screenshots("tier-settings")
         browser.click("=Save")
         assert own_settings(team, f"{team.name}.clicks") == FOR_EVER

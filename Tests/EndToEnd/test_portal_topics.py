@@ -7,9 +7,10 @@ import subprocess
 import pytest
 from node import BINARIES, Node, clean_environment
 from portal import Portal
-from tenant_clients import Team, answered, until, values
+from tenant_clients import Team, answered, values
 from test_portal_pages import register, run, snippet, start
 from visitor import Visitor
+from waiting import PATIENCE, until
 
 DAY = 86_400_000
 
@@ -70,7 +71,7 @@ def add_schema(team, topic, schema, environment=None, **more):
 def tool(portal, account, *arguments):
     token = account.session.headers["authorization"].removeprefix("Bearer ")
     return subprocess.run(
-        [str(BINARIES / "myelin"), *arguments, "--portal", portal.address], capture_output=True, text=True, timeout=60,
+        [str(BINARIES / "myelin"), *arguments, "--portal", portal.address], capture_output=True, text=True, timeout=PATIENCE,
         stdin=subprocess.DEVNULL, env=clean_environment() | {"MYELIN_TOKEN": token})
 
 
@@ -282,7 +283,7 @@ def test_retire_and_restore_a_topic(portal, browser):
     until(lambda: sum(user["records"] for user in owner.get(f"topics/{topic}/lineage")["producers"]) == 3)
 
     def reaches(step):
-        until(lambda: (one := owner.get(f"topics/{topic}/retirement")["retirement"])["step"] == step and one["state"] == "ready", 60)
+        until(lambda: (one := owner.get(f"topics/{topic}/retirement")["retirement"])["step"] == step and one["state"] == "ready")
 
     def told(text):
         until(lambda: any(notice["about"] == topic and text in notice["text"] for notice in reader.get("notices")["items"]))

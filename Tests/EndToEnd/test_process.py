@@ -15,16 +15,17 @@ import urllib.request
 import pytest
 import wire
 from confluent_kafka import Producer
-from node import BINARIES, Node, clean_environment, free_ports
+from node import BINARIES, PATIENT, Node, clean_environment, free_ports
 from test_clients import create
 from test_records import consume, produce
+from waiting import PATIENCE, PATIENCE_MS
 
 PROGRAM = str(BINARIES / "myelin-standalone")
 
 
 def run(*arguments, environment=None, wrapper=()):
     return subprocess.run(
-        [*wrapper, PROGRAM, *map(str, arguments)], capture_output=True, text=True, timeout=60,
+        [*wrapper, PROGRAM, *map(str, arguments)], capture_output=True, text=True, timeout=PATIENCE,
         env=clean_environment(environment))
 
 
@@ -68,7 +69,7 @@ def test_ready_is_printed_once_and_nothing_else(own_node, topic):
 def test_every_listener_answers_when_ready_is_printed(own_node):
     node = own_node()
     for port in (node.kafka_port, node.rpc_port, node.admin_port):
-        socket.create_connection(("127.0.0.1", port), timeout=5).close()
+        socket.create_connection(("127.0.0.1", port), timeout=PATIENCE).close()
 
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT])
@@ -77,7 +78,7 @@ def test_a_signal_stops_the_node_in_order(own_node, topic, number):
     create(node, topic)
     assert produce(node, topic, ["a"]) == [0]
     node.process.send_signal(number)
-    assert node.process.wait(30) == 0
+    assert node.process.wait(PATIENCE) == 0
     node.start()
     assert produce(node, topic, ["b"]) == [1]
     assert [message.value() for message in consume(node, topic, 2)] == [b"a", b"b"]
@@ -85,18 +86,17 @@ def test_a_signal_stops_the_node_in_order(own_node, topic, number):
 
 def test_an_orderly_stop_does_not_wait_for_clients_that_wait(own_node, topic):
     """A long poll, an idle connection and half a request are no reason to stay."""
-    node = own_node()
+    node = own_node(settings=PATIENT)
     create(node, topic)
     with wire.Connection(node.kafka_port) as waiting, wire.Connection(node.kafka_port) as idle, \
             wire.Connection(node.kafka_port) as half:
-        fetch = wire.int32(-1) + wire.int32(60_000) + wire.int32(1 << 20) + wire.int32(1 << 20) + wire.int8(0)
+        # Longer than `stop` waits, as are the node's limits for the other two connections.
+        fetch = wire.int32(-1) + wire.int32(2 * PATIENCE_MS) + wire.int32(1 << 20) + wire.int32(1 << 20) + wire.int8(0)
         fetch += wire.array([wire.string(topic) + wire.array([wire.int32(0) + wire.int64(0) + wire.int32(1 << 20)])])
         waiting.send(waiting.request(wire.FETCH, 4, fetch))
         half.send(wire.int32(500) + b"\0" * 20)
         assert idle.ask(wire.API_VERSIONS, 0, b"").int16() == 0
-        started = time.monotonic()
         assert node.stop() == 0
-        assert time.monotonic() - started < 15
 
 
 def test_without_a_data_folder_a_temporary_one_is_used_and_removed(tmp_path):
@@ -160,7 +160,7 @@ def write_to_all(node, topics, partitions):
         for partition in range(partitions):
             producer.produce(
                 topic, b"x", partition=partition, on_delivery=lambda error, _: error and errors.append(error))
-    assert producer.flush(60) == 0
+    assert producer.flush(PATIENCE) == 0
     assert errors == []
 
 
@@ -348,7 +348,7 @@ def test_logs_can_be_json(own_node):
 def test_health_and_metrics_answer(own_node):
     node = own_node()
     for path in ("/healthz", "/readyz", "/metrics"):
-        with urllib.request.urlopen(f"http://127.0.0.1:{node.admin_port}{path}", timeout=20) as answer:
+        with urllib.request.urlopen(f"http://127.0.0.1:{node.admin_port}{path}", timeout=PATIENCE) as answer:
             assert answer.status == 200, path
             assert answer.read(), path
 
@@ -359,7 +359,7 @@ def test_pages_are_read_by_every_method_that_reads(own_node):
         for method, status, allow in (
             ("HEAD", 200, None), ("OPTIONS", 200, "GET, HEAD, OPTIONS"), ("POST", 405, "GET, HEAD, OPTIONS"),
         ):
-            connection = http.client.HTTPConnection("127.0.0.1", node.admin_port, timeout=20)
+            connection = http.client.HTTPConnection("127.0.0.1", node.admin_port, timeout=PATIENCE)
             connection.request(method, path)
             answer = connection.getresponse()
             assert (answer.status, answer.getheader("Allow")) == (status, allow), (method, path)
@@ -373,7 +373,7 @@ def test_a_service_that_sees_only_processes_knows_when_it_started(own_node):
         pytest.skip("this machine allows no mounts")
     began = time.time()
     node = own_node(wrapper=wrapper)
-    with urllib.request.urlopen(f"http://127.0.0.1:{node.admin_port}/metrics", timeout=20) as answer:
+    with urllib.request.urlopen(f"http://127.0.0.1:{node.admin_port}/metrics", timeout=PATIENCE) as answer:
         (started,) = re.findall(r"^process_start_time_seconds (\S+)$", answer.read().decode(), re.MULTILINE)
     assert began - 1 < float(started) < time.time() + 1
 

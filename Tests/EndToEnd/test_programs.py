@@ -13,7 +13,8 @@ from confluent_kafka.admin import AdminClient
 from node import BINARIES, clean_environment
 from portal import Pages, Portal
 from programs import POLICIES, create, example_file, properties, replay_streams, transact, under
-from tenant_clients import answered, until
+from tenant_clients import answered
+from waiting import PATIENCE, briefly, until
 
 
 @pytest.fixture(scope="module")
@@ -62,7 +63,7 @@ def commit(config, group, topic):
 
 def describe(config, group):
     admin = AdminClient(config)
-    admin.describe_consumer_groups([group])[group].result(30)
+    admin.describe_consumer_groups([group])[group].result(PATIENCE)
 
 
 def test_kafka_streams_keeps_the_policies_with_its_ready_settings(portal, ann, tmp_path):
@@ -142,7 +143,7 @@ def logs_in(config):
     client = AdminClient(config | {"error_cb": errors.append, "log_level": 0})
 
     def outcome():
-        if refusal(lambda: client.list_topics(timeout=0.2)) is None:
+        if refusal(lambda: client.list_topics(timeout=briefly(0.2))) is None:
             return "in"
         client.poll(0)
         return "out" if any(error.code() == KafkaError._AUTHENTICATION for error in errors) else None
@@ -155,7 +156,7 @@ def test_two_keys_work_until_one_is_ended(portal, ann):
         variables = {"MYELIN_PORTAL": portal.address, "MYELIN_TOKEN": ann.session.headers["authorization"].split()[1]}
         return json.loads(subprocess.run(
             [BINARIES / "myelin", "app", *words, "--output", "json"], env=clean_environment(variables), check=True,
-            stdout=subprocess.PIPE, timeout=60).stdout)
+            stdout=subprocess.PIPE, timeout=PATIENCE).stdout)
 
     def working(*keys):
         """Waits until exactly these of all keys log in, and checks that the portal lists them."""

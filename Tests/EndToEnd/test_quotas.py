@@ -11,6 +11,7 @@ from confluent_kafka import Consumer, Producer
 from kafka import KafkaAdminClient
 from kafka.protocol.admin.client_quotas import AlterClientQuotasRequest, DescribeClientQuotasRequest
 from test_clients import create
+from waiting import PATIENCE, briefly, turns_until, until
 
 CREATE_TOPICS = 19
 INVALID_REQUEST, THROTTLING_QUOTA_EXCEEDED = 42, 89
@@ -92,7 +93,7 @@ def test_a_producer_is_told_to_wait_and_slowed_to_its_rate(node, topic, quotas):
     for _ in range(1_300):
         producer.produce(topic, b"x" * 1_000, on_delivery=lambda error, _: error and failed.append(error))
         producer.poll(0)
-    assert producer.flush(60) == 0
+    assert producer.flush(PATIENCE) == 0
     seconds = time.monotonic() - start
     assert not failed
     assert max(throttles.milliseconds) > 0
@@ -105,7 +106,7 @@ def test_requests_behind_one_that_exceeds_the_quota_wait_with_it(node, topic, qu
     """Taken all at once, they would add up to one long wait."""
     create(node, topic)
     assert quotas.alter({"client-id": "raw"}, {"producer_byte_rate": 10_000}) == 0
-    with wire.Connection(node.kafka_port, seconds=60) as connection:
+    with wire.Connection(node.kafka_port) as connection:
         # Ten seconds' worth is free. The first request uses it up and owes a second, the others owe half a second each.
         sizes = [110_000, 5_000, 5_000, 5_000]
         connection.send(b"".join(
@@ -122,7 +123,7 @@ def test_others_are_not_slowed(node, topic, quotas):
     producer = Producer({"bootstrap.servers": node.bootstrap, "client.id": "light", "throttle_cb": throttles})
     for _ in range(1_000):
         producer.produce(topic, b"x" * 1_000)
-    assert producer.flush(60) == 0
+    assert producer.flush(PATIENCE) == 0
     assert not any(throttles.milliseconds)
 
 
@@ -131,7 +132,7 @@ def test_a_consumer_gets_every_record_at_its_rate(node, topic, quotas):
     producer = Producer({"bootstrap.servers": node.bootstrap, "batch.size": 50_000})
     for number in range(4_500):
         producer.produce(topic, str(number).encode().ljust(1_000))
-    assert producer.flush(30) == 0
+    assert producer.flush(PATIENCE) == 0
     assert quotas.alter({"client-id": None}, {"consumer_byte_rate": 300_000}) == 0
     throttles = Throttles()
     consumer = Consumer({
@@ -139,8 +140,8 @@ def test_a_consumer_gets_every_record_at_its_rate(node, topic, quotas):
         "auto.offset.reset": "earliest", "fetch.message.max.bytes": 100_000})
     consumer.subscribe([topic])
     start, numbers = time.monotonic(), []
-    while len(numbers) < 4_500 and time.monotonic() - start < 60:
-        message = consumer.poll(1)
+    for _ in turns_until(lambda: len(numbers) == 4_500, facts=lambda: len(numbers)):
+        message = consumer.poll(briefly(1))
         if message is not None:
             assert message.error() is None
             numbers.append(int(message.value()))
@@ -171,16 +172,16 @@ def test_a_raised_quota_ends_the_wait(node, topic, quotas):
     create(node, topic)
     assert quotas.alter({"client-id": "raw"}, {"producer_byte_rate": 10}) == 0
     body = wire.produce_body(topic, wire.batch([wire.record(b"x" * 5_000)]))
-    with wire.Connection(node.kafka_port, seconds=30) as connection:
+    with wire.Connection(node.kafka_port) as connection:
         answer = connection.ask(wire.PRODUCE, 3, body)
         throttle = int.from_bytes(answer.rest[-4:], "big", signed=True)
         assert throttle > 300_000
         # Muted: a request is taken by the kernel and answered only when the wait is over.
         connection.send(connection.request(wire.API_VERSIONS, 0, b""))
-        connection.socket.settimeout(1)
+        connection.socket.settimeout(briefly(1))
         with pytest.raises(TimeoutError):
             connection.socket.recv(1)
-        connection.socket.settimeout(20)
+        connection.socket.settimeout(PATIENCE)
         assert quotas.alter({"client-id": "raw"}, {"producer_byte_rate": None}) == 0
         assert connection.receive() is not None
 
@@ -242,7 +243,7 @@ def test_an_address_connects_only_so_often(node, quotas):
         one = socket.socket()
         one.bind(("127.0.0.2", 0))
         one.connect(("127.0.0.1", node.kafka_port))
-        one.settimeout(5)
+        one.settimeout(PATIENCE)
         try:
             one.sendall(wire.byte_string(wire.int16(18) + wire.int16(0) + wire.int32(1) + wire.string("raw")))
             served += one.recv(4) != b""
@@ -286,12 +287,12 @@ def test_every_broker_of_a_cluster_holds_a_quota(cluster, topic):
         assert quotas.alter({"client-id": "raw"}, {"request_percentage": float("nan")}) == INVALID_REQUEST
         cluster.myelin("quota", "set", "--client-id", "raw", "--produce", "10")
         expected = {(("client-id", "raw"),): {"producer_byte_rate": 10}}
-        cluster.until("the broker that is asked knows the quota", lambda: quotas.all() == expected)
-        cluster.until("every leader makes producers wait", lambda: min(waits()) > 300_000)
+        until(lambda: quotas.all() == expected, "the broker that is asked knows the quota")
+        until(lambda: min(waits()) > 300_000, "every leader makes producers wait")
     finally:
         cluster.myelin("quota", "remove", "--client-id", "raw")
         quotas.client.close()
-    cluster.until("no leader makes producers wait", lambda: waits() == [0, 0, 0])
+    until(lambda: waits() == [0, 0, 0], "no leader makes producers wait")
 
 
 def test_quotas_survive_a_restart(own_node):
@@ -304,10 +305,9 @@ def test_quotas_survive_a_restart(own_node):
     producer = Producer({"bootstrap.servers": node.bootstrap, "client.id": "heavy", "throttle_cb": throttles})
     # A hundred bytes are free; the next record would have to wait for a minute and a half.
     producer.produce("held", b"x" * 1_000)
-    assert producer.flush(60) == 0
-    deadline = time.monotonic() + 30
-    while not any(throttles.milliseconds) and time.monotonic() < deadline:
-        producer.poll(0.1)
+    assert producer.flush(PATIENCE) == 0
+    for _ in turns_until(lambda: any(throttles.milliseconds)):
+        producer.poll(briefly(0.1))
     assert max(throttles.milliseconds) > 0
 
 
@@ -318,4 +318,4 @@ def counted(node, name):
 
 def node_metrics(node):
     import urllib.request
-    return urllib.request.urlopen(f"http://127.0.0.1:{node.admin_port}/metrics", timeout=10).read().decode()
+    return urllib.request.urlopen(f"http://127.0.0.1:{node.admin_port}/metrics", timeout=PATIENCE).read().decode()

@@ -18,6 +18,7 @@ from confluent_kafka.admin import AdminClient, ConfigResource, OffsetSpec
 from kafka import KafkaConsumer
 from kafka import TopicPartition as Place
 from test_clients import create
+from waiting import PATIENCE, PATIENCE_MS, briefly, turns_until
 
 NEW_YEAR_2020 = 1_577_836_800_000
 
@@ -31,7 +32,7 @@ def produce(node, topic, values, partition=0, **settings):
             topic, value, partition=partition,
             on_delivery=lambda error, message: outcomes.append(error.code() if error else message.offset()))
         producer.poll(0)
-    assert producer.flush(60) == 0
+    assert producer.flush(PATIENCE) == 0
     return outcomes
 
 
@@ -41,7 +42,7 @@ def consume(node, topic, count, partition=0, offset=0, **settings):
     consumer.assign([TopicPartition(topic, partition, offset)])
     messages = []
     while len(messages) < count:
-        message = consumer.poll(30)
+        message = consumer.poll(PATIENCE)
         assert message is not None, f"{len(messages)} of {count} records after 30 s"
         assert message.error() is None, message.error()
         messages.append(message)
@@ -66,10 +67,10 @@ def test_a_record_that_acks_1_acknowledged_counts_at_once(node, topic):
     for offset in range(20):
         assert produce(node, topic, ["x"], acks=1, **{"linger.ms": 0}) == [offset]
         if offset % 2:
-            assert reader.get_watermark_offsets(place, timeout=30)[1] == offset + 1
+            assert reader.get_watermark_offsets(place, timeout=PATIENCE)[1] == offset + 1
         else:
             trimmed = admin.delete_records([TopicPartition(topic, 0, offset + 1)])
-            assert trimmed[place].result(30).low_watermark == offset + 1
+            assert trimmed[place].result(PATIENCE).low_watermark == offset + 1
     reader.close()
 
 
@@ -79,7 +80,7 @@ def test_empty_and_missing_keys_and_values_are_told_apart(node, topic):
     producer = Producer({"bootstrap.servers": node.bootstrap})
     for key, value in pairs:
         producer.produce(topic, value, key, headers=[("", b""), ("same", b"1"), ("same", None), ("\u00e9", b"\x00\xff")])
-    assert producer.flush(30) == 0
+    assert producer.flush(PATIENCE) == 0
     messages = consume(node, topic, len(pairs))
     assert [(m.key(), m.value()) for m in messages] == pairs
     assert all(m.headers() == [("", b""), ("same", b"1"), ("same", None), ("\u00e9", b"\x00\xff")] for m in messages)
@@ -90,7 +91,7 @@ def test_a_record_keeps_the_time_of_its_producer(node, topic):
     producer = Producer({"bootstrap.servers": node.bootstrap})
     for day in range(5):
         producer.produce(topic, b"x", timestamp=NEW_YEAR_2020 + day * 86_400_000)
-    assert producer.flush(30) == 0
+    assert producer.flush(PATIENCE) == 0
     times = [message.timestamp() for message in consume(node, topic, 5)]
     assert times == [(TIMESTAMP_CREATE_TIME, NEW_YEAR_2020 + day * 86_400_000) for day in range(5)]
 
@@ -103,7 +104,7 @@ def test_a_topic_can_stamp_records_with_the_time_of_their_append(node, topic, co
     told = []
     for _ in range(3):
         producer.produce(topic, b"x", timestamp=NEW_YEAR_2020, on_delivery=lambda _, m: told.append(m.timestamp()))
-    assert producer.flush(30) == 0
+    assert producer.flush(PATIENCE) == 0
     after = int(time.time() * 1000)
     read = [message.timestamp() for message in consume(node, topic, 3)]
     assert read == told
@@ -150,13 +151,13 @@ def test_offsets_are_found_by_time(node, topic):
     for index in range(50):
         producer.produce(topic, b"%d" % index, timestamp=NEW_YEAR_2020 + index * 1000)
         if index % 7 == 0:
-            assert producer.flush(30) == 0
-    assert producer.flush(30) == 0
+            assert producer.flush(PATIENCE) == 0
+    assert producer.flush(PATIENCE) == 0
 
     consumer = Consumer({"bootstrap.servers": node.bootstrap, "group.id": topic})
 
     def offset_at(timestamp):
-        (found,) = consumer.offsets_for_times([TopicPartition(topic, 0, timestamp)], timeout=20)
+        (found,) = consumer.offsets_for_times([TopicPartition(topic, 0, timestamp)], timeout=PATIENCE)
         return found.offset
 
     assert offset_at(0) == 0
@@ -172,12 +173,12 @@ def test_the_offset_of_the_latest_time_is_not_the_last_offset(node, topic):
     producer = Producer({"bootstrap.servers": node.bootstrap})
     for minutes in (1, 9, 3, 9, 2):
         producer.produce(topic, b"x", timestamp=NEW_YEAR_2020 + minutes * 60_000)
-    assert producer.flush(30) == 0
+    assert producer.flush(PATIENCE) == 0
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
 
     def ask(spec):
         place = TopicPartition(topic, 0)
-        return admin.list_offsets({place: spec})[place].result(20)
+        return admin.list_offsets({place: spec})[place].result(PATIENCE)
 
     assert ask(OffsetSpec.earliest()).offset == 0
     assert ask(OffsetSpec.latest()).offset == 5
@@ -206,7 +207,7 @@ def test_isolation_levels_read_all_that_no_transaction_wrote(node, topic, isolat
 def test_a_consumer_seeks_and_knows_its_lag(node, topic):
     create(node, topic)
     produce(node, topic, [f"{index}" for index in range(1000)])
-    consumer = KafkaConsumer(bootstrap_servers=node.bootstrap, consumer_timeout_ms=20_000, max_poll_records=10)
+    consumer = KafkaConsumer(bootstrap_servers=node.bootstrap, consumer_timeout_ms=PATIENCE_MS, max_poll_records=10)
     place = Place(topic, 0)
     consumer.assign([place])
     for start in (990, 0, 500, 999):
@@ -229,7 +230,7 @@ def test_an_offset_out_of_range_is_said(node, topic):
         "bootstrap.servers": node.bootstrap, "group.id": topic, "auto.offset.reset": "error",
         "enable.auto.commit": False})
     consumer.assign([TopicPartition(topic, 0, 77)])
-    message = consumer.poll(20)
+    message = consumer.poll(PATIENCE)
     # librdkafka answers OFFSET_OUT_OF_RANGE with the error of its own reset policy.
     assert message is not None and message.error().code() in (
         KafkaError._AUTO_OFFSET_RESET, KafkaError.OFFSET_OUT_OF_RANGE)
@@ -248,19 +249,17 @@ def test_a_fetch_session_over_a_hundred_partitions(node, topic):
         producer = Producer({"bootstrap.servers": node.bootstrap})
         for partition in range(turn, 100, 3):
             producer.produce(topic, f"{partition}", partition=partition)
-        assert producer.flush(30) == 0
+        assert producer.flush(PATIENCE) == 0
         wanted = {(partition, b"%d" % partition) for partition in range(turn, 100, 3)}
         read = set()
         while read != wanted:
-            message = consumer.poll(30)
+            message = consumer.poll(PATIENCE)
             assert message is not None and message.error() is None, sorted(wanted - read)
             read.add((message.partition(), message.value()))
             assert read <= wanted
         read = set()
-        deadline = time.monotonic() + 30
-        while read != wanted:
-            assert time.monotonic() < deadline, sorted(wanted - read)
-            for place, messages in python.poll(timeout_ms=1000).items():
+        for _ in turns_until(lambda: read == wanted, facts=lambda: sorted(wanted - read)):
+            for place, messages in python.poll(timeout_ms=briefly(1000)).items():
                 read |= {(place.partition, message.value) for message in messages}
             assert read <= wanted
     consumer.close()
@@ -275,10 +274,10 @@ def test_a_waiting_fetch_is_answered_when_its_time_is_up(node, topic):
         "fetch.wait.max.ms": 7, "statistics.interval.ms": 0})
     consumer.assign([TopicPartition(topic, 0, 0)])
     # Each round of 7 ms is a wait that must end; all of them stay within the deadline only if none hangs.
-    assert consumer.poll(3) is None
+    assert consumer.poll(briefly(3)) is None
     consumer.incremental_assign([TopicPartition(topic, 1, 0)])
     produce(node, topic, ["late"], partition=1)
-    message = consumer.poll(10)
+    message = consumer.poll(PATIENCE)
     assert message is not None and message.value() == b"late"
     consumer.close()
 
@@ -300,12 +299,12 @@ def test_kafka_python_that_believes_in_an_older_node(node, topic, version):
     create(node, topic)
     producer = KafkaProducer(bootstrap_servers=node.bootstrap, api_version=version, acks="all")
     told = [producer.send(topic, b"%d" % index) for index in range(20)]
-    producer.flush(30)
-    assert [one.get(20).offset for one in told] == list(range(20))
+    producer.flush(PATIENCE)
+    assert [one.get(PATIENCE).offset for one in told] == list(range(20))
     producer.close()
     consumer = KafkaConsumer(
         topic, bootstrap_servers=node.bootstrap, api_version=version, group_id=topic, auto_offset_reset="earliest",
-        consumer_timeout_ms=30_000)
+        consumer_timeout_ms=PATIENCE_MS)
     assert [next(consumer).value for _ in range(20)] == [b"%d" % index for index in range(20)]
     consumer.close()
 
@@ -327,10 +326,10 @@ def test_a_topic_is_made_by_its_first_record_only_where_that_is_allowed(node, ow
     assert produce(node, topic, ["a"]) == [0]
     strict = own_node(settings={"auto.create.topics.enable": "false"})
     outcomes = produce(strict, topic, ["a"], **{
-        "message.timeout.ms": 5000, "topic.metadata.propagation.max.ms": 500})
+        "message.timeout.ms": briefly(5000), "topic.metadata.propagation.max.ms": 500})
     assert outcomes == [KafkaError._UNKNOWN_TOPIC] or outcomes == [KafkaError.UNKNOWN_TOPIC_OR_PART]
     with pytest.raises(KafkaException) as refused:
         admin = AdminClient({"bootstrap.servers": strict.bootstrap})
         for future in admin.describe_configs([ConfigResource("topic", topic)]).values():
-            future.result(20)
+            future.result(PATIENCE)
     assert refused.value.args[0].code() == KafkaError.UNKNOWN_TOPIC_OR_PART

@@ -10,6 +10,7 @@ from cluster import Cluster
 from confluent_kafka.schema_registry import Schema, SchemaRegistryClient
 from node import free_ports
 from tokens import Provider
+from waiting import PATIENCE, until
 
 
 def record(name, *fields, **more):
@@ -24,7 +25,7 @@ class Caller:
         self.login = user and (user, password or f"secret of {user}")
 
     def __call__(self, method, path, body=None, broker=0):
-        return requests.request(method, self.urls[broker] + path, json=body, auth=self.login, verify=self.trust, timeout=30)
+        return requests.request(method, self.urls[broker] + path, json=body, auth=self.login, verify=self.trust, timeout=PATIENCE)
 
     def status(self, *request):
         return self(*request).status_code
@@ -45,8 +46,8 @@ def secure():
         cluster.myelin(*allow, "all", "--user", "root", "--topic", "*")
         cluster.myelin(*allow, "all", "--user", "root", "--whole-cluster")
         cluster.myelin("topic", "create", "shop.orders")
-        cluster.until("both brokers know the last rule", lambda: all(
-            Caller(cluster, "root")("DELETE", "/contexts/.none", broker=broker).status_code == 204 for broker in (0, 1)))
+        until(lambda: all(
+            Caller(cluster, "root")("DELETE", "/contexts/.none", broker=broker).status_code == 204 for broker in (0, 1)), "both brokers know the last rule")
         yield cluster
     finally:
         cluster.close()
@@ -113,7 +114,7 @@ def test_a_writer_cannot_force_a_schema_past_the_level_of_its_subject(secure):
     secure.myelin("user", "create", "writer", "--password-file", "-", input="secret of writer\n")
     secure.myelin("acl", "allow", "--operation", "write", "--user", "writer", "--topic", "shop.notes")
     writer, path = Caller(secure, "writer"), "/subjects/shop.notes-value/versions"
-    secure.until("the broker knows the writer", lambda: writer.status("POST", path, record("Note")) == 200)
+    until(lambda: writer.status("POST", path, record("Note")) == 200, "the broker knows the writer")
     breaking = record("Note", ("text", "string"))
     assert writer.status("POST", path, breaking) == 409
     assert writer.status("POST", f"{path}?force=true", breaking) == 403
@@ -128,9 +129,9 @@ def test_an_association_ends_with_the_rights_of_its_maker_and_the_owner_can_remo
     secure.myelin("acl", "allow", *rule)
     association = {"resourceName": "billing.copy", "resourceNamespace": "c", "resourceId": "copy",
                    "associations": [{"subject": "shop.returns-value"}]}
-    secure.until("the writer associates", lambda: billing.status("POST", "/associations", association) == 200)
+    until(lambda: billing.status("POST", "/associations", association) == 200, "the writer associates")
     secure.myelin("acl", "remove", *rule, "--yes")
-    secure.until("the former writer is refused", lambda: billing.status("GET", version) == 403)
+    until(lambda: billing.status("GET", version) == 403, "the former writer is refused")
     assert [one["resourceName"] for one in shop("GET", "/associations/subjects/shop.returns-value").json()] == ["billing.copy"]
     assert shop.status("DELETE", "/associations/resources/copy") == 204
     assert shop("GET", "/associations/subjects/shop.returns-value").json() == []
@@ -158,7 +159,7 @@ def test_a_deleted_user_is_refused_though_its_password_was_right_a_moment_ago(se
     leaver = Caller(secure, "leaver")
     assert leaver.status("GET", "/subjects") == 200
     secure.myelin("user", "remove", "leaver", "--yes")
-    secure.until("the password is refused", lambda: leaver.status("GET", "/subjects") == 401, seconds=10)
+    until(lambda: leaver.status("GET", "/subjects") == 401, "the password is refused")
 
 
 def test_changes_and_refusals_are_audited(secure, ids):
@@ -167,7 +168,7 @@ def test_changes_and_refusals_are_audited(secure, ids):
     def actions():
         found = secure.myelin("audit", "search", "--resource", "subject:shop.margins-value", "--output", "json").stdout
         return {json.loads(line)["activity_name"] for line in found.splitlines()}
-    secure.until("both are in the audit", lambda: {"RegisterSchema", "DeleteSubject"} <= actions())
+    until(lambda: {"RegisterSchema", "DeleteSubject"} <= actions(), "both are in the audit")
 
 
 def test_the_client_settings_of_the_manual_work(secure):
@@ -187,7 +188,7 @@ def test_the_port_stands_beside_the_listener_that_is_named_and_takes_tokens(own_
         "sasl.oauthbearer.expected.issuer": "https://id.example", "sasl.oauthbearer.expected.audience": "kafka"})
 
     def status(token):
-        return requests.get(f"{node.registry}/subjects", headers={"Authorization": token}, timeout=30).status_code
+        return requests.get(f"{node.registry}/subjects", headers={"Authorization": token}, timeout=PATIENCE).status_code
     assert status(None) == 401
     assert status(f"Bearer {provider.token('ann')}") == 200
     assert status(f"Bearer {provider.token('ann', seconds=-600)}") == 401
@@ -196,7 +197,7 @@ def test_the_port_stands_beside_the_listener_that_is_named_and_takes_tokens(own_
 def test_a_page_of_another_site_changes_nothing(node):
     answer = requests.post(
         f"{node.registry}/subjects/planted/versions", data=json.dumps(record("R")), headers={"Sec-Fetch-Site": "cross-site"},
-        timeout=30)
+        timeout=PATIENCE)
     assert answer.status_code == 403
 
 

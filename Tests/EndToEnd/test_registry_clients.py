@@ -19,6 +19,7 @@ from confluent_kafka.serialization import MessageField, SerializationContext, Se
 from google.protobuf import descriptor_pb2
 from grpc_tools import protoc
 from registry import Registry, compact, guid, record
+from waiting import PATIENCE
 
 ORDER, ORDER_NOTE = Schema(record("Order", "id")), Schema(record("Order", "id", "note"))
 TEXT = Schema('"string"')
@@ -73,12 +74,12 @@ class Library:
         producer.produce(
             "orders", partition=0, headers=headers, on_delivery=lambda *result: delivered.extend(result),
             **{field.value: data})
-        assert producer.flush(30) == 0 and delivered[0] is None, delivered
+        assert producer.flush(PATIENCE) == 0 and delivered[0] is None, delivered
         consumer = Consumer({
             "bootstrap.servers": self.node.bootstrap, "group.id": "nobody", "enable.auto.commit": False,
             "fetch.wait.max.ms": 10})
         consumer.assign([TopicPartition("orders", 0, delivered[1].offset())])
-        message = consumer.poll(30)
+        message = consumer.poll(PATIENCE)
         consumer.close()
         assert message is not None and message.error() is None
         return message

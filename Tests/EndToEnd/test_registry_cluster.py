@@ -11,11 +11,11 @@ import os
 import random
 import signal
 import threading
-import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from registry import TOPIC, Registry, read_topic, record, until
+from registry import TOPIC, Registry, read_topic, record
+from waiting import PATIENCE, until
 
 REGISTRATION_COUNT = int(os.environ.get("REGISTRY_REGISTRATIONS", 400))
 CLIENT_COUNT = 6
@@ -74,18 +74,18 @@ class Client:
         self.registries, self.chance = [Registry(url) for url in addresses], random.Random(seed)
 
     def call(self, method, path, body=None):
-        deadline = time.monotonic() + 120
-        while True:
+        troubles = []
+
+        def attempt():
             try:
                 answer = self.chance.choice(self.registries).send(method, path, body)
                 if answer.status < 500:
                     assert answer.status == 200, f"{method} {path}: {answer.content!r}"
-                    return answer.json
-                trouble = answer.content
+                    return [answer.json]
+                troubles.append(answer.content)
             except (OSError, http.client.HTTPException) as error:
-                trouble = error
-            assert time.monotonic() < deadline, f"{method} {path}: {trouble!r}"
-            time.sleep(0.02)
+                troubles.append(error)
+        return until(attempt, f"{method} {path}", lambda: troubles[-1])[0]
 
 
 @pytest.mark.timeout(300 + REGISTRATION_COUNT // 5)
@@ -99,7 +99,7 @@ def test_no_id_is_given_twice_changed_or_lost_while_brokers_are_killed(own_clust
     def register(seed):
         client = Client(addresses, seed)
         for number in numbers:
-            assert permits.acquire(timeout=240)
+            assert permits.acquire(timeout=PATIENCE)
             # Three registrations in a row carry one schema, two of them to one subject, so the clients race.
             subject = f"subject-{(number // 3 + number % 3 // 2) % (REGISTRATION_COUNT // 20)}"
             schema = record("Event", f"field_{number // 3}")
@@ -116,20 +116,20 @@ def test_no_id_is_given_twice_changed_or_lost_while_brokers_are_killed(own_clust
         clients = [pool.submit(register, seed) for seed in range(CLIENT_COUNT)]
         try:
             for turn in range(KILL_COUNT):
-                until("the clients go on", lambda: reached(turn * share + share // 2), 240)
+                until(lambda: reached(turn * share + share // 2), "the clients go on")
                 cluster.until_in_sync(TOPIC)
                 leader = cluster.leader(TOPIC)
                 victims = [[leader], [leader % 3 + 1], [1, 2, 3]][turn % 3]
                 processes = [cluster.node("broker", victim)["pid"] for victim in victims]
                 count = len(answered)
                 permits.release(share)
-                until("a registration is under way", lambda: reached(count + 1), 240)
+                until(lambda: reached(count + 1), "a registration is under way")
                 for process in processes:
                     os.kill(process, signal.SIGKILL)
-                cluster.until("the victims are gone", lambda: not any(cluster.node("broker", one)["pid"] for one in victims))
+                until(lambda: not any(cluster.node("broker", one)["pid"] for one in victims), "the victims are gone")
                 if len(victims) == 1:
                     count = min(len(answered) + CLIENT_COUNT + 1, (turn + 2) * share)
-                    until("the other brokers go on", lambda: reached(count), 240)
+                    until(lambda: reached(count), "the other brokers go on")
                 cluster.begin("broker", "all")
         finally:
             permits.release(REGISTRATION_COUNT)

@@ -13,6 +13,7 @@ from confluent_kafka.schema_registry.rules.cel.cel_executor import CelExecutor
 from confluent_kafka.schema_registry.rules.cel.cel_field_executor import CelFieldExecutor
 from confluent_kafka.serialization import MessageField, SerializationContext, SerializationError
 from google.protobuf import descriptor_pb2, descriptor_pool, message_factory
+from waiting import PATIENCE
 
 CelExecutor.register()
 CelFieldExecutor.register()
@@ -47,7 +48,7 @@ def call(node, topic):
     """Sends a request about the test's own subject, and returns the JSON of the answer."""
     def send(path, body=None):
         url = f"{node.registry}/subjects/{topic}-value{path}"
-        return requests.request("GET" if body is None else "POST", url, json=body, timeout=30).json()
+        return requests.request("GET" if body is None else "POST", url, json=body, timeout=PATIENCE).json()
     return send
 
 
@@ -84,7 +85,7 @@ def test_tags_are_found_and_removed(node, call, kind):
         assert call(f"/versions/2?findTags={query}")["schemaTags"] == tags(path, "PII", "GDPR")
     assert "schemaTags" not in call("/versions/2?findTags=OTHER")
     assert "schemaTags" not in call("/versions/2")
-    by_id = requests.get(f"{node.registry}/schemas/ids/{tagged['id']}?findTags=PII", timeout=30).json()
+    by_id = requests.get(f"{node.registry}/schemas/ids/{tagged['id']}?findTags=PII", timeout=PATIENCE).json()
     assert by_id["schemaTags"] == tags(path, "PII", "GDPR")
 
     assert call("/versions/2/tags", {"tagsToRemove": tags(path, "PII", "GDPR")})["version"] == 3
@@ -123,5 +124,5 @@ def test_a_wrong_request_for_tags_changes_nothing(call):
 def test_the_syntax_of_rules_is_checked_unless_the_config_says_otherwise(node, topic, call):
     body = {"schema": SCHEMAS["AVRO"][0], "ruleSet": {"domainRules": [{**NAMED, "expr": "message.name = 'a'"}]}}
     assert call("/versions", body)["error_code"] == 42210
-    requests.put(f"{node.registry}/config/{topic}-value", json={"validateRules": False}, timeout=30).raise_for_status()
+    requests.put(f"{node.registry}/config/{topic}-value", json={"validateRules": False}, timeout=PATIENCE).raise_for_status()
     assert call("/versions", body)["version"] == 1

@@ -7,7 +7,8 @@ import uuid
 from pathlib import Path
 
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource
-from registry import TOPIC, Registry, create_topic, guid, read_topic, record, schema_record, until, write_topic
+from registry import TOPIC, Registry, create_topic, guid, read_topic, record, schema_record, write_topic
+from waiting import PATIENCE, until
 
 ORDER, ORDER_NOTE, STRING, INT = record("Order", "id"), record("Order", "id", "note"), '"string"', '"int"'
 PARCEL = '{"type":"record","name":"Parcel","fields":[{"name":"order","type":"Order"}]}'
@@ -187,13 +188,13 @@ def test_an_id_is_not_given_again_after_compaction_has_removed_its_last_record(o
     resource = ConfigResource("topic", TOPIC, incremental_configs=[
         ConfigEntry(name, value, incremental_operation=AlterConfigOpType.SET) for name, value in eager.items()])
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
-    admin.incremental_alter_configs([resource])[resource].result(30)
+    admin.incremental_alter_configs([resource])[resource].result(PATIENCE)
 
     def is_compacted():
         registry.call("PUT", "/config/kept", {"compatibilityGroup": str(uuid.uuid4())})
         return not any(b'"SCHEMA"' in key and b"gone" in key for key, _ in read_topic(node.bootstrap))
 
-    until("compaction has removed the deleted versions", is_compacted, 60)
+    until(is_compacted, "compaction has removed the deleted versions")
     node.restart(kill=True)
     registry = Registry(node.registry)
     assert registry.get("/subjects?deleted=true") == ["kept"]
@@ -224,7 +225,7 @@ def test_the_registry_follows_its_topic_when_that_is_deleted_and_restored(own_no
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
 
     def delete_topic():
-        admin.delete_topics([TOPIC])[TOPIC].result(30)
+        admin.delete_topics([TOPIC])[TOPIC].result(PATIENCE)
 
     delete_topic()
     assert registry.get("/subjects") == []

@@ -21,6 +21,7 @@ from confluent_kafka.admin import (
     AclBinding, AclBindingFilter, AclOperation, AclPermissionType, AdminClient, ResourcePatternType, ResourceType,
     ScramCredentialInfo, ScramMechanism, UserScramCredentialUpsertion)
 from registry import Registry
+from waiting import PATIENCE
 
 RELEASED = Path(__file__).parent / "released"
 # The releases whose data Kafka clients wrote.
@@ -48,7 +49,7 @@ def read(consumer: Consumer, topic: str, partition: int) -> list[Message]:
     consumer.assign([TopicPartition(topic, partition, 0)])
     found = []
     while True:
-        message = consumer.poll(20)
+        message = consumer.poll(PATIENCE)
         assert message is not None, f"no end of {topic}-{partition} after {len(found)} records"
         if message.error():
             assert message.error().code() == KafkaError._PARTITION_EOF, message.error()
@@ -77,14 +78,14 @@ def everything(bootstrap: str) -> list[object]:
             "bootstrap.servers": bootstrap, "group.id": "dump", "enable.auto.commit": False,
             "isolation.level": isolation, "enable.partition.eof": True, "auto.offset.reset": "earliest",
             "fetch.wait.max.ms": 10})
-        for topic, metadata in sorted(consumer.list_topics(timeout=20).topics.items()):
+        for topic, metadata in sorted(consumer.list_topics(timeout=PATIENCE).topics.items()):
             for partition in sorted(metadata.partitions) if not topic.startswith("__") else []:
                 messages = read(consumer, topic, partition)
                 told = [last_values(messages)] if topic == "state" else summary(messages)
                 found.append([isolation, topic, partition, *told])
         consumer.close()
     for group in ("audit", "billing"):
-        offsets = admin.list_consumer_group_offsets([ConsumerGroupTopicPartitions(group)])[group].result(20)
+        offsets = admin.list_consumer_group_offsets([ConsumerGroupTopicPartitions(group)])[group].result(PATIENCE)
         found.append(["group", group, sorted(
             [one.topic, one.partition, one.offset, one.metadata] for one in offsets.topic_partitions)])
     return found
@@ -99,10 +100,10 @@ def check(bootstrap: str, expected: Path) -> None:
     wanted = [json.loads(line) for line in expected.read_text().splitlines()]
     assert everything(bootstrap) == wanted
     producer = Producer({"bootstrap.servers": bootstrap, "transactional.id": "billing-1"})
-    producer.init_transactions(30)
+    producer.init_transactions(PATIENCE)
     producer.begin_transaction()
     producer.produce("invoices", "of today")
-    producer.commit_transaction(30)
+    producer.commit_transaction(PATIENCE)
     for before, after in zip(wanted, everything(bootstrap), strict=True):
         assert after == before or before[1] == "invoices"
 
@@ -119,20 +120,20 @@ def add_reader(bootstrap: str, myelin: Callable[..., object]) -> None:
     """Adds a user who may read `invoices`, which needs the metadata level of today."""
     admin = AdminClient({"bootstrap.servers": bootstrap})
     with pytest.raises(KafkaException, match="upgrade --finalize"):
-        admin.create_acls([RULE])[RULE].result(20)
+        admin.create_acls([RULE])[RULE].result(PATIENCE)
     myelin("cluster", "upgrade", "--finalize", "--yes")
-    admin.create_acls([RULE])[RULE].result(20)
+    admin.create_acls([RULE])[RULE].result(PATIENCE)
     info = ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096)
     user = UserScramCredentialUpsertion(LOGIN["sasl.username"], info, LOGIN["sasl.password"].encode())
-    admin.alter_user_scram_credentials([user])[user.user].result(20)
+    admin.alter_user_scram_credentials([user])[user.user].result(PATIENCE)
 
 
 def has_reader(bootstrap: str) -> bool:
     admin = AdminClient({"bootstrap.servers": bootstrap})
     every = AclBindingFilter(
         ResourceType.ANY, None, ResourcePatternType.ANY, None, None, AclOperation.ANY, AclPermissionType.ANY)
-    users = admin.describe_user_scram_credentials().result(20)
-    return admin.describe_acls(every).result(20) == [RULE] and list(users) == [LOGIN["sasl.username"]]
+    users = admin.describe_user_scram_credentials().result(PATIENCE)
+    return admin.describe_acls(every).result(PATIENCE) == [RULE] and list(users) == [LOGIN["sasl.username"]]
 
 
 @pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.name)
@@ -230,19 +231,19 @@ class Visitor:
         raise AssertionError(f"an unknown question: {question}")
 
     def get(self, path: str, token: str) -> requests.Response:
-        return requests.get(self.api + path, headers={"authorization": f"Bearer {token}"}, timeout=30)
+        return requests.get(self.api + path, headers={"authorization": f"Bearer {token}"}, timeout=PATIENCE)
 
     def sign_in(self, account: str, password: str) -> int:
         body = {"email": self.accounts[account]["email"], "password": password}
-        return requests.post(f"{self.api}/tokens", json=body, timeout=30).status_code
+        return requests.post(f"{self.api}/tokens", json=body, timeout=PATIENCE).status_code
 
     def offsets_of_scoring(self) -> list[object]:
         port = (self.node.data / "portal" / "login.port").read_text()
         consumer = Consumer(self.keys["risk"] | {"bootstrap.servers": f"127.0.0.1:{port}", "group.id": "risk.scoring"})
         partitions = [TopicPartition("shop.orders", index) for index in range(3)]
         try:
-            committed = [one.offset for one in consumer.committed(partitions, 20)]
-            return [committed, [list(consumer.get_watermark_offsets(one, 20)) for one in partitions]]
+            committed = [one.offset for one in consumer.committed(partitions, PATIENCE)]
+            return [committed, [list(consumer.get_watermark_offsets(one, PATIENCE)) for one in partitions]]
         finally:
             consumer.close()
 

@@ -14,6 +14,7 @@ from node import clean_environment
 from portal import Pages, Portal
 from share_wire import Member
 from tenant_clients import Team, answered
+from waiting import PATIENCE, briefly, until
 
 RESIDENCY = "myelin.residency"
 
@@ -43,7 +44,7 @@ def audited(site, topic, action, outcome):
         found = site.myelin("audit", "search", "--resource", f"topic:{topic}", "--output", "json", check=False)
         entries = [json.loads(line) for line in found.stdout.splitlines()]
         return [one["status_detail"] for one in entries if (one["activity_name"], one["status_code"]) == (action, outcome)]
-    return links.until(f"{action} of {topic} is audited as {outcome}", details)
+    return until(details, f"{action} of {topic} is audited as {outcome}")
 
 
 def copies(site, topic):
@@ -55,7 +56,7 @@ def fetch_error(site, topic, **settings):
     consumer = Consumer(links.quiet(site) | {"group.id": "residency", "enable.auto.commit": False} | settings)
     try:
         consumer.assign([TopicPartition(topic, 0, 0)])
-        error = links.until("an answer", lambda: consumer.poll(0.2)).error()
+        error = until(lambda: consumer.poll(briefly(0.2)), "an answer").error()
         return error and error.code()
     finally:
         consumer.close()
@@ -75,7 +76,7 @@ def test_a_mirror_elsewhere_is_refused_audited_and_shown(home, abroad):
     links.create(home, "people", settings={RESIDENCY: "eu-*"})
     links.create(home, "prices")
     abroad.myelin("link", "create", "far", *links.source_flags(home), "--topics", "people,prices", check=False)
-    links.until("the open topic has its mirror", lambda: copies(home, "prices") == [("far", "us-east")])
+    until(lambda: copies(home, "prices") == [("far", "us-east")], "the open topic has its mirror")
     assert "keeps topic 'people' in eu-*" in abroad.myelin("link", "status", "far").stdout
     assert links.ends(abroad, "people") == {} and copies(home, "people") == []
     (detail,) = audited(home, "people", "CopyAnnounce", "denied")
@@ -85,7 +86,7 @@ def test_a_mirror_elsewhere_is_refused_audited_and_shown(home, abroad):
     assert "the target of link 'far'" in refusal(home, "topic", "alter", "prices", "--set", f"{RESIDENCY}=eu-*")
     abroad.myelin("link", "alter", "far", "--remove-topics", "prices")
     abroad.myelin("topic", "delete", "prices", "--yes")
-    links.until("the copy is withdrawn", lambda: copies(home, "prices") == [])
+    until(lambda: copies(home, "prices") == [], "the copy is withdrawn")
     home.myelin("topic", "alter", "prices", "--set", f"{RESIDENCY}=eu-*")
 
     home.myelin("topic", "alter", "people", "--set", f"{RESIDENCY}=eu-*,us-east")
@@ -111,10 +112,10 @@ def test_fetches_from_elsewhere_are_refused_and_audited(home):
     try:
         assert (fetch_error(home, "bound"), fetch_error(home, "free")) == (KafkaError.TOPIC_AUTHORIZATION_FAILED, None)
         admin = AdminClient(links.quiet(home))
-        known = admin.describe_topics(TopicCollection(["bound"]))["bound"].result(links.SECONDS).topic_id
+        known = admin.describe_topics(TopicCollection(["bound"]))["bound"].result(PATIENCE).topic_id
         halves = known.get_most_significant_bits(), known.get_least_significant_bits()
         with Member(home.kafka_port, "queue", "bound", b"".join(half.to_bytes(8, "big", signed=True) for half in halves)) as member:
-            links.until("the group has a coordinator", member.finds_coordinator)
+            until(member.finds_coordinator, "the group has a coordinator")
             assert member.heartbeat(0) == 0 and member.fetch(wait=0)[0] == KafkaError.TOPIC_AUTHORIZATION_FAILED
     finally:
         home.myelin("config", "alter", "--broker", "all", "--yes", "--unset", "myelin.region.users")
@@ -146,7 +147,7 @@ def test_a_node_does_not_start_outside_a_residency(own_site):
     links.create(site, "people", settings={RESIDENCY: "eu-*"})
     site.stop()
     site.settings["myelin.region"] = "us-east"
-    moved = subprocess.run(site.command(), capture_output=True, text=True, timeout=links.SECONDS, env=clean_environment())
+    moved = subprocess.run(site.command(), capture_output=True, text=True, timeout=PATIENCE, env=clean_environment())
     assert moved.returncode != 0 and "keeps topic 'people' in eu-*, and broker 1 is in region us-east" in moved.stderr
 
 

@@ -9,7 +9,8 @@ import requests
 from confluent_kafka import KafkaError, Producer
 from confluent_kafka.admin import AdminClient
 from portal import Portal
-from tenant_clients import Team, answered, until, values
+from tenant_clients import Team, answered, values
+from waiting import PATIENCE, briefly, until
 
 SETTINGS = {"myelin.usage.interval.ms": 200, "group.initial.rebalance.delay.ms": 0}
 
@@ -53,7 +54,7 @@ class Retiree:
             return retirement["step"] == step and retirement["state"] == "ready" and retirement
 
         passing = ("asked", "read-only", "hidden", "archiving", "restoring")
-        return until(look, seconds=60)
+        return until(look)
 
     def denied(self):
         rules = json.loads(self.node.myelin("--output", "json", "acl", "list").stdout)
@@ -62,7 +63,7 @@ class Retiree:
         return sorted(operation for operation in denied if operation != "delete")
 
     def cluster_topics(self):
-        return AdminClient({"bootstrap.servers": self.node.bootstrap}).list_topics(timeout=10).topics
+        return AdminClient({"bootstrap.servers": self.node.bootstrap}).list_topics(timeout=PATIENCE).topics
 
 
 def test_a_hidden_monthly_consumer_is_caught_and_loses_nothing(portal):
@@ -92,7 +93,7 @@ def test_a_waiting_consumer_and_a_super_user_are_noticed(portal):
     old = Retiree(portal)
     old.retire()
     consumer = old.job.consumer(old.topic, "waiting")
-    until(lambda: consumer.poll(0.05) or consumer.assignment())
+    until(lambda: consumer.poll(briefly(0.05)) or consumer.assignment())
     assert f"{old.team.name}.waiting" in old.reaches("kept")["reason"]
     consumer.close()
     old.retire(advances=2)
@@ -117,7 +118,7 @@ def test_an_unused_topic_is_archived_deleted_and_restored(portal):
     old = Retiree(portal, partitions=3, settings=settings, description="Orders of the old shop")
     schema = f"{portal.node.registry}/subjects/{old.topic}-value/versions/1"
     answered(old.team.account.post(f"topics/{old.topic}/schemas/value/versions", {"schema": '"long"'}), 201)
-    schema_id = requests.get(schema, timeout=10).json()["id"]
+    schema_id = requests.get(schema, timeout=PATIENCE).json()["id"]
     chance = random.Random(1)
     written = [
         {"partition": number % 2, "key": None if number % 7 == 0 else b"key %d" % number,
@@ -125,13 +126,13 @@ def test_an_unused_topic_is_archived_deleted_and_restored(portal):
          "headers": [("myelin.offset", b"mine"), ("empty", None)][:number % 3], "timestamp": 1_000_000 + number}
         for number in range(1_000)]
     producer = Producer(old.job.config | {"transactional.id": old.job.name, "batch.size": 100_000})
-    producer.init_transactions(20)
+    producer.init_transactions(PATIENCE)
     for records, end in [(written[:500], producer.commit_transaction), (values(3), producer.abort_transaction),
                          (written[500:], producer.commit_transaction)]:
         producer.begin_transaction()
         for record in records:
             producer.produce(old.topic, **{"partition": 0} | record)
-        producer.flush(20)
+        producer.flush(PATIENCE)
         end(20)
     old.await_writes(1_003)
     # The records have no schema ids, so they would be refused on their way back.
@@ -141,7 +142,7 @@ def test_an_unused_topic_is_archived_deleted_and_restored(portal):
     old.retire(askedSeconds=1, readOnlySeconds=1, hiddenSeconds=1)
     deleted = old.reaches("deleted")
     assert deleted["archivedRecords"] == 1_000 and old.topic not in old.cluster_topics() and old.denied() == []
-    assert requests.get(schema, timeout=10).status_code == 404
+    assert requests.get(schema, timeout=PATIENCE).status_code == 404
     manifest = json.loads(portal.node.kcat("-C", "-e", "-q", "-t", deleted["archive"], "-p", "3").stdout)
     assert (manifest["version"], manifest["topic"], manifest["recordCount"]) == (1, old.topic, 1_000)
     # Two markers and the three aborted records lie between the halves.
@@ -159,7 +160,7 @@ def test_an_unused_topic_is_archived_deleted_and_restored(portal):
     topic = old.team.get(f"topics/{old.topic}")
     assert topic["live"]["settings"] == settings | {"myelin.owner": old.team.name}
     assert (topic["description"], topic["live"]["partitions"]) == ("Orders of the old shop", 3)
-    assert requests.get(schema, timeout=10).json()["id"] == schema_id
+    assert requests.get(schema, timeout=PATIENCE).json()["id"] == schema_id
     assert old.team.account.call("DELETE", f"topics/{old.topic}/archive").status_code == 204
     assert deleted["archive"] not in old.cluster_topics()
 

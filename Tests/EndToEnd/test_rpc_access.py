@@ -5,6 +5,7 @@ import subprocess
 
 import pytest
 from node import BINARIES, Node, clean_environment
+from waiting import PATIENCE
 
 CLUSTER = "test-cluster"
 
@@ -20,7 +21,7 @@ class Certificates:
 
     def _run(self, *arguments):
         subprocess.run(
-            [str(BINARIES / "myelin"), "certs", *arguments, "--dir", str(self.folder)], check=True, timeout=60,
+            [str(BINARIES / "myelin"), "certs", *arguments, "--dir", str(self.folder)], check=True, timeout=PATIENCE,
             capture_output=True, env=clean_environment())
 
     def path(self, name):

@@ -6,6 +6,7 @@ import json
 import pytest
 from confluent_kafka import Producer
 from node import Node
+from waiting import PATIENCE
 
 SETTINGS = """\
 authorizer.class.name: StandardAuthorizer
@@ -54,9 +55,9 @@ def test_a_password_is_the_one_that_was_typed_or_its_file_is_refused(node, tmp_p
 def test_a_count_with_transaction_markers_is_an_upper_bound(node):
     node.myelin("topic", "create", "paid", "--partitions", "1")
     producer = Producer({"bootstrap.servers": node.bootstrap, "transactional.id": "paid"})
-    producer.init_transactions(60)
+    producer.init_transactions(PATIENCE)
     producer.begin_transaction()
     producer.produce("paid", "one")
-    producer.commit_transaction(60)
+    producer.commit_transaction(PATIENCE)
     assert listed(node, "paid")["isRecordCountUpperBound"]
     assert "≤" in node.myelin("topic", "list", "paid").stdout

@@ -20,6 +20,7 @@ from confluent_kafka.serialization import MessageField, SerializationContext
 from fastavro import schemaless_writer
 from google.protobuf.wrappers_pb2 import StringValue
 from test_rpc_access import as_admin, as_user, certificates, secure_node  # noqa: F401
+from waiting import PATIENCE
 
 ORDER = {"type": "record", "name": "Order", "namespace": "shop", "fields": [{"name": "count", "type": "int"}]}
 LEVEL, DEAD_LETTERS = "myelin.schema.validation", "myelin.schema.dead.letter.topic"
@@ -31,12 +32,12 @@ STRATEGIES = {
 
 def create(node, topic, config=None, partitions=1):
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
-    admin.create_topics([NewTopic(topic, partitions, config=config or {})])[topic].result(30)
+    admin.create_topics([NewTopic(topic, partitions, config=config or {})])[topic].result(PATIENCE)
 
 
 def register(registry, subject, schema=ORDER, **more):
     answer = requests.post(
-        f"{registry}/subjects/{subject}/versions", json={"schema": json.dumps(schema), **more}, timeout=30)
+        f"{registry}/subjects/{subject}/versions", json={"schema": json.dumps(schema), **more}, timeout=PATIENCE)
     assert answer.ok, answer.text
     return answer.json()["id"]
 
@@ -53,13 +54,13 @@ def producer_of(node, **settings):
 
 def send(producer, topic, values, **record):
     """Sends the values as one batch; the offset or the error of each."""
-    producer.list_topics(topic, 30)
+    producer.list_topics(topic, PATIENCE)
     results = [None] * len(values)
     for place, value in enumerate(values):
         def note(error, message, place=place):
             results[place] = error or message.offset()
         producer.produce(topic, value, on_delivery=note, **record)
-    assert producer.flush(60) == 0
+    assert producer.flush(PATIENCE) == 0
     return results
 
 
@@ -67,7 +68,7 @@ def reasons(node, topic, values, **record):
     """What kafka-python says of each value of a refused batch; confluent-kafka does not show the broker's reasons."""
     producer = kafka.KafkaProducer(bootstrap_servers=node.bootstrap, linger_ms=1000, enable_idempotence=False)
     futures = [producer.send(topic, value, **record) for value in values]
-    producer.close(30)
+    producer.close(PATIENCE)
     return [str(future.exception) for future in futures]
 
 
@@ -78,7 +79,7 @@ def read(node, topic, partitions=1):
     consumer.assign([TopicPartition(topic, partition, 0) for partition in range(partitions)])
     messages, ended = [], set()
     while len(ended) < partitions:
-        message = consumer.poll(30)
+        message = consumer.poll(PATIENCE)
         assert message is not None
         if message.error() is None:
             messages.append(message)
@@ -171,7 +172,7 @@ def test_dead_letters_keep_the_record_and_the_others_keep_their_offsets(node, to
     assert "does not match schema" in headers.pop("reason") and letters[1].key() == b"key"
     assert headers == {
         "trace": "7", "topic": topic, "partition": "0", "timestamp": str(now), "error": "invalid_payload"}
-    metrics = requests.get(f"http://127.0.0.1:{node.admin_port}/metrics", timeout=30).text
+    metrics = requests.get(f"http://127.0.0.1:{node.admin_port}/metrics", timeout=PATIENCE).text
     assert f'invalid_records_total{{topic="{topic}",error="missing_schema_id",outcome="dead_letter"}} 4' in metrics
 
 
@@ -181,7 +182,7 @@ def test_a_transaction_may_begin_with_dead_letters_and_they_outlive_its_abort(no
     create(node, topic, {LEVEL: "id", DEAD_LETTERS: dead})
     known = register(node.registry, f"{topic}-value")
     producer = producer_of(node, **{"transactional.id": topic})
-    producer.init_transactions(30)
+    producer.init_transactions(PATIENCE)
     for count, end in enumerate([producer.abort_transaction, producer.commit_transaction]):
         producer.begin_transaction()
         send(producer, topic, [b"first"])
@@ -244,10 +245,10 @@ def test_no_acknowledged_record_is_lost_when_a_leader_is_killed(cluster, topic):
     for number, value in enumerate(values):
         producer.produce(topic, value, partition=number // 10 % 3, on_delivery=lambda *report: reports.append(report))
         if number == 500:
-            assert producer.flush(60) == 0
+            assert producer.flush(PATIENCE) == 0
         if number == 2000:
             cluster.kill("broker", victim)
-    assert producer.flush(100) == 0 and [error for error, _ in reports if error] == []
+    assert producer.flush(PATIENCE) == 0 and [error for error, _ in reports if error] == []
 
     def places(messages):
         return sorted((one.partition(), one.offset(), one.value()) for one in messages if one.value()[0] == 0)

@@ -5,6 +5,7 @@ from confluent_kafka import KafkaException
 from confluent_kafka.admin import (
     AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, ScramCredentialInfo, ScramMechanism,
     UserScramCredentialUpsertion)
+from waiting import PATIENCE
 
 KEY, USER, WRONG = "canary-of-the-key", "canary-of-the-user", "canary-that-is-wrong"
 
@@ -17,12 +18,12 @@ def test_no_secret_leaves_the_place_it_was_given_to(own_node, tmp_path):
 
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
     broker = ConfigResource(ConfigResource.Type.BROKER, "1")
-    entry = admin.describe_configs([broker])[broker].result(20)["ssl.key.password"]
+    entry = admin.describe_configs([broker])[broker].result(PATIENCE)["ssl.key.password"]
     assert entry.is_sensitive and entry.value is None
     change = ConfigEntry("ssl.key.password", WRONG, incremental_operation=AlterConfigOpType.SET)
     resource = ConfigResource(ConfigResource.Type.BROKER, "1", incremental_configs=[change])
     try:
-        admin.incremental_alter_configs([resource])[resource].result(20)
+        admin.incremental_alter_configs([resource])[resource].result(PATIENCE)
         raise AssertionError("a password was written into the metadata")
     except KafkaException as error:
         told.append(str(error))
@@ -32,7 +33,7 @@ def test_no_secret_leaves_the_place_it_was_given_to(own_node, tmp_path):
 
     info = ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096)
     user = UserScramCredentialUpsertion("ann", info, USER.encode())
-    admin.alter_user_scram_credentials([user])["ann"].result(20)
+    admin.alter_user_scram_credentials([user])["ann"].result(PATIENCE)
     node.settings["listeners"] = f"SASL_PLAINTEXT://{node.bootstrap}"
     node.restart()
     for mechanism in ("PLAIN", "SCRAM-SHA-256"):

@@ -8,13 +8,13 @@ import ssl
 import subprocess
 import sys
 import threading
-import time
 
 import pytest
 from cluster import Cluster
 from confluent_kafka import Consumer, KafkaError, Producer
 from confluent_kafka.admin import AdminClient
 from node import ROOT
+from waiting import PATIENCE, briefly, turns_until, until
 
 MANUAL = ROOT / "docs" / "operations" / "security.md"
 
@@ -40,9 +40,9 @@ def log_in(cluster, user, password):
 def produce(settings, topic):
     """The code of the error that a record comes back with; None when it is stored."""
     told = []
-    producer = Producer(settings | {"message.timeout.ms": 10_000})
+    producer = Producer(settings | {"message.timeout.ms": briefly(10_000)})
     producer.produce(topic, "hello", on_delivery=lambda error, _: told.append(error and error.code()))
-    assert producer.flush(30) == 0
+    assert producer.flush(PATIENCE) == 0
     return told[0]
 
 
@@ -54,7 +54,7 @@ def records(cluster, topic):
 
 def test_files_of_the_administrator_are_all_that_clients_need(secure, topic):
     configuration = secure.directory / "librdkafka.conf"
-    subprocess.run(["kcat", "-F", configuration, "-P", "-t", topic], input=b"hello", check=True, timeout=60)
+    subprocess.run(["kcat", "-F", configuration, "-P", "-t", topic], input=b"hello", check=True, timeout=PATIENCE)
     assert records(secure, topic) == ["hello"]
     for name in ("librdkafka.conf", "client.properties", "myelin.env", "certs/ca.key", "certs/admin.pem"):
         assert (secure.directory / name).stat().st_mode & 0o077 == 0, name
@@ -64,10 +64,8 @@ def first_error(settings):
     """The code of what a client is told first when it is not let in."""
     errors = []
     client = AdminClient(settings | {"error_cb": errors.append})
-    deadline = time.monotonic() + 30
-    while not errors:
-        assert time.monotonic() < deadline, "the client hears of no error"
-        client.poll(0.1)
+    for _ in turns_until(lambda: errors, "the client hears of an error"):
+        client.poll(briefly(0.1))
     return errors[0].code()
 
 
@@ -83,7 +81,7 @@ def test_users_may_do_what_rules_say_and_see_nothing_else(secure, topic):
     shop = log_in(secure, "shop", "a secret")
     assert produce(shop, "shop.orders") is None
     assert produce(shop, topic) == KafkaError.TOPIC_AUTHORIZATION_FAILED
-    assert set(AdminClient(shop).list_topics(timeout=20).topics) == {"shop.orders"}
+    assert set(AdminClient(shop).list_topics(timeout=PATIENCE).topics) == {"shop.orders"}
 
 
 def test_rights_and_passwords_end_on_open_connections_of_every_broker(secure, topic):
@@ -93,7 +91,7 @@ def test_rights_and_passwords_end_on_open_connections_of_every_broker(secure, to
     listed = json.loads(secure.myelin("partition", "list", topic, "--output", "json").stdout)["partitions"]
     assert len({partition["leaderId"] for partition in listed}) == 3
     errors = []
-    producer = Producer(log_in(secure, "guest", "a secret") | {"error_cb": errors.append, "message.timeout.ms": 10_000})
+    producer = Producer(log_in(secure, "guest", "a secret") | {"error_cb": errors.append, "message.timeout.ms": briefly(10_000)})
 
     def answers():
         """What each broker says to a record that comes on a connection it has."""
@@ -102,16 +100,16 @@ def test_rights_and_passwords_end_on_open_connections_of_every_broker(secure, to
             producer.produce(
                 topic, "hello", partition=number,
                 on_delivery=lambda error, record: told.update({record.partition(): error and error.code()}))
-        assert producer.flush(30) == 0
+        assert producer.flush(PATIENCE) == 0
         return set(told.values())
 
     assert answers() == {None}
     secure.myelin("acl", "remove", "--user", "guest", "--yes")
-    secure.until("no broker takes a record", lambda: answers() == {KafkaError.TOPIC_AUTHORIZATION_FAILED})
+    until(lambda: answers() == {KafkaError.TOPIC_AUTHORIZATION_FAILED}, "no broker takes a record")
     secure.myelin("user", "remove", "guest", "--yes")
-    secure.until(
-        "the client is let in no more",
-        lambda: producer.poll(0.1) is not None and KafkaError._AUTHENTICATION in [error.code() for error in errors])
+    until(
+        lambda: producer.poll(briefly(0.1)) is not None and KafkaError._AUTHENTICATION in [error.code() for error in errors],
+        "the client is let in no more")
 
 
 def test_nodes_stop_start_and_are_added(secure, topic):
@@ -122,7 +120,7 @@ def test_nodes_stop_start_and_are_added(secure, topic):
         assert node["state"] == "ready"
         # A broker that has just started knows the users and their rules.
         shop = log_in(secure, "shop", "a secret") | {"bootstrap.servers": node["kafka"]}
-        assert set(AdminClient(shop).list_topics(timeout=20).topics) == {"shop.orders"}
+        assert set(AdminClient(shop).list_topics(timeout=PATIENCE).topics) == {"shop.orders"}
     secure.myelin("topic", "create", topic, "--replication-factor", "4")
     assert produce(secure.client, topic) is None
 
@@ -148,7 +146,7 @@ def filled_in(secure, text):
 def test_python_clients_of_the_manual_write_a_record(secure, number):
     before = len(records(secure, "shop.orders"))
     program = filled_in(secure, snippets("python")[number])
-    subprocess.run([sys.executable, "-c", program], check=True, timeout=60)
+    subprocess.run([sys.executable, "-c", program], check=True, timeout=PATIENCE)
     assert len(records(secure, "shop.orders")) == before + 1
 
 
@@ -157,7 +155,7 @@ def test_kcat_of_the_manual_writes_a_record(secure, tmp_path):
     (configuration,) = snippets("ini")
     (tmp_path / "client.conf").write_text(filled_in(secure, configuration))
     (command,) = re.findall(r"^echo hello \| kcat.*$", MANUAL.read_text(), re.MULTILINE)
-    subprocess.run(command, shell=True, cwd=tmp_path, check=True, timeout=60)
+    subprocess.run(command, shell=True, cwd=tmp_path, check=True, timeout=PATIENCE)
     assert len(records(secure, "shop.orders")) == before + 1
 
 
@@ -184,14 +182,14 @@ class Load:
         while not self.stopping.is_set():
             producer.produce(self.topic, str(self.sent), on_delivery=self.told)
             self.sent += 1
-            producer.poll(0.005)
-        producer.flush(60)
+            producer.poll(briefly(0.005))
+        producer.flush(PATIENCE)
 
     def consume(self):
         consumer = Consumer(self.settings | {"group.id": self.group, "auto.offset.reset": "earliest"})
         consumer.subscribe([self.topic])
         while self.producing.is_alive() or self.read < self.stored and not self.errors:
-            message = consumer.poll(0.1)
+            message = consumer.poll(briefly(0.1))
             if message is not None:
                 self.read += message.error() is None
                 self.errors += [message.error()] if message.error() else []
@@ -200,7 +198,7 @@ class Load:
     def finish(self):
         """Stops when all that was stored is read."""
         self.stopping.set()
-        self.consuming.join(60)
+        self.consuming.join(PATIENCE)
         assert not self.consuming.is_alive(), f"{self.stored} of {self.sent} records are stored, {self.read} are read"
         assert self.errors == []
         assert self.sent == self.stored
@@ -218,7 +216,7 @@ def test_certificates_of_all_nodes_change_under_load(secure, topic):
     before = certificates(secure)
     names = [f"{node['role']}-{node['id']}" for node in secure.nodes()]
     secure.myelin("certs", "renew", *names, "--dir", str(secure.directory / "certs"))
-    secure.until("every port shows its new certificate", lambda: not before.items() & certificates(secure).items())
+    until(lambda: not before.items() & certificates(secure).items(), "every port shows its new certificate")
     load.finish()
 
 
@@ -229,7 +227,7 @@ def restart_in_turn(cluster, settings):
         for node in cluster.nodes(role):
             cluster.stop(role, node["id"])
             cluster.begin(role, node["id"])
-            cluster.until("the cluster is healthy", lambda: is_healthy(cluster))
+            until(lambda: is_healthy(cluster), "the cluster is healthy")
 
 
 def is_healthy(cluster):
@@ -263,7 +261,7 @@ def test_a_running_cluster_becomes_secure_without_an_error_for_clients(own_clust
     restart_in_turn(cluster, {"myelin.rpc.tls": "preferred"})
 
     # Clients get users and rules, and the audit tells who lacks them.
-    cluster.until("the old clients are told of", lambda: waived(cluster, "ANONYMOUS") >= {f"topic:{topic}", "group:old"})
+    until(lambda: waived(cluster, "ANONYMOUS") >= {f"topic:{topic}", "group:old"}, "the old clients are told of")
     cluster.myelin("user", "create", "shop", "--password-file", "-", input="a secret\n")
     cluster.myelin("acl", "allow", "--user", "shop", "--produce", "--consume", "--topic", topic, "--group", "new")
     new_way = Load({

@@ -13,20 +13,12 @@ from confluent_kafka import AcknowledgeType, Consumer, Producer, ShareConsumer, 
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic, ResourceType
 from portal import Portal
 from share_wire import ACCEPT, REJECT, RELEASE, RENEW, Member
+from waiting import PATIENCE, briefly, until
 
-SECONDS = 60
 SESSION_COUNT_MAX = 20
 NON_EMPTY_GROUP, GROUP_NOT_FOUND, NOT_LOCKED, NO_SESSION, WRONG_EPOCH, TOO_MANY_SESSIONS = 68, 69, 121, 122, 123, 133
 LETTERS = "errors.deadletterqueue"
 numbers = itertools.count()
-
-
-def until(condition):
-    deadline = time.monotonic() + SECONDS
-    while not (found := condition()):
-        assert time.monotonic() < deadline, "the condition did not come true"
-        time.sleep(0.02)
-    return found
 
 
 @pytest.fixture(scope="module")
@@ -52,18 +44,18 @@ class Queue:
         self.set({"share.auto.offset.reset": "earliest"})
 
     def create(self, topic, partitions=1, settings=None):
-        self.admin.create_topics([NewTopic(topic, partitions, 1, config=settings or {})])[topic].result(SECONDS)
+        self.admin.create_topics([NewTopic(topic, partitions, 1, config=settings or {})])[topic].result(PATIENCE)
 
     def set(self, settings, kind=ResourceType.GROUP, name=None):
         entries = [ConfigEntry(key, str(value), incremental_operation=AlterConfigOpType.SET) for key, value in settings.items()]
         resource = ConfigResource(kind, name or self.group, incremental_configs=entries)
-        self.admin.incremental_alter_configs([resource])[resource].result(SECONDS)
+        self.admin.incremental_alter_configs([resource])[resource].result(PATIENCE)
 
     def write(self, count, topic=None, **options):
         producer = Producer(self.config)
         for number in range(count):
             producer.produce(topic or self.topic, f"job {number}", **options)
-        assert producer.flush(SECONDS) == 0
+        assert producer.flush(PATIENCE) == 0
 
     def consumer(self, topics=None, config=None, **settings):
         settings = {"group.id": self.group, "share.acknowledgement.mode": "explicit", "fetch.wait.max.ms": 100, **settings}
@@ -72,7 +64,7 @@ class Queue:
         return consumer
 
     def member(self, name="raw", joins=True):
-        uuid = self.admin.describe_topics(TopicCollection([self.topic]))[self.topic].result(SECONDS).topic_id
+        uuid = self.admin.describe_topics(TopicCollection([self.topic]))[self.topic].result(PATIENCE).topic_id
         topic_id = struct.pack(">qq", uuid.get_most_significant_bits(), uuid.get_least_significant_bits())
         member = self.closing.enter_context(Member(self.node.kafka_port, self.group, self.topic, topic_id, name))
         until(member.finds_coordinator)
@@ -83,10 +75,10 @@ class Queue:
         reader = Consumer({**self.config, "group.id": "unused", "enable.auto.commit": False, "fetch.wait.max.ms": 100})
         with contextlib.closing(reader):
             reader.assign([TopicPartition(topic, 0, 0)])
-            return reader.consume(count, SECONDS)
+            return reader.consume(count, PATIENCE)
 
     def metric(self, name):
-        with urllib.request.urlopen(f"http://127.0.0.1:{self.node.admin_port}/metrics", timeout=SECONDS) as answer:
+        with urllib.request.urlopen(f"http://127.0.0.1:{self.node.admin_port}/metrics", timeout=PATIENCE) as answer:
             return sum(float(line.split()[-1]) for line in answer.read().decode().splitlines() if line.startswith(f"{name} "))
 
 
@@ -99,11 +91,11 @@ def queue(portal):
 
 def work(consumer, verdict=lambda record: AcknowledgeType.ACCEPT):
     """Polls once, and returns the records whose verdicts the broker has confirmed."""
-    records = list(consumer.poll(0.05))
+    records = list(consumer.poll(briefly(0.05)))
     for record in records:
         assert record.error() is None
         consumer.acknowledge(record, verdict(record))
-    assert not any(consumer.commit_sync(SECONDS).values())
+    assert not any(consumer.commit_sync(PATIENCE).values())
     return records
 
 
@@ -176,7 +168,7 @@ def test_a_group_begins_where_its_setting_says_and_follows_retention(queue):
     member = queue.member()
     assert member.take(count=1) == [(3, 3, 1)] and member.acknowledge((3, 3, RELEASE)) == 0
     for future in queue.admin.delete_records([TopicPartition(queue.topic, 0, 5)]).values():
-        future.result(SECONDS)
+        future.result(PATIENCE)
     assert member.take() == [(5, 5, 1)]
     queue.group += ".latest"
     late = queue.member()
@@ -188,16 +180,16 @@ def test_a_group_begins_where_its_setting_says_and_follows_retention(queue):
 def test_read_committed_passes_over_aborted_records_and_markers(queue):
     queue.set({"share.isolation.level": "read_committed"})
     producer = Producer({**queue.config, "transactional.id": queue.topic})
-    producer.init_transactions(SECONDS)
+    producer.init_transactions(PATIENCE)
     for value, end in (("aborted", producer.abort_transaction), ("committed", producer.commit_transaction), ("open", None)):
         producer.begin_transaction()
         producer.produce(queue.topic, value)
-        assert producer.flush(SECONDS) == 0
+        assert producer.flush(PATIENCE) == 0
         if end:
-            end(SECONDS)
+            end(PATIENCE)
     member = queue.member()
     assert member.take() == [(2, 2, 1)] and member.take(wait=50) == []
-    producer.commit_transaction(SECONDS)
+    producer.commit_transaction(PATIENCE)
     assert member.take() == [(4, 4, 1)]
 
 
@@ -235,9 +227,9 @@ def test_offsets_are_described_altered_and_deleted_and_go_with_their_group_or_to
     assert member.alter(2) == 0 and queue.member("next", joins=False).take(count=1) == [(2, 2, 1)]
     assert member.forget() == 0 and member.offsets() == {}
     assert member.alter(2) == 0
-    queue.admin.delete_consumer_groups([queue.group])[queue.group].result(SECONDS)
+    queue.admin.delete_consumer_groups([queue.group])[queue.group].result(PATIENCE)
     assert member.offsets() == {} and member.alter(2) == 0
-    queue.admin.delete_topics([queue.topic])[queue.topic].result(SECONDS)
+    queue.admin.delete_topics([queue.topic])[queue.topic].result(PATIENCE)
     queue.create(queue.topic)
     assert member.offsets() == {}
 

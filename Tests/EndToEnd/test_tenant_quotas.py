@@ -13,8 +13,8 @@ from confluent_kafka import Consumer, KafkaError, KafkaException, Producer
 from confluent_kafka.admin import AdminClient, NewPartitions, NewTopic
 from node import BINARIES, clean_environment
 from portal import Portal
-from registry import until
 from test_quotas import Quotas
+from waiting import PATIENCE, briefly, until
 
 RATE = 300_000
 
@@ -47,7 +47,7 @@ def produce(settings, topic, count, partitions=(0, 1, 2)):
     for number in range(count):
         producer.produce(topic, b"x" * 1_000, partition=partitions[number % len(partitions)],
                          on_delivery=lambda error, _: error and errors.append(error))
-    assert producer.flush(120) == 0
+    assert producer.flush(PATIENCE) == 0
     return errors
 
 
@@ -55,7 +55,7 @@ def consume(settings, topic, count):
     consumer = Consumer(settings | {"group.id": f"{topic}-readers", "auto.offset.reset": "earliest"})
     consumer.subscribe([topic])
     records = []
-    until("all records are read", lambda: records.extend(consumer.consume(1_000, 0.05)) or len(records) >= count, 120)
+    until(lambda: records.extend(consumer.consume(1_000, briefly(0.05))) or len(records) >= count, "all records are read")
     consumer.close()
     assert not any(record.error() for record in records)
 
@@ -73,7 +73,7 @@ def numbers(cluster, name, tenant, quota="producer_byte_rate"):
 
     def sample(node):
         text = requests.get(f"https://{node['admin']}/metrics", auth=(admin["sasl.username"], admin["sasl.password"]),
-                            verify=admin["ssl.ca.location"], timeout=20).text
+                            verify=admin["ssl.ca.location"], timeout=PATIENCE).text
         return sum(map(float, re.findall(series + r" (\S+)", text)))
 
     return {node["id"]: sample(node) for node in cluster.nodes("broker") if node["pid"]}
@@ -114,16 +114,16 @@ def test_writing_stops_over_the_storage_quota_and_resumes_by_itself(secure):
     settings = application(secure, "logs.agent")
     # No broker leads more than half of the quota, and the replicas do not count.
     assert produce(settings, "logs.raw", 150) == []
-    until("the use is known", lambda: listed(secure, "logs").get("used", {}).get("storage_bytes", 0) > 150_000)
+    until(lambda: listed(secure, "logs").get("used", {}).get("storage_bytes", 0) > 150_000, "the use is known")
     assert produce(settings, "logs.small", 3) == []
     produce(settings, "logs.raw", 150)
-    until("every broker refuses", lambda: len(produce(settings, "logs.small", 3)) == 3)
+    until(lambda: len(produce(settings, "logs.small", 3)) == 3, "every broker refuses")
     assert {error.code() for error in produce(settings, "logs.raw", 3)} == {KafkaError.POLICY_VIOLATION}
     refused = secure.myelin("topic", "produce", "logs.small", input="one more\n", check=False)
     assert all(words in refused.stderr for words in ("tenant 'logs'", "storage_bytes is 200000", "trim topics"))
     consume(settings, "logs.raw", 150)
     secure.myelin("topic", "delete", "logs.raw", "--yes")
-    until("every broker accepts", lambda: produce(settings, "logs.small", 3) == [])
+    until(lambda: produce(settings, "logs.small", 3) == [], "every broker accepts")
 
 
 def test_partitions_beyond_the_quota_are_refused_on_every_path(secure):
@@ -135,17 +135,17 @@ def test_partitions_beyond_the_quota_are_refused_on_every_path(secure):
         (admin.create_partitions([NewPartitions("tiny.first", 4)]), "at most 3"),
     ]:
         with pytest.raises(KafkaException, match=f"POLICY_VIOLATION.*partition_count is 3.*{advice}"):
-            next(iter(futures.values())).result(30)
+            next(iter(futures.values())).result(PATIENCE)
     assert "at most 1" in secure.myelin("topic", "create", "tiny.second", "--partitions", "2", check=False).stderr
     secure.myelin("topic", "alter", "tiny.first", "--partitions", "3")
-    assert Producer(secure.client).list_topics("tiny.automatic", 30).topics["tiny.automatic"].error
+    assert Producer(secure.client).list_topics("tiny.automatic", PATIENCE).topics["tiny.automatic"].error
     assert listed(secure, "tiny")["used"] == {"partition_count": 3}
 
 
 def test_the_share_follows_the_demand_and_a_dead_broker_leaves_its_own_to_the_others(secure):
     create(secure, "skew.events", 1)
     secure.myelin("quota", "set", "--tenant", "skew", "--produce", str(RATE))
-    leader = Producer(secure.client).list_topics("skew.events", 30).topics["skew.events"].partitions[0].leader
+    leader = Producer(secure.client).list_topics("skew.events", PATIENCE).topics["skew.events"].partitions[0].leader
     producer = Producer(application(secure, "skew.writer") | {"batch.size": 20_000})
 
     def has_nearly_all():
@@ -155,10 +155,10 @@ def test_the_share_follows_the_demand_and_a_dead_broker_leaves_its_own_to_the_ot
         shares = numbers(secure, "quota_share", "skew")
         return shares[leader] > 0.95 * RATE and sum(shares.values()) < 1.05 * RATE
 
-    until("the only busy broker has nearly all", has_nearly_all)
+    until(has_nearly_all, "the only busy broker has nearly all")
     producer.purge(blocking=False)
     secure.kill("broker", leader)
-    until("two brokers divide the quota", lambda: list(numbers(secure, "quota_share", "skew").values()) == [RATE / 2] * 2)
+    until(lambda: list(numbers(secure, "quota_share", "skew").values()) == [RATE / 2] * 2, "two brokers divide the quota")
     secure.begin("broker", leader)
 
 
@@ -188,6 +188,6 @@ def test_the_portal_provisions_a_quota_and_takes_it_away_with_the_tenant(tmp_pat
         assert kafka.all() == {} and kafka.alter({"tenant": "pay"}, {"producer_byte_rate": 1}) != 0
         kafka.client.close()
         assert root.call("DELETE", "tenants/pay").ok
-        until("the worker has removed the quota", lambda: listed(node, "pay") == {})
+        until(lambda: listed(node, "pay") == {}, "the worker has removed the quota")
     finally:
         portal.close()

@@ -11,10 +11,10 @@ import pytest
 from confluent_kafka import Consumer, Producer
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic, ResourceType
 from node import Node
-from tenant_clients import until
 from test_released_data import RELEASES, everything, read, unpack
+from waiting import PATIENCE, until
 
-SECONDS, MIB = 90, 1 << 20
+MIB = 1 << 20
 VALUE_BYTES = 32 << 10
 # With these, work in the tier begins at once, and garbage goes after a tenth of a second.
 QUICK = {"remote.log.manager.task.interval.ms": 50, "log.segment.delete.delay.ms": 100}
@@ -36,7 +36,7 @@ def node(bucket):
 
 def create(node, topic, settings=None):
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
-    admin.create_topics([NewTopic(topic, 1, config=TIERED | (settings or {}))])[topic].result(SECONDS)
+    admin.create_topics([NewTopic(topic, 1, config=TIERED | (settings or {}))])[topic].result(PATIENCE)
 
 
 def alter(node, name, settings, kind=ResourceType.TOPIC):
@@ -44,7 +44,7 @@ def alter(node, name, settings, kind=ResourceType.TOPIC):
         ConfigEntry(key, str(value), incremental_operation=AlterConfigOpType.SET) for key, value in settings.items()]
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
     for change in admin.incremental_alter_configs([ConfigResource(kind, name, incremental_configs=entries)]).values():
-        change.result(SECONDS)
+        change.result(PATIENCE)
 
 
 def value(number):
@@ -57,7 +57,7 @@ def write(node, topic, numbers, producer=None, timestamp=0):
     failures = []
     for number in numbers:
         producer.produce(topic, value(number), timestamp=timestamp, on_delivery=lambda error, _: failures.append(error))
-    assert producer.flush(SECONDS) == 0 and not any(failures)
+    assert producer.flush(PATIENCE) == 0 and not any(failures)
 
 
 def numbers_in(node, topic, level="read_committed"):
@@ -120,13 +120,13 @@ def settled(bucket, topic):
             return None
         others = {path.rpartition("/")[2]: size for path, size in objects.items() if path != manifests[0]}
         return others == pieces and manifests[0]
-    return until(look, SECONDS)
+    return until(look)
 
 
 def test_twenty_times_the_local_limit_reads_back_after_kills_and_leaves_no_garbage(node, bucket, topic):
     create(node, topic)
     producer = Producer(CLIENT | {"bootstrap.servers": node.bootstrap, "transactional.id": topic, "batch.size": 100_000})
-    producer.init_transactions(SECONDS)
+    producer.init_transactions(PATIENCE)
     written, committed = [], []
 
     def write_transactions():
@@ -134,7 +134,7 @@ def test_twenty_times_the_local_limit_reads_back_after_kills_and_leaves_no_garba
             numbers = range(len(written), len(written) + 41)
             producer.begin_transaction()
             write(node, topic, numbers, producer)
-            (producer.commit_transaction if commits else producer.abort_transaction)(SECONDS)
+            (producer.commit_transaction if commits else producer.abort_transaction)(PATIENCE)
             written.extend(numbers)
             committed.extend(numbers if commits else [])
 
@@ -146,17 +146,17 @@ def test_twenty_times_the_local_limit_reads_back_after_kills_and_leaves_no_garba
 
     # A request that hangs lands after the node has died.
     for fault in (None, "hangs", "loses answers", "full"):
-        end, request_count = until(flushed, SECONDS)["endOffset"], bucket.counts.total()
+        end, request_count = until(flushed)["endOffset"], bucket.counts.total()
         with bucket.failing(fault):
             write_transactions()
-            until(lambda count=request_count: bucket.counts.total() > count, SECONDS)
+            until(lambda count=request_count: bucket.counts.total() > count)
             node.kill()
             assert fault is None or local_start(node, topic) <= end
         node.start()
 
     assert len(written) * VALUE_BYTES > 20 * MIB
-    until(flushed, SECONDS)
-    until(lambda: status(node, topic)["localByteCount"] < 2 * MIB, SECONDS)
+    until(flushed)
+    until(lambda: status(node, topic)["localByteCount"] < 2 * MIB)
     assert numbers_in(node, topic, "read_uncommitted") == written
     assert numbers_in(node, topic) == committed
     settled(bucket, topic)
@@ -170,12 +170,12 @@ def test_retention_by_size_and_by_time_moves_the_start_and_deletes_the_pieces(no
     node.myelin("tier", "flush", topic)
 
     alter(node, topic, {"retention.bytes": 2 * MIB})
-    until(lambda: status(node, topic)["byteCount"] < 2 * MIB + 200_000, SECONDS)
+    until(lambda: status(node, topic)["byteCount"] < 2 * MIB + 200_000)
     kept = numbers_in(node, topic)
     assert kept == list(range(kept[0], 120)) and 64 <= len(kept) <= 70
 
     alter(node, topic, {"retention.ms": 86_400_000})
-    until(lambda: status(node, topic)["startOffset"] == 100, SECONDS)
+    until(lambda: status(node, topic)["startOffset"] == 100)
     assert numbers_in(node, topic) == list(range(100, 120))
     settled(bucket, topic)
 
@@ -185,7 +185,7 @@ def test_a_live_topic_is_tiered_paused_switched_off_and_on_again_without_a_gap(n
     write(node, topic, range(100))
     alter(node, topic, {"remote.storage.enable": "true", "myelin.tier.upload.interval.ms": 100})
     # Nobody flushes: the interval uploads the last piece, which is not full.
-    until(lambda: status(node, topic)["endOffset"] == 100 and local_start(node, topic) > 0, SECONDS)
+    until(lambda: status(node, topic)["endOffset"] == 100 and local_start(node, topic) > 0)
 
     alter(node, topic, {"remote.log.copy.disable": "true", "local.retention.bytes": -2})
     write(node, topic, range(100, 200))
@@ -196,10 +196,10 @@ def test_a_live_topic_is_tiered_paused_switched_off_and_on_again_without_a_gap(n
     alter(node, topic, {"remote.storage.enable": "false", "remote.log.delete.on.disable": "true"})
     kept = numbers_in(node, topic)
     assert 0 < kept[0] <= 100 and kept == list(range(kept[0], 200))
-    until(lambda: not bucket.objects(f"topics/{topic}/"), SECONDS)
+    until(lambda: not bucket.objects(f"topics/{topic}/"))
 
     alter(node, topic, {"remote.storage.enable": "true", "remote.log.copy.disable": "false", "local.retention.bytes": 0})
-    until(lambda: local_start(node, topic) == 200, SECONDS)
+    until(lambda: local_start(node, topic) == 200)
     assert numbers_in(node, topic) == kept
     settled(bucket, topic)
 
@@ -223,12 +223,12 @@ def test_nothing_is_deleted_while_the_manifest_is_missing_or_the_store_is_ahead(
     write(node, topic, range(10, 110))
     bucket.delete(later)
     flush = ("tier", "flush", topic, "--timeout", "1s")
-    until(lambda: f"{manifest} is missing" in node.myelin(*flush, check=False).stderr, SECONDS)
+    until(lambda: f"{manifest} is missing" in node.myelin(*flush, check=False).stderr)
     assert set(bucket.objects(folder)) == before - {later} and local_start(node, topic) == 0
 
     bucket.write(manifest, content)
-    until(lambda: node.myelin(*flush, check=False).returncode == 0, SECONDS)
-    until(lambda: stray not in bucket.objects(folder) and local_start(node, topic) > 0, SECONDS)
+    until(lambda: node.myelin(*flush, check=False).returncode == 0)
+    until(lambda: stray not in bucket.objects(folder) and local_start(node, topic) > 0)
     assert bucket.read(foreign) == b"made up"
     assert numbers_in(node, topic) == list(range(110))
 
@@ -239,7 +239,7 @@ def test_the_rate_limit_holds_uploads_back_until_it_is_raised(node, topic):
     alter(node, "1", {rate: 1}, ResourceType.BROKER)
     try:
         write(node, topic, range(60))
-        first = until(lambda: status(node, topic)["endOffset"], SECONDS)
+        first = until(lambda: status(node, topic)["endOffset"])
         assert numbers_in(node, topic) == list(range(60))
         assert status(node, topic)["endOffset"] == first <= 6
     finally:
@@ -262,5 +262,5 @@ def test_the_topics_of_a_release_read_the_same_from_the_tier(own_node, tmp_path,
         answer = json.loads(node.myelin("tier", "status", "--output", "json").stdout)
         return {one["name"] for one in answer["topics"] if one["byteCount"] and not one["localByteCount"]} == topics
 
-    until(are_freed, SECONDS)
+    until(are_freed)
     assert everything(node.bootstrap) == wanted

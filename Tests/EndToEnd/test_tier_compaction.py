@@ -8,9 +8,9 @@ from contextlib import closing
 import pytest
 from confluent_kafka import Producer
 from node import Node
-from tenant_clients import until
 from test_compaction import last_values, produce, random_records, read, table
-from test_tier import CLIENT, QUICK, SECONDS, alter, create, local_start
+from test_tier import CLIENT, QUICK, alter, create, local_start
+from waiting import PATIENCE, until
 
 COMPACTED = {
     "cleanup.policy": "compact", "min.cleanable.dirty.ratio": "0", "delete.retention.ms": "3600000",
@@ -36,7 +36,7 @@ def compacted(node, topic, is_done, level="read_committed"):
         node.myelin("tier", "flush", topic)
         found = [record for record in read(node.bootstrap, topic, isolation=level) if record[1] != "end"]
         return is_done(found) and found
-    return until(look, SECONDS)
+    return until(look)
 
 
 def test_under_kills_last_values_stay_deleted_keys_stay_deleted_and_the_store_shrinks(node, topic):
@@ -55,19 +55,19 @@ def test_under_kills_last_values_stay_deleted_keys_stay_deleted_and_the_store_sh
     produce(node.bootstrap, topic, [(key, None) for key in {f"key-{number}" for number in range(200)} - set(expected)])
     found = compacted(node, topic, lambda found: len(found) == len(expected))
     assert table(found) == expected and local_start(node, topic) > found[-1][0]
-    until(lambda: len(objects(node, topic, "piece")) == len(objects(node, topic, "manifest")) == 1, SECONDS)
+    until(lambda: len(objects(node, topic, "piece")) == len(objects(node, topic, "manifest")) == 1)
 
 
 def test_aborted_records_hide_nothing_and_go(node, topic):
     create(node, topic, COMPACTED | {"delete.retention.ms": "1"})
     producer = Producer(CLIENT | {"bootstrap.servers": node.bootstrap, "transactional.id": topic})
-    producer.init_transactions(SECONDS)
+    producer.init_transactions(PATIENCE)
     for keys, content in (("ab", b"old"), ("abc", b"aborted"), ("b", b"new")):
         producer.begin_transaction()
         for key in keys:
             producer.produce(topic, content, key)
-        producer.flush(SECONDS)
-        (producer.abort_transaction if content == b"aborted" else producer.commit_transaction)(SECONDS)
+        producer.flush(PATIENCE)
+        (producer.abort_transaction if content == b"aborted" else producer.commit_transaction)(PATIENCE)
         node.myelin("tier", "flush", topic)
     found = compacted(node, topic, lambda found: len(found) == 2, "read_uncommitted")
     assert table(found) == {"a": b"old", "b": b"new"}
@@ -88,21 +88,21 @@ def test_a_topic_that_was_compacted_locally_goes_on_in_the_tier_and_back(node, t
         return sum(key != "end" for _, key, _ in read(node.bootstrap, topic)) <= 50
 
     expected = write(records[:500])
-    until(is_compacted_locally, SECONDS)
+    until(is_compacted_locally)
 
     # The disk keeps all records, so switching off loses none.
     start = len(node.errors)
     alter(node, topic, {"remote.storage.enable": "true"})
     expected = write(records[500:1000])
     node.myelin("tier", "flush", topic)
-    until(lambda: any(f"{topic}-0: compacted" in line for line in node.errors[start:]), SECONDS)
+    until(lambda: any(f"{topic}-0: compacted" in line for line in node.errors[start:]))
     assert table(read(node.bootstrap, topic)) == expected
 
     alter(node, topic, {"remote.storage.enable": "false", "remote.log.delete.on.disable": "true"})
     expected = write(records[1000:])
-    until(is_compacted_locally, SECONDS)
+    until(is_compacted_locally)
     assert table(read(node.bootstrap, topic)) == expected
 
     alter(node, topic, {"remote.storage.enable": "true", "local.retention.ms": 1})
-    until(lambda: local_start(node, topic) > len(records), SECONDS)
+    until(lambda: local_start(node, topic) > len(records))
     assert table(read(node.bootstrap, topic)) == expected

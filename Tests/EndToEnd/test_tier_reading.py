@@ -11,8 +11,8 @@ import wire
 from cluster import Cluster
 from confluent_kafka import Consumer, Producer, ShareConsumer, TopicPartition
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic, ResourceType
+from waiting import PATIENCE, briefly, turns_until, until
 
-SECONDS = 60
 LATEST, EARLIEST, LARGEST_TIME, EARLIEST_LOCAL, LATEST_TIERED, EARLIEST_PENDING = -1, -2, -3, -4, -5, -6
 OFFSET_OUT_OF_RANGE = 1
 TIERED = {
@@ -41,7 +41,7 @@ def cluster():
 def create(cluster, topic, replicas):
     admin = AdminClient(cluster.client)
     admin.create_topics([NewTopic(topic, 1, replica_assignment=[replicas], config=TIERED)])[topic].result(
-        SECONDS)
+        PATIENCE)
     cluster.until_in_sync(topic, len(replicas))
 
 
@@ -49,12 +49,12 @@ def at_leader(cluster, topic, question):
     """Repeats `question`, which returns an error code and a value, until the partition's leader has no error."""
     def answered():
         try:
-            with cluster_wire.connect(cluster.address(cluster.leader(topic)), SECONDS) as connection:
+            with cluster_wire.connect(cluster.address(cluster.leader(topic))) as connection:
                 error, value = question(connection)
         except OSError:
             return None
         return None if error else [value]
-    return cluster.until(f"the leader of {topic} answers", answered, SECONDS)[0]
+    return until(answered, f"the leader of {topic} answers")[0]
 
 
 def append(cluster, topic, value, **fields):
@@ -88,13 +88,13 @@ def free(cluster, topic):
     """Moves all records into the tier and off the leader's disk; the end. Later records stay in the log alone."""
     end, leader = offset(cluster, topic, LATEST), cluster.leader(topic)
     cluster.myelin("topic", "alter", topic, "--set", "local.retention.bytes=0", broker=leader)
-    cluster.until("the leader has freed its log", lambda: offset(cluster, topic, EARLIEST_LOCAL) >= end, SECONDS)
+    until(lambda: offset(cluster, topic, EARLIEST_LOCAL) >= end, "the leader has freed its log")
     cluster.myelin("topic", "alter", topic, "--set", "local.retention.bytes=-1", broker=leader)
     return end
 
 
 def fetch(cluster, broker, topic, start, wait=30_000):
-    with cluster_wire.connect(cluster.address(broker), SECONDS) as connection:
+    with cluster_wire.connect(cluster.address(broker)) as connection:
         return cluster_wire.fetch(connection, topic, 0, start, wait=wait)
 
 
@@ -108,9 +108,9 @@ def read(cluster, topic, count, level="read_uncommitted"):
         **cluster.client, "group.id": "none", "enable.auto.commit": False, "auto.offset.reset": "error",
         "isolation.level": level, "check.crcs": True, "fetch.wait.max.ms": 100})
     consumer.assign([TopicPartition(topic, 0, offset(cluster, topic, EARLIEST))])
-    found, deadline = [], time.monotonic() + SECONDS
-    while len(found) < count and time.monotonic() < deadline:
-        for message in consumer.consume(count - len(found), 0.2):
+    found = []
+    for _ in turns_until(lambda: len(found) >= count, facts=lambda: found[-3:]):
+        for message in consumer.consume(count - len(found), briefly(0.2)):
             assert message.error() is None, message.error()
             found.append(message.value())
     consumer.close()
@@ -125,7 +125,7 @@ def local_offsets(cluster, broker, topic):
 def test_both_isolation_levels_read_from_the_tier_into_the_log(cluster, topic):
     create(cluster, topic, [1, 2, 3])
     producer = Producer({**cluster.client, "transactional.id": topic, "batch.size": 50_000})
-    producer.init_transactions(SECONDS)
+    producer.init_transactions(PATIENCE)
     everything, committed = [], []
     for number in range(7):
         if number == 5:
@@ -135,8 +135,8 @@ def test_both_isolation_levels_read_from_the_tier_into_the_log(cluster, topic):
         producer.begin_transaction()
         for value in written:
             producer.produce(topic, value, partition=0)
-        assert producer.flush(SECONDS) == 0
-        (producer.abort_transaction if number % 2 else producer.commit_transaction)(SECONDS)
+        assert producer.flush(PATIENCE) == 0
+        (producer.abort_transaction if number % 2 else producer.commit_transaction)(PATIENCE)
         everything += written
         committed += [] if number % 2 else written
     assert read(cluster, topic, len(everything)) == everything
@@ -152,7 +152,7 @@ def test_both_isolation_levels_read_from_the_tier_into_the_log(cluster, topic):
     def lag():
         (found,) = json.loads(cluster.myelin("group", "lag", topic, "--output", "json").stdout)["groups"][0]["partitions"]
         return found if found["timeLagMilliseconds"] is not None else None
-    found = cluster.until("the first unread record is found", lag, SECONDS)
+    found = until(lag, "the first unread record is found")
     assert (found["logStartOffset"], found["recordLag"]) == (0, found["highWatermark"] - 92)
 
 
@@ -168,7 +168,7 @@ def test_offsets_are_found_by_time_and_trimmed(cluster, topic):
 
     admin = AdminClient(cluster.client)
     (trimmed,) = admin.delete_records([TopicPartition(topic, 0, 2)]).values()
-    assert trimmed.result(SECONDS).low_watermark == 2
+    assert trimmed.result(PATIENCE).low_watermark == 2
     questions = [EARLIEST, LARGEST_TIME, 0, 2_001, 3_001, 8_000]
     assert [offset(cluster, topic, question) for question in questions] == [2, 4, 2, 3, 4, -1]
     assert fetch(cluster, cluster.leader(topic), topic, 1).error == OFFSET_OUT_OF_RANGE
@@ -176,7 +176,7 @@ def test_offsets_are_found_by_time_and_trimmed(cluster, topic):
 
     # A start beyond the tier's end.
     (trimmed,) = admin.delete_records([TopicPartition(topic, 0, 7)]).values()
-    assert trimmed.result(SECONDS).low_watermark == 7
+    assert trimmed.result(PATIENCE).low_watermark == 7
     assert [offset(cluster, topic, question) for question in (EARLIEST, LATEST_TIERED, 0)] == [7, -1, -1]
 
 
@@ -186,7 +186,7 @@ def test_a_follower_reads_the_tier_and_has_an_empty_answer_while_a_piece_is_dama
     free(cluster, topic)
     leader = cluster.leader(topic)
     follower = leader % 3 + 1
-    cluster.until("the follower has freed its log", lambda: freed(cluster, follower, topic), SECONDS)
+    until(lambda: freed(cluster, follower, topic), "the follower has freed its log")
     (piece,) = (cluster.directory / "store").glob(f"topics/{topic}/*/0/*.piece")
     whole = piece.read_bytes()
     piece.write_bytes(whole.replace(b"old", b"odd"))
@@ -195,12 +195,12 @@ def test_a_follower_reads_the_tier_and_has_an_empty_answer_while_a_piece_is_dama
         fetched = fetch(cluster, follower, topic, 0, wait=100)
         assert (fetched.error, fetched.content, fetched.log_start) == (0, b"", 0)
         return f"{piece.name} is damaged" in cluster.log("broker", follower)
-    cluster.until("the damage is reported", is_reported, SECONDS)
+    until(is_reported, "the damage is reported")
 
     def is_in_status():
         assert fetch(cluster, leader, topic, 0, wait=100).content == b""
         return piece.name in cluster.myelin("tier", "status", topic, "--output", "json", check=False).stdout
-    cluster.until("the status names the piece", is_in_status, SECONDS)
+    until(is_in_status, "the status names the piece")
     piece.write_bytes(whole)
     assert values(fetch(cluster, follower, topic, 0)) == [b"old"]
 
@@ -219,15 +219,15 @@ def test_a_share_group_starts_in_the_tier(cluster, topic):
     entry = ConfigEntry("share.auto.offset.reset", "earliest", incremental_operation=AlterConfigOpType.SET)
     resource = ConfigResource(ResourceType.GROUP, topic, incremental_configs=[entry])
     admin = AdminClient(cluster.client)
-    admin.incremental_alter_configs([resource])[resource].result(SECONDS)
+    admin.incremental_alter_configs([resource])[resource].result(PATIENCE)
     consumer = ShareConsumer({**cluster.client, "group.id": topic})
     consumer.subscribe([topic])
     found = []
 
     def has_both():
-        found.extend(message.value() for message in consumer.poll(0.2))
+        found.extend(message.value() for message in consumer.poll(briefly(0.2)))
         return len(found) >= 2
-    cluster.until("both records are delivered", has_both, SECONDS)
+    until(has_both, "both records are delivered")
     consumer.close()
     assert found == [b"old", b"new"]
 
@@ -239,7 +239,7 @@ def test_a_new_broker_copies_only_the_tail_and_knows_the_earlier_producers(clust
     append(cluster, topic, b"new")
     cluster.tool("add-broker")
     cluster.myelin("partition", "move", f"{topic}:0", "--replicas", "4", "--yes")
-    cluster.until("the new broker leads", lambda: cluster.leader(topic) == 4, SECONDS)
+    until(lambda: cluster.leader(topic) == 4, "the new broker leads")
     assert local_offsets(cluster, 4, topic) == [1]
     assert append(cluster, topic, b"old", producer=(70_000, 0, 0)) == 0
     assert read(cluster, topic, 2) == [b"old", b"new"] and offset(cluster, topic, LATEST) == 2
@@ -260,7 +260,7 @@ def test_the_tier_survives_its_leader_and_wins_an_unclean_election(cluster, topi
     cluster.stop("broker", 2)
     (segment,) = (Path(cluster.node("broker", 2)["data"]) / f"{mended}-0").glob("*.log")
     segment.write_bytes(segment.read_bytes().replace(b"damaged", b"DAMAGED"))
-    cluster.until("broker 1 is alone", lambda: cluster.partitions(unclean)[0].isr == [1], SECONDS)
+    until(lambda: cluster.partitions(unclean)[0].isr == [1], "broker 1 is alone")
     assert append(cluster, unclean, b"tiered", producer=(70_001, 0, 0)) == 1
     append(cluster, topic, b"second")
     assert (free(cluster, unclean), free(cluster, topic)) == (2, 2)
@@ -268,7 +268,7 @@ def test_the_tier_survives_its_leader_and_wins_an_unclean_election(cluster, topi
     cluster.kill("broker", 1)
     cluster.begin("broker", 2)
 
-    cluster.until("nobody leads", lambda: cluster.partitions(unclean)[0].leader < 0, SECONDS)
+    until(lambda: cluster.partitions(unclean)[0].leader < 0, "nobody leads")
     cluster.myelin("partition", "elect-leader", unclean, "--unclean", "--yes")
 
     append(cluster, topic, b"third")
@@ -277,7 +277,7 @@ def test_the_tier_survives_its_leader_and_wins_an_unclean_election(cluster, topi
 
     # The only replica has damage that the tier can supply.
     assert read(cluster, mended, 2) == [b"damaged", b"whole"]
-    cluster.until("the segment is mended", lambda: b"damaged" in segment.read_bytes(), SECONDS)
+    until(lambda: b"damaged" in segment.read_bytes(), "the segment is mended")
 
     assert append(cluster, unclean, b"tiered", producer=(70_001, 0, 0)) == 1
     assert append(cluster, unclean, b"after") == 2
@@ -288,5 +288,5 @@ def test_the_tier_survives_its_leader_and_wins_an_unclean_election(cluster, topi
     def losses():
         printed = cluster.myelin("topic", "consume", "__loss_manifest", check=False).stdout
         return [one for one in map(json.loads, printed.splitlines()) if one["topic"] == unclean and one["isComplete"]]
-    loss = cluster.until("the loss is written down", losses, SECONDS)[-1]
+    loss = until(losses, "the loss is written down")[-1]
     assert (loss["logEndOffset"], loss["firstLostOffset"], loss["endLostOffset"]) == (2, 2, 3)

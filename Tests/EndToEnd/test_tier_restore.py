@@ -8,10 +8,9 @@ from pathlib import Path
 import pytest
 from confluent_kafka import Consumer, Producer
 from node import Node
-from tenant_clients import until
 from test_released_data import read
+from waiting import PATIENCE, until
 
-SECONDS = 90
 QUICK = {"remote.log.manager.task.interval.ms": 50, "log.segment.delete.delay.ms": 100}
 TIERED = ["--set", "remote.storage.enable=true", "--set", "myelin.tier.piece.bytes=1024"]
 
@@ -57,11 +56,11 @@ def words(label, count=20):
 def write(node, topic, values, timestamp=0):
     """Writes to partition 0, as a new idempotent producer."""
     producer = Producer({"bootstrap.servers": node.bootstrap, "enable.idempotence": True, "batch.num.messages": 3})
-    producer.list_topics(topic, SECONDS)
+    producer.list_topics(topic, PATIENCE)
     failures = []
     for value in values:
         producer.produce(topic, value, partition=0, timestamp=timestamp, on_delivery=lambda error, _: failures.append(error))
-    assert producer.flush(SECONDS) == 0 and not any(failures)
+    assert producer.flush(PATIENCE) == 0 and not any(failures)
 
 
 def fill(node, topic, values, *options, timestamp=0):
@@ -116,7 +115,7 @@ def test_no_object_stays_after_the_time_is_up_or_the_tier_is_switched_off(node, 
     fill(node, topic, words("kept"))
     node.myelin(
         "topic", "alter", topic, "--set", "remote.storage.enable=false", "--set", "remote.log.delete.on.disable=true")
-    until(lambda: not objects(store, topic), SECONDS)
+    until(lambda: not objects(store, topic))
     node.myelin("topic", "alter", topic, "--set", "remote.storage.enable=true")
     node.myelin("tier", "flush", topic)
     # The consent of the first time is still set, and is not enough.
@@ -127,7 +126,7 @@ def test_no_object_stays_after_the_time_is_up_or_the_tier_is_switched_off(node, 
     assert objects(store, topic, ".piece") and ask(node, "tier", "list", topic, "--deleted")["topics"]
     node.myelin("config", "alter", "--broker", "all", "--set", "myelin.tier.deleted.retention.ms=0")
     try:
-        until(lambda: not objects(store, topic), SECONDS)
+        until(lambda: not objects(store, topic))
     finally:
         node.myelin("config", "alter", "--broker", "all", "--unset", "myelin.tier.deleted.retention.ms")
     assert ask(node, "tier", "list", topic)["topics"] == []
@@ -153,7 +152,7 @@ def test_another_cluster_takes_a_topic_over_and_the_first_leaves_its_objects_alo
     node.myelin("topic", "delete", topic, "--yes")
     node.myelin("config", "alter", "--broker", "all", "--set", "myelin.tier.deleted.retention.ms=0")
     try:
-        node.says("another cluster has restored", SECONDS)
+        node.says("another cluster has restored")
     finally:
         node.myelin(
             "config", "alter", "--broker", "all", "--unset", "myelin.tier.deleted.retention.ms", "--unset", "log.retention.ms")
@@ -161,10 +160,10 @@ def test_another_cluster_takes_a_topic_over_and_the_first_leaves_its_objects_alo
     other.myelin("tier", "verify", topic)
 
     # To the first cluster the topic now looks lost, and only its id selects it.
-    lost = until(lambda: ask(node, "tier", "list", topic)["topics"], SECONDS)[0]
+    lost = until(lambda: ask(node, "tier", "list", topic)["topics"])[0]
     assert "--id" in refusal(node, "tier", "purge", topic, "--yes") and objects(store, topic)
     node.myelin("tier", "purge", topic, "--id", lost["id"], "--yes")
-    until(lambda: not objects(store, topic), SECONDS)
+    until(lambda: not objects(store, topic))
 
 
 def test_verify_names_what_is_missing_damaged_or_garbage(node, store, topic):

@@ -9,8 +9,8 @@ import pytest
 from confluent_kafka import Consumer, TopicPartition
 from node import Node
 from object_store import KEY_ID, SECRET_KEY, Bucket
-from tenant_clients import until
-from test_tier import CLIENT, QUICK, SECONDS, create, local_start, numbers_in, value, write
+from test_tier import CLIENT, QUICK, create, local_start, numbers_in, value, write
+from waiting import PATIENCE, briefly, until
 
 FAILS, WORKS = "fails, so new records stay on the local disk", "works again"
 
@@ -28,7 +28,7 @@ def lines(node, start=0):
 
 def recovers(node, topic, start, cause):
     node.myelin("tier", "flush", topic)
-    until(lambda: any(WORKS in line for line in lines(node, start)), SECONDS)
+    until(lambda: any(WORKS in line for line in lines(node, start)))
     began, ended = lines(node, start)
     assert FAILS in began and cause in began and WORKS in ended
 
@@ -50,14 +50,14 @@ def test_clients_outlast_a_fault(node, bucket, topic, fault, cause):
     create(node, topic)
     write(node, topic, range(90))
     node.myelin("tier", "flush", topic)
-    until(lambda: local_start(node, topic) > 0, SECONDS)
+    until(lambda: local_start(node, topic) > 0)
     start, found = len(node.errors), []
     consumer = Consumer(CLIENT | {
         "bootstrap.servers": node.bootstrap, "group.id": "none", "enable.auto.commit": False,
         "auto.offset.reset": "error", "fetch.wait.max.ms": 10})
 
     def has_read(count):
-        for message in consumer.consume(200, 0.05):
+        for message in consumer.consume(200, briefly(0.05)):
             assert not message.error(), message.error()
             found.append(message.value())
         return len(found) >= count
@@ -66,14 +66,14 @@ def test_clients_outlast_a_fault(node, bucket, topic, fault, cause):
         with bucket.failing(fault):
             consumer.assign([TopicPartition(topic, 0, 0)])
             write(node, topic, range(90, 180))
-            until(lambda: lines(node, start), SECONDS)
+            until(lambda: lines(node, start))
             request_count = bucket.counts.total()
-            until(lambda: has_read(0) and bucket.counts.total() > request_count, SECONDS)
+            until(lambda: has_read(0) and bucket.counts.total() > request_count)
             assert local_start(node, topic) <= 90
             for command in (("tier", "status"), ("doctor",)):
                 assert cause in node.myelin(*command, check=False).stdout
         recovers(node, topic, start, cause)
-        until(lambda: has_read(180), SECONDS)
+        until(lambda: has_read(180))
     assert found == [value(number) for number in range(180)]
 
 
@@ -84,10 +84,10 @@ def test_a_store_that_does_not_answer_misses_its_deadline(s3_server, own_node, t
         with bucket.failing("hangs"):
             create(node, topic)
             write(node, topic, range(40))
-            node.says("it is too slow", SECONDS)
+            node.says("it is too slow")
             assert sum(FAILS in line for line in node.errors) == 1
             assert numbers_in(node, topic) == list(range(40))
-        node.says(WORKS, SECONDS)
+        node.says(WORKS)
 
 
 def test_wrong_credentials_are_named_and_can_be_replaced_in_their_file(s3_server, own_node, topic, tmp_path):
@@ -102,9 +102,9 @@ def test_wrong_credentials_are_named_and_can_be_replaced_in_their_file(s3_server
         start = len(node.errors)
         create(node, topic)
         write(node, topic, range(3))
-        assert "made-up-and-wrong" not in node.says(FAILS, SECONDS)
+        assert "made-up-and-wrong" not in node.says(FAILS)
         file.write_text(file.read_text().replace("made-up-and-wrong", SECRET_KEY))
-        node.says(WORKS, SECONDS)
+        node.says(WORKS)
         recovers(node, topic, start, "SignatureDoesNotMatch")
 
 
@@ -114,5 +114,5 @@ def test_wrong_credentials_are_named_and_can_be_replaced_in_their_file(s3_server
     ({"myelin.store.endpoint": "http://127.0.0.1:9"}, "needs myelin.store.url")])
 def test_a_node_does_not_start_with_a_store_that_it_cannot_name(bucket, settings, message):
     with closing(Node(settings=settings, environment=bucket.environment)) as node:
-        result = subprocess.run(node.command(), capture_output=True, text=True, timeout=SECONDS, env=node.environment)
+        result = subprocess.run(node.command(), capture_output=True, text=True, timeout=PATIENCE, env=node.environment)
     assert result.returncode != 0 and message in result.stderr

@@ -11,7 +11,6 @@ import socket
 import ssl
 import subprocess
 import threading
-import time
 import urllib.error
 import urllib.request
 from pathlib import Path
@@ -33,9 +32,7 @@ from kafka import TopicPartition as PythonPartition
 from kafka.errors import KafkaError as PythonKafkaError
 from node import Node, free_ports
 from test_process import assert_refused, run
-
-# A revoked certificate has no effect left after this time.
-REVOCATION_SECONDS = 5
+from waiting import PATIENCE, briefly, turns_until, until
 
 
 @pytest.fixture(scope="module")
@@ -74,7 +71,7 @@ class Secured:
         return context
 
     def connect(self, certificate="client.pem"):
-        plain = socket.create_connection(("127.0.0.1", self.port), 10)
+        plain = socket.create_connection(("127.0.0.1", self.port), PATIENCE)
         return self.trust(certificate).wrap_socket(plain, server_hostname="localhost")
 
     def librdkafka(self, certificate="client.pem", authority="ca.pem", **settings):
@@ -98,15 +95,13 @@ def confluent_kafka(secured, topic, certificate, authority):
     refusals = []
     producer = Producer(settings | {"error_cb": refusals.append})
     producer.produce(topic, b"confluent")
-    deadline = time.monotonic() + 20
-    while producer.flush(0.05):
-        if refusals:
-            producer.purge()
-            return None
-        assert time.monotonic() < deadline, "neither let in nor refused"
+    until(lambda: producer.flush(briefly(0.05)) == 0 or refusals, "the client is let in or refused")
+    if len(producer):
+        producer.purge()
+        return None
     consumer = Consumer(settings | {"group.id": topic})
     consumer.assign([TopicPartition(topic, 0, 0)])
-    message = consumer.poll(20)
+    message = consumer.poll(PATIENCE)
     consumer.close()
     return message.value()
 
@@ -124,7 +119,7 @@ def kcat(secured, topic, certificate, authority):
                 writer.kill()
                 return None
     assert writer.returncode == 0
-    result = subprocess.run([*command, "-C", "-c1", "-u", "-f", "%s"], capture_output=True, timeout=30, check=True)
+    result = subprocess.run([*command, "-C", "-c1", "-u", "-f", "%s"], capture_output=True, timeout=PATIENCE, check=True)
     return result.stdout
 
 
@@ -137,7 +132,7 @@ def kafka_python(secured, topic, certificate, authority):
         producer = KafkaProducer(**settings, bootstrap_timeout_ms=milliseconds)
     except PythonKafkaError:
         return None
-    producer.send(topic, b"python", partition=0).get(20)
+    producer.send(topic, b"python", partition=0).get(PATIENCE)
     producer.close()
     consumer = KafkaConsumer(**settings)
     consumer.assign([PythonPartition(topic, 0)])
@@ -165,7 +160,7 @@ def aio_kafka(secured, topic, certificate, authority):
         consumer = AIOKafkaConsumer(topic, auto_offset_reset="earliest", **settings)
         await consumer.start()
         try:
-            return (await asyncio.wait_for(consumer.getone(), 20)).value
+            return (await asyncio.wait_for(consumer.getone(), PATIENCE)).value
         finally:
             await consumer.stop()
 
@@ -191,13 +186,13 @@ def test_large_fetches_arrive_whole(secured):
     producer = Producer(secured.librdkafka(**{"linger.ms": 5}))
     for value in values:
         producer.produce(topic, value, partition=0)
-    assert producer.flush(60) == 0
+    assert producer.flush(PATIENCE) == 0
     consumer = Consumer(secured.librdkafka(**{
         "group.id": topic, "fetch.max.bytes": 100 << 20, "max.partition.fetch.bytes": 100 << 20,
         "fetch.message.max.bytes": 100 << 20, "receive.message.max.bytes": 200 << 20}))
     consumer.assign([TopicPartition(topic, 0, 0)])
     for value in values:
-        message = consumer.poll(30)
+        message = consumer.poll(PATIENCE)
         assert message.error() is None
         assert message.value() == value
     consumer.close()
@@ -207,24 +202,21 @@ def test_certificates_change_under_load_without_an_error(secured):
     """Clients write and read, and new ones come, while the certificate of the node changes several times."""
     topic, errors, stop, counts = "tls-renewal", [], threading.Event(), [0, 0]
     admin = AdminClient(secured.librdkafka())
-    admin.create_topics([NewTopic(topic, 1, 1)])[topic].result(20)
+    admin.create_topics([NewTopic(topic, 1, 1)])[topic].result(PATIENCE)
 
     def write():
         producer = Producer(secured.librdkafka(error_cb=errors.append))
         while not stop.is_set():
             producer.produce(topic, b"x" * 1000, on_delivery=lambda error, _: errors.append(error) if error else None)
             counts[0] += 1
-            producer.poll(0.002)
-        assert producer.flush(30) == 0
+            producer.poll(briefly(0.002))
+        assert producer.flush(PATIENCE) == 0
 
     def read():
         consumer = Consumer(secured.librdkafka(error_cb=errors.append, **{"group.id": topic}))
         consumer.assign([TopicPartition(topic, 0, 0)])
-        while not stop.is_set() or counts[1] < counts[0]:
-            message = consumer.poll(5)
-            if message is None:
-                break
-            counts[1] += 1
+        for _ in turns_until(lambda: stop.is_set() and counts[1] >= counts[0], facts=lambda: counts):
+            counts[1] += consumer.poll(briefly(0.1)) is not None
         consumer.close()
 
     threads = [threading.Thread(target=work) for work in (write, read)]
@@ -234,17 +226,15 @@ def test_certificates_change_under_load_without_an_error(secured):
     for name in ["renewed.pem", "server.pem", "renewed.pem"]:
         secured.replace(secured.keystore, name)
         expected = ssl.PEM_cert_to_DER_cert((secured.certificates / name).with_suffix(".crt").read_text())
-        deadline = time.monotonic() + 10
-        while True:
+
+        def is_served():
             with secured.connect() as connection:
                 served.add(connection.getpeercert(binary_form=True))
-                if connection.getpeercert(binary_form=True) == expected:
-                    break
-            assert time.monotonic() < deadline, f"{name} is not served"
-            time.sleep(0.05)
+                return connection.getpeercert(binary_form=True) == expected
+        until(is_served, f"{name} is served")
     stop.set()
     for thread in threads:
-        thread.join(60)
+        thread.join(PATIENCE)
     assert errors == []
     assert counts[0] == counts[1] > 100
     assert len(served) == 2
@@ -258,7 +248,6 @@ def test_a_revoked_certificate_ends_its_connections(secured):
             connection.sendall(request)
             assert connection.recv(1)
         secured.replace(secured.revocations, "revoked.crl")
-        revoked.settimeout(REVOCATION_SECONDS)
         try:
             while revoked.recv(1 << 16):
                 pass
@@ -284,7 +273,7 @@ def test_metrics_are_for_clients_that_may_describe_the_cluster(certificates, tmp
         if password:
             request.add_header("Authorization", "Basic " + base64.b64encode(f"scraper:{password}".encode()).decode())
         try:
-            with urllib.request.urlopen(request, context=secured.trust(certificate), timeout=20) as answer:
+            with urllib.request.urlopen(request, context=secured.trust(certificate), timeout=PATIENCE) as answer:
                 return answer.status, answer.read().decode()
         except urllib.error.HTTPError as error:
             return error.code, ""
@@ -296,7 +285,7 @@ def test_metrics_are_for_clients_that_may_describe_the_cluster(certificates, tmp
         user = UserScramCredentialUpsertion("scraper", ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), b"secret")
         admin = AdminClient(secured.librdkafka())
         for future in admin.alter_user_scram_credentials([user]).values():
-            future.result(20)
+            future.result(PATIENCE)
         assert status("/healthz") == status("/readyz") == 200
         assert status("/metrics") == status("/metrics", password="other") == 401
         assert status("/metrics", "node.pem") == 403

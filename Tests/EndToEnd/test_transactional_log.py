@@ -14,6 +14,7 @@ from kafka.protocol.producer.transaction import (
     TxnOffsetCommitRequest, TxnOffsetCommitResponse, WriteTxnMarkersRequest, WriteTxnMarkersResponse)
 
 import wire
+from waiting import PATIENCE, PATIENCE_MS, briefly, turns_until, until
 
 DESCRIBE_PRODUCERS = 61
 TRANSACTIONAL = 0x10
@@ -37,22 +38,17 @@ class Transactions:
         self.connection, self.name = connection, name
         self.sequence = 0
         ask(connection, FindCoordinatorRequest(version=2, key=name, key_type=1), FindCoordinatorResponse)
-        deadline = time.monotonic() + 20
-        while True:
-            answer = ask(
-                connection,
-                InitProducerIdRequest(
-                    version=4, transactional_id=name, transaction_timeout_ms=60_000, producer_id=-1,
-                    producer_epoch=-1), InitProducerIdResponse)
-            if answer.error_code not in NOT_READY or time.monotonic() > deadline:
-                break
-            time.sleep(0.1)
+        request = InitProducerIdRequest(
+            version=4, transactional_id=name, transaction_timeout_ms=PATIENCE_MS, producer_id=-1, producer_epoch=-1)
+        (answer,) = until(
+            lambda: (answer := ask(connection, request, InitProducerIdResponse)).error_code not in NOT_READY and [answer])
         assert answer.error_code == NONE
         self.producer = (answer.producer_id, answer.producer_epoch)
 
     def add(self, topic, partition=0):
         Topic = AddPartitionsToTxnRequest.AddPartitionsToTxnTopic
-        for _ in range(100):
+
+        def attempt():
             answer = ask(
                 self.connection,
                 AddPartitionsToTxnRequest(
@@ -60,10 +56,8 @@ class Transactions:
                     v3_and_below_producer_epoch=self.producer[1],
                     v3_and_below_topics=[Topic(name=topic, partitions=[partition])]), AddPartitionsToTxnResponse)
             code = answer.results_by_topic_v3_and_below[0].results_by_partition[0].partition_error_code
-            if code != CONCURRENT_TRANSACTIONS:
-                return code
-            time.sleep(0.05)
-        return code
+            return code != CONCURRENT_TRANSACTIONS and [code]
+        return until(attempt, "the transaction before has ended")[0]
 
     def produce(self, topic, values, producer=None, sequence=None):
         identity = producer or self.producer
@@ -135,7 +129,7 @@ def described(connection, topic):
 @pytest.fixture
 def connection(node, topic):
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
-    admin.create_topics([NewTopic(topic, 1)])[topic].result(10)
+    admin.create_topics([NewTopic(topic, 1)])[topic].result(PATIENCE)
     with wire.Connection(node.kafka_port) as opened:
         yield opened
 
@@ -167,14 +161,14 @@ def test_a_long_poll_for_committed_records_ends_with_the_marker(node, connection
         import threading
 
         found = []
-        poll = threading.Thread(target=lambda: found.append(fetched(waiting, topic, wait=10_000)))
-        start = time.monotonic()
+        # The connection gives up before this wait is over, so only the marker can bring the answer.
+        poll = threading.Thread(target=lambda: found.append(fetched(waiting, topic, wait=2 * PATIENCE_MS)))
         poll.start()
         time.sleep(0.3)
         assert not found
         assert one.end(topic, committed=True) == NONE
         poll.join()
-    assert found[0].last_stable_offset == 2 and time.monotonic() - start < 5
+    assert found[0].last_stable_offset == 2
 
 
 def test_a_batch_that_is_no_part_of_a_transaction_is_refused(connection, topic):
@@ -200,7 +194,7 @@ def test_markers_of_the_past_are_refused(connection, topic):
 def test_transactions_that_are_open_survive_a_kill(own_node, topic):
     node = own_node()
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
-    admin.create_topics([NewTopic(topic, 1)])[topic].result(10)
+    admin.create_topics([NewTopic(topic, 1)])[topic].result(PATIENCE)
     with wire.Connection(node.kafka_port) as connection:
         aborted, one = (Transactions(connection, f"{topic}-{name}") for name in ("aborted", "open"))
         for each in (aborted, one):
@@ -218,14 +212,14 @@ def test_transactions_that_are_open_survive_a_kill(own_node, topic):
         assert last_offset(connection, topic, 1) == last_offset(connection, topic, 0) == 6
 
 
-def consume(node, topic, count, isolation="read_committed", seconds=15):
+def consume(node, topic, count, isolation="read_committed"):
     consumer = confluent_kafka.Consumer({
         "bootstrap.servers": node.bootstrap, "group.id": f"{topic}-{isolation}-{count}",
         "auto.offset.reset": "earliest", "isolation.level": isolation, "enable.auto.commit": False})
     consumer.subscribe([topic])
-    values, deadline = [], time.monotonic() + seconds
-    while len(values) < count and time.monotonic() < deadline:
-        message = consumer.poll(0.2)
+    values = []
+    for _ in turns_until(lambda: len(values) >= count, facts=lambda: values):
+        message = consumer.poll(briefly(0.2))
         if message is not None and message.error() is None:
             values.append(message.value().decode())
     consumer.close()
@@ -234,13 +228,13 @@ def consume(node, topic, count, isolation="read_committed", seconds=15):
 
 def test_a_reader_of_committed_records_sees_whole_transactions_only(node, connection, topic):
     producer = confluent_kafka.Producer({"bootstrap.servers": node.bootstrap, "transactional.id": f"{topic}-tx"})
-    producer.init_transactions(20)
+    producer.init_transactions(PATIENCE)
     for number in range(6):
         producer.begin_transaction()
         for place in range(10):
             producer.produce(topic, f"{number}-{place}")
-        producer.flush(10)
-        producer.commit_transaction(20) if number % 2 == 0 else producer.abort_transaction(20)
+        producer.flush(PATIENCE)
+        producer.commit_transaction(PATIENCE) if number % 2 == 0 else producer.abort_transaction(PATIENCE)
     assert consume(node, topic, 30) == [f"{number}-{place}" for number in (0, 2, 4) for place in range(10)]
     assert len(consume(node, topic, 60, "read_uncommitted")) == 60
 
@@ -254,17 +248,17 @@ def test_offsets_of_a_transaction_count_with_it(node, connection, topic):
     consumer.subscribe([topic])
     seen = []
     while len(seen) < 10:
-        message = consumer.poll(10)
+        message = consumer.poll(PATIENCE)
         assert message is not None and message.error() is None
         seen.append(message)
     producer = confluent_kafka.Producer({"bootstrap.servers": node.bootstrap, "transactional.id": f"{topic}-job"})
-    producer.init_transactions(20)
+    producer.init_transactions(PATIENCE)
     for offset, commits in ((4, False), (7, True)):
         producer.begin_transaction()
         position = [confluent_kafka.TopicPartition(topic, 0, offset)]
-        producer.send_offsets_to_transaction(position, consumer.consumer_group_metadata(), 20)
-        producer.commit_transaction(20) if commits else producer.abort_transaction(20)
-        committed = consumer.committed([confluent_kafka.TopicPartition(topic, 0)], 20)[0].offset
+        producer.send_offsets_to_transaction(position, consumer.consumer_group_metadata(), PATIENCE)
+        producer.commit_transaction(PATIENCE) if commits else producer.abort_transaction(PATIENCE)
+        committed = consumer.committed([confluent_kafka.TopicPartition(topic, 0)], PATIENCE)[0].offset
         assert committed == (7 if commits else confluent_kafka.OFFSET_INVALID)
     consumer.close()
 
@@ -278,9 +272,7 @@ def test_offsets_that_no_transaction_covers_are_refused(connection, topic):
         producer_epoch=one.producer[1], generation_id=-1, member_id="", group_instance_id=None,
         topics=[Topic(name=topic, partitions=[partition])])
     ask(connection, FindCoordinatorRequest(version=2, key=f"{topic}-none", key_type=0), FindCoordinatorResponse)
-    for _ in range(100):
-        code = ask(connection, request, TxnOffsetCommitResponse).topics[0].partitions[0].error_code
-        if code not in NOT_READY:
-            break
-        time.sleep(0.05)
-    assert code == INVALID_TXN_STATE
+
+    def code():
+        return ask(connection, request, TxnOffsetCommitResponse).topics[0].partitions[0].error_code
+    assert until(lambda: (found := code()) not in NOT_READY and [found]) == [INVALID_TXN_STATE]

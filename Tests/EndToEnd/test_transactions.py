@@ -17,6 +17,7 @@ from kafka.protocol.producer import ProduceRequest, ProduceResponse
 from kafka.protocol.producer.transaction import (
     EndTxnRequest, EndTxnResponse, InitProducerIdRequest, InitProducerIdResponse)
 from kafka.record.default_records import DefaultRecordBatchBuilder
+from waiting import PATIENCE, PATIENCE_MS, briefly, turns_until, until
 
 PARTITIONS = 3
 
@@ -32,7 +33,7 @@ def new_topic(broker, partitions=PARTITIONS):
     admin = AdminClient({"bootstrap.servers": broker.bootstrap})
     replicas = len(broker.bootstrap.split(","))
     for future in admin.create_topics([NewTopic(name, partitions, replicas)]).values():
-        future.result(30)
+        future.result(PATIENCE)
     return name
 
 
@@ -40,7 +41,7 @@ def transactional(broker, name, **settings):
     producer = Producer({
         "bootstrap.servers": broker.bootstrap, "transactional.id": name, "retry.backoff.ms": 50,
         "reconnect.backoff.max.ms": 500, **settings})
-    producer.init_transactions(60)
+    producer.init_transactions(PATIENCE)
     return producer
 
 
@@ -59,10 +60,9 @@ def read(broker, topic, isolation="read_committed", partitions=PARTITIONS):
     """Everything up to the end that a reader of this isolation level is shown."""
     consumer = reader(broker, isolation=isolation)
     consumer.assign([TopicPartition(topic, partition, 0) for partition in range(partitions)])
-    found, ended, deadline = [], set(), time.monotonic() + 60
-    while len(ended) < partitions:
-        assert time.monotonic() < deadline, f"{found} after 60 s"
-        message = consumer.poll(1)
+    found, ended = [], set()
+    for _ in turns_until(lambda: len(ended) >= partitions, facts=lambda: f"{found}"):
+        message = consumer.poll(briefly(1))
         if message is None:
             continue
         if message.error() is None:
@@ -73,21 +73,13 @@ def read(broker, topic, isolation="read_committed", partitions=PARTITIONS):
     return sorted(found)
 
 
-def until(text, condition, seconds=60):
-    deadline = time.monotonic() + seconds
-    while not (found := condition()):
-        assert time.monotonic() < deadline, f"not {text} after {seconds} s"
-        time.sleep(0.1)
-    return found
-
-
 def until_read(broker, topic, expected):
     """A commit is answered before every partition knows of it: some may be missing at first, but nothing else is there."""
     def is_whole():
         found = read(broker, topic)
         assert not Counter(found) - Counter(expected), f"{found} of {expected}"
         return found == sorted(expected)
-    until(f"read: {expected}", is_whole)
+    until(is_whole, f"read: {expected}")
 
 
 # MARK: Commit, abort, isolation
@@ -101,9 +93,9 @@ def test_commits_are_read_and_aborts_are_not(broker):
         producer.begin_transaction()
         send(producer, topic, values)
         if number % 2:
-            producer.abort_transaction(60)
+            producer.abort_transaction(PATIENCE)
         else:
-            producer.commit_transaction(60)
+            producer.commit_transaction(PATIENCE)
             expected += values
     assert read(broker, topic) == sorted(expected)
 
@@ -113,10 +105,10 @@ def test_what_is_aborted_after_it_was_written_is_there_for_those_who_read_uncomm
     producer = transactional(broker, topic)
     producer.begin_transaction()
     send(producer, topic, ["one", "two"])
-    assert producer.flush(60) == 0
+    assert producer.flush(PATIENCE) == 0
     assert read(broker, topic, "read_uncommitted") == ["one", "two"]
     assert read(broker, topic) == []
-    producer.abort_transaction(60)
+    producer.abort_transaction(PATIENCE)
     assert read(broker, topic, "read_uncommitted") == ["one", "two"]
     assert read(broker, topic) == []
 
@@ -126,11 +118,11 @@ def test_an_open_transaction_holds_back_what_came_after_it(broker):
     producer, other = transactional(broker, topic), Producer({"bootstrap.servers": broker.bootstrap})
     producer.begin_transaction()
     send(producer, topic, ["first"])
-    assert producer.flush(60) == 0
+    assert producer.flush(PATIENCE) == 0
     other.produce(topic, "second", partition=0)
-    assert other.flush(60) == 0
+    assert other.flush(PATIENCE) == 0
     assert read(broker, topic) == []
-    producer.commit_transaction(60)
+    producer.commit_transaction(PATIENCE)
     until_read(broker, topic, ["first", "second"])
 
 
@@ -141,29 +133,29 @@ def test_a_zombie_is_fenced_and_its_transaction_aborted(broker):
     zombie = transactional(broker, topic)
     zombie.begin_transaction()
     send(zombie, topic, ["zombie"])
-    assert zombie.flush(60) == 0
+    assert zombie.flush(PATIENCE) == 0
     current = transactional(broker, topic)
     with pytest.raises(KafkaException) as refusal:
-        zombie.commit_transaction(60)
+        zombie.commit_transaction(PATIENCE)
     assert refusal.value.args[0].fatal()
     current.begin_transaction()
     send(current, topic, ["current"])
-    current.commit_transaction(60)
+    current.commit_transaction(PATIENCE)
     until_read(broker, topic, ["current"])
 
 
 def test_a_transaction_that_takes_too_long_is_aborted(broker):
     topic = new_topic(broker)
-    slow = transactional(broker, topic, **{"transaction.timeout.ms": 2000, "message.timeout.ms": 2000})
+    slow = transactional(broker, topic, **{"transaction.timeout.ms": briefly(2000), "message.timeout.ms": briefly(2000)})
     slow.begin_transaction()
     send(slow, topic, ["slow"])
-    assert slow.flush(60) == 0
+    assert slow.flush(PATIENCE) == 0
     other = Producer({"bootstrap.servers": broker.bootstrap})
     other.produce(topic, "after", partition=0)
-    assert other.flush(60) == 0
-    until("readable", lambda: read(broker, topic) == ["after"], 30)
+    assert other.flush(PATIENCE) == 0
+    until(lambda: read(broker, topic) == ["after"], "readable")
     with pytest.raises(KafkaException):
-        slow.commit_transaction(60)
+        slow.commit_transaction(PATIENCE)
     assert read(broker, topic) == ["after"]
 
 
@@ -172,7 +164,7 @@ def test_operators_see_an_open_transaction_and_abort_it(broker):
     producer = transactional(broker, topic)
     producer.begin_transaction()
     send(producer, topic, ["never"])
-    assert producer.flush(60) == 0
+    assert producer.flush(PATIENCE) == 0
     listed = json.loads(broker.myelin("txn", "list", topic, "--state", "Ongoing", "--output", "json").stdout)
     (found,) = listed["transactions"]
     assert found["transactionalId"] == topic and found["startedAt"]
@@ -183,8 +175,8 @@ def test_operators_see_an_open_transaction_and_abort_it(broker):
     assert read(broker, topic) == []
     broker.myelin("txn", "abort", topic, "--yes")
     with pytest.raises(KafkaException):
-        producer.commit_transaction(60)
-    until("aborted", lambda: "CompleteAbort" in broker.myelin("txn", "describe", topic).stdout, 10)
+        producer.commit_transaction(PATIENCE)
+    until(lambda: "CompleteAbort" in broker.myelin("txn", "describe", topic).stdout, "aborted")
     again = broker.myelin("txn", "abort", topic, "--yes", check=False)
     assert again.returncode == 1 and "no ongoing transaction" in again.stderr
     assert broker.myelin("txn", "describe", topic + "x", check=False).returncode == 1
@@ -214,7 +206,7 @@ class Bumping:
         self.connection, self.sequence = wire.Connection(node.kafka_port), 0
         answer = self.until_settled(lambda: self.call(
             InitProducerIdRequest(
-                transactional_id=name, transaction_timeout_ms=60_000, producer_id=-1, producer_epoch=-1),
+                transactional_id=name, transaction_timeout_ms=PATIENCE_MS, producer_id=-1, producer_epoch=-1),
             InitProducerIdResponse, 5))
         self.producer, self.epoch = answer.producer_id, answer.producer_epoch
 
@@ -225,7 +217,7 @@ class Bumping:
     @staticmethod
     def until_settled(attempt, code=lambda answer: answer.error_code):
         """Repeats while the coordinator is on its way, or ends the transaction before."""
-        return until("settled", lambda: None if code(answer := attempt()) in (14, 15, 16, 19, 51) else answer)
+        return until(lambda: None if code(answer := attempt()) in (14, 15, 16, 19, 51) else answer, "settled")
 
     def write(self, value, epoch=None, sequence=None):
         """The code for one record, with no word to the coordinator before."""
@@ -236,7 +228,7 @@ class Bumping:
         builder.append(0, timestamp=int(time.time() * 1000), key=None, value=value.encode(), headers=[])
         partition = ProduceRequest.TopicProduceData.PartitionProduceData(index=0, records=bytes(builder.build()))
         topic = ProduceRequest.TopicProduceData(name=self.topic, partition_data=[partition])
-        request = ProduceRequest(transactional_id=self.name, acks=-1, timeout_ms=30_000, topic_data=[topic])
+        request = ProduceRequest(transactional_id=self.name, acks=-1, timeout_ms=PATIENCE_MS, topic_data=[topic])
         answer = self.until_settled(
             lambda: self.call(request, ProduceResponse, 12),
             lambda answer: answer.responses[0].partition_responses[0].error_code)
@@ -281,7 +273,7 @@ def find_transaction_coordinator(node):
             answer = connection.ask(cluster_wire.FIND_COORDINATOR, 1, wire.string("any") + wire.int8(1))
             answer.int32()
             return answer.int16() == 0
-        until("coordinated", ask)
+        until(ask, "coordinated")
 
 
 # MARK: Read, process, write
@@ -290,10 +282,9 @@ def copy(broker, source, target, group, abort_every=None):
     """Copies until the source is at its end, offsets and records in one transaction; some batches are aborted first."""
     producer, consumer = transactional(broker, f"copy-{group}"), reader(broker, group)
     consumer.subscribe([source])
-    ended, round_number, deadline = set(), 0, time.monotonic() + 120
-    while len(ended) < PARTITIONS:
-        assert time.monotonic() < deadline, "the copy takes too long"
-        messages = consumer.consume(20, 0.5)
+    ended, round_number = set(), 0
+    for _ in turns_until(lambda: len(ended) >= PARTITIONS, "the copy ends"):
+        messages = consumer.consume(20, briefly(0.5))
         ended |= {m.partition() for m in messages if m.error() and m.error().code() == KafkaError._PARTITION_EOF}
         messages = [message for message in messages if message.error() is None]
         if not messages:
@@ -303,16 +294,16 @@ def copy(broker, source, target, group, abort_every=None):
         for message in messages:
             producer.produce(target, message.value(), partition=message.partition())
         places = consumer.position(consumer.assignment())
-        producer.send_offsets_to_transaction(places, consumer.consumer_group_metadata(), 60)
+        producer.send_offsets_to_transaction(places, consumer.consumer_group_metadata(), PATIENCE)
         if abort_every and round_number % abort_every == 0:
-            producer.abort_transaction(60)
-            for place in consumer.committed(consumer.assignment(), 60):
+            producer.abort_transaction(PATIENCE)
+            for place in consumer.committed(consumer.assignment(), PATIENCE):
                 place.offset = max(place.offset, 0)
                 consumer.seek(place)
             ended.clear()
         else:
-            producer.commit_transaction(60)
-    positions = {place.partition: place.offset for place in consumer.committed(consumer.assignment(), 60)}
+            producer.commit_transaction(PATIENCE)
+    positions = {place.partition: place.offset for place in consumer.committed(consumer.assignment(), PATIENCE)}
     consumer.close()
     return positions
 
@@ -322,7 +313,7 @@ def test_a_copy_with_offsets_in_its_transactions_is_exact(broker):
     producer = Producer({"bootstrap.servers": broker.bootstrap})
     values = [f"{number:04}" for number in range(300)]
     send(producer, source, values)
-    assert producer.flush(60) == 0
+    assert producer.flush(PATIENCE) == 0
     assert copy(broker, source, target, source, abort_every=3) == {0: 100, 1: 100, 2: 100}
     until_read(broker, target, values)
 
@@ -335,13 +326,13 @@ def test_a_node_killed_in_the_middle_ends_what_it_began(own_node):
     producer = transactional(node, topic)
     producer.begin_transaction()
     send(producer, topic, [f"kept {number}" for number in range(9)])
-    producer.commit_transaction(60)
+    producer.commit_transaction(PATIENCE)
     producer.begin_transaction()
     send(producer, topic, ["open"])
-    assert producer.flush(60) == 0
+    assert producer.flush(PATIENCE) == 0
     node.restart(kill=True)
     send(producer, topic, [f"later {number}" for number in range(9)])
-    producer.commit_transaction(60)
+    producer.commit_transaction(PATIENCE)
     until_read(
         node, topic, ["open"] + [f"kept {number}" for number in range(9)] + [f"later {number}" for number in range(9)])
 
@@ -354,7 +345,7 @@ def transaction_coordinator(cluster, name):
         answer.int32()
         code, _ = answer.int16(), answer.string()
         return 0 if code else answer.int32()
-    return cluster.until(f"{name} has a coordinator", find)
+    return until(find, f"{name} has a coordinator")
 
 
 def test_a_coordinator_killed_before_the_commit_leaves_it_to_the_next(cluster):
@@ -365,10 +356,10 @@ def test_a_coordinator_killed_before_the_commit_leaves_it_to_the_next(cluster):
         values = [f"{number}-{index}" for index in range(9)]
         producer.begin_transaction()
         send(producer, topic, values)
-        assert producer.flush(60) == 0
+        assert producer.flush(PATIENCE) == 0
         old = transaction_coordinator(cluster, topic)
         cluster.kill("broker", old)
-        producer.commit_transaction(90)
+        producer.commit_transaction(PATIENCE)
         expected += values
         cluster.begin("broker", old)
     until_read(cluster, topic, expected)
@@ -383,11 +374,11 @@ def test_a_decision_outlives_its_coordinator(cluster):
         values = [f"{number}-{index}" for index in range(9)]
         producer.begin_transaction()
         send(producer, topic, values)
-        assert producer.flush(60) == 0
+        assert producer.flush(PATIENCE) == 0
         old = transaction_coordinator(cluster, topic)
         killer = threading.Timer(delay, lambda: cluster.kill("broker", old))
         killer.start()
-        producer.commit_transaction(90)
+        producer.commit_transaction(PATIENCE)
         killer.join()
         expected += values
         until_read(cluster, topic, expected)

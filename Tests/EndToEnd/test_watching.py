@@ -16,6 +16,7 @@ import yaml
 from confluent_kafka import Consumer
 from node import ROOT, free_ports
 from test_cluster_clients import produce
+from waiting import PATIENCE, briefly, until
 
 DASHBOARD = ROOT / "infra" / "grafana" / "myelin-overview.json"
 CONFIGURATION = ROOT / "infra" / "prometheus" / "prometheus.yml"
@@ -45,14 +46,14 @@ class Prometheus:
 
     def close(self):
         self.process.terminate()
-        self.process.wait(60)
+        self.process.wait(PATIENCE)
         shutil.rmtree(self.directory)
 
     def ask(self, expression):
         """The series of an instant query; nothing while Prometheus is not up yet. A query that is refused raises."""
         query = urllib.parse.urlencode({"query": expression})
         try:
-            with urllib.request.urlopen(f"http://{self.address}/api/v1/query?{query}", timeout=20) as answer:
+            with urllib.request.urlopen(f"http://{self.address}/api/v1/query?{query}", timeout=PATIENCE) as answer:
                 return json.load(answer)["data"]["result"]
         except urllib.error.HTTPError as error:
             assert error.code == 503, f"{expression}: {error.read().decode()}"
@@ -89,7 +90,7 @@ def queries():
 
 
 def exported(node):
-    with urllib.request.urlopen(f"http://{node['admin']}/metrics", timeout=20) as answer:
+    with urllib.request.urlopen(f"http://{node['admin']}/metrics", timeout=PATIENCE) as answer:
         return answer.read().decode()
 
 
@@ -123,7 +124,7 @@ def test_every_panel_has_data_and_no_alert_is_raised(cluster, prometheus, topic)
     def is_lively(expression):
         """Keeps clients at work until there is something to see."""
         produce(cluster, topic, 100)
-        if consumer.consume(100, 1):
+        if consumer.consume(100, briefly(1)):
             consumer.commit(asynchronous=False)
         return prometheus.ask(expression)
     for title, expressions in queries().items():
@@ -131,7 +132,7 @@ def test_every_panel_has_data_and_no_alert_is_raised(cluster, prometheus, topic)
             if any(word in expression for word in QUIET):
                 prometheus.ask(expression)
             else:
-                cluster.until(f"{title} has data: {expression}", lambda: is_lively(expression), 60)
+                until(lambda: is_lively(expression), f"{title} has data: {expression}")
     consumer.close()
     # Slow machines are told of, and disks that others fill.
     assert prometheus.alerts() <= {"MyelinDiskSlow", "MyelinDiskFillsUp", "MyelinProduceSlow"}
@@ -145,20 +146,20 @@ def test_a_dead_broker_is_seen(cluster, prometheus, topic):
 
     def shown():
         return [prometheus.value(panels[title]) for title in first_row]
-    cluster.until("all is well", lambda: shown() == [0, 0, 0, 1, 0], 60)
+    until(lambda: shown() == [0, 0, 0, 1, 0], "all is well")
     # Other tests may have left topics of one replica in the shared cluster.
     alone = sum(list(one.replicas) == [3] for name in cluster.metadata().topics for one in cluster.partitions(name).values())
     assert alone >= 1
     cluster.kill("broker", 3)
     # The only replica of a partition was there; __consumer_offsets may have been made meanwhile, with more.
-    cluster.until(
-        "the first row tells of it", lambda: (one := shown())[0] == alone and one[1] >= 3 and one[2] >= 3 and one[3:] == [1, 1], 60)
+    until(
+        lambda: (one := shown())[0] == alone and one[1] >= 3 and one[2] >= 3 and one[3:] == [1, 1], "the first row tells of it")
     expected = {
         "MyelinNodeDown", "MyelinBrokerFenced", "MyelinPartitionsOffline", "MyelinPartitionsBelowMinISR",
         "MyelinPartitionsUnderReplicated"}
-    cluster.until("the alerts know it", lambda: expected <= prometheus.alerts())
+    until(lambda: expected <= prometheus.alerts(), "the alerts know it")
     cluster.begin("broker", 3)
-    cluster.until("all is well again", lambda: shown() == [0, 0, 0, 1, 0], 60)
+    until(lambda: shown() == [0, 0, 0, 1, 0], "all is well again")
 
 
 def test_lost_controllers_are_seen(cluster, prometheus, topic):
@@ -172,10 +173,10 @@ def test_lost_controllers_are_seen(cluster, prometheus, topic):
         def is_told():
             found = prometheus.ask(worst)
             return found and found[0]["metric"]["voter"] == str(lost) and float(found[0]["value"][1]) > 0
-        cluster.until(f"{name} names the lost controller", is_told, 60)
+        until(is_told, f"{name} names the lost controller")
     cluster.kill("controller", active)
-    cluster.until("nobody decides", lambda: prometheus.value("max(myelin_controller_leader_id)") == -1, 60)
-    cluster.until("the alert knows it", lambda: "MyelinNoActiveController" in prometheus.alerts())
+    until(lambda: prometheus.value("max(myelin_controller_leader_id)") == -1, "nobody decides")
+    until(lambda: "MyelinNoActiveController" in prometheus.alerts(), "the alert knows it")
 
 
 def warnings():

@@ -5,7 +5,7 @@ import json
 
 from browser import WIDE, Browser
 from portal import PASSWORD
-from tenant_clients import until
+from waiting import until
 
 
 class Visitor(Browser):
@@ -28,7 +28,7 @@ class Visitor(Browser):
 
     def reload_until(self, path, text):
         """Jobs compute many figures, and on a busy machine they rest for long between two rounds."""
-        until(lambda: self.visit(path) or text in self.text() or text in self.run("document.body.textContent"), 200)
+        until(lambda: self.visit(path) or text in self.text() or text in self.run("document.body.textContent"))
 
     def choose(self, name, value):
         self.run(f"document.querySelector({json.dumps(name)}).value = {json.dumps(value)}")

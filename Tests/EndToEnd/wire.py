@@ -4,6 +4,8 @@
 import socket
 import struct
 
+from waiting import PATIENCE
+
 PRODUCE, FETCH, LIST_OFFSETS, METADATA, FIND_COORDINATOR, API_VERSIONS = 0, 1, 2, 3, 10, 18
 
 
@@ -106,7 +108,7 @@ class Answer:
 class Connection:
     """A socket that speaks in frames, or in whatever bytes it is given."""
 
-    def __init__(self, port, seconds=20, host="127.0.0.1"):
+    def __init__(self, port, seconds=PATIENCE, host="127.0.0.1"):
         self.socket = socket.create_connection((host, port), timeout=seconds)
         self.correlation = 0
 

@@ -15,6 +15,7 @@ import clients
 import cluster_wire
 from cluster import TOOL
 from node import BINARIES
+from waiting import until
 
 # MARK: Who
 
@@ -378,8 +379,7 @@ def until_scrubbed(run):
     def is_whole(node):
         age = run.cluster.sample(node, "myelin_scrub_age_seconds")
         return age < time.monotonic() - began and run.cluster.sample(node, "myelin_log_damaged_ranges") == 0
-    run.cluster.until(
-        "all bytes are checked and mended", lambda: all(is_whole(node) for node in run.cluster.nodes("broker")), 60)
+    until(lambda: all(is_whole(node) for node in run.cluster.nodes("broker")), "all bytes are checked and mended")
 
 
 def lose_the_only_copy(run):
@@ -474,8 +474,9 @@ def until_tiered(run) -> None:
     def is_freed(node: dict, partition: int) -> bool:
         return all(int(path.stem) > 0 for path in clients.segments(Path(node["data"]), run.topic, partition))
     run.cluster.myelin("tier", "flush", run.topic)
-    run.cluster.until("every replica has freed its first segment", lambda: all(
-        is_freed(node, partition) for node in run.cluster.nodes("broker") for partition in range(run.partitions)), 60)
+    until(
+        lambda: all(is_freed(node, partition) for node in run.cluster.nodes("broker") for partition in range(run.partitions)),
+        "every replica has freed its first segment")
     run.cluster.myelin("tier", "verify", run.topic)
 
 
@@ -512,5 +513,5 @@ def upgrade(run):
     tool = f"'{run.cluster.directory}'"
     command = f"{TOOL} --dir {tool} stop {{role}} {{id}} && " \
               f"{TOOL} --dir {tool} --binaries {run.cluster.binaries} start {{role}} {{id}}"
-    run.cluster.myelin("cluster", "upgrade", "--restart-command", command, "--yes", seconds=300)
+    run.cluster.myelin("cluster", "upgrade", "--restart-command", command, "--yes")
     return "myelin cluster upgrade: every node restarted in order"
