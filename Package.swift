@@ -444,6 +444,13 @@ let fuzzers: [Target] = [
     library("Harness", in: "Tests/Fuzz", .off, ["CAllocationCount", "Primitives"]),
     fuzzer("ClientMetricsFuzz", ["Primitives", "Settings", "Telemetry", "Harness"]),
     fuzzer("LogFuzz", ["Primitives", "RecordBatch", "StorageEngine", "Harness", "Simulation"]),
+    fuzzer(
+        "ParserFuzz",
+        [
+            "Primitives", "Text", "Cryptography", "Certificates", "RecordBatch", "ClusterSecurity", "Governance",
+            "Tenancy", "Metering", "Usage", "Ledger", "Consensus", "Settings", "Metadata", "Groups", "ShareGroups",
+            "Tiering", "Transactions", "DataContracts", "RecordSearch", "TextFiles", "Markdown", "Harness", "Yams",
+        ]),
     fuzzer("RPCFuzz", ["Primitives", "WireProtocol", "AdminProtocol", "Harness"]),
     fuzzer("RecordBatchFuzz", ["Primitives", "RecordBatch", "Harness"]),
     fuzzer("RequestFuzz", ["Primitives", "KafkaProtocol", "KafkaAdminProtocol", "Harness"]),

@@ -14,6 +14,13 @@ private func runDriver(
 /// The target of this process: libFuzzer's callback carries no context.
 private nonisolated(unsafe) var target: (SharedBytes) -> Void = { _ in }
 
+/// libFuzzer's own `main` never runs, but refers to this name, and a debug build does not strip it.
+@_cdecl("LLVMFuzzerTestOneInput")
+public func testOneInput(_ start: UnsafePointer<UInt8>?, _ count: Int) -> CInt {
+    target(SharedBytes(Array(UnsafeBufferPointer(start: start, count: count))))
+    return 0
+}
+
 /// Calls `body` with one input after the other until libFuzzer's arguments, those of the process, say that it is enough.
 ///
 /// A trap in `body` is a finding: libFuzzer leaves the input in a file and ends the process.
@@ -21,10 +28,7 @@ public func fuzz(_ body: @escaping (SharedBytes) -> Void) {
     target = body
     var argumentCount = CommandLine.argc
     var arguments = CommandLine.unsafeArgv
-    let status = runDriver(&argumentCount, &arguments) { start, count in
-        target(SharedBytes(Array(UnsafeBufferPointer(start: start, count: count))))
-        return 0
-    }
+    let status = runDriver(&argumentCount, &arguments) { testOneInput($0, $1) }
     precondition(status == 0, "the fuzzer ended with \(status)")
 }
 

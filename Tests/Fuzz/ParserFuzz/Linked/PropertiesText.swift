@@ -1,0 +1,1 @@
+../../../../Modules/KafkaClient/Properties/PropertiesText.swift

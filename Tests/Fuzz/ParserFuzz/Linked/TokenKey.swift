@@ -1,0 +1,1 @@
+../../../../Modules/TokenCheck/TokenKey.swift

@@ -1,0 +1,1 @@
+../../../../Modules/ObjectStorage/S3/XMLElements.swift
