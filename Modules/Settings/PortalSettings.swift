@@ -47,6 +47,10 @@ let portalSettings: [SettingDefinition] = [
         meaning: "Base-2 logarithm of scrypt's rounds for new passwords. Each step doubles the time and memory of a "
             + "sign-in; 15 takes 32 MiB."),
     SettingDefinition(
+        "myelin.portal.deadline.factor", .int, default: "1", .between(1, 100),
+        meaning: "Multiplies the deadlines of the portal's requests. Raise it on a slow or busy machine, where pages "
+            + "otherwise leave parts out. The portal then also takes longer to report an outage."),
+    SettingDefinition(
         "myelin.portal.address", .string, default: nil, .beginning(["https://", "http://"]),
         meaning: "URL at which browsers reach the portal, such as https://portal.example.com, without a path. With "
             + "https, cookies require TLS."),
@@ -92,6 +96,7 @@ let portalSettings: [SettingDefinition] = [
 extension BrokerKey where Value == Int {
     public static var portalPort: Self { Self("myelin.portal.port") }
     public static var portalPasswordLogRounds: Self { Self("myelin.portal.password.cost") }
+    public static var portalDeadlineFactor: Self { Self("myelin.portal.deadline.factor") }
     public static var portalProviderGroupDays: Self { Self("myelin.portal.oidc.groups.days") }
 }
 
