@@ -11,6 +11,7 @@ import subprocess
 import tempfile
 from pathlib import Path
 
+import needs
 from waiting import until
 
 FLAGS = [
@@ -30,6 +31,7 @@ class Browser:
     """One window. Elements are named by CSS selectors or, with `=` before it, by their text."""
 
     def __init__(self, scripts=True):
+        needs.chromium()
         self.profile = tempfile.mkdtemp(prefix="myelin-browser-")
         self.log = Path(self.profile, "output.log")
         with self.log.open("wb") as log:

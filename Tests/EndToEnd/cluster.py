@@ -13,6 +13,7 @@ import urllib.request
 from pathlib import Path
 
 import cluster_wire
+import needs
 import ports
 import wire
 from confluent_kafka.admin import AdminClient, NewTopic
@@ -233,6 +234,7 @@ class Cluster:
         return result
 
     def kcat(self, *arguments, input=None):
+        needs.program("kcat")
         result = subprocess.run(
             ["kcat", "-b", self.bootstrap, *arguments], input=input, capture_output=True, text=True, timeout=PATIENCE)
         assert result.returncode == 0, f"kcat {' '.join(arguments)}: exit {result.returncode}\n{result.stderr}"

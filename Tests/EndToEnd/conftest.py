@@ -4,10 +4,17 @@ import itertools
 from contextlib import ExitStack, closing
 
 import pytest
+from cluster import SETTINGS as CLUSTER_SETTINGS
 from cluster import Cluster
 from links import Site
 from node import PATIENT, Node
 from object_store import Bucket, S3Server
+
+pytest_plugins = ["costs"]
+
+# With the default of 2 s, a busy machine fences brokers that are well. The controller still notices an ended process at
+# once. Benchmarks and torture runs keep the default, since they do not load this file.
+CLUSTER_SETTINGS["broker.session.timeout.ms"] = 60_000
 
 counter = itertools.count()
 

@@ -7,6 +7,8 @@ import socket
 import threading
 import time
 
+from waiting import briefly
+
 # With reads of 1 MiB at most, this bounds what one direction has in flight.
 PIECES_MAX = 256
 
@@ -84,8 +86,7 @@ class DelayingProxy:
     def _write(self, pieces: queue.Queue[tuple[float, bytes]], sink: socket.socket, source: socket.socket) -> None:
         while True:
             due, piece = pieces.get()
-            if (wait := due - time.monotonic()) > 0:
-                time.sleep(wait)
+            time.sleep(briefly(max(0.0, due - time.monotonic())))
             self._flowing.wait()
             if not piece:
                 return _end(sink, source)

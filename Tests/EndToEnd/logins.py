@@ -7,6 +7,7 @@ import subprocess
 import time
 
 import aiokafka.abc
+import needs
 from aiokafka import AIOKafkaProducer
 from aiokafka.errors import KafkaError as AsyncKafkaError
 from confluent_kafka import KafkaError, KafkaException
@@ -60,6 +61,7 @@ def kcat(bootstrap, mechanism, user, secret):
     proof = (["enable.sasl.oauthbearer.unsecure.jwt=true", f"sasl.oauthbearer.config=principal={user}"]
              if mechanism == TOKEN else [f"sasl.username={user}", f"sasl.password={secret}"])
     settings = ["security.protocol=SASL_PLAINTEXT", f"sasl.mechanism={mechanism}", *proof]
+    needs.program("kcat")
     process = subprocess.Popen(
         ["kcat", "-b", bootstrap, "-L", "-m", str(PATIENCE), *(part for one in settings for part in ("-X", one))],
         stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)

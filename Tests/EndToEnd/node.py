@@ -9,6 +9,7 @@ import tempfile
 import threading
 from pathlib import Path
 
+import needs
 from ports import free_ports, release
 from waiting import PATIENCE, PATIENCE_MS, until
 
@@ -137,6 +138,7 @@ class Node:
         return result
 
     def kcat(self, *arguments, input=None, check=True, binary=False):
+        needs.program("kcat")
         result = subprocess.run(
             ["kcat", "-b", self.bootstrap, *arguments], input=input, capture_output=True, text=not binary, timeout=PATIENCE)
         if check and result.returncode != 0:

@@ -4,9 +4,8 @@
 import contextlib
 import signal
 import socket
-import subprocess
-from pathlib import Path
 
+import needs
 import pytest
 import wire
 from confluent_kafka import Consumer
@@ -15,9 +14,10 @@ from node import Node
 from test_clients import create
 from waiting import PATIENCE, briefly
 
-ADDRESSES = Path("/proc/net/if_inet6")
-needs_ipv6 = pytest.mark.skipif(
-    not ADDRESSES.exists() or f"{1:032}" not in ADDRESSES.read_text(), reason="this machine has no IPv6")
+
+@pytest.fixture
+def ipv6():
+    needs.ipv6()
 
 
 class Listener(Node):
@@ -48,14 +48,13 @@ def test_localhost_is_reached_at_its_ipv4_address(listening, tmp_path):
     hosts = tmp_path / "hosts"
     hosts.write_text("127.0.0.1 localhost\n::1 localhost\n")
     wrapper = ["unshare", "-m", "sh", "-c", f'mount --bind {hosts} /etc/hosts && exec "$@"', "sh"]
-    if subprocess.run([*wrapper, "true"], capture_output=True).returncode != 0:
-        pytest.skip("this machine allows no mounts")
+    needs.mount_namespaces()
     node = listening("localhost", wrapper=wrapper)
     for port in node.ports:
         connect("127.0.0.1", port)
 
 
-@needs_ipv6
+@pytest.mark.usefixtures("ipv6")
 def test_no_host_means_every_address_of_both_families(listening):
     node = listening("")
     for port in node.ports:
@@ -63,7 +62,7 @@ def test_no_host_means_every_address_of_both_families(listening):
         connect("::1", port)
 
 
-@needs_ipv6
+@pytest.mark.usefixtures("ipv6")
 def test_an_ipv4_client_has_its_own_address_on_a_port_of_both_families(listening, topic):
     node = listening("[::]", settings={"group.initial.rebalance.delay.ms": 0})
     create(node, topic)
@@ -78,7 +77,7 @@ def test_an_ipv4_client_has_its_own_address_on_a_port_of_both_families(listening
     consumer.close()
 
 
-@needs_ipv6
+@pytest.mark.usefixtures("ipv6")
 def test_limits_of_an_ipv4_address_hold_on_a_port_of_both_families(listening):
     node = listening("[::]", settings={"max.connections.per.ip.overrides": "127.0.0.1:1"})
     with wire.Connection(node.kafka_port) as first:

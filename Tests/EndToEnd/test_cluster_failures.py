@@ -1,37 +1,43 @@
 # SPDX-License-Identifier: Apache-2.0
 """Half of the controllers away, and nodes that must not join: what goes on, and how the rest is refused."""
 
-import itertools
 import json
 import shutil
 import subprocess
 import time
+from contextlib import closing
 from pathlib import Path
 
 import cluster_wire
+import needs
 import pytest
+from cluster import Cluster
 from confluent_kafka import KafkaException
 from confluent_kafka.admin import AdminClient, NewTopic
 from node import BINARIES, clean_environment, free_ports
 from test_cluster_clients import produce, stored
-from waiting import PATIENCE, briefly, turns_for, turns_until, until
+from waiting import PATIENCE, briefly, turns_until, until
 
 
-def refusal(cluster, role, config, seconds=briefly(25), environment=None, may_answer=False):
-    """Starts a node that must not run: what it says until it ends, or for as long as it keeps trying.
+# A second process with a broker's id gives up after two sessions, so its tests need the product's short one.
+SHORT_SESSION = {"broker.session.timeout.ms": 2_000}
 
-    One that `may_answer` says that it is ready: a controller is, before it knows of any other."""
+
+def launch(role, config, environment=None):
     # By way of env: the first process that libfaketime is loaded into loses its arguments in Swift.
-    process = subprocess.Popen(
-        ["/usr/bin/env", BINARIES / f"myelin-{role}", "--config", config], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
-        env=clean_environment(environment))
-    try:
-        output, errors = process.communicate(timeout=seconds)
-        assert process.returncode != 0, errors[-500:]
-    except subprocess.TimeoutExpired:
-        process.kill()
-        output, errors = process.communicate()
-    assert may_answer or "ready" not in output, errors[-500:]
+    return subprocess.Popen(
+        ["/usr/bin/env", BINARIES / f"myelin-{role}", "--config", config], stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+        text=True, env=clean_environment(environment))
+
+
+def refusal(role, config, environment=None):
+    """Starts a node that must not run, and returns what it says until it ends."""
+    with launch(role, config, environment) as process:
+        try:
+            output, errors = process.communicate(timeout=PATIENCE)
+        finally:
+            process.kill()
+    assert process.returncode != 0 and "ready" not in output, errors[-500:]
     return errors
 
 
@@ -83,42 +89,48 @@ def test_everything_comes_back_after_all_nodes_were_killed(cluster, topic):
 
 # MARK: Who must not join
 
-def test_a_broker_of_another_cluster_is_refused(own_cluster):
-    ours, theirs = own_cluster(brokers=1, controllers=1), own_cluster(brokers=1, controllers=1)
+@pytest.fixture(scope="module")
+def pair():
+    """Two brokers and a controller, which each test leaves running."""
+    with closing(Cluster(brokers=2, controllers=1, settings=SHORT_SESSION)) as cluster:
+        yield cluster.start()
+
+
+def test_a_broker_of_another_cluster_is_refused(pair, own_cluster):
+    ours, theirs = pair, own_cluster(brokers=1, controllers=1)
     stranger, ours_controller = theirs.node("broker", 1), ours.node("controller", 1)
     theirs.stop("broker", 1)
     path = config_of(stranger, theirs.directory, **{
         "controller.quorum.bootstrap.servers": ours_controller["rpc"], "node.id": "1"})
-    line = refusal(theirs, "broker", path)
+    line = refusal("broker", path)
     assert ours.metadata().cluster_id in line and "check controller.quorum.bootstrap.servers" in line, line
 
 
-def test_a_copied_data_folder_is_refused(own_cluster, tmp_path):
-    cluster = own_cluster(brokers=2, controllers=1)
-    original = cluster.node("broker", 2)
-    cluster.stop("broker", 2)
+def test_a_copied_data_folder_is_refused(pair, tmp_path):
+    original = pair.node("broker", 2)
+    pair.stop("broker", 2)
     shutil.copytree(original["data"], tmp_path / "copy")
-    cluster.begin("broker", 2)
+    pair.begin("broker", 2)
     kafka, rpc, admin = free_ports(3)
     text = Path(original["config"]).read_text().replace(original["data"], str(tmp_path / "copy"))
     for old, new in ((original["kafka"], kafka), (original["rpc"], rpc), (original["admin"], admin)):
         text = text.replace(old.rpartition(":")[2], str(new))
     path = tmp_path / "config.yaml"
     path.write_text(text)
-    line = refusal(cluster, "broker", path)
+    line = refusal("broker", path)
     assert "2" in line and ("copy" in line or "running" in line or "another" in line), line
-    assert cluster.node("broker", 2)["state"] == "ready"
+    assert pair.node("broker", 2)["state"] == "ready"
 
 
 @pytest.mark.parametrize("controllers", [1, 3])
-def test_a_copied_folder_of_a_controller_is_refused(own_cluster, tmp_path, controllers):
-    cluster = own_cluster(brokers=1, controllers=controllers)
+def test_a_copied_folder_of_a_controller_is_refused(request, tmp_path, controllers):
+    cluster = request.getfixturevalue("pair" if controllers == 1 else "cluster")
     original = cluster.node("controller", 1)
     shutil.copytree(original["data"], tmp_path / "copy", ignore=shutil.ignore_patterns(".lock"))
     rpc, admin = free_ports(2)
     path = config_of(original, tmp_path, **{
         "log.dirs": tmp_path / "copy", "myelin.rpc.port": rpc, "myelin.admin.port": admin})
-    line = refusal(cluster, "controller", path)
+    line = refusal("controller", path)
     assert "is a copy of the data folder" in line and original["rpc"] in line, line
     assert cluster.node("controller", 1)["state"] == "ready"
 
@@ -141,16 +153,15 @@ def test_a_voter_is_found_at_its_new_address(own_cluster, tmp_path, topic):
             moved.kill()
 
 
-def test_an_empty_folder_in_the_place_of_a_broker_that_runs_is_refused(own_cluster, tmp_path):
-    cluster = own_cluster(brokers=2, controllers=1)
-    original = cluster.node("broker", 2)
+def test_an_empty_folder_in_the_place_of_a_broker_that_runs_is_refused(pair, tmp_path):
+    original = pair.node("broker", 2)
     kafka, rpc, admin = free_ports(3)
     text = Path(original["config"]).read_text().replace(original["data"], str(tmp_path / "empty"))
     for old, new in ((original["kafka"], kafka), (original["rpc"], rpc), (original["admin"], admin)):
         text = text.replace(old.rpartition(":")[2], str(new))
     path = tmp_path / "config.yaml"
     path.write_text(text)
-    assert "2" in refusal(cluster, "broker", path)
+    assert "2" in refusal("broker", path)
 
 
 def test_a_broker_with_an_older_folder_does_not_take_the_place_of_a_newer_one(own_cluster, topic, tmp_path):
@@ -186,8 +197,8 @@ def test_a_broker_serves_clients_only_as_a_member(cluster, topic, victims):
         cluster.begin("broker", number, wait=False)
     asked = {number: 0 for number in victims}
     addresses = {number: cluster.address(number) for number in victims}
-    # Longer than the sessions of those that were killed last, which is how long nobody can take their places.
-    for _ in itertools.chain(turns_for(5), turns_until(lambda: all(asked.values()), facts=lambda: asked)):
+    # Without a pause, to meet the first moment in which each one answers.
+    for _ in turns_until(lambda: min(asked.values()) >= 20, facts=lambda: asked):
         for number, address in addresses.items():
             try:
                 with cluster_wire.connect(address, briefly(5)) as connection:
@@ -203,19 +214,20 @@ def test_a_broker_serves_clients_only_as_a_member(cluster, topic, victims):
 
 def shifted(by):
     """An environment in which the wall clock, and no other, is wrong."""
-    library = Path("/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1")
-    if not library.exists():
-        pytest.skip("the Debian package faketime is not installed")
-    return {"LD_PRELOAD": str(library), "FAKETIME": by, "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
+    return {"LD_PRELOAD": str(needs.faketime()), "FAKETIME": by, "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
 
 
-def test_a_controller_with_a_wrong_clock_is_refused_by_the_others(own_cluster, topic):
+def test_a_controller_with_a_wrong_clock_is_refused_by_the_others(cluster, topic):
     """Were it active, it would refuse every broker whose clock is right."""
-    cluster = own_cluster()
     cluster.create(topic)
     for by in ("+1h", "-1h"):
         cluster.stop("controller", 3)
-        said = refusal(cluster, "controller", cluster.node("controller", 3)["config"], 8, shifted(by), True)
+        # It keeps trying, because its clock may be set.
+        with launch("controller", cluster.node("controller", 3)["config"], shifted(by)) as process:
+            try:
+                said = next((line for line in process.stderr if "clock of controller 3" in line), "")
+            finally:
+                process.kill()
         assert "clock of controller 3" in said and ("ahead of" if by == "+1h" else "behind") in said, said
         assert "Set the clock" in said
         cluster.create(f"{topic}{by.replace('+', '-after-')}")
@@ -224,19 +236,17 @@ def test_a_controller_with_a_wrong_clock_is_refused_by_the_others(own_cluster, t
 
 
 @pytest.mark.parametrize("shift", ["+1h", "-1h"])
-def test_a_broker_with_a_wrong_clock_is_refused(own_cluster, shift):
+def test_a_broker_with_a_wrong_clock_is_refused(pair, shift):
     """A record's time, retention and every log line would be wrong by as much."""
     environment = shifted(shift)
-    cluster = own_cluster(brokers=2, controllers=1)
-    node = cluster.node("broker", 2)
-    cluster.stop("broker", 2)
-    line = refusal(cluster, "broker", node["config"], environment=environment)
+    node = pair.node("broker", 2)
+    pair.stop("broker", 2)
+    line = refusal("broker", node["config"], environment=environment)
     assert "clock" in line, line
-    cluster.begin("broker", 2)
+    pair.begin("broker", 2)
 
 
-def test_a_lost_disk_is_filled_again_by_the_others(own_cluster, topic):
-    cluster = own_cluster()
+def test_a_lost_disk_is_filled_again_by_the_others(cluster, topic):
     cluster.create(topic, 3, **{"min.insync.replicas": "2"})
     told = produce(cluster, topic, 300)
     node = cluster.node("broker", 1)

@@ -7,7 +7,7 @@ import time
 import pytest
 from confluent_kafka import Consumer, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, OffsetSpec
-from waiting import PATIENCE, until
+from waiting import PATIENCE, briefly, until
 
 # A pass every moment, small segments, and tombstones that stay until a test is over.
 SETTINGS = {"log.cleaner.backoff.ms": 50, "group.initial.rebalance.delay.ms": 100}
@@ -120,7 +120,7 @@ def test_last_values_survive_kill_9_in_the_middle_of_compaction(own_node, topic)
         records = random_records(round_number, 3000, 200)
         produce(node.bootstrap, topic, records, random.Random(round_number).choice(["none", "lz4", "zstd"]))
         expected = last_values(records, expected)
-        time.sleep(entropy.random())
+        time.sleep(briefly(entropy.random()))
         node.restart(kill=True)
         found = table(read(node.bootstrap, topic))
         found.pop("end", None)
@@ -218,7 +218,7 @@ def test_a_transactional_log_is_compacted_to_what_was_committed(own_node, topic)
         producer.begin_transaction()
         write(producer, topic, aborted(random_records(round_number, 200, 60)))
         assert producer.flush(PATIENCE) == 0
-        time.sleep(entropy.random())
+        time.sleep(briefly(entropy.random()))
         node.restart(kill=True)
         assert committed() == expected
     transactional(node.bootstrap, "writer")

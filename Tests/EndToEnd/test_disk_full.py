@@ -4,6 +4,7 @@
 import os
 import subprocess
 
+import needs
 import pytest
 import wire
 from confluent_kafka import OFFSET_END, Producer, TopicPartition
@@ -25,16 +26,14 @@ def command(*words):
 @pytest.fixture
 def mounts(tmp_path):
     """Mounts file systems and takes them off at the end."""
+    needs.mounts()
     mounted = []
 
     def mount(name, *options):
         place = tmp_path / name
         place.mkdir()
-        if os.geteuid() != 0:
-            pytest.skip("mounting takes root")
         result = command("mount", *options, place)
-        if result.returncode != 0:
-            pytest.skip(f"this machine allows no such mount: {result.stderr.strip()}")
+        assert result.returncode == 0, result.stderr
         mounted.append(place)
         return place
 
@@ -141,13 +140,13 @@ def test_a_full_disk_has_room_as_soon_as_records_may_go(mounts, topic, way):
 
 def test_a_failed_synchronize_acknowledges_nothing(mounts, tmp_path, topic):
     """ext4 without a journal in a sparse file on a small tmpfs: writes are taken, and their write-back fails."""
+    needs.disks()
     small = mounts("small", "-t", "tmpfs", "-o", "size=24m", "tmpfs")
     image = small / "image"
     with image.open("wb") as file:
         file.truncate(256 << 20)
     made = command("mkfs.ext4", "-q", "-F", "-O", "^has_journal", "-E", "lazy_itable_init=1,nodiscard", image)
-    if made.returncode != 0:
-        pytest.skip(f"mkfs.ext4: {made.stderr.strip()}")
+    assert made.returncode == 0, made.stderr
     disk = mounts("disk", "-o", "loop", image)
     node = Node(data=disk / "data").start()
     try:

@@ -58,7 +58,7 @@ def test_kill_in_the_middle_of_produce(own_node, topic, partitions, kills):
             except BufferError:
                 producer.poll(briefly(0.01))
             producer.poll(0)
-            time.sleep(0.0002)
+            time.sleep(briefly(0.0002))
 
     thread = threading.Thread(target=produce)
     thread.start()
@@ -66,7 +66,7 @@ def test_kill_in_the_middle_of_produce(own_node, topic, partitions, kills):
     for _ in range(kills):
         before = len(acknowledged)
         until(lambda: len(acknowledged) >= before + 50, "more records are acknowledged")
-        time.sleep(chance.random() * 0.2)
+        time.sleep(briefly(chance.random() * 0.2))
         node.restart(kill=True)
     stopping.set()
     thread.join()

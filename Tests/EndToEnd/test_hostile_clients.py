@@ -13,6 +13,7 @@ from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 
 import hostile
+import needs
 import pytest
 from confluent_kafka import Consumer, Producer
 from test_clients import create
@@ -53,7 +54,7 @@ class Healthy:
         start = time.monotonic()
         while not self.stopping.is_set():
             due = int((time.monotonic() - start) * RATE)
-            while self.sent < due:
+            for _ in range(due - self.sent):
                 began = time.monotonic()
                 self.producer.produce(
                     self.topic, b"%d" % self.sent, on_delivery=lambda error, _, began=began: self._note(error, began))
@@ -143,8 +144,7 @@ def descriptors():
     """Enough of them for the crowd and for the node, which inherits the limit."""
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     wanted = hostile.IDLE + hostile.HALF_OPEN + hostile.DRIPPING + 1_000
-    if hard < wanted:
-        pytest.skip(f"{wanted} descriptors are needed, {hard} are allowed")
+    needs.open_files(wanted)
     resource.setrlimit(resource.RLIMIT_NOFILE, (max(soft, wanted), hard))
     yield
     resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard))

@@ -14,6 +14,7 @@ from decimal import Decimal
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 
+import needs
 import pytest
 from confluent_kafka import Consumer, Producer
 from portal import Portal
@@ -61,6 +62,7 @@ def shift_clock(node, moment, folder):
     """Makes it `moment` for the node from its next start."""
     source, library = Path(__file__).with_name("shifted_clock.c"), folder / "shifted_clock.so"
     shift = int(moment.timestamp() - time.time())
+    needs.program("gcc")
     subprocess.run(["gcc", "-shared", "-fPIC", f"-DSHIFT_SECONDS={shift}", source, "-o", library], check=True)
     node.environment["LD_PRELOAD"] = str(library)
 

@@ -7,6 +7,7 @@ import subprocess
 import urllib.request
 
 import links
+import needs
 import pytest
 from confluent_kafka import KafkaException
 from confluent_kafka.admin import AdminClient, NewTopic
@@ -185,6 +186,7 @@ def test_a_source_that_is_away_shows_everywhere_and_can_forget_its_copies(source
         assert metric(target, 'myelin_link_drill_passed{link="away"}') == 0
         said = {(one["check"], one["severity"]) for one in findings(target, "away")}
         assert said == {("stopped-mirrors", "error"), ("standby", "warning")}
+        needs.program("promtool")
         check = subprocess.run(["promtool", "check", "metrics"], input=exported(target), capture_output=True, text=True)
         assert (check.returncode, check.stdout + check.stderr) == (0, "")
         (warning,) = tool(target, "link", "delete", "away")["warnings"]

@@ -19,7 +19,7 @@ from confluent_kafka.admin import (
 )
 from kafka.net.sasl import get_sasl_mechanism
 from logins import CLIENTS, TOKEN, Librdkafka, kcat, librdkafka_settings
-from node import Node, free_ports
+from node import PATIENT, Node, free_ports
 from tokens import KeyServer, Provider
 from waiting import PATIENCE, briefly, turns_for, turns_until
 
@@ -45,7 +45,7 @@ class Guarded:
             "myelin.sasl.plaintext.secrets": "true", "sasl.oauthbearer.jwks.endpoint.url": provider.url,
             "sasl.oauthbearer.jwks.endpoint.refresh.ms": 1000, "sasl.oauthbearer.clock.skew.seconds": 0,
             "sasl.oauthbearer.expected.issuer": "https://id.example", "sasl.oauthbearer.expected.audience": "kafka",
-            **settings}, environment=environment).start()
+            **PATIENT, **settings}, environment=environment).start()
         self.admin = AdminClient({"bootstrap.servers": f"127.0.0.1:{inside}"})
 
     def _alter(self, changes):

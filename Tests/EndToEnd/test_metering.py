@@ -153,9 +153,9 @@ class Traffic:
 
     def produce(self):
         producer = Producer({**self.config, "enable.idempotence": True, "log_level": 0, "reconnect.backoff.max.ms": 300})
-        while not self.is_over.wait(10 / self.RATE):
+        while not self.is_over.wait(briefly(10 / self.RATE)):
             for _ in range(10):
-                producer.produce(self.topic, os.urandom(random.randrange(200)), partition=self.sent % self.partitions)
+                producer.produce(self.topic, os.urandom(self.sent * 37 % 200), partition=self.sent % self.partitions)
                 self.sent += 1
             producer.poll(0)
         producer.flush(PATIENCE)

@@ -7,7 +7,7 @@ import threading
 import time
 
 from confluent_kafka import Producer
-from waiting import PATIENCE
+from waiting import PATIENCE, briefly
 
 
 def epochs(node, topic):
@@ -32,9 +32,9 @@ def test_a_lone_node_keeps_its_leaders_while_the_disk_owes_it_something(own_node
     writer = threading.Thread(target=write)
     writer.start()
     for _ in range(2):
-        time.sleep(0.5)
+        time.sleep(briefly(0.5))
         node.process.send_signal(signal.SIGSTOP)
-        time.sleep(5.5)
+        time.sleep(briefly(5.5))
         node.process.send_signal(signal.SIGCONT)
     time.sleep(1.5)
     done.set()

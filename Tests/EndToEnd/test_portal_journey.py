@@ -8,6 +8,7 @@ import time
 from types import SimpleNamespace
 from urllib.parse import unquote
 
+import needs
 import pytest
 from browser import Browser
 from cluster import Cluster
@@ -95,6 +96,7 @@ def is_refused(record):
 
 def kcat(config, *arguments, text=None):
     options = [part for name, value in config.items() for part in ("-X", f"{name}={value}")]
+    needs.program("kcat")
     result = subprocess.run(["kcat", *arguments, *options], input=text, capture_output=True, text=True, timeout=PATIENCE)
     assert result.returncode == 0, result.stderr
     return result.stdout

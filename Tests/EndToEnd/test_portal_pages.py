@@ -7,6 +7,7 @@ import sys
 from pathlib import Path
 from urllib.parse import unquote
 
+import needs
 import pytest
 from browser import Browser
 from node import BINARIES, clean_environment, free_ports
@@ -72,6 +73,7 @@ def snippet(browser, language, use="write"):
 
 
 def run(program, language, folder, **environment):
+    needs.program("kcat" if language == "kcat" else sys.executable)
     command = ["bash", "-c", program] if language == "kcat" else [sys.executable, "-c", program]
     return subprocess.run(
         command, capture_output=True, text=True, timeout=PATIENCE, cwd=folder, env={**os.environ, **environment})

@@ -2,7 +2,7 @@
 """Teams keep topics for ever in the object store, see what that costs, pay for it, and bring deleted topics back."""
 
 import json
-import random
+import os
 import time
 import urllib.request
 
@@ -50,7 +50,7 @@ def tool(portal, account, *arguments):
 
 def fill(portal, application, topic, count=100):
     """Made-up records, which are all in the store afterwards."""
-    records = [{"value": json.dumps({"email": "a@example.com", "noise": random.randbytes(500).hex()})} for _ in range(count)]
+    records = [{"value": json.dumps({"email": "a@example.com", "noise": os.urandom(500).hex()})} for _ in range(count)]
     assert not application.write(topic, records)
     portal.node.myelin("tier", "flush", topic)
     return [record["value"].encode() for record in records]

@@ -5,20 +5,21 @@ import http.client
 import json
 import os
 import re
-import resource
+import select
 import signal
 import socket
 import subprocess
 import time
 import urllib.request
 
+import needs
 import pytest
 import wire
 from confluent_kafka import Producer
 from node import BINARIES, PATIENT, Node, clean_environment, free_ports
 from test_clients import create
 from test_records import consume, produce
-from waiting import PATIENCE, PATIENCE_MS
+from waiting import PATIENCE
 
 PROGRAM = str(BINARIES / "myelin-standalone")
 
@@ -84,19 +85,25 @@ def test_a_signal_stops_the_node_in_order(own_node, topic, number):
     assert [message.value() for message in consume(node, topic, 2)] == [b"a", b"b"]
 
 
-def test_an_orderly_stop_does_not_wait_for_clients_that_wait(own_node, topic):
+def test_an_orderly_stop_does_not_wait_for_clients_that_wait(node, own_node, topic):
     """A long poll, an idle connection and half a request are no reason to stay."""
-    node = own_node(settings=PATIENT)
-    create(node, topic)
-    with wire.Connection(node.kafka_port) as waiting, wire.Connection(node.kafka_port) as idle, \
-            wire.Connection(node.kafka_port) as half:
-        # Longer than `stop` waits, as are the node's limits for the other two connections.
-        fetch = wire.int32(-1) + wire.int32(2 * PATIENCE_MS) + wire.int32(1 << 20) + wire.int32(1 << 20) + wire.int8(0)
+    def begin_poll(connection, milliseconds):
+        fetch = wire.int32(-1) + wire.int32(milliseconds) + wire.int32(1 << 20) + wire.int32(1 << 20) + wire.int8(0)
         fetch += wire.array([wire.string(topic) + wire.array([wire.int32(0) + wire.int64(0) + wire.int32(1 << 20)])])
-        waiting.send(waiting.request(wire.FETCH, 4, fetch))
+        connection.send(connection.request(wire.FETCH, 4, fetch))
+
+    stopping = own_node(settings=PATIENT)
+    create(stopping, topic)
+    create(node, topic)
+    with wire.Connection(stopping.kafka_port) as waiting, wire.Connection(stopping.kafka_port) as idle, \
+            wire.Connection(stopping.kafka_port) as half, wire.Connection(node.kafka_port) as elsewhere:
+        # The poll at the other node would run out first. A node holds none for more than a minute.
+        begin_poll(elsewhere, 50_000)
+        begin_poll(waiting, 60_000)
         half.send(wire.int32(500) + b"\0" * 20)
         assert idle.ask(wire.API_VERSIONS, 0, b"").int16() == 0
-        assert node.stop() == 0
+        assert stopping.stop() == 0
+        assert select.select([elsewhere.socket], [], [], 0)[0] == []
 
 
 def test_without_a_data_folder_a_temporary_one_is_used_and_removed(tmp_path):
@@ -165,8 +172,7 @@ def write_to_all(node, topics, partitions):
 
 
 def test_a_low_soft_limit_of_open_files_does_not_bound_partitions(own_node):
-    if resource.getrlimit(resource.RLIMIT_NOFILE)[1] < 4_096:
-        pytest.skip("this machine allows too few open files")
+    needs.open_files(4_096)
     node, topics = own_node(wrapper=limited("-Sn", 1_024)), ["a", "b", "c"]
     for topic in topics:
         create(node, topic, partitions=400)
@@ -278,9 +284,8 @@ def test_a_folder_that_takes_no_writes_is_refused(tmp_path):
         return assert_refused(run("--data", folder, *ports()), str(folder))
     folder = tmp_path / "mounted"
     folder.mkdir()
-    mounted = subprocess.run(["mount", "-t", "tmpfs", "-o", "ro,size=1m", "tmpfs", folder], capture_output=True)
-    if mounted.returncode != 0:
-        pytest.skip("this machine allows no mounts")
+    needs.mounts()
+    subprocess.run(["mount", "-t", "tmpfs", "-o", "ro,size=1m", "tmpfs", folder], check=True)
     try:
         assert_refused(run("--data", folder, *ports()), str(folder))
     finally:
@@ -369,8 +374,7 @@ def test_pages_are_read_by_every_method_that_reads(own_node):
 def test_a_service_that_sees_only_processes_knows_when_it_started(own_node):
     """As the units of infra/systemd do it (ProcSubset=pid)."""
     wrapper = ["unshare", "-m", "sh", "-c", 'mount -t proc -o subset=pid proc /proc && exec "$@"', "sh"]
-    if subprocess.run([*wrapper, "true"], capture_output=True).returncode != 0:
-        pytest.skip("this machine allows no mounts")
+    needs.mount_namespaces()
     began = time.time()
     node = own_node(wrapper=wrapper)
     with urllib.request.urlopen(f"http://127.0.0.1:{node.admin_port}/metrics", timeout=PATIENCE) as answer:

@@ -9,6 +9,7 @@ import subprocess
 import sys
 import threading
 
+import needs
 import pytest
 from cluster import Cluster
 from confluent_kafka import Consumer, KafkaError, Producer
@@ -54,6 +55,7 @@ def records(cluster, topic):
 
 def test_files_of_the_administrator_are_all_that_clients_need(secure, topic):
     configuration = secure.directory / "librdkafka.conf"
+    needs.program("kcat")
     subprocess.run(["kcat", "-F", configuration, "-P", "-t", topic], input=b"hello", check=True, timeout=PATIENCE)
     assert records(secure, topic) == ["hello"]
     for name in ("librdkafka.conf", "client.properties", "myelin.env", "certs/ca.key", "certs/admin.pem"):

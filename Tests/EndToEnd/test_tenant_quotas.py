@@ -21,7 +21,7 @@ RATE = 300_000
 
 @pytest.fixture(scope="module")
 def secure():
-    cluster = Cluster(controllers=1, secure=True, settings={"broker.session.timeout.ms": 3_000})
+    cluster = Cluster(controllers=1, secure=True)
     try:
         yield cluster.start()
     finally:

@@ -10,7 +10,7 @@ from confluent_kafka import Producer
 from node import Node
 from test_compaction import last_values, produce, random_records, read, table
 from test_tier import CLIENT, QUICK, alter, create, local_start
-from waiting import PATIENCE, until
+from waiting import PATIENCE, briefly, until
 
 COMPACTED = {
     "cleanup.policy": "compact", "min.cleanable.dirty.ratio": "0", "delete.retention.ms": "3600000",
@@ -47,7 +47,7 @@ def test_under_kills_last_values_stay_deleted_keys_stay_deleted_and_the_store_sh
         produce(node.bootstrap, topic, records, codec)
         expected = last_values(records, expected)
         node.myelin("tier", "flush", topic)
-        time.sleep(entropy.random() / 4)
+        time.sleep(briefly(entropy.random() / 4))
         node.restart(kill=True)
         assert table(read(node.bootstrap, topic)) == expected
 

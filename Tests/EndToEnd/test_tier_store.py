@@ -5,6 +5,7 @@ and a recovery without an operator."""
 import subprocess
 from contextlib import closing
 
+import needs
 import pytest
 from confluent_kafka import Consumer, TopicPartition
 from node import Node
@@ -91,8 +92,7 @@ def test_a_store_that_does_not_answer_misses_its_deadline(s3_server, own_node, t
 
 
 def test_wrong_credentials_are_named_and_can_be_replaced_in_their_file(s3_server, own_node, topic, tmp_path):
-    if not s3_server.is_strict:
-        pytest.skip("moto checks no signatures")
+    needs.need(s3_server.is_strict, "MinIO is not installed (it comes from micromamba), and moto checks no signatures")
     file = tmp_path / "credentials"
     file.write_text(f"[default]\naws_access_key_id = {KEY_ID}\naws_secret_access_key = made-up-and-wrong\n")
     with closing(Bucket(s3_server)) as bucket:

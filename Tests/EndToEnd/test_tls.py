@@ -15,6 +15,7 @@ import urllib.error
 import urllib.request
 from pathlib import Path
 
+import needs
 import pytest
 from aiokafka import AIOKafkaConsumer, AIOKafkaProducer
 from aiokafka.errors import KafkaError as AsyncKafkaError
@@ -110,6 +111,7 @@ def kcat(secured, topic, certificate, authority):
     settings = secured.librdkafka(certificate, authority)
     options = [part for key, value in settings.items() if key not in ("bootstrap.servers", "log_level")
                for part in ("-X", f"{key}={value}")]
+    needs.program("kcat")
     command = ["kcat", "-b", secured.bootstrap, "-t", topic, "-p", "0", *options]
     with subprocess.Popen([*command, "-P"], stdin=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as writer:
         writer.stdin.write("kcat")

@@ -2,6 +2,7 @@
 """What a partition knows of transactions: markers, fencing, the last stable offset, aborted transactions, group offsets."""
 
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import confluent_kafka
 import pytest
@@ -14,6 +15,7 @@ from kafka.protocol.producer.transaction import (
     TxnOffsetCommitRequest, TxnOffsetCommitResponse, WriteTxnMarkersRequest, WriteTxnMarkersResponse)
 
 import wire
+from test_clients import create
 from waiting import PATIENCE, PATIENCE_MS, briefly, turns_until, until
 
 DESCRIBE_PRODUCERS = 61
@@ -157,18 +159,17 @@ def test_a_long_poll_for_committed_records_ends_with_the_marker(node, connection
     one = Transactions(connection, f"{topic}-poll")
     assert one.add(topic) == NONE
     assert one.produce(topic, [b"a"])[0] == NONE
-    with wire.Connection(node.kafka_port) as waiting:
-        import threading
-
-        found = []
-        # The connection gives up before this wait is over, so only the marker can bring the answer.
-        poll = threading.Thread(target=lambda: found.append(fetched(waiting, topic, wait=2 * PATIENCE_MS)))
-        poll.start()
+    create(node, other := f"{topic}-other")
+    with wire.Connection(node.kafka_port) as waiting, wire.Connection(node.kafka_port) as idle, ThreadPoolExecutor() as pool:
+        # The poll of the other topic would run out first. A node holds none for more than a minute.
+        shorter = pool.submit(fetched, idle, other, isolation=0, wait=50_000)
+        poll = pool.submit(fetched, waiting, topic, wait=60_000)
         time.sleep(0.3)
-        assert not found
+        assert not poll.done()
         assert one.end(topic, committed=True) == NONE
-        poll.join()
-    assert found[0].last_stable_offset == 2
+        assert poll.result().last_stable_offset == 2
+        assert wire.produce(connection, other, wire.batch([wire.record(b"last")]))[0] == NONE
+        assert shorter.result().high_watermark == 1
 
 
 def test_a_batch_that_is_no_part_of_a_transaction_is_refused(connection, topic):

@@ -11,6 +11,7 @@ import urllib.parse
 import urllib.request
 from pathlib import Path
 
+import needs
 import pytest
 import yaml
 from confluent_kafka import Consumer
@@ -29,6 +30,7 @@ class Prometheus:
     """Runs the scrape configuration of infra/prometheus, with a cluster's addresses and every second."""
 
     def __init__(self, cluster):
+        needs.program("prometheus", "promtool")
         self.directory = Path(tempfile.mkdtemp(prefix="myelin-prometheus-"))
         configuration = yaml.safe_load(CONFIGURATION.read_text())
         configuration["global"] = {"scrape_interval": "1s", "evaluation_interval": "1s"}

@@ -9,12 +9,16 @@ import threading
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
+import needs
+from waiting import PATIENCE
+
 
 def base64url(content):
     return base64.urlsafe_b64encode(content).rstrip(b"=").decode()
 
 
 def openssl(*arguments, input=None):
+    needs.program("openssl")
     return subprocess.run(["openssl", *arguments], input=input, capture_output=True, check=True).stdout
 
 
@@ -36,7 +40,7 @@ class Provider:
         key = {"kty": "RSA", "use": "sig", "alg": "RS256", "e": "AQAB", "n": base64url(bytes.fromhex(modulus))}
         self.key_set.write_text(json.dumps({"keys": [key | {"kid": name} for name in names or [self.name]]}))
 
-    def token(self, user, seconds=600, key_name=None, **claims):
+    def token(self, user, seconds=2 * PATIENCE, key_name=None, **claims):
         header = {"alg": "RS256", "typ": "JWT", "kid": key_name or self.name}
         claims = {"sub": user, "iss": "https://id.example", "aud": "kafka", "exp": time.time() + seconds} | claims
         signed = ".".join(base64url(json.dumps(part).encode()) for part in (header, claims))

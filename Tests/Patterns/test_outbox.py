@@ -8,6 +8,7 @@ import subprocess
 import tempfile
 from pathlib import Path
 
+import needs
 import pytest
 from ports import free_ports
 
@@ -18,7 +19,8 @@ PATTERN = "outbox"
 def psql(project):
     """Starts a database server on loopback, and names it to the project."""
     servers = sorted(Path("/usr/lib/postgresql").glob("*/bin"))
-    assert servers and shutil.which("java"), "install PostgreSQL and Java 17: apt install postgresql default-jre-headless"
+    needs.need(servers, "PostgreSQL is not installed: apt install postgresql")
+    needs.program("java")
     # PostgreSQL refuses to run as root.
     owner = "postgres" if os.geteuid() == 0 else None
     folder, (port,) = Path(tempfile.mkdtemp(prefix="myelin-test-")), free_ports(1)

@@ -2,6 +2,7 @@
 """Each payment ends once among the results or the dead letters, however often the worker is killed."""
 
 from confluent_kafka import Producer
+from waiting import PATIENCE
 
 PATTERN = "retries"
 WORKER = ("worker.py", "--delays", "1", "2")
@@ -62,6 +63,6 @@ def test_an_outage_leads_through_the_retries_to_dead_letters_that_are_replayed_o
 def test_a_tombstone_holds_nothing_up(project):
     producer = Producer(project.config)
     producer.produce(project.name, key="gone", value=None)
-    assert producer.flush(30) == 0
+    assert producer.flush(PATIENCE) == 0
     project.start(*WORKER)
     assert keys(project.wait(lambda: project.read("-dead-letters"))) == ["gone"]

@@ -5,6 +5,7 @@ import shutil
 import time
 
 from confluent_kafka import Producer
+from waiting import PATIENCE
 
 PATTERN = "stream-table-join"
 DAY = 86_400_000
@@ -19,7 +20,7 @@ def test_the_sample_is_joined_and_a_tombstone_deletes_a_customer(project):
 
     producer = Producer(project.config | {"partitioner": "murmur2_random"})
     producer.produce(f"{project.name}-customers", key="ann", value=None)
-    assert producer.flush(30) == 0
+    assert producer.flush(PATIENCE) == 0
     project.write("-orders", [{"order_id": "late", "customer_id": "ann", "amount_cents": 1}], "customer_id")
     (late,) = project.wait(lambda: [order for order in project.values("-enriched") if order["order_id"] == "late"])
     assert late["segment"] is None

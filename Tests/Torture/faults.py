@@ -13,6 +13,7 @@ from pathlib import Path
 
 import clients
 import cluster_wire
+import needs
 from cluster import TOOL
 from node import BINARIES
 from waiting import until
@@ -408,16 +409,12 @@ def a_holder(run):
 
 # MARK: Clocks
 
-LIBFAKETIME = Path("/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1")
-
-
 def clock_binaries(folder):
     """Programs that start ours with a wall clock that a file moves: faketime(1), the monotonic clock left alone.
 
     By way of env: libfaketime changes the environment of the first process that it is loaded into, and Swift, which looks
     for the arguments beside the environment, finds none there.
     """
-    assert LIBFAKETIME.exists(), "the Debian package faketime is not installed"
     folder.mkdir()
     (folder / "myelin").symlink_to(BINARIES / "myelin")
     for role in ("broker", "controller"):
@@ -427,7 +424,7 @@ if [ "$1" = --config ]; then
     id=$(sed -n 's/^node.id: "\\(.*\\)"/\\1/p' "$2")
     export FAKETIME_TIMESTAMP_FILE={folder}/{role}-$id FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_CACHE_DURATION=1
     [ -e "$FAKETIME_TIMESTAMP_FILE" ] || echo +0 > "$FAKETIME_TIMESTAMP_FILE"
-    export LD_PRELOAD={LIBFAKETIME}
+    export LD_PRELOAD={needs.faketime()}
 fi
 exec /usr/bin/env {BINARIES}/myelin-{role} "$@"
 """)

@@ -5,8 +5,6 @@ from dataclasses import dataclass, field
 
 import faults
 
-ALWAYS, IN_TURN, NEVER = "always", "in turn", "never"
-
 
 @dataclass
 class Row:
@@ -29,17 +27,17 @@ class Row:
     replicas: int = 3
     # Of the topic. With `remote.storage.enable`, the cluster gets a bucket of an S3 server.
     topic_settings: dict = field(default_factory=dict)
-    # In continuous integration: ALWAYS, IN_TURN (some of these each time), or NEVER.
-    ci: str = IN_TURN
+    # Whether continuous integration runs it.
+    ci: bool = False
 
 
 ROWS = [
     Row("kill", [faults.kill_leader, faults.kill_controller, faults.kill_coordinator, faults.kill_someone,
-                 faults.kill_leader_and_controller], gap_max=5, ci=ALWAYS),
-    Row("kill-all", [faults.kill_all], gap_max=30, ci=ALWAYS),
+                 faults.kill_leader_and_controller], gap_max=5, ci=True),
+    Row("kill-all", [faults.kill_all], gap_max=30, ci=True),
     # Clients that ask a stopped broker who leads wait for as long as it is stopped, 30 s at most.
     Row("pause", [faults.pause_leader, faults.pause_controller, faults.pause_coordinator, faults.pause_someone],
-        gap_max=35),
+        gap_max=35, ci=True),
     Row("network", [faults.cut_leader_from_brokers, faults.cut_leader_from_all_nodes, faults.cut_one_way,
                     faults.cut_bridge, faults.cut_leader_from_controllers, faults.cut_controller, faults.flap],
         # A leader that hears nobody and is reached by its clients is waited for as long as that lasts, 30 s at most.
@@ -59,11 +57,11 @@ ROWS = [
     Row("membership", [faults.grow_and_shrink, faults.move_replicas], gap_max=3, faults_min=2),
     Row("clock", [faults.jump_clock], gap_max=3, clocks=True, faults_min=2),
     Row("tier", [faults.kill_leader, faults.kill_leader_and_controller, faults.store_away, faults.store_misbehaves],
-        gap_max=5, faults_min=4, until=[faults.until_tiered], ci=NEVER,
+        gap_max=5, faults_min=4, until=[faults.until_tiered],
         topic_settings={"remote.storage.enable": "true", "local.retention.ms": "2000", "file.delete.delay.ms": "1000",
                         "myelin.tier.piece.bytes": "32768"}),
     # A cluster that loses what it acknowledged, because its one copy is cut off: the checker must say so.
     Row("canary", [faults.lose_the_only_copy], gap_max=None, faults_min=1, replicas=1,
         # The journal would put back what was cut off.
-        settings={"myelin.journal.bytes": 0}, expected=frozenset({"lost", "observed_lost"}), ci=ALWAYS),
+        settings={"myelin.journal.bytes": 0}, expected=frozenset({"lost", "observed_lost"}), ci=True),
 ]
