@@ -21,7 +21,8 @@ public struct ParseError: Error, Hashable, Sendable, CustomStringConvertible {
         do {
             return try part()
         } catch {
-            throw ParseError(error.message, at: "/\(step())\(error.path)")
+            // A recursive type repeats its names at each level, and a name can be as long as its schema.
+            throw ParseError(error.message, at: "/\(Substring(step().unicodeScalars.prefix(256)))\(error.path)")
         }
     }
 }

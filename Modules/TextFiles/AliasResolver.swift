@@ -12,7 +12,7 @@ struct AliasResolver {
     /// Far more than any schema or declaration needs, and little for the stack of code that walks the tree.
     private static let depthMax = 100
     /// Lets 10,000 topics each repeat 40 settings.
-    private static let repeatedByteCountMax = 32 << 20
+    static let usualRepeatedByteCountMax = 32 << 20
     /// What a value counts besides its text, so that empty values are limited too.
     private static let valueByteCount = 16
     /// The last character for private use.
@@ -38,11 +38,14 @@ struct AliasResolver {
     }
 
     private let file: String
+    private let repeatedByteCountMax: Int
     /// By anchor, with the entries of a mapping or of a list of mappings, for a later merge.
     private var anchors: [String: (value: Value, entries: [Entry]?)] = [:]
     private var repeatedByteCount = 0
 
-    init(file: String) { self.file = file }
+    init(file: String, repeatedByteCountMax: Int) {
+        (self.file, self.repeatedByteCountMax) = (file, repeatedByteCountMax)
+    }
 
     static func hidingAliases(in text: String) -> String {
         text.replacingOccurrences(of: "*", with: String(asterisk), options: .literal)
@@ -102,8 +105,8 @@ struct AliasResolver {
         }
         guard depth + found.value.height <= Self.depthMax else { throw fault(Self.tooDeep, at: alias) }
         repeatedByteCount += found.value.byteCount
-        guard repeatedByteCount <= Self.repeatedByteCountMax else {
-            throw fault("aliases repeat more than \(Self.repeatedByteCountMax >> 20) MiB", at: alias)
+        guard repeatedByteCount <= repeatedByteCountMax else {
+            throw fault("aliases repeat more than \(repeatedByteCountMax >> 20) MiB", at: alias)
         }
         return found
     }

@@ -4,8 +4,11 @@ package import Yams
 
 extension TextFile {
     /// The file's YAML documents, as trees without aliases and merge keys. All keys are scalars, and none repeats.
-    package func yamlDocuments() throws(InputError) -> [Node] {
-        var resolver = AliasResolver(file: name)
+    ///
+    /// - Parameter repeatedByteCountMax: How much aliases may repeat; nil for the limit of files that operators write.
+    package func yamlDocuments(repeatedByteCountMax: Int? = nil) throws(InputError) -> [Node] {
+        var resolver = AliasResolver(
+            file: name, repeatedByteCountMax: repeatedByteCountMax ?? AliasResolver.usualRepeatedByteCountMax)
         var documents: [Node] = []
         do {
             // No tags are needed, and the default resolver tries several regular expressions on every key.
@@ -19,8 +22,8 @@ extension TextFile {
     }
 
     /// The only document of the file that is not empty; nil if there is none.
-    package func yaml() throws(InputError) -> Node? {
-        let documents = try yamlDocuments().filter { $0.null == nil }
+    package func yaml(repeatedByteCountMax: Int? = nil) throws(InputError) -> Node? {
+        let documents = try yamlDocuments(repeatedByteCountMax: repeatedByteCountMax).filter { $0.null == nil }
         guard documents.count <= 1 else {
             throw InputError("a second YAML document begins here", in: name, line: documents[1].mark?.line)
         }

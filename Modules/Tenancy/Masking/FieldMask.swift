@@ -32,9 +32,11 @@ package struct FieldMask: Sendable {
 
     package var isEmpty: Bool { paths.isEmpty }
 
-    /// The texts that a person may see of a record's key and value.
-    package func showing(key: Content?, value: Content?) -> (key: String?, value: String?) {
-        var walk = Walk(paths: paths)
+    /// The texts that a person may see of a record's key and value. What the budget does not cover is hidden.
+    package func showing(key: Content?, value: Content?, budget: WorkBudget = WorkBudget(.record)) -> (
+        key: String?, value: String?
+    ) {
+        var walk = Walk(paths: paths, budget: budget)
         // The value goes first: a key that is one bare number is hidden if a masked field has that number.
         let value = value.map { walk.text(of: $0) }
         walk.showsBareNumbers = true
@@ -42,8 +44,8 @@ package struct FieldMask: Sendable {
     }
 
     /// The text that a person may see of a header's value. A header counts as a field with a string.
-    package func showing(header name: String, value: [UInt8]) -> String {
-        var walk = Walk(paths: paths)
+    package func showing(header name: String, value: [UInt8], budget: WorkBudget = WorkBudget(.record)) -> String {
+        var walk = Walk(paths: paths, budget: budget)
         let text = String(decoding: value, as: UTF8.self)
         guard paths.isEmpty || String(validating: value, as: UTF8.self) != nil else { return Self.placeholder }
         return walk.masking(JSONMember(name, .string(text)), below: paths).stringValue ?? Self.placeholder
@@ -70,6 +72,7 @@ package struct FieldMask: Sendable {
     /// The masking of one record.
     private struct Walk {
         let paths: [FieldPath]
+        let budget: WorkBudget
         var synonyms: [String: [String]] = [:]
         /// The strings and numbers that were hidden so far.
         var hidden: Set<String> = []
@@ -92,11 +95,14 @@ package struct FieldMask: Sendable {
         /// Whether a key repeats a visible field of the value, or is a word with a number (`order-4711`) while the
         /// value's masked fields hold something else.
         private func isHarmless(key: String) -> Bool {
+            // A walk that has ended early does not know all hidden values.
+            guard budget.spend(steps: key.utf8.count) else { return false }
             if shown.contains(key) { return true }
             let word = key.prefix(while: \.isLetter).lowercased()
             let number = String(key.drop(while: \.isLetter).drop(while: "-_:/".contains))
             guard !hidden.isEmpty, !word.isEmpty, !number.isEmpty, number.allSatisfy(\.isNumber) else { return false }
             return !hidden.contains { text in
+                guard budget.spend(steps: 1 + text.utf8.count * (1 + key.utf8.count / 16)) else { return true }
                 let folded = text.lowercased().filter { $0.isLetter || $0.isNumber }
                 // A long number gives a masked one away also without its prefix or its last digits.
                 let overlaps =
@@ -109,10 +115,11 @@ package struct FieldMask: Sendable {
             switch content {
             case .decoded(let value, let names):
                 synonyms = names
-                return (paths.isEmpty ? value : maskingUnnamed(value)).text
+                return (paths.isEmpty ? value : maskingUnnamed(value)).text(within: budget) ?? placeholder
             case .undecoded(let bytes):
                 guard !paths.isEmpty else { return String(decoding: bytes, as: UTF8.self) }
-                guard let value = try? JSONValue(parsing: bytes.trimmingPrefix([0xef, 0xbb, 0xbf])) else {
+                guard let value = try? JSONValue(parsing: bytes.trimmingPrefix([0xef, 0xbb, 0xbf]), budget: budget)
+                else {
                     return placeholder
                 }
                 return text(of: .decoded(value))
@@ -131,7 +138,10 @@ package struct FieldMask: Sendable {
 
         /// - Parameter paths: What is left of each path after the fields around the member.
         mutating func masking(_ member: JSONMember, below paths: [FieldPath]) -> JSONValue {
-            let steps = ([member.name] + synonyms[member.name, default: []]).flatMap(FieldPath.steps(ofMember:))
+            let names = [member.name] + synonyms[member.name, default: []]
+            let nameByteCount = names.reduce(0) { $0 + 1 + $1.utf8.count }
+            guard budget.spend(steps: nameByteCount * (1 + paths.count / 16)) else { return .string(placeholder) }
+            let steps = names.flatMap(FieldPath.steps(ofMember:))
             let rests = paths.map { $0.passing(steps) }
             guard rests.contains(where: \.isComplete) else { return masking(member.value, below: rests) }
             remember(member.value)
@@ -149,9 +159,10 @@ package struct FieldMask: Sendable {
 
         /// Outboxes and connectors put whole documents into strings.
         private mutating func maskingEmbedded(_ text: String, below paths: [FieldPath]) -> String {
+            guard budget.spend(steps: 1 + text.utf8.count / 16) else { return placeholder }
             let start = text.unicodeScalars.lazy.filter { !$0.properties.isWhitespace && $0 != "[" }
             guard !paths.isEmpty, start.starts(with: ["{", "\""]) else { return text }
-            guard embeddingCount < embeddingCountMax, let value = try? JSONValue(parsing: text) else {
+            guard embeddingCount < embeddingCountMax, let value = try? JSONValue(parsing: text, budget: budget) else {
                 return placeholder
             }
             embeddingCount += 1

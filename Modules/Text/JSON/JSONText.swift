@@ -6,9 +6,11 @@ internal import Primitives
 struct JSONText {
     private let bytes: [UInt8]
     private let depthMax: Int
+    private let budget: WorkBudget?
     private var position = 0
 
-    init(_ bytes: [UInt8], depthMax: Int) {
+    init(_ bytes: [UInt8], depthMax: Int, budget: WorkBudget?) {
+        self.budget = budget
         self.bytes = bytes
         self.depthMax = depthMax
     }
@@ -24,6 +26,7 @@ struct JSONText {
     }
 
     private mutating func readValue(depth: Int) throws(ParseError) -> JSONValue {
+        try budget?.require(bytes: JSONValue.valueByteCount)
         skipSpace()
         guard let byte = next else { throw unexpected("a value") }
         defer { skipSpace() }

@@ -16,13 +16,31 @@ public enum JSONValue: Sendable {
 
     /// - Throws: With line and column, if `text` is not one JSON document (RFC 8259), names a member twice, or nests
     ///   arrays and objects deeper than `depthMax`.
-    public init(parsing text: String, depthMax: Int = 64) throws(ParseError) {
-        try self.init(parsing: text.utf8, depthMax: depthMax)
+    public init(parsing text: String, depthMax: Int = 64, budget: WorkBudget? = nil) throws(ParseError) {
+        try self.init(parsing: text.utf8, depthMax: depthMax, budget: budget)
     }
 
-    public init(parsing bytes: some Collection<UInt8>, depthMax: Int = 64) throws(ParseError) {
-        var text = JSONText(Array(bytes), depthMax: depthMax)
+    public init(parsing bytes: some Collection<UInt8>, depthMax: Int = 64, budget: WorkBudget? = nil) throws(ParseError)
+    {
+        // The parser copies the bytes, and the strings of the tree are a second copy.
+        try budget?.require(steps: bytes.count / 16, bytes: 2 * bytes.count)
+        var text = JSONText(Array(bytes), depthMax: depthMax, budget: budget)
         self = try text.readDocument()
+    }
+
+    /// What a budget counts for a value in a tree, with the spare room of the array that holds it.
+    package static let valueByteCount = 64
+
+    /// The steps that one pass over the value takes.
+    ///
+    /// - Complexity: O(values).
+    package var stepCount: Int {
+        switch self {
+        case .null, .boolean: 1
+        case .number(let text), .string(let text): 1 + text.utf8.count / 16
+        case .array(let elements): elements.reduce(1) { $0 + $1.stepCount }
+        case .object(let members): members.reduce(1) { $0 + $1.name.utf8.count / 16 + $1.value.stepCount }
+        }
     }
 
     /// The value of an object's member; nil if there is no such member or this is not an object.
@@ -53,6 +71,18 @@ public enum JSONValue: Sendable {
 
     /// The document with a line for each member and element, indented by two spaces a level.
     public var indentedText: String { text(in: JSONStyle(.indented)) }
+
+    /// `indentedText`, unless deep nesting makes that larger than 8 MiB.
+    package var indentedTextIfSmall: String? {
+        text(within: WorkBudget(WorkLimits(stepCountMax: .max, byteCountMax: 8 << 20)), JSONStyle(.indented))
+    }
+
+    /// Nil if the budget runs out. Decoded values share their names, so a small tree can have a huge text.
+    package func text(within budget: WorkBudget, _ style: JSONStyle = JSONStyle(.compact)) -> String? {
+        var writer = JSONWriter(style, budget: budget)
+        writer.write(self)
+        return writer.pay() ? String(decoding: writer.bytes, as: UTF8.self) : nil
+    }
 
     package func text(in style: JSONStyle) -> String { String(decoding: bytes(in: style), as: UTF8.self) }
 

@@ -4,10 +4,15 @@
 struct JSONWriter {
     private(set) var bytes: [UInt8] = []
     private let style: JSONStyle
+    private let budget: WorkBudget?
+    private var paidCount = 0
     /// How many arrays and objects are open.
     private var depth = 0
 
-    init(_ style: JSONStyle) { self.style = style }
+    init(_ style: JSONStyle, budget: WorkBudget? = nil) { (self.style, self.budget) = (style, budget) }
+
+    /// Pays for what was written since the last call, and tells whether the writer may go on.
+    mutating func pay() -> Bool { budget?.spend(text: bytes.count - exchange(&paidCount, with: bytes.count)) ?? true }
 
     mutating func write(_ value: JSONValue) {
         switch value {
@@ -33,6 +38,7 @@ struct JSONWriter {
         append(open)
         depth += 1
         for (index, part) in parts.enumerated() {
+            guard pay() else { break }
             if index > 0 { append(",") }
             if index > 0, style.layout == .spaced { append(" ") }
             breakLine()

@@ -116,6 +116,7 @@ package struct TextPattern: Sendable {
         }
         var looks: [[Bool]] = []
         for program in programs.dropLast() {
+            guard steps > 0 else { return false }
             looks.append(program.places(in: characters, looks: looks, isFirstEnough: false, steps: &steps))
         }
         return whole.places(in: characters, looks: looks, isFirstEnough: true, steps: &steps).contains(true)

@@ -9,8 +9,9 @@ struct TextPatternParser {
     private let dialect: TextPattern.Dialect
     private var position = 0
     private var depth = 0
-    /// The names of the groups so far, by their number less one; empty for a group without a name.
-    private var groupNames: [String] = []
+    private var groupCount = 0
+    /// The number of the first group of each name.
+    private var groupNumbers: [String: Int] = [:]
     private var highestBackreference = 0
     /// The letters of the flags in force: `i` ignores case, `m` anchors at lines, `s` lets `.` match line ends.
     private var flags: Set<Unicode.Scalar> = []
@@ -23,7 +24,7 @@ struct TextPatternParser {
     mutating func parse() throws(PatternFault) -> PatternTree {
         let tree = try readChoice()
         guard next == nil else { throw .invalid("a ')' has no '('") }
-        guard highestBackreference <= groupNames.count else { throw .unsupported }
+        guard highestBackreference <= groupCount else { throw .unsupported }
         return tree
     }
 
@@ -108,17 +109,16 @@ struct TextPatternParser {
         if take("?>") { return .atomic(try rest()) }
         if take("?<") || dialect.hasAdditions && take("?P<") {
             guard let name = read(until: ">") else { throw .invalid("the name of a group has no end") }
-            groupNames.append(name)
+            if groupNumbers[name] == nil { groupNumbers[name] = groupCount + 1 }
         } else if take("?") {
             try readFlags()
             // `(?i)` holds up to the end of the group around it.
             if take(")") { return .sequence([]) }
             guard take(":") else { throw .unsupported }
             return try rest()
-        } else {
-            groupNames.append("")
         }
-        let number = groupNames.count
+        groupCount += 1
+        let number = groupCount
         return .group(try rest(), number)
     }
 
@@ -237,10 +237,10 @@ struct TextPatternParser {
             highestBackreference = max(highestBackreference, number)
             return .backreference(number, ignoresCase: flags.contains("i"))
         case "k":
-            guard take("<"), let name = read(until: ">"), let index = groupNames.firstIndex(of: name) else {
+            guard take("<"), let name = read(until: ">"), let number = groupNumbers[name] else {
                 throw .unsupported
             }
-            return .backreference(index + 1, ignoresCase: flags.contains("i"))
+            return .backreference(number, ignoresCase: flags.contains("i"))
         case "A" where dialect.hasAdditions: return .start
         case "z" where dialect.hasAdditions: return .end
         case "Z" where dialect.hasAdditions:
@@ -267,8 +267,9 @@ struct TextPatternParser {
         case "u", "x":
             guard take("{") else { return try readUTF16() }
             let digits = text[position...].prefix { $0 != "}" }.count
-            defer { position += 1 }
-            return try readHexadecimal(digits)
+            let scalar = try readHexadecimal(digits)
+            guard take("}") else { throw .invalid("a '\\u{' has no '}'") }
+            return scalar
         // Other dialects give these letters and digits a meaning.
         case "0"..."9", "A"..."Z", "a"..."z": throw .unsupported
         default: return character
