@@ -17,12 +17,21 @@ from waiting import until
 FLAGS = [
     "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--hide-scrollbars", "--remote-debugging-pipe",
     # Otherwise a page that has loaded drops clicks and keys until it is painted, which takes long on a busy machine.
-    "--allow-pre-commit-input", "--disable-features=PaintHolding"]
+    "--allow-pre-commit-input",
+    # So does PaintHolding. The other features make new frames and processes for each page, which costs processor time.
+    "--disable-features=PaintHolding,RenderDocument,BackForwardCache,SpareRendererForSitePerProcess,ProactivelySwapBrowsingInstance",
+    # No script runs for long enough to pay for its optimization.
+    "--js-flags=--no-opt --no-maglev"]
 KEYS = {"Tab": 9, "Enter": 13, "Escape": 27, "Space": 32, "ArrowRight": 39}
 WIDE, NARROW = 1280, 400
-# All rules of axe-core run once. The second look, in the other size and scheme, needs only those about colours.
+# The rules of axe-core run once. The second look, in the other size and scheme, needs only those about colours.
 LOOKS = [(NARROW, True, {}), (WIDE, False, {"runOnly": ["color-contrast", "link-in-text-block"]})]
-AXE_FINDINGS = """axe.run({resultTypes: ["violations"], ...%s}).then(result => result.violations
+# Rules of a lower impact are not run, since their findings would not count.
+AXE_FINDINGS = """axe.run({
+    resultTypes: ["violations"], preload: false, ...%s,
+    rules: Object.fromEntries(axe._audit.rules
+        .filter(rule => ["minor", "moderate"].includes(rule.impact)).map(rule => [rule.id, {enabled: false}])),
+}).then(result => result.violations
     .filter(rule => ["serious", "critical"].includes(rule.impact))
     .flatMap(rule => rule.nodes.map(node => `${rule.help} (${rule.id}): ${node.html.slice(0, 160)}`)))"""
 

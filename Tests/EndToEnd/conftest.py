@@ -66,16 +66,17 @@ def cluster(shared_cluster):
         if node["state"] == "paused":
             shared_cluster.resume(node["role"], node["id"])
     for role in ("controller", "broker"):
-        shared_cluster.begin(role, "all")
+        if any(node["state"] != "ready" for node in shared_cluster.nodes(role)):
+            shared_cluster.begin(role, "all")
 
 
 @pytest.fixture
 def own_cluster():
-    """Makes clusters that a test may change for good."""
+    """Makes clusters that a test may change for good. They have one controller, unless the test asks for more."""
     clusters = []
 
-    def make(**options):
-        clusters.append(Cluster(**options))
+    def make(controllers=1, **options):
+        clusters.append(Cluster(controllers=controllers, **options))
         return clusters[-1].start()
 
     yield make

@@ -227,7 +227,7 @@ def test_a_cluster_that_serves_without_a_broker_is_degraded(own_cluster, topic):
 
 
 def test_health_notices_a_dead_controller_at_once_and_knows_what_it_cannot_know(own_cluster):
-    cluster = own_cluster()
+    cluster = own_cluster(controllers=3)
     until(lambda: told(cluster, "cluster", "health")["status"] == "healthy", "all is well")
     active = cluster.active_controller()
     first, second = (number for number in (1, 2, 3) if number != active)

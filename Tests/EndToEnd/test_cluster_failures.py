@@ -265,7 +265,7 @@ def test_a_lost_disk_is_filled_again_by_the_others(cluster, topic):
 
 def test_a_process_that_has_ended_is_not_waited_for(own_cluster, topic):
     """With time-outs of minutes, so that nothing else can bring the next leader."""
-    cluster = own_cluster(settings={"broker.session.timeout.ms": 600_000})
+    cluster = own_cluster(controllers=3, settings={"broker.session.timeout.ms": 600_000})
     cluster.create(topic, 3)
     for node in cluster.nodes("controller"):
         cluster.stop("controller", node["id"])

@@ -103,8 +103,7 @@ def counted(cluster, name):
 
 
 @pytest.mark.parametrize("role", ["leader", "follower"])
-def test_a_killed_broker_with_flipped_and_cut_files_is_mended(own_cluster, topic, role):
-    cluster = own_cluster()
+def test_a_killed_broker_with_flipped_and_cut_files_is_mended(cluster, topic, role):
     told = fill(cluster, topic)
     leader = cluster.leader(topic)
     number = leader if role == "leader" else leader % 3 + 1
@@ -185,9 +184,8 @@ def test_a_replica_is_copied_anew_when_the_others_have_compacted_what_is_damaged
 
 
 @pytest.mark.parametrize("number", [1, 2, 3])
-def test_a_cut_file_does_not_take_acknowledged_records_along_when_all_nodes_were_killed(own_cluster, topic, number):
+def test_a_cut_file_does_not_take_acknowledged_records_along_when_all_nodes_were_killed(cluster, topic, number):
     """Whoever registers last is elected: it must not cut the others to what is left of its own log."""
-    cluster = own_cluster()
     cluster.create(topic, 3, 3, **{"min.insync.replicas": "2"})
     told = produce(cluster, topic, 900)
     cluster.kill_all()
@@ -201,9 +199,8 @@ def test_a_cut_file_does_not_take_acknowledged_records_along_when_all_nodes_were
     assert stored(cluster, topic) == told
 
 
-def test_a_file_cut_by_many_pieces_is_filled_before_its_broker_leads(own_cluster, topic):
+def test_a_file_cut_by_many_pieces_is_filled_before_its_broker_leads(cluster, topic):
     """More than can be taken over before it is time to ask the others again."""
-    cluster = own_cluster()
     cluster.create(topic, 1, 3, **{"min.insync.replicas": "2"})
     told = produce(cluster, topic, 24_000, byte_count=1_000)
     cluster.kill_all()

@@ -19,7 +19,7 @@ KILLS = int(os.environ.get("MYELIN_KILLS", "15"))
 
 def read_all(node, topic, partition=0):
     """Every record of a partition up to its end, as (offset, value)."""
-    consumer = KafkaConsumer(bootstrap_servers=node.bootstrap, auto_offset_reset="earliest")
+    consumer = KafkaConsumer(bootstrap_servers=node.bootstrap, auto_offset_reset="earliest", fetch_max_wait_ms=20)
     place = TopicPartition(topic, partition)
     consumer.assign([place])
     end = consumer.end_offsets([place])[place]

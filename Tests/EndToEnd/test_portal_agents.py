@@ -9,10 +9,7 @@ import re
 from datetime import UTC, datetime
 from decimal import ROUND_HALF_UP, Decimal
 
-import httpx2
 import pytest
-from mcp import Client
-from mcp.client.streamable_http import streamable_http_client
 from portal import Portal
 from tenant_clients import Team, answered
 from visitor import Visitor
@@ -65,6 +62,10 @@ def company(portal):
 
 def with_client(account, use, mode="auto"):
     """What `use` gives, which is called with a client of the SDK that has the account's token."""
+    # Here, because every worker collects this file, and the import takes a second.
+    import httpx2
+    from mcp import Client
+    from mcp.client.streamable_http import streamable_http_client
 
     async def run():
         headers = {"authorization": account.session.headers["authorization"]}

@@ -18,7 +18,7 @@ PATIENCE = int(os.environ.get("TEST_PATIENCE", "300"))
 """The seconds after which a test gives up, whatever it waits for. Give it to libraries as their time-out too."""
 PATIENCE_MS = PATIENCE * 1000
 
-FIRST_PAUSE = 0.01
+FIRST_PAUSE = 0.02
 LONGEST_PAUSE = 1.0
 
 
@@ -28,8 +28,8 @@ def until(
     """Returns the first true value of `condition`.
 
     A failure names `what`, or else the condition's place in the source, and shows the result of `facts`, or else the
-    last value. The pauses grow with the time waited, so a long wait takes little processor time from the product.
-    `seconds` is for benchmarks, whose work can take longer than any test.
+    last value. The pauses grow with the time waited and with the time that `condition` takes, which leaves the processors
+    to the product. `seconds` is for benchmarks, whose work can take longer than any test.
     """
     began = time.monotonic()
     while True:
@@ -39,7 +39,8 @@ def until(
         # Only an attempt that began after the deadline counts, so a stalled test process does not fail the test.
         if asked - began > seconds:
             raise _failure(seconds, what or _place(condition), facts() if facts else value)
-        time.sleep(min(max(FIRST_PAUSE, (time.monotonic() - began) / 4), LONGEST_PAUSE))
+        now = time.monotonic()
+        time.sleep(min(max(FIRST_PAUSE, (now - began) / 4, now - asked), LONGEST_PAUSE))
 
 
 def turns_until(condition: Callable[[], object], what: str = "", facts: Facts | None = None) -> Iterator[None]:
