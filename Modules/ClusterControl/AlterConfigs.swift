@@ -242,6 +242,8 @@ extension ControllerState {
                     guard violations.isEmpty else { throw .policies(violations) }
                     let (own, changed) = image.configs(of: .topic(topic.name), after: records)
                     do throws(SettingError) {
+                        try InternalTopic(rawValue: topic.name)?.checkRetention(
+                            from: image.ownConfigs(of: topic.name), to: own, settings)
                         try ResidencyCheck(draft.image, topic: topic.name, own: own).check(topic, changing: changed)
                         records += try TierSwitch(self, topic: topic.name, own: own)
                             .records(of: topic, changing: changed, using: &entropy)

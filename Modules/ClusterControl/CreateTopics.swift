@@ -208,6 +208,10 @@ struct TopicPlan {
         if let existing = state.image.topic(named: name) { throw .exists(existing.id) }
         let sibling = TopicName.collisionKey(of: name).flatMap { namesByCollisionKey[$0] }
         if let other = state.image.topicName(collidingWith: name) ?? sibling { throw .collides(with: other) }
+        // Such a topic would keep the brokers from creating the internal one.
+        if let key = TopicName.collisionKey(of: name), key != name, InternalTopic(rawValue: key) != nil {
+            throw .collides(with: key)
+        }
         guard !state.settings[.allowsCaseTwins] else { return }
         if let twin = state.image.caseTwin(of: name) ?? namesByLowercased[name.lowercased()] {
             throw .caseTwin(of: twin)
@@ -266,6 +270,12 @@ struct TopicPlan {
             } catch {
                 throw .config(error)
             }
+        }
+        // As in Kafka, a client may create an internal topic before the brokers do, but not one that loses records.
+        if let kind = InternalTopic(rawValue: topic.name), kind.writer == .brokers {
+            let given = Dictionary(uniqueKeysWithValues: checked)
+            do { try kind.checkRetention(from: [:], to: given, state.settings) } catch { throw .config(error) }
+            checked += kind.retention(state.settings).filter { given[$0.name] == nil }
         }
         return checked.sorted { $0.name < $1.name }
     }

@@ -13,8 +13,14 @@ public enum DeleteTopicRefusal: Error, Hashable, Sendable, Codable {
     case unknown(TopicReference)
     /// The request names the topic more than once.
     case duplicate(TopicReference)
-    /// The audit topic cannot be deleted, so that users cannot erase the record of their own actions.
-    case isAudit
+    /// Only brokers write the topic. Without it, the audit log, bills, offsets or transactions would be lost.
+    case isInternal
+
+    /// Earlier releases refused only the audit topic, and understand the refusal by that name.
+    private enum CodingKeys: String, CodingKey {
+        case unknown, duplicate
+        case isInternal = "isAudit"
+    }
 }
 
 /// Deletes topics with their partitions and configuration. Each one succeeds or is refused independently.
@@ -38,8 +44,8 @@ public struct DeleteTopics: ControllerCommand {
                 decision.outcome.append(.failure(.unknown(reference)))
                 continue
             }
-            guard topic.name != InternalTopic.audit.name else {
-                decision.outcome.append(.failure(.isAudit))
+            guard !InternalTopic.isInternal(topic.name) else {
+                decision.outcome.append(.failure(.isInternal))
                 continue
             }
             guard deleted.insert(topic.id).inserted else {

@@ -59,7 +59,7 @@ extension DeleteTopicRefusal: CustomStringConvertible {
         case .unknown(.name(let name)): "there is no topic '\(name)'"
         case .unknown(.id(let id)): "there is no topic with id \(id)"
         case .duplicate: "the request names the topic more than once"
-        case .isAudit: "the audit cannot be deleted: its retention.ms says how long records stay"
+        case .isInternal: "the topic is internal: the cluster needs its records"
         }
     }
 }

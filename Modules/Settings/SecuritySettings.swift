@@ -108,6 +108,9 @@ private let accessSettings: [SettingDefinition] = [
         "myelin.audit.enable", .boolean, default: nil,
         meaning: "Whether logins, refusals and administrative actions are written to the topic __audit. Not set: "
             + "enabled if authorizer.class.name is set."),
+    SettingDefinition(
+        "myelin.audit.retention.min.ms", .long, default: "31536000000", .between(0, 31_536_000_000), .milliseconds,
+        effect: .onControllers, meaning: "Lowest retention.ms that a client may give the topic __audit."),
 ]
 
 /// Kafka's class names are accepted so that its configuration files work unchanged. No code is loaded by them.
@@ -178,6 +181,7 @@ extension BrokerKey where Value == Int {
     public static var reauthenticationMilliseconds: Self { Self("connections.max.reauth.ms") }
     public static var tokenKeysRefreshMilliseconds: Self { Self("sasl.oauthbearer.jwks.endpoint.refresh.ms") }
     public static var tokenClockSkewSeconds: Self { Self("sasl.oauthbearer.clock.skew.seconds") }
+    static var auditRetentionMillisecondsMin: Self { Self("myelin.audit.retention.min.ms") }
 }
 
 extension BrokerKey where Value == Bool {

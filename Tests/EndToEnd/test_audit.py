@@ -202,7 +202,9 @@ def test_nobody_writes_trims_or_deletes_the_audit(audited):
     assert refusal(audited.admin.delete_topics(["__audit"]))
     assert refusal(audited.admin.delete_records([TopicPartition("__audit", 0, 1)]))
     assert audited.node.myelin("topic", "delete", "__audit", "--yes", check=False).returncode == 1
-    assert audited.verify()["isWhole"]
+    assert audited.node.myelin("topic", "trim", "__audit", "--before", "end", "--yes", check=False).returncode == 1
+    report = audited.verify()
+    assert report["isWhole"] and report["hasBeginning"]
 
 
 def test_tampering_is_found_in_a_copy(audited, tmp_path):

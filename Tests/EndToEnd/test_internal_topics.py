@@ -1,12 +1,19 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The platform's own topics get their replicas as a cluster grows, so that its first broker can be lost."""
+"""The platform's own topics get their replicas as a cluster grows, so that its first broker can be lost. No client
+destroys their records."""
 
+import base64
 import json
+from typing import Any
 
-from confluent_kafka.admin import AdminClient, ConfigResource
+import pytest
+import wire
+from confluent_kafka import KafkaError, KafkaException, TopicPartition
+from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource
+from node import Node
 from portal import PASSWORD, Account
 from registry import Registry, record
-from waiting import PATIENCE, until
+from waiting import PATIENCE, PATIENCE_MS, until
 
 TOPICS = ["__usage", "_portal", "_schemas"]
 SERVICE_TOPICS = ["_portal", "_schemas"]
@@ -63,3 +70,55 @@ def test_accounts_and_schemas_outlive_the_broker_that_a_cluster_began_with(own_c
     cluster.tool("add-portal")
     stranger = Account(cluster.node("portal", 2)["portal"])
     assert stranger.post("tokens", {"email": ann.email, "password": PASSWORD}).status_code == 201
+
+
+def delete_by_id(node: Node, topic_id: str) -> int:
+    """The error code of Kafka's DeleteTopics, version 6."""
+    topic = b"\0" + base64.urlsafe_b64decode(topic_id + "==") + b"\0"
+    with wire.Connection(node.kafka_port) as connection:
+        answer = connection.ask(20, 6, wire.compact_array([topic]) + wire.int32(PATIENCE_MS) + b"\0", flexible=True)
+    # The throttle time, the length of the list, a null for the name, and the id.
+    answer.take(4 + 1 + 1 + 16)
+    return answer.int16()
+
+
+def test_neither_port_destroys_the_audit_log_the_usage_or_the_offsets(own_node: Any) -> None:
+    node = own_node(settings={
+        "myelin.audit.enable": "true", "myelin.audit.retention.min.ms": "30d", "offsets.topic.num.partitions": 1,
+        "myelin.portal.password.cost": 4})
+    Account(f"http://127.0.0.1:{node.portal_port}", "ann@example.com")
+    node.myelin("topic", "create", "orders", "--set", "myelin.erasure.subject=key")
+    admin = AdminClient({"bootstrap.servers": node.bootstrap})
+    admin.describe_consumer_groups(["billing"])["billing"].exception(PATIENCE)
+    until(lambda: "__usage" in admin.list_topics(timeout=PATIENCE).topics, "the portal has started the metering")
+
+    def refusal(futures: dict) -> int:
+        with pytest.raises(KafkaException) as refused:
+            next(iter(futures.values())).result(PATIENCE)
+        return refused.value.args[0].code()
+
+    def is_refused(*words: str) -> bool:
+        result = node.myelin("topic", *words, check=False)
+        return result.returncode == 1 and "is internal" in result.stdout + result.stderr
+
+    listed = json.loads(node.myelin("topic", "list", "--internal", "--output", "json").stdout)["topics"]
+    ids = {topic["name"]: topic["topicId"] for topic in listed}
+    for topic, name, value in [
+        ("__audit", "retention.ms", "1"), ("__usage", "retention.bytes", "1"), ("__consumer_offsets", "cleanup.policy", "delete"),
+    ]:
+        assert refusal(admin.delete_topics([topic])) == delete_by_id(node, ids[topic]) == KafkaError.POLICY_VIOLATION
+        assert is_refused("delete", topic, "--yes")
+        assert refusal(admin.delete_records([TopicPartition(topic, 0, -1)])) == KafkaError.TOPIC_EXCEPTION
+        assert is_refused("trim", topic, "--before", "end", "--yes")
+        change = ConfigEntry(name, value, incremental_operation=AlterConfigOpType.SET)
+        resource = ConfigResource("topic", topic, incremental_configs=[change])
+        assert refusal(admin.incremental_alter_configs([resource])) == KafkaError.INVALID_CONFIG
+        assert is_refused("alter", topic, "--set", f"{name}={value}")
+    node.myelin("topic", "alter", "__audit", "--set", "retention.ms=30d")
+
+    # An erasure also covers the topics that take dead letters.
+    node.myelin("topic", "alter", "__audit", "--set", "errors.deadletterqueue.group.enable=true")
+    node.myelin("erase", "start", "--topic", "orders", "--subject", "ann", "--yes")
+    (order,) = json.loads(node.myelin("erase", "status", "--output", "json").stdout)["erasures"]
+    assert order["topics"] == ["orders"]
+    assert json.loads(node.myelin("audit", "verify", "--output", "json").stdout)["hasBeginning"]

@@ -3,6 +3,7 @@
 import ClusterControl
 import Metadata
 import Primitives
+import Settings
 import Testing
 
 @Suite("the topic of the audit")
@@ -18,12 +19,54 @@ struct AuditTopicTests {
         #expect(deciding.image.configValue("retention.ms", of: .topic(topic.name)) == "31536000000")
     }
 
-    @Test("nobody deletes it")
-    func deletion() throws {
+    @Test(
+        "nobody deletes it or another topic that brokers write, by name or by id",
+        arguments: InternalTopic.allCases.filter { $0.writer == .brokers })
+    func deletion(topic: InternalTopic) throws {
         var deciding = try Deciding()
-        let id = try deciding.run(EnsureInternalTopic(.audit)).get()
-        #expect(
-            try deciding.run(DeleteTopics([.id(id), .name("__audit")])) == [.failure(.isAudit), .failure(.isAudit)])
+        let id = try deciding.run(EnsureInternalTopic(topic)).get()
+        let outcome = try deciding.run(DeleteTopics([.id(id), .name(topic.name)]))
+        #expect(outcome == [.failure(.isInternal), .failure(.isInternal)])
+        #expect(try deciding.run(RemoveTopics(names: [topic.name], validateOnly: false)) == [.failure(.isInternal)])
         #expect(deciding.image.topic(id) != nil)
+    }
+
+    @Test("no change of settings makes an internal topic keep less")
+    func retention() throws {
+        var deciding = try Deciding()
+        for topic in InternalTopic.allCases { _ = try deciding.run(EnsureInternalTopic(topic)).get() }
+        func takes(_ topic: InternalTopic, _ name: String, _ value: String?) throws -> Bool {
+            let change = AlterConfigs.Change(value == nil ? .delete : .set, name: name, value: value)
+            let outcome = try deciding.run(AlterConfigs([(ConfigTarget(.topic, name: topic.name), [change])]))
+            if case .failure(.setting(.losesInternalRecords)) = outcome[0] { return false }
+            _ = try outcome[0].get()
+            return true
+        }
+        for topic in InternalTopic.allCases {
+            let other = topic == .portalUsage ? "delete" : "compact,delete"
+            #expect(try !takes(topic, "cleanup.policy", other))
+            #expect(try !takes(topic, "cleanup.policy", nil))
+            #expect(try takes(topic, "segment.ms", "1000"))
+            let replaced = try deciding.run(ReplaceConfigs([(ConfigTarget(.topic, name: topic.name), [])]))
+            #expect(throws: AlterConfigRefusal.self) { try replaced[0].get() }
+        }
+        for topic in [InternalTopic.audit, .usage, .portalUsage] {
+            #expect(try !takes(topic, "retention.ms", "44d"))
+            #expect(try !takes(topic, "retention.ms", nil))
+            #expect(try !takes(topic, "retention.bytes", "1TiB"))
+            #expect(try takes(topic, "retention.ms", "-1"))
+            #expect(try takes(topic, "retention.ms", "500d"))
+        }
+    }
+
+    @Test("a client that creates an internal topic first cannot make it lose records, or take its name")
+    func creation() throws {
+        var deciding = try Deciding()
+        let brief = NewTopic(name: "__audit", configs: [.init(name: "retention.ms", value: "1")])
+        let outcome = try deciding.run(CreateTopics([brief, NewTopic(name: "_.usage")]))
+        let refusal = SettingError.losesInternalRecords(topic: "__audit", name: "retention.ms", needed: "31536000000")
+        #expect(outcome == [.failure(.config(refusal)), .failure(.collides(with: "__usage"))])
+        _ = try deciding.run(CreateTopics([NewTopic(name: "__consumer_offsets")]))[0].get()
+        #expect(deciding.image.configValue("cleanup.policy", of: .topic("__consumer_offsets")) == "compact")
     }
 }

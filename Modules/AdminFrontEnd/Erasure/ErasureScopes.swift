@@ -12,6 +12,8 @@ extension AdminService {
         let (image, configs) = await ask { $1(($0.image, $0.configs)) }
         var scopes: [ErasureScope] = []
         func add(_ name: String, lettersOf origins: [String], ends: [Offset] = []) {
+            // An order that is repeated, or comes from a link's source, can name any topic.
+            guard InternalTopic(rawValue: name) == nil else { return }
             guard let topic = image.topic(named: name), !scopes.contains(where: { $0.id == topic.id }) else { return }
             scopes.append(ErasureScope(name: name, id: topic.id, ends: ends, lettersOf: origins))
         }

@@ -6,6 +6,7 @@ internal import KafkaProtocol
 internal import Metadata
 internal import OrderedCollections
 internal import Primitives
+internal import Settings
 internal import Shard
 internal import StorageEngine
 
@@ -68,7 +69,6 @@ extension BrokerShard {
         askLeaders(
             [items[place]],
             { shard, partition, offset, reply in
-                guard !partition.settings.isInternal else { return reply(.failure(.invalidTopicException)) }
                 shard.awaitAcknowledgedEnd(of: partition) { shard.trim(partition, below: offset, reply: reply) }
             }
         ) { [self] (answers: [Result<Offset, ErrorCode>]) in
@@ -107,9 +107,10 @@ extension BrokerShard {
         }
     }
 
-    /// The offset that `trim` would move the log start to, or why it would not.
+    /// The offset that `trim` would move the log start to, or why it would not. Both ports pass here.
     func trimTarget(in partition: Partition, below offset: Int64) -> Result<Offset, ErrorCode> {
         guard partition.isLeader else { return .failure(.notLeaderOrFollower) }
+        guard InternalTopic.allowsTrim(of: partition.topic) else { return .failure(.invalidTopicException) }
         guard partition.settings.deletes || !partition.settings.compacts else { return .failure(.policyViolation) }
         let target = offset == -1 ? partition.highWatermark : Offset(offset)
         guard target >= .zero, target <= partition.highWatermark else { return .failure(.offsetOutOfRange) }

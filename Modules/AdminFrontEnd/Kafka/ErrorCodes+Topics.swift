@@ -14,7 +14,7 @@ extension DeleteTopicRefusal {
         case .unknown(.name): .unknownTopicOrPartition
         case .unknown(.id): .unknownTopicID
         case .duplicate: .invalidRequest
-        case .isAudit: .policyViolation
+        case .isInternal: .policyViolation
         }
     }
 }

@@ -34,7 +34,7 @@ extension RPCError {
             remedy: nearest.map { "Did you mean '\($0)'? " + seeTopics } ?? seeTopics)
     }
 
-    /// The topic cannot be deleted: groups would lose their offsets, and transactions their outcome.
+    /// The topic cannot be trimmed or erased from.
     static func internalTopic(_ name: String) -> RPCError {
         RPCError(kafka: .policyViolation, "topic '\(name)' is internal: the cluster needs its records")
     }
@@ -142,7 +142,7 @@ extension RPCError {
                 "'myelin config explain \(name)' tells what it means."
             case .readOnly: "Change it where the node is started, and restart the node."
             case .levelTooLow: "'myelin cluster features' shows the levels."
-            case .tier, .residency: ""
+            case .tier, .residency, .losesInternalRecords: ""
             }
         self.init(kafka: .invalidConfig, error.description, remedy: remedy)
     }

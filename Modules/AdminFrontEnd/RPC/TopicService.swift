@@ -149,13 +149,11 @@ extension AdminService {
 
     func topicDelete(_ request: Admin.TopicDeleteRequest) async throws -> Admin.TopicDeleteResponse {
         try requireSome(request.topics, "topic")
-        let names = request.topics.filter { !InternalTopic.isInternal($0) }
-        var outcomes = try await command(RemoveTopics(names: names, validateOnly: request.validateOnly))[...]
+        let outcomes = try await command(RemoveTopics(names: request.topics, validateOnly: request.validateOnly))
         let image = await image()
         return .with {
-            $0.topics = request.topics.map { name -> Admin.TopicOutcome in
-                guard !InternalTopic.isInternal(name) else { return Admin.TopicOutcome(name, .internalTopic(name)) }
-                return switch outcomes.removeFirst() {
+            $0.topics = zip(request.topics, outcomes).map { name, outcome in
+                switch outcome {
                 case .success(let shape): Admin.TopicOutcome(shape)
                 case .failure(let refusal): Admin.TopicOutcome(name, RPCError(refusal, in: image))
                 }

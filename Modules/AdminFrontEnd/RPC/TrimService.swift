@@ -116,6 +116,7 @@ extension RPCError {
         let place = "\(trim.topic)-\(trim.partition)"
         let mirror = image.topic(named: trim.topic).flatMap { image.mirror($0.id) }
         switch code {
+        case .invalidTopicException: self = .internalTopic(trim.topic)
         case .policyViolation where mirror?.state == .mirroring:
             self.init(
                 kafka: code, "\(place) is a mirror, and can be trimmed only as far as its source",

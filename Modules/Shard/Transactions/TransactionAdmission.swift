@@ -137,6 +137,8 @@ extension BrokerShard {
         if let failure = refusal(of: .all, by: partition) { return reply(.failure(failure)) }
         // A producer can add a mirror to its transaction, but cannot write to it. Its coordinator must not wait.
         guard !partition.belongsToSource else { return reply(.success(())) }
+        // The same holds for internal topics other than that of offsets. A marker would be a gap in the audit log.
+        guard !partition.settings.isInternal || partition.topic == OffsetsTopic.name else { return reply(.success(())) }
         let coordinatorDriver = groups[partition.id.index].flatMap { partition.topic == OffsetsTopic.name ? $0 : nil }
         // A replay in progress would see the marker twice, or miss it.
         if let coordinatorDriver, !coordinatorDriver.isLoaded {
