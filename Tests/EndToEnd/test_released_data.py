@@ -4,6 +4,7 @@ Such a cluster can be made secure. Its passwords, tokens and keys still verify."
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
 import json
 import subprocess
@@ -11,17 +12,21 @@ import time
 from collections.abc import Callable
 from datetime import UTC, datetime
 from pathlib import Path
+from typing import Any
 
 import pytest
 import requests
 from cluster import Cluster
 from confluent_kafka import (
-    Consumer, ConsumerGroupTopicPartitions, KafkaError, KafkaException, Message, Producer, TopicPartition)
+    AcknowledgeType, Consumer, ConsumerGroupTopicPartitions, KafkaError, KafkaException, Message, Producer, ShareConsumer,
+    TopicPartition)
 from confluent_kafka.admin import (
     AclBinding, AclBindingFilter, AclOperation, AclPermissionType, AdminClient, ResourcePatternType, ResourceType,
     ScramCredentialInfo, ScramMechanism, UserScramCredentialUpsertion)
+from node import Node
+from portal import Account
 from registry import Registry
-from waiting import PATIENCE
+from waiting import PATIENCE, briefly, turns_until, until
 
 RELEASED = Path(__file__).parent / "released"
 # The releases whose data Kafka clients wrote.
@@ -30,6 +35,8 @@ RELEASES = sorted(path.parent for path in RELEASED.glob("*/cluster.tar.zst"))
 WITH_PORTAL, WRITTEN_AT = RELEASED / "84dffe06", datetime(2026, 12, 26, 12, tzinfo=UTC)
 # Soon after the last record of the stored audit log, which the node keeps for a year.
 AUDITED_AT = datetime(2026, 12, 26, 15, tzinfo=UTC)
+# The release that wrote tiered topics, newer groups and products, and a time shortly afterwards.
+WITH_TIER, TIERED_AT = RELEASED / "074d8dba", datetime(2026, 12, 29, 9, tzinfo=UTC)
 
 
 def text(value: bytes | None) -> str | None:
@@ -284,3 +291,57 @@ def test_the_audit_chain_of_a_release_verifies_and_is_continued(own_node, tmp_pa
     lines = node.myelin("audit", "search", "--output", "json").stdout.splitlines()
     assert list(map(json.loads, lines[:len(stored)])) == list(map(json.loads, stored))
     assert "continues" in lines[len(stored)] and "of-today" in lines[-1]
+
+
+def stored_records(node: Node) -> dict[str, object]:
+    """The count and the digest of each topic's committed records; of the compacted one, the last record of each key."""
+    found: dict[str, object] = {}
+    settings = {"bootstrap.servers": node.bootstrap, "group.id": "modern", "enable.auto.commit": False, "enable.partition.eof": True}
+    with contextlib.closing(Consumer(settings)) as consumer:
+        found["modern"] = consumer.committed([TopicPartition("jobs", 0)], PATIENCE)[0].offset
+        for topic in ("history", "state", "people", "far"):
+            records = {
+                one.key() if topic == "state" else one.offset(): (one.offset(), one.key(), one.value(), one.timestamp())
+                for one in read(consumer, topic, 0)}
+            found[topic] = [len(records), hashlib.sha256(repr(sorted(records.values())).encode()).hexdigest()]
+    return found
+
+
+def unfinished_jobs(node: Node) -> list[int]:
+    """The offsets that the share group gets again."""
+    settings = {"bootstrap.servers": node.bootstrap, "group.id": "workers", "share.acknowledgement.mode": "explicit"}
+    offsets: list[int] = []
+    with ShareConsumer(settings) as consumer:
+        consumer.subscribe(["jobs"])
+        for _ in turns_until(lambda: offsets, "records for the share group"):
+            for message in consumer.poll(briefly(0.5)):
+                offsets.append(message.offset())
+                consumer.acknowledge(message, AcknowledgeType.ACCEPT)
+    return sorted(offsets)
+
+
+def stored_products(node: Node) -> dict[str, object]:
+    shop = Account(f"http://127.0.0.1:{node.portal_port}")
+    login = {"email": "shop@example.org", "password": "a made-up test password"}
+    token = until(lambda: shop.post("tokens", login).json().get("token"), "the portal has read its rows")
+    shop.session.headers["authorization"] = f"Bearer {token}"
+    (post,) = shop.get("posts").json()["items"]
+    paths = {"product": "products/shop.sales", "use case": "use-cases/shop.checkout", "post": f"posts/{post['id']}"}
+    return {name: shop.get(path).json() for name, path in paths.items()}
+
+
+def test_the_tier_mirrors_erasures_queues_and_products_of_a_release_are_whole(own_node: Any, tmp_path: Path) -> None:
+    # The metadata names the object store by the path that it had then. The node must find it inside its new folder.
+    unpack(WITH_TIER / "standalone.tar.zst", tmp_path)
+    # At a later date the node would expire the groups' offsets.
+    node = own_node(data=tmp_path / "data", environment=clock_at(TIERED_AT, tmp_path))
+
+    def tool(*words: str) -> Any:
+        return json.loads(node.myelin(*words, "--output", "json").stdout)
+
+    (order,) = tool("erase", "status")["erasures"]
+    found = stored_records(node) | stored_products(node) | {
+        "links": [link["name"] for link in tool("link", "list")["links"]],
+        "certificate": tool("erase", "certificate", order["id"]), "unfinished jobs": unfinished_jobs(node)}
+    for name, stored in json.loads((tmp_path / "expected.json").read_text()).items():
+        assert without_additions(found[name], stored) == stored, name
