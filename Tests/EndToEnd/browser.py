@@ -18,10 +18,8 @@ FLAGS = [
     "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--hide-scrollbars", "--remote-debugging-pipe",
     # Otherwise a page that has loaded drops clicks and keys until it is painted, which takes long on a busy machine.
     "--allow-pre-commit-input",
-    # So does PaintHolding. The other features make new frames and processes for each page, which costs processor time.
-    "--disable-features=PaintHolding,RenderDocument,BackForwardCache,SpareRendererForSitePerProcess,ProactivelySwapBrowsingInstance",
-    # No script runs for long enough to pay for its optimization.
-    "--js-flags=--no-opt --no-maglev"]
+    # PaintHolding drops them too. The other features make new frames and processes for each page, which costs processor time.
+    "--disable-features=PaintHolding,RenderDocument,BackForwardCache,SpareRendererForSitePerProcess,ProactivelySwapBrowsingInstance"]
 KEYS = {"Tab": 9, "Enter": 13, "Escape": 27, "Space": 32, "ArrowRight": 39}
 WIDE, NARROW = 1280, 400
 # The rules of axe-core run once. The second look, in the other size and scheme, needs only those about colours.

@@ -15,7 +15,7 @@ from confluent_kafka.admin import AdminClient
 from kafka import KafkaAdminClient
 from kafka.errors import KafkaError as PythonKafkaError
 from kafka.net.sasl.oauth import AbstractTokenProvider
-from waiting import PATIENCE, briefly, turns_until
+from waiting import PATIENCE, PATIENCE_MS, briefly, turns_until
 
 TOKEN = "OAUTHBEARER"
 
@@ -30,10 +30,9 @@ def librdkafka_settings(bootstrap, mechanism, user, secret, protocol="SASL_PLAIN
 class Librdkafka:
     """A client that stays; `asks` tells whether it is served now."""
 
-    def __init__(self, bootstrap, mechanism, user, secret):
+    def __init__(self, settings):
         self.refusals = []
-        self.client = AdminClient(librdkafka_settings(bootstrap, mechanism, user, secret) | {
-            "error_cb": self._note, "log_level": 0})
+        self.client = AdminClient(settings | {"error_cb": self._note, "log_level": 0})
 
     def _note(self, error):
         if error.code() == KafkaError._AUTHENTICATION:
@@ -53,7 +52,7 @@ class Librdkafka:
 
 
 def confluent_kafka(bootstrap, mechanism, user, secret):
-    return Librdkafka(bootstrap, mechanism, user, secret).asks()
+    return Librdkafka(librdkafka_settings(bootstrap, mechanism, user, secret)).asks()
 
 
 def kcat(bootstrap, mechanism, user, secret):
@@ -99,9 +98,10 @@ def python_settings(bootstrap, mechanism, user, secret, source=TokenSource):
         "bootstrap_servers": bootstrap, "security_protocol": "SASL_PLAINTEXT", "sasl_mechanism": mechanism, **proof}
 
 
-def kafka_python(bootstrap, mechanism, user, secret):
+def kafka_python(bootstrap, mechanism, user, secret, timeout_ms=PATIENCE_MS):
+    """When it is refused, it tries again until the time-out."""
     try:
-        client = KafkaAdminClient(**python_settings(bootstrap, mechanism, user, secret), bootstrap_timeout_ms=briefly(3_000))
+        client = KafkaAdminClient(**python_settings(bootstrap, mechanism, user, secret), bootstrap_timeout_ms=timeout_ms)
     except PythonKafkaError:
         return False
     client.list_topics()

@@ -10,11 +10,12 @@ from contextlib import closing
 import links
 import pytest
 from cluster import Cluster
-from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, KafkaException, Producer, TopicPartition
+from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, Producer, TopicPartition
 from confluent_kafka.admin import AclBindingFilter, AclOperation, AclPermissionType, AdminClient, ConfigResource, NewPartitions
 from confluent_kafka.admin import ResourcePatternType as Pattern
 from confluent_kafka.admin import ResourceType as Resource
 from links import Site
+from logins import Librdkafka
 from waiting import PATIENCE, briefly, until
 
 
@@ -227,11 +228,7 @@ def users(site):
 
 
 def can_log_in(site, user, password):
-    try:
-        AdminClient({**site.login(user, password), "log_level": 0}).list_topics(timeout=briefly(2))
-    except KafkaException:
-        return False
-    return True
+    return Librdkafka(site.login(user, password)).asks()
 
 
 def audited(site, *words):

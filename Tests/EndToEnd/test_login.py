@@ -18,10 +18,10 @@ from confluent_kafka.admin import (
     UserScramCredentialUpsertion,
 )
 from kafka.net.sasl import get_sasl_mechanism
-from logins import CLIENTS, TOKEN, Librdkafka, kcat, librdkafka_settings
+from logins import CLIENTS, TOKEN, Librdkafka, kafka_python, kcat, librdkafka_settings
 from node import PATIENT, Node, free_ports
 from tokens import KeyServer, Provider
-from waiting import PATIENCE, briefly, turns_for, turns_until
+from waiting import PATIENCE, briefly, turns_for, turns_until, until
 
 SCRAM = {"SCRAM-SHA-256": ScramMechanism.SCRAM_SHA_256, "SCRAM-SHA-512": ScramMechanism.SCRAM_SHA_512}
 MECHANISMS = [*SCRAM, "PLAIN", TOKEN]
@@ -116,7 +116,8 @@ def test_clients_with_a_wrong_secret_do_not(guarded):
     def lets_in(client, mechanism):
         user, secret = guarded.identity(mechanism)
         wrong = secret[:-20] + "A" * 20 if mechanism == TOKEN else f"wrong-{CANARY}"
-        return client(guarded.bootstrap, mechanism, user, wrong)
+        options = {"timeout_ms": briefly(3_000)} if client is kafka_python else {}
+        return client(guarded.bootstrap, mechanism, user, wrong, **options)
 
     with ThreadPoolExecutor(16) as threads:
         tries = {(client.__name__, mechanism): threads.submit(lets_in, client, mechanism)
@@ -127,7 +128,7 @@ def test_clients_with_a_wrong_secret_do_not(guarded):
 @pytest.mark.parametrize("mechanism", MECHANISMS[:3])
 def test_who_loses_the_password_is_cut_off(guarded, mechanism):
     user, secret = guarded.add_user()
-    client = Librdkafka(guarded.bootstrap, mechanism, user, secret)
+    client = Librdkafka(librdkafka_settings(guarded.bootstrap, mechanism, user, secret))
     assert client.asks()
     with wire.Connection(guarded.port) as connection:
         converse(connection, mechanism, user, secret)
@@ -171,7 +172,7 @@ def test_users_can_change_their_own_passwords(guarded):
     user, secret = guarded.add_user()
     # The salt is as short as in the tests of confluent-kafka.
     change = UserScramCredentialUpsertion(user, ScramCredentialInfo(SCRAM["SCRAM-SHA-512"], 4096), b"second", b"salt")
-    own = Librdkafka(guarded.bootstrap, "SCRAM-SHA-512", user, secret).client
+    own = Librdkafka(librdkafka_settings(guarded.bootstrap, "SCRAM-SHA-512", user, secret)).client
     own.alter_user_scram_credentials([change])[user].result(PATIENCE)
     guarded.node.myelin("user", "password", user, "--password-file", "-", input="third", environment={
         "MYELIN_USER": user, "MYELIN_PASSWORD": secret, "MYELIN_MECHANISM": "SCRAM-SHA-256"})
@@ -190,11 +191,10 @@ def test_tokens_that_do_not_fit_are_refused(guarded, provider, tmp_path):
 
 def test_keys_are_exchanged_while_the_node_runs(guarded, provider):
     provider.publish("next")
-    time.sleep(1.1)
-    assert not guarded.takes(provider.token("ann"))
+    until(lambda: not guarded.takes(provider.token("ann")), "the old key is dropped")
     assert guarded.takes(provider.token("ann", key_name="next"))
     provider.publish()
-    time.sleep(1.1)
+    until(lambda: guarded.takes(provider.token("ann")), "the old key is back")
 
 
 def test_a_token_for_some_audience_is_refused_where_none_is_expected(provider):
@@ -223,11 +223,12 @@ def test_keys_come_by_https_from_whom_the_system_trusts(provider, tmp_path):
 
 
 def test_a_session_ends_with_its_token(guarded, provider):
+    end = time.time() + briefly(10)
     with wire.Connection(guarded.port) as connection:
-        error, _ = log_in(connection, TOKEN, f"n,,\1auth=Bearer {provider.token('ann', seconds=1.5)}\1\1")
+        error, _ = log_in(connection, TOKEN, f"n,,\1auth=Bearer {provider.token('ann', exp=end)}\1\1")
         assert error == 0
         connection.ask(wire.METADATA, 1, wire.array([]))
-        time.sleep(1.6)
+        time.sleep(max(0, end + 0.1 - time.time()))
         connection.send(connection.request(wire.METADATA, 1, wire.array([])))
         assert connection.receive() is None
 
@@ -241,8 +242,9 @@ def test_quotas_of_users_go_by_their_names(guarded, topic):
             "throttle_cb": lambda event, waits=waits: waits.append(event.throttle_time)})
         for _ in range(3):
             producer.produce(topic, b"x" * 20_000)
-            producer.flush(briefly(0.5))
-        producer.poll(briefly(0.1))
+            until(lambda: producer.flush(briefly(0.1)) == 0 or waits, "the record is stored, or the client has to wait")
+        if is_slow:
+            until(lambda: producer.poll(0) is not None and waits, "the client has to wait")
         assert bool(waits) == is_slow
 
 
@@ -349,7 +351,7 @@ def test_clients_prove_themselves_again_without_losing_their_connection(provider
     try:
         user, secret = guarded.add_user()
         # Not SCRAM: on a busy machine, librdkafka 2.16 crashes in its second exchange.
-        client = Librdkafka(guarded.bootstrap, "PLAIN", user, secret)
+        client = Librdkafka(librdkafka_settings(guarded.bootstrap, "PLAIN", user, secret))
         with wire.Connection(guarded.port) as connection:
             error, rest = log_in(connection, "PLAIN", f"\0{user}\0{secret}")
             lifetime = int.from_bytes(rest[-8:], "big")

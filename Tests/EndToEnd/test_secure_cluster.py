@@ -15,7 +15,7 @@ from cluster import Cluster
 from confluent_kafka import Consumer, KafkaError, Producer
 from confluent_kafka.admin import AdminClient
 from node import ROOT
-from waiting import PATIENCE, briefly, turns_until, until
+from waiting import PATIENCE, PATIENCE_MS, briefly, turns_until, until
 
 MANUAL = ROOT / "docs" / "operations" / "security.md"
 
@@ -41,7 +41,7 @@ def log_in(cluster, user, password):
 def produce(settings, topic):
     """The code of the error that a record comes back with; None when it is stored."""
     told = []
-    producer = Producer(settings | {"message.timeout.ms": briefly(10_000)})
+    producer = Producer(settings | {"message.timeout.ms": PATIENCE_MS})
     producer.produce(topic, "hello", on_delivery=lambda error, _: told.append(error and error.code()))
     assert producer.flush(PATIENCE) == 0
     return told[0]
@@ -93,7 +93,7 @@ def test_rights_and_passwords_end_on_open_connections_of_every_broker(secure, to
     listed = json.loads(secure.myelin("partition", "list", topic, "--output", "json").stdout)["partitions"]
     assert len({partition["leaderId"] for partition in listed}) == 3
     errors = []
-    producer = Producer(log_in(secure, "guest", "a secret") | {"error_cb": errors.append, "message.timeout.ms": briefly(10_000)})
+    producer = Producer(log_in(secure, "guest", "a secret") | {"error_cb": errors.append, "message.timeout.ms": PATIENCE_MS})
 
     def answers():
         """What each broker says to a record that comes on a connection it has."""
