@@ -17,8 +17,16 @@ public struct Traffic: Hashable, Sendable {
     public var isEmpty: Bool { self == Traffic() }
 
     public static func += (total: inout Traffic, more: Traffic) {
-        total.byteCount += more.byteCount
-        total.recordCount += more.recordCount
-        total.requestCount += more.requestCount
+        total.byteCount.addClamping(more.byteCount)
+        total.recordCount.addClamping(more.recordCount)
+        total.requestCount.addClamping(more.requestCount)
+    }
+}
+
+extension Int64 {
+    /// For the counts of stored reports, which may have any size. The portal reads a report again at each start, so one
+    /// that overflowed would stop it for good.
+    package mutating func addClamping(_ count: Int64, times factor: Int64 = 1) {
+        self = Int64(clamping: Int128(self) + Int128(count) * Int128(factor))
     }
 }

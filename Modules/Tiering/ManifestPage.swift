@@ -104,13 +104,20 @@ extension ByteReader {
     }
 
     mutating func readPages() throws(DecodeError) -> [PageEntry] {
-        try readList { reader throws(DecodeError) in
+        let pages = try readList { reader throws(DecodeError) in
             let name = try ObjectName(.page, from: &reader)
             return PageEntry(
                 name: name, objectByteCount: try reader.readCount(), offsets: try reader.readRange(from: name.offset),
                 pieceCount: try reader.readCount(), byteCount: try reader.readInt64(),
                 largestTimestamp: Timestamp(try reader.readInt64()))
         }
+        // 64 PiB is more than any partition has, and leaves room for adding up the sizes.
+        var room: Int64 = 1 << 56
+        for page in pages {
+            try require((0...room).contains(page.byteCount), page.byteCount)
+            room -= page.byteCount
+        }
+        return pages
     }
 }
 

@@ -50,11 +50,11 @@ public struct Consumption: Hashable, Sendable {
     public static func += (total: inout Consumption, more: Consumption) {
         total.written += more.written
         total.read += more.read
-        total.replicatedByteCount += more.replicatedByteCount
-        total.crossRackByteCount += more.crossRackByteCount
-        total.storedByteHours += more.storedByteHours
-        total.partitionSeconds += more.partitionSeconds
-        total.tieredByteHours += more.tieredByteHours
+        total.replicatedByteCount.addClamping(more.replicatedByteCount)
+        total.crossRackByteCount.addClamping(more.crossRackByteCount)
+        total.storedByteHours.addClamping(more.storedByteHours)
+        total.partitionSeconds.addClamping(more.partitionSeconds)
+        total.tieredByteHours.addClamping(more.tieredByteHours)
     }
 }
 

@@ -57,16 +57,16 @@ public struct TopicTally: Sendable {
             }
             let tieredByteHours = count.advanceTier(by: fact, to: time)
             change("", on: occasion) { use in
-                use.tieredByteHours += tieredByteHours
-                use.storedByteHours += fact.storedByteHours
-                use.partitionSeconds += fact.partitionSeconds
+                use.tieredByteHours.addClamping(tieredByteHours)
+                use.storedByteHours.addClamping(fact.storedByteHours)
+                use.partitionSeconds.addClamping(fact.partitionSeconds)
             }
         }
         for fact in facts.reads {
             count.partitions[fact.partition, default: PartitionCount()].note(fact)
             change(fact.principal, on: occasion) { use in
                 use.read += fact.traffic
-                use.crossRackByteCount += fact.crossRackByteCount
+                use.crossRackByteCount.addClamping(fact.crossRackByteCount)
             }
             touch(fact.principal) { $0.readAt.advance(to: time) }
         }
@@ -84,8 +84,8 @@ public struct TopicTally: Sendable {
             if isRecounted, count.producers.count == 1 { principal = count.producers[0] }
             change(principal, on: occasion) { use in
                 use.written += share.traffic
-                use.replicatedByteCount += share.traffic.byteCount * fact.followers.count
-                use.crossRackByteCount += share.traffic.byteCount * fact.followers.crossRackCount
+                use.replicatedByteCount.addClamping(share.traffic.byteCount, times: fact.followers.count)
+                use.crossRackByteCount.addClamping(share.traffic.byteCount, times: fact.followers.crossRackCount)
             }
             touch(principal) { $0.writtenAt.advance(to: occasion.time) }
         }

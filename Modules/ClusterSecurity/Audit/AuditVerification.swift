@@ -56,7 +56,9 @@ public struct AuditVerification: Sendable {
     public mutating func verify(_ entry: AuditEntry?, _ record: [UInt8], at place: Int64) {
         if let nextPlace, place > nextPlace { note(.offsetsMissing(place - nextPlace), nil, place) }
         nextPlace = place + 1
-        guard let entry, let seal = AuditSeal.read(record) else { return note(.unreadable, entry, place) }
+        guard let entry, entry.metadata.sequence >= 0, entry.continues?.sequence ?? 0 >= 0,
+            let seal = AuditSeal.read(record)
+        else { return note(.unreadable, entry, place) }
         if seal.stated != seal.found { note(.altered, entry, place) }
         let link = AuditLink(writer: entry.writer, sequence: entry.metadata.sequence, hash: seal.stated)
         guard let chain = chains[entry.writer] else {
