@@ -345,16 +345,19 @@ def test_records_that_are_nearly_alike_are_taken_however_far_they_shrink(sturdy,
 
 
 @functools.cache
-def bomb(codec):
+def bombs():
+    """A record of 200 MiB of zeros, compressed, by codec."""
     import lz4.frame
     import zstandard
 
-    zeros = wire.record(b"\0" * (200 << 20))
-    match codec:
-        case 1: return gzip.compress(zeros)
-        case 2: return snappy_encode(zeros, xerial_compatible=False)
-        case 3: return lz4.frame.compress(zeros)
-        case 4: return zstandard.ZstdCompressor().compress(zeros)
+    # Not `wire.record`, whose copies of the value take seconds. The record's last byte, its count of headers, is zero too.
+    size = 200 << 20
+    fields = wire.int8(0) + wire.varint(0) + wire.varint(0) + wire.varint(-1) + wire.varint(size)
+    head = wire.varint(len(fields) + size + 1) + fields
+    zeros = head.ljust(len(head) + size + 1, b"\0")
+    return {
+        1: gzip.compress(zeros), 2: snappy_encode(zeros, xerial_compatible=False), 3: lz4.frame.compress(zeros),
+        4: zstandard.ZstdCompressor().compress(zeros)}
 
 
 def test_bombs_stay_within_the_bound_at_their_peak(own_node, topic):
@@ -364,13 +367,13 @@ def test_bombs_stay_within_the_bound_at_their_peak(own_node, topic):
     before = node.resident_kibibytes(at_peak=True)
     with wire.Connection(node.kafka_port) as connection:
         for codec in (1, 3, 4):
-            assert wire.produce(connection, topic, wire.batch(bomb(codec), count=1, codec=codec))[0] == MESSAGE_TOO_LARGE
+            assert wire.produce(connection, topic, wire.batch(bombs()[codec], count=1, codec=codec))[0] == MESSAGE_TOO_LARGE
     assert node.resident_kibibytes(at_peak=True) - before < GROWTH_KIBIBYTES_MAX
 
 
 @pytest.mark.parametrize("codec", [1, 2, 3, 4])
 def test_a_compressed_bomb_is_refused_in_bounded_memory(sturdy, topic, codec):
-    content = bomb(codec)
+    content = bombs()[codec]
     if len(content) < 900_000:
         code = refused(sturdy, topic, wire.batch(content, count=1, codec=codec))
         assert code == MESSAGE_TOO_LARGE, "producers split such a batch, and repeat one that is called corrupt"
