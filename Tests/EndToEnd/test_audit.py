@@ -26,8 +26,9 @@ from confluent_kafka.admin import (
     UserScramCredentialUpsertion,
 )
 from logins import librdkafka_settings
+from logins import Librdkafka
 from node import Node, free_ports
-from waiting import PATIENCE, briefly, until
+from waiting import PATIENCE, until
 
 SECRET = "canary-secret"
 HOSTILE = "group\r\nDELETED \x1b[2J\u202e"
@@ -96,6 +97,7 @@ def refusal(futures):
 
 
 def test_acts_are_on_record_before_they_are_answered(audited, topic):
+    began = int(time.time() * 1000)
     done(audited.admin.create_topics([NewTopic(topic, 2, 1)]))
     rule = AclBinding(ResourceType.TOPIC, topic, ResourcePatternType.LITERAL, "User:ann", "*", AclOperation.READ,
                       AclPermissionType.ALLOW)
@@ -107,7 +109,7 @@ def test_acts_are_on_record_before_they_are_answered(audited, topic):
     assert deleted["actor"]["user"] == {"name": "ANONYMOUS", "type": "User"}
     assert deleted["src_endpoint"]["ip"] == "127.0.0.1"
     assert deleted["status_code"] == "done"
-    assert abs(deleted["time"] / 1000 - time.time()) < 60
+    assert began <= deleted["time"] <= time.time() * 1000
 
 
 def test_acts_of_the_tool_are_on_record_and_rehearsals_are_not(audited, topic):
@@ -145,8 +147,7 @@ def test_logins_and_refusals_are_on_record(audited, topic):
     audited.add_user("ben")
     client = AdminClient(audited.settings("ben"))
     assert refusal(client.delete_topics([topic])) == KafkaError.TOPIC_AUTHORIZATION_FAILED
-    with pytest.raises(KafkaException):
-        AdminClient(audited.settings("carl", "wrong")).list_topics(timeout=briefly(2))
+    assert not Librdkafka(audited.settings("carl", "wrong")).asks()
     (denied,) = audited.finds("--resource", topic, "--outcome", "denied")
     assert denied["actor"]["user"]["name"] == "ben"
     assert denied["activity_name"] == "DeleteTopics"
