@@ -59,6 +59,7 @@ struct NodeStart: Sendable {
         } catch let refusal as DataFolderRefusal {
             throw StartFailure.folderRefused(path: dataDirectory, refusal)
         }
+        if let lacks = disk.probe() { log.info(lacks) }
         do throws(DiskFault) {
             previousEpoch = try CleanShutdown.proof(on: disk)
             // A shard may open a log as soon as it gets metadata, so this comes before there are shards.

@@ -7,6 +7,9 @@
 #include <malloc.h>
 #include <sys/eventfd.h>
 #include <sys/file.h>
+#include <sys/mman.h>
+#include <sys/sendfile.h>
+#include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -38,6 +41,36 @@ int64_t myelin_cached_page_count(int descriptor, uint64_t position, uint64_t cou
     return result < 0 ? -errno : (int64_t)counts.cached;
 }
 
+int64_t myelin_resident_page_count(int descriptor, int64_t position, size_t count) {
+    size_t page = (size_t)sysconf(_SC_PAGESIZE);
+    size_t skipped = (size_t)position % page;
+    size_t pages = (skipped + count + page - 1) / page;
+    char *mapping = mmap(NULL, pages * page, PROT_NONE, MAP_SHARED, descriptor, position - (int64_t)skipped);
+    if (mapping == MAP_FAILED) return -errno;
+    unsigned char flags[1024];
+    int64_t resident = 0;
+    for (size_t done = 0; done < pages; done += sizeof flags) {
+        size_t step = pages - done < sizeof flags ? pages - done : sizeof flags;
+        if (mincore(mapping + done * page, step * page, flags) < 0) {
+            resident = -errno;
+            break;
+        }
+        for (size_t index = 0; index < step; index++) resident += flags[index] & 1;
+    }
+    munmap(mapping, pages * page);
+    return resident;
+}
+
+int myelin_try_send_file(int descriptor, int64_t end) {
+    int pair[2];
+    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, pair) < 0) return -errno;
+    off_t position = end;
+    int result = sendfile(pair[0], descriptor, &position, 1) < 0 ? -errno : 0;
+    close(pair[0]);
+    close(pair[1]);
+    return result;
+}
+
 int myelin_allocate(int descriptor, int64_t position, int64_t count) {
     return fallocate(descriptor, 0, position, count) < 0 ? -errno : 0;
 }
@@ -45,8 +78,15 @@ int myelin_allocate(int descriptor, int64_t position, int64_t count) {
 int myelin_open_direct(int directory, const char *path) {
     int flags = O_WRONLY | O_DSYNC | O_CLOEXEC;
     int descriptor = openat(directory, path, flags | O_DIRECT);
-    if (descriptor < 0 && errno == EINVAL) descriptor = openat(directory, path, flags);
+    if (descriptor < 0 && (errno == EINVAL || errno == EOPNOTSUPP)) descriptor = openat(directory, path, flags);
     return descriptor < 0 ? -errno : descriptor;
+}
+
+int myelin_end_direct(int descriptor) {
+    int flags = fcntl(descriptor, F_GETFL);
+    if (flags < 0) return -errno;
+    if (!(flags & O_DIRECT)) return 0;
+    return fcntl(descriptor, F_SETFL, flags & ~O_DIRECT) < 0 ? -errno : 1;
 }
 
 int myelin_eventfd(void) {
@@ -55,7 +95,12 @@ int myelin_eventfd(void) {
 }
 
 int myelin_lock_exclusively(int descriptor) {
-    return flock(descriptor, LOCK_EX | LOCK_NB) < 0 ? -errno : 0;
+    if (flock(descriptor, LOCK_EX | LOCK_NB) == 0) return 0;
+    // ENOLCK is left out: it can pass, and another process may hold the flock, which a record lock does not see.
+    if (errno != EOPNOTSUPP && errno != ENOSYS && errno != EINVAL) return -errno;
+    struct flock whole = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
+    if (fcntl(descriptor, F_OFD_SETLK, &whole) == 0) return 0;
+    return errno == EACCES ? -EWOULDBLOCK : -errno;
 }
 
 void myelin_keep_freed_memory(void) {

@@ -92,8 +92,6 @@ extension BrokerShard {
     static let copiedByteCountMax = 16 << 10
     /// Most bytes that one read from the device asks for; more come with the next fetch.
     static let coldByteCountMax = 1 << 20
-    /// The most device reads of index entries and batch headers that one lookup may take before it fails.
-    static let coldStepCountMax = 64
     /// The pause before a read is retried that failed because the memory for reads was used up.
     private static let busyDiskMilliseconds: Int64 = 5
     /// The retry limit for reads without a deadline. It is below the clients' request timeout.
@@ -169,8 +167,8 @@ extension BrokerShard {
     }
 
     private func locate(_ request: LocatedRead, reply: @escaping (Result<PartitionRead, ReadFailure>) -> Void) {
-        let operation = { [self] () throws(ReadRefusal) in try located(request) }
-        warming(until: request.reader.deadline, operation) { [self] found in
+        let lookUp = { [self] (disk: any Disk) throws(ReadRefusal) in try located(request, on: disk) }
+        warming(request.partition, until: request.reader.deadline, lookUp) { [self] found in
             switch found {
             case .success(.here(let records, let nextOffset, let aborted)):
                 var read = request.read
@@ -239,19 +237,19 @@ extension BrokerShard {
         static let nothing = here(.none, nextOffset: .zero, [])
     }
 
-    private func located(_ request: LocatedRead) throws(ReadRefusal) -> Located {
-        guard let slice = try slice(for: request, byteCountMax: request.byteCountMax) else { return .nothing }
+    private func located(_ request: LocatedRead, on disk: any Disk) throws(ReadRefusal) -> Located {
+        guard let slice = try slice(for: request, byteCountMax: request.byteCountMax, on: disk) else { return .nothing }
         // Bytes that this process has neither written nor verified are read into memory and verified there.
         if request.partition.log.isVerified(slice), let records = try cachedRecords(slice, for: request.reader) {
-            return .here(records, nextOffset: slice.nextOffset, try aborted(in: slice, for: request))
+            return .here(records, nextOffset: slice.nextOffset, try aborted(in: slice, for: request, on: disk))
         }
         let byteCountMax = min(request.byteCountMax, Self.coldByteCountMax)
-        guard let slice = try self.slice(for: request, byteCountMax: byteCountMax) else { return .nothing }
-        return .cold(slice, try aborted(in: slice, for: request))
+        guard let slice = try self.slice(for: request, byteCountMax: byteCountMax, on: disk) else { return .nothing }
+        return .cold(slice, try aborted(in: slice, for: request, on: disk))
     }
 
     private func aborted(
-        in slice: LogSlice, for request: LocatedRead
+        in slice: LogSlice, for request: LocatedRead, on disk: any Disk
     ) throws(ReadRefusal) -> [AbortedTransaction] {
         guard request.reader.readsCommitted else { return [] }
         return try request.partition.withLog { log throws(ReadRefusal) in
@@ -266,7 +264,8 @@ extension BrokerShard {
     ///   - retry: Called after a short pause, instead of `reply`, if other reads hold all the memory for reads. The
     ///     file may be closed by then, so the caller must locate the bytes again.
     func readDevice(
-        _ file: FileID, at position: Int64, count: Int, until deadline: Instant, retry: @escaping () -> Void,
+        _ file: FileID, of partition: Partition, at position: Int64, count: Int, until deadline: Instant,
+        retry: @escaping () -> Void,
         reply: @escaping (Result<SharedBytes, ReadRefusal>) -> Void
     ) {
         let ticket = nextTicket()
@@ -275,7 +274,7 @@ extension BrokerShard {
             case .read(let bytes): reply(.success(bytes))
             case .failed(let fault) where fault.isTemporary && now < deadline:
                 _ = schedule(afterMilliseconds: Self.busyDiskMilliseconds, retry)
-            case .failed(let fault): reply(.failure(.disk(fault)))
+            case .failed(let fault): reply(.failure(noted(.disk(fault), of: partition)))
             case .synchronized, .removed: preconditionFailure("a read completed as \(outcome)")
             }
         }
@@ -285,33 +284,36 @@ extension BrokerShard {
     /// Until when a read that begins now may wait for a busy disk.
     var busyDiskDeadline: Instant { now.advanced(byMilliseconds: Self.busyDiskMillisecondsMax) }
 
-    /// Runs `operation`, and repeats it after each device read that it asks for. If it needs none, the reply comes in
-    /// this round.
+    /// Runs `lookUp` on the disk that it is given, and repeats it after each device read that it asks for. If it needs
+    /// none, the reply comes in this round. `WarmedDisk` bounds the repeats.
     ///
     /// - Parameter deadline: How long to wait for a busy disk. Nil means `busyDiskDeadline`.
     package func warming<Value>(
-        stepsLeft: Int = coldStepCountMax, until deadline: Instant? = nil,
-        _ operation: @escaping () throws(ReadRefusal) -> Value, reply: @escaping (Result<Value, ReadRefusal>) -> Void
+        _ partition: Partition, after warmed: WarmedDisk? = nil, until deadline: Instant? = nil,
+        _ lookUp: @escaping (any Disk) throws(ReadRefusal) -> Value,
+        reply: @escaping (Result<Value, ReadRefusal>) -> Void
     ) {
-        do {
-            reply(.success(try operation()))
-        } catch .cold(let file, let position, let byteCount) where stepsLeft > 0 {
-            let deadline = deadline ?? busyDiskDeadline
-            let goOn = { [self] (stepsLeft: Int) in
-                warming(stepsLeft: stepsLeft, until: deadline, operation, reply: reply)
-            }
-            readDevice(file, at: position, count: byteCount, until: deadline, retry: { goOn(stepsLeft) }) { read in
-                switch read {
-                case .success: goOn(stepsLeft - 1)
-                case .failure(let refusal): reply(.failure(refusal))
-                }
-            }
+        do throws(ReadRefusal) {
+            reply(.success(try lookUp(warmed ?? disk)))
         } catch {
-            reply(.failure(error))
+            guard case .cold(let file, let position, let count) = error else {
+                return reply(.failure(noted(error, of: partition)))
+            }
+            let (warmed, deadline) = (warmed ?? WarmedDisk(disk), deadline ?? busyDiskDeadline)
+            if let refusal = warmed.refusal(toRead: file, at: position, count: count, in: partition.folder) {
+                return reply(.failure(noted(refusal, of: partition)))
+            }
+            let goOn = { [self] in warming(partition, after: warmed, until: deadline, lookUp, reply: reply) }
+            readDevice(file, of: partition, at: position, count: count, until: deadline, retry: goOn) { read in
+                if case .failure(let refusal) = read { return reply(.failure(refusal)) }
+                warmed.noteRead(file, at: position, count: count)
+                goOn()
+            }
         }
     }
 
-    private func slice(for request: LocatedRead, byteCountMax: Int) throws(ReadRefusal) -> LogSlice? {
+    private func slice(for request: LocatedRead, byteCountMax: Int, on disk: any Disk) throws(ReadRefusal) -> LogSlice?
+    {
         let start = request.target.fetchOffset
         return try request.partition.withLog { log throws(ReadRefusal) in
             let bound =
@@ -355,8 +357,9 @@ extension BrokerShard {
                 minOneBatch: request.minOneBatch, reply: reply)
         }
         let deadline = request.reader.deadline
-        readDevice(slice.file, at: slice.position, count: slice.byteCount, until: deadline, retry: retry) {
-            [self] found in
+        readDevice(
+            slice.file, of: request.partition, at: slice.position, count: slice.byteCount, until: deadline, retry: retry
+        ) { [self] found in
             switch found {
             case .success(let bytes):
                 metrics.readColdByteCount += UInt64(bytes.count)
@@ -380,7 +383,7 @@ extension BrokerShard {
                 return reply(.success(read))
             }
             guard request.attemptsLeft > 0 else {
-                throw .disk(DiskFault(.read, target: request.partition.folder, errno: 5))
+                throw noted(.disk(.unreadable(request.partition.folder)), of: request.partition)
             }
         } catch { return fail(request, error, reply: reply) }
         var next = request
@@ -390,7 +393,9 @@ extension BrokerShard {
 
     /// Whether the bytes of a slice are intact. If not, the damage is recorded and its repair begins.
     func verify(_ bytes: SharedBytes, of slice: LogSlice, in partition: Partition) throws(ReadRefusal) -> Bool {
-        try partition.withLog { log throws(ReadRefusal) in try log.verify(bytes, of: slice, on: disk) }
+        do throws(ReadRefusal) {
+            return try partition.withLog { log throws(ReadRefusal) in try log.verify(bytes, of: slice, on: disk) }
+        } catch { throw noted(error, of: partition) }
     }
 
     /// Compares the client's leader epoch with this replica's (KIP-320).
@@ -448,12 +453,15 @@ extension BrokerShard {
                 partition, from: offset, byteCountMax: byteCountMax, attemptsLeft: attemptsLeft, until: deadline,
                 reply: reply)
         }
-        warming({ [self] () throws(ReadRefusal) in
-            try partition.withLog { log throws(ReadRefusal) in
-                try log.locate(
-                    from: offset, byteCountMax: byteCountMax, below: log.writtenOffset, minOneBatch: true, on: disk)
+        warming(
+            partition,
+            { (disk: any Disk) throws(ReadRefusal) in
+                try partition.withLog { log throws(ReadRefusal) in
+                    try log.locate(
+                        from: offset, byteCountMax: byteCountMax, below: log.writtenOffset, minOneBatch: true, on: disk)
+                }
             }
-        }) { [self] result in
+        ) { [self] result in
             switch result {
             case .failure(let refusal): reply(.failure(refusal))
             case .success(nil): reply(.success((.empty, offset)))
@@ -462,7 +470,9 @@ extension BrokerShard {
                     partition.withLog { $0.doubt(slice) }
                 }
                 let retry = { goOn(attemptsLeft) }
-                readDevice(slice.file, at: slice.position, count: slice.byteCount, until: deadline, retry: retry) {
+                readDevice(
+                    slice.file, of: partition, at: slice.position, count: slice.byteCount, until: deadline, retry: retry
+                ) {
                     [self] read in
                     do throws(ReadRefusal) {
                         let bytes = try read.get()
@@ -470,7 +480,7 @@ extension BrokerShard {
                             return reply(.success((bytes, slice.nextOffset)))
                         }
                         guard attemptsLeft > 0 else {
-                            throw .disk(DiskFault(.read, target: partition.folder, errno: 5))
+                            throw noted(.disk(.unreadable(partition.folder)), of: partition)
                         }
                     } catch { return reply(.failure(error)) }
                     goOn(attemptsLeft - 1)

@@ -100,6 +100,9 @@ package final class Partition {
     var obeyedCutEpoch = LeaderEpoch.none
     /// The latest object that a reader could not get although the store works.
     var tierReadFault: (fault: TierFault, at: Instant)?
+    package internal(set) var failedReads: FailedReads?
+    /// The followers whose next append waits for the device.
+    var coldAppends: [NodeID: ColdAppend] = [:]
     private var replicated: [Replicated] = []
     /// How many entries at the end of `replicated` are staged but not yet written.
     private var stagedReplicatedCount = 0
@@ -521,6 +524,7 @@ extension Partition {
         leader = nil
         leaderEpoch = epoch
         replicator = nil
+        coldAppends = [:]
         // Pending verifications are now stale, because the new leader may write the transaction's marker.
         verifications = [:]
         if follower == nil { follower = FollowerReplica(leaderEpoch: epoch, highWatermark: highWatermark) }

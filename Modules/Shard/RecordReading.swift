@@ -46,15 +46,18 @@ extension BrokerShard {
         let goOn = { [self] (attemptsLeft: Int) in
             readBatch(of: partition, from: offset, attemptsLeft: attemptsLeft, until: deadline, reply: reply)
         }
-        warming({ [self] () throws(ReadRefusal) in
-            try partition.withLog { log throws(ReadRefusal) in
-                try log.locate(from: offset, byteCountMax: 1, below: bound, minOneBatch: true, on: disk)
+        warming(
+            partition,
+            { (disk: any Disk) throws(ReadRefusal) in
+                try partition.withLog { log throws(ReadRefusal) in
+                    try log.locate(from: offset, byteCountMax: 1, below: bound, minOneBatch: true, on: disk)
+                }
             }
-        }) { [self] found in
+        ) { [self] found in
             switch found {
             case .success(nil): reply(.success(.empty))
             case .success(let slice?):
-                copy(slice, until: deadline, retry: { goOn(attemptsLeft) }) { [self] copied in
+                copy(slice, of: partition, until: deadline, retry: { goOn(attemptsLeft) }) { [self] copied in
                     do throws(ReadRefusal) {
                         let bytes = try copied.get()
                         if try verify(bytes, of: slice, in: partition) { return reply(.success(bytes)) }
@@ -69,7 +72,7 @@ extension BrokerShard {
 
     /// The bytes of a slice, from the page cache or as `readDevice` gives them.
     private func copy(
-        _ slice: LogSlice, until deadline: Instant, retry: @escaping () -> Void,
+        _ slice: LogSlice, of partition: Partition, until deadline: Instant, retry: @escaping () -> Void,
         reply: @escaping (Result<SharedBytes, ReadRefusal>) -> Void
     ) {
         do throws(DiskFault) {
@@ -79,9 +82,10 @@ extension BrokerShard {
                 return reply(.success(cached))
             }
         } catch {
-            return reply(.failure(.disk(error)))
+            return reply(.failure(noted(.disk(error), of: partition)))
         }
-        readDevice(slice.file, at: slice.position, count: slice.byteCount, until: deadline, retry: retry) {
+        readDevice(slice.file, of: partition, at: slice.position, count: slice.byteCount, until: deadline, retry: retry)
+        {
             [self] read in
             if case .success(let bytes) = read { metrics.readColdByteCount += UInt64(bytes.count) }
             reply(read)
@@ -164,11 +168,14 @@ extension BrokerShard {
         _ header: BatchHeader, in partition: Partition, _ passOver: @escaping () -> Void,
         else take: @escaping () -> Void
     ) {
-        warming({ [self] () throws(ReadRefusal) in
-            try partition.withLog { log throws(ReadRefusal) in
-                try log.abortedTransactions(from: header.baseOffset, to: header.nextOffset, on: disk)
+        warming(
+            partition,
+            { (disk: any Disk) throws(ReadRefusal) in
+                try partition.withLog { log throws(ReadRefusal) in
+                    try log.abortedTransactions(from: header.baseOffset, to: header.nextOffset, on: disk)
+                }
             }
-        }) { found in
+        ) { found in
             guard case .success(let aborted) = found, aborted.contains(where: { $0.producerID == header.producerID })
             else { return take() }
             passOver()

@@ -147,9 +147,12 @@ extension BrokerShard {
         guard let partition = partitions[id] else { return goOn(found) }
         let limit = wallClock.advanced(byMilliseconds: Doctor.clockToleranceMilliseconds)
         let bound = partition.highWatermark
-        warming({ [self] () throws(ReadRefusal) in
-            try partition.withLog { log throws(ReadRefusal) in try log.maxTimestamp(below: bound, on: disk) }
-        }) { youngest in
+        warming(
+            partition,
+            { (disk: any Disk) throws(ReadRefusal) in
+                try partition.withLog { log throws(ReadRefusal) in try log.maxTimestamp(below: bound, on: disk) }
+            }
+        ) { youngest in
             guard case .success(let record?) = youngest, record.timestamp > limit else { return goOn(found) }
             goOn(
                 found + [

@@ -13,6 +13,12 @@ int64_t myelin_read_nowait(int descriptor, void *target, size_t count, int64_t p
 /// cachestat(2), Linux 6.5: how many pages that overlap the range are in the page cache. -ENOSYS on older kernels.
 int64_t myelin_cached_page_count(int descriptor, uint64_t position, uint64_t count);
 
+/// Like `myelin_cached_page_count`, by mincore(2) on a temporary mapping.
+int64_t myelin_resident_page_count(int descriptor, int64_t position, size_t count);
+
+/// Tries sendfile(2) to a socket from the file's `end`, where there is nothing to read.
+int myelin_try_send_file(int descriptor, int64_t end);
+
 /// fallocate(2) in mode 0: reserves the range and extends the file to cover it. -EOPNOTSUPP if the file system lacks
 /// it.
 int myelin_allocate(int descriptor, int64_t position, int64_t count);
@@ -21,10 +27,14 @@ int myelin_allocate(int descriptor, int64_t position, int64_t count);
 /// allows that.
 int myelin_open_direct(int directory, const char *path);
 
+/// Turns O_DIRECT off. Returns 1 if it was on, else 0.
+int myelin_end_direct(int descriptor);
+
 /// A non-blocking, close-on-exec eventfd.
 int myelin_eventfd(void);
 
-/// Takes an exclusive flock(2) without waiting; -EWOULDBLOCK when another open file holds it.
+/// Takes an exclusive flock(2) without waiting; -EWOULDBLOCK when another open file holds it. On a file system
+/// without flock it takes a record lock on the whole file.
 int myelin_lock_exclusively(int descriptor);
 
 /// Makes malloc keep freed memory instead of returning it to the system at once. Socket and frame buffers are allocated

@@ -169,28 +169,20 @@ struct QuorumStore {
     }
 
     private mutating func locate(_ offset: Offset) throws(MetadataOpenError) -> LogSlice? {
-        while true {
-            do throws(ReadRefusal) {
-                return try log.locate(
-                    from: offset, byteCountMax: 1 << 20, below: log.logEndOffset, minOneBatch: true, on: disk)
-            } catch {
-                try warm(error)
+        do throws(ReadRefusal) {
+            return try log.locate(
+                from: offset, byteCountMax: 1 << 20, below: log.logEndOffset, minOneBatch: true,
+                on: WarmedDisk(disk, alwaysWaits: true))
+        } catch {
+            switch error {
+            // The lookup has waited for the device, so the file ends early.
+            case .cold: throw .disk(.unreadable(log.folder))
+            case .damaged(let damage): throw .damaged(damage)
+            case .disk(let fault): throw .disk(fault)
+            case .offsetOutOfRange(let start, let end):
+                preconditionFailure("read outside \(start) to \(end) of the metadata log")
+            case .closed: preconditionFailure("read of a closed metadata log")
             }
-        }
-    }
-
-    /// Reads cold data into the page cache so that the lookup can be retried. Every other refusal is final.
-    private func warm(_ refusal: ReadRefusal) throws(MetadataOpenError) {
-        switch refusal {
-        case .cold(let file, let position, let byteCount):
-            do throws(DiskFault) {
-                _ = try disk.read(file, at: position, count: byteCount)
-            } catch { throw .disk(error) }
-        case .damaged(let damage): throw .damaged(damage)
-        case .disk(let fault): throw .disk(fault)
-        case .offsetOutOfRange(let start, let end):
-            preconditionFailure("read outside \(start) to \(end) of the metadata log")
-        case .closed: preconditionFailure("read of a closed metadata log")
         }
     }
 }

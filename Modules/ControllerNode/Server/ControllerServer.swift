@@ -90,6 +90,7 @@ public final class ControllerServer: Sendable {
         let lock = try lock(path)
         let node = NodeID(Int32(settings[.nodeID]))
         let folder = try identity(on: disk, node: node, path)
+        if let lacks = disk.probe() { log.info(lacks) }
         var entropy = Entropy.fromSystem()
         let own = settings.ownEndpoint(of: node)
         let loop = group.loops[0]

@@ -73,7 +73,8 @@ extension BrokerShard {
         in partition: Partition, reply: @escaping (Result<[AbortedTransaction], ReadRefusal>) -> Void
     ) {
         warming(
-            { [self] () throws(ReadRefusal) in
+            partition,
+            { (disk: any Disk) throws(ReadRefusal) in
                 let bound = partition.lastStableOffset
                 return try partition.withLog { log throws(ReadRefusal) in
                     try log.abortedTransactions(from: .zero, to: bound, on: disk)

@@ -12,6 +12,7 @@ package struct ShardMetrics: Sendable {
     package internal(set) var readCachedByteCount: UInt64 = 0
     package internal(set) var readSendfileByteCount: UInt64 = 0
     package internal(set) var readColdByteCount: UInt64 = 0
+    package internal(set) var failedReadCount: UInt64 = 0
     /// Bytes of the batches that wait for schema validation.
     package internal(set) var validatingByteCount = 0
     package private(set) var synchronizeLatency = Histograms(count: 1)

@@ -105,20 +105,26 @@ extension Replicator {
         if let run = partition.written?.run(from: start, byteCountMax: plan.byteCountMax) { return run }
         // After a failed synchronize the file may hold more than the leader state knows of.
         let end = min(partition.log.writtenOffset, partition.leader?.logEnd ?? .zero)
+        let cold = partition.coldAppends.removeValue(forKey: broker.id).flatMap { $0.continues(plan) ? $0 : nil }
+        let disk: any Disk = cold?.disk ?? shard.disk
+        var slice: LogSlice?
         do throws(ReadRefusal) {
-            let found = try partition.withLog { log throws(ReadRefusal) in
-                try log.locate(
-                    from: start, byteCountMax: plan.byteCountMax, below: end, minOneBatch: true, on: shard.disk)
+            slice = try partition.withLog { log throws(ReadRefusal) in
+                try log.locate(from: start, byteCountMax: plan.byteCountMax, below: end, minOneBatch: true, on: disk)
             }
-            guard let slice = found else { return nil }
+            if let found = slice, let read = cold?.part(of: found) { slice = read }
+            guard let slice else { return nil }
             let cached: SharedBytes?
             do throws(DiskFault) {
-                cached = try shard.disk.readIfCached(slice.file, at: slice.position, count: slice.byteCount)
+                cached = try disk.readIfCached(slice.file, at: slice.position, count: slice.byteCount)
             } catch { throw .disk(error) }
             if let cached, cached.count == slice.byteCount {
                 let run = WrittenBatches.Run(cached, nextOffset: slice.nextOffset)
                 if partition.inspectLog({ $0.isVerified(slice) }) { return run }
-                if try shard.verify(cached, of: slice, in: partition) { return run }
+                let isIntact = try partition.withLog { log throws(ReadRefusal) in
+                    try log.verify(cached, of: slice, on: disk)
+                }
+                if isIntact { return run }
                 // The next lookup returns a slice that ends before the damage.
                 shard.schedule(afterMilliseconds: 0) { [unowned self, weak broker] in
                     if let broker { becomeDue(partition, at: broker) }
@@ -128,23 +134,38 @@ extension Replicator {
             partition.withLog { $0.doubt(slice) }
             throw .cold(slice.file, position: slice.position, byteCount: slice.byteCount)
         } catch {
-            retry(partition, after: error, to: broker)
+            warm(cold ?? ColdAppend(plan, on: shard.disk), slice, of: partition, after: error, for: broker)
             return nil
         }
     }
 
-    private func retry(_ partition: Partition, after refusal: ReadRefusal, to broker: FollowingBroker) {
-        guard case .cold(let file, let position, let byteCount) = refusal else {
-            // The next tick makes the partition due again.
+    /// Reads what an append lacks from the device. After any other refusal, and after a fault, the next tick makes the
+    /// partition due again, so that a busy or broken disk is not retried without a pause.
+    ///
+    /// - Parameter slice: The batches to send, or nil if the lookup itself needs the device.
+    private func warm(
+        _ cold: ColdAppend, _ slice: LogSlice?, of partition: Partition, after refusal: ReadRefusal,
+        for broker: FollowingBroker
+    ) {
+        guard case .cold(let file, let position, let count) = refusal else {
+            shard.noted(refusal, of: partition)
             return shard.logger.error(
                 "\(partition.folder) cannot be read for broker \(broker.id): \(refusal)", limitedBy: "replication read")
         }
+        if let refusal = cold.disk.refusal(toRead: file, at: position, count: count, in: partition.folder) {
+            shard.noted(refusal, of: partition)
+            return
+        }
+        partition.coldAppends[broker.id] = cold
         let ticket = shard.nextTicket()
         shard.awaitDisk(ticket) { [unowned self, weak broker] outcome in
-            // After a fault, wait for the next tick, so that a busy or broken disk is not retried without a pause.
-            if case .read = outcome, let broker { becomeDue(partition, at: broker) }
+            if case .failed(let fault) = outcome { shard.noted(.disk(fault), of: partition) }
+            guard case .read = outcome, let broker else { return }
+            cold.disk.noteRead(file, at: position, count: count)
+            cold.slice = slice ?? cold.slice
+            becomeDue(partition, at: broker)
         }
-        shard.disk.submitRead(file, at: position, count: byteCount, ticket: ticket)
+        shard.disk.submitRead(file, at: position, count: count, ticket: ticket)
     }
 }
 

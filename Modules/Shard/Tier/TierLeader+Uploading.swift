@@ -119,13 +119,13 @@ private final class PieceUpload {
         if pieces.isEmpty, leader.hasPieces, offsets.lowerBound != plan.offsets.lowerBound {
             return close(.gap(tierEnd: plan.offsets.lowerBound, logStart: offsets.lowerBound))
         }
-        let (partition, disk) = (leader.partition, shard.disk)
-        let lookUp = { () throws(ReadRefusal) in
+        let partition = leader.partition
+        let lookUp = { (disk: any Disk) throws(ReadRefusal) in
             try partition.withLog { log throws(ReadRefusal) in
                 try log.abortedTransactions(from: offsets.lowerBound, to: offsets.upperBound, on: disk)
             }
         }
-        shard.warming(lookUp) { [self] result in
+        shard.warming(partition, lookUp) { [self] result in
             guard let aborted = value(of: result) else { return }
             let name = leader.newName(.piece, at: offsets.lowerBound)
             let (entry, object) = builder.finish(as: name, aborted: aborted, at: shard.wallClock)

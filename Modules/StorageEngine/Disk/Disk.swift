@@ -34,6 +34,9 @@ public struct DiskFault: Error, Hashable, Sendable {
         self.errno = errno
     }
 
+    /// The fault of a read that the system reports as successful, but that does not give the stored bytes.
+    package static func unreadable(_ target: String) -> DiskFault { DiskFault(.read, target: target, errno: 5) }
+
     /// Whether the disk is full. Nothing is damaged, and freeing space resolves it.
     public var isOutOfSpace: Bool { errno == 28 || errno == 122 }
 
@@ -127,9 +130,11 @@ public protocol Disk: AnyObject {
     /// Up to `count` bytes, blocking; fewer only at the end of the file.
     func read(_ file: FileID, at position: Int64, count: Int) throws(DiskFault) -> SharedBytes
     /// Like `read`, but returns nil instead of waiting for the device. May return fewer bytes than requested.
+    ///
+    /// Nil is a hint that may never change, so a caller that repeats the call must use a `WarmedDisk`.
     func readIfCached(_ file: FileID, at position: Int64, count: Int) throws(DiskFault) -> SharedBytes?
     /// Like `readIfCached`, for bytes that the caller wrote a moment ago. They are taken to be cached on a file system
-    /// that cannot tell, such as overlayfs.
+    /// that lacks `RWF_NOWAIT`, such as overlayfs.
     func readJustWritten(_ file: FileID, at position: Int64, count: Int) throws(DiskFault) -> SharedBytes?
     /// Blocks until all written data is on stable storage. For control files; the data path uses `submitSynchronize`.
     func synchronize(_ file: FileID) throws(DiskFault)
@@ -160,7 +165,7 @@ public protocol Disk: AnyObject {
     // For the network layer.
     /// Readable while completions are pending; nil on a disk without descriptors.
     var completionDescriptor: Int32? { get }
-    /// The file's descriptor, for `sendfile`; nil on a disk without descriptors. Valid until `close`.
+    /// The file's descriptor, for `sendfile`; nil on a disk that cannot do that. Valid until `close`.
     func descriptor(of file: FileID) -> Int32?
     /// Whether the whole range is in the page cache; false if the disk cannot tell.
     func isCached(_ file: FileID, at position: Int64, count: Int) -> Bool

@@ -30,7 +30,10 @@ public final class FileDisk: Disk {
     private var finished: [Finished] = []
     /// Bytes asked for by reads in flight.
     private var readByteCount = 0
-    private var cachestatIsMissing = false
+    /// What the system has been found to refuse so far.
+    public private(set) var lacking: Set<DiskFeature> = []
+    /// How to ask the page cache. Nil until the first file is opened.
+    private var hints: CacheHints?
 
     /// A read that would take the bytes in flight above this limit fails with EAGAIN, unless it is the only one.
     public static let readByteCountMax = 256 << 20
@@ -79,7 +82,9 @@ public final class FileDisk: Disk {
         let descriptor = unsafe openat(root.descriptor, checkedDirectory(path), O_RDONLY | O_DIRECTORY | O_CLOEXEC)
         guard descriptor >= 0 else { throw fault(.synchronize, path) }
         defer { _ = Glibc.close(descriptor) }
-        guard fsync(descriptor) == 0 else { throw fault(.synchronize, path) }
+        guard fsync(descriptor) != 0 else { return }
+        guard SystemCalls.cannotSynchronize(errno) else { throw fault(.synchronize, path) }
+        lacking.insert(.directorySynchronize)
     }
 
     public func freeByteCount() throws(DiskFault) -> Int64 {
@@ -110,6 +115,10 @@ public final class FileDisk: Disk {
         var status = stat()
         guard unsafe fstat(descriptor, &status) == 0 else { throw fault(.open, path) }
         guard status.st_mode & S_IFMT != S_IFDIR else { throw DiskFault(.open, target: path, errno: EISDIR) }
+        if hints == nil, let found = DiskFeature.lacking(forReading: file, byteCount: Int64(status.st_size)) {
+            lacking.formUnion(found)
+            hints = CacheHints(lacking: found)
+        }
         files[id] = file
         return id
     }
@@ -140,7 +149,10 @@ public final class FileDisk: Disk {
         guard target > before else { return }
         var result: Int32
         repeat { result = myelin_allocate(file.descriptor, before, target - before) } while result == -EINTR
-        if result == -EOPNOTSUPP { result = ftruncate(file.descriptor, off_t(target)) == 0 ? 0 : -errno }
+        if SystemCalls.isUnsupported(-result) {
+            lacking.insert(.allocation)
+            result = ftruncate(file.descriptor, off_t(target)) == 0 ? 0 : -errno
+        }
         guard result < 0 else { return }
         // If space ran out halfway, the file system keeps the partial reservation and the longer file. Undo both.
         _ = ftruncate(file.descriptor, off_t(before))
@@ -178,15 +190,19 @@ public final class FileDisk: Disk {
     private func readWithoutWaiting(
         _ file: OpenFile, at position: Int64, count: Int, isLikelyCached: Bool
     ) throws(DiskFault) -> SharedBytes? {
-        let buffer = ReadBuffer(count: count)
-        let result = unsafe myelin_read_nowait(file.descriptor, buffer.base, count, position)
-        switch Int32(clamping: -result) {
-        case ...0: return buffer.shared(count: Int(result))
-        case EOPNOTSUPP where isLikelyCached: return try SystemCalls.read(file, at: position, into: buffer)
-        // The data is not cached, or the file system cannot tell. The caller then submits a read.
-        case EAGAIN, EOPNOTSUPP, EINTR: return nil
-        case let number: throw DiskFault(.read, target: file.path, errno: number)
+        if hints?.readsWithoutWaiting != false {
+            let buffer = ReadBuffer(count: count)
+            let result = unsafe myelin_read_nowait(file.descriptor, buffer.base, count, position)
+            switch Int32(clamping: -result) {
+            case ...0: return buffer.shared(count: Int(result))
+            case EAGAIN, EINTR: return nil
+            // A partition's folder can be on another file system than the file that was probed.
+            case let number where SystemCalls.isUnsupported(number): break
+            case let number: throw DiskFault(.read, target: file.path, errno: number)
+            }
         }
+        guard isLikelyCached || CacheHints.isResident(file, at: position, count: count) else { return nil }
+        return try SystemCalls.read(file, at: position, into: ReadBuffer(count: count))
     }
 
     public func synchronize(_ file: FileID) throws(DiskFault) {
@@ -246,6 +262,14 @@ public final class FileDisk: Disk {
         return direct
     }
 
+    /// Writes a block of zeros as a durable write would, and waits for it.
+    func tryDirectWrite(_ file: FileID) throws(DiskFault) {
+        let direct = try openedDirectly(opened(file))
+        let block = ReadBuffer.joined([DiskBlock.zeros(count: DiskBlock.byteCount)], alignment: DiskBlock.byteCount)
+        try SystemCalls.writeDurably(block, to: direct, at: 0)
+        if myelin_end_direct(direct.descriptor) == 0 { lacking.insert(.directWrites) }
+    }
+
     public func submitRead(_ file: FileID, at position: Int64, count: Int, ticket: DiskTicket) {
         let file = opened(file)
         let isRefused = readByteCount > 0 && count > Self.readByteCountMax - readByteCount
@@ -290,30 +314,10 @@ public final class FileDisk: Disk {
 
     public var completionDescriptor: Int32? { engine.signal.descriptor }
 
-    public func descriptor(of file: FileID) -> Int32? { opened(file).descriptor }
+    public func descriptor(of file: FileID) -> Int32? { hints?.sendsFiles == true ? opened(file).descriptor : nil }
 
     public func isCached(_ file: FileID, at position: Int64, count: Int) -> Bool {
-        guard count > 0 else { return true }
-        let file = opened(file)
-        if !cachestatIsMissing {
-            let cached = myelin_cached_page_count(file.descriptor, UInt64(position), UInt64(count))
-            if cached >= 0 { return cached >= Self.pageCount(position, count) }
-            // An old kernel returns ENOSYS, but a seccomp filter that does not know the call may return any error.
-            cachestatIsMissing = cached != -Int64(EINTR)
-        }
-        return hasCachedByte(file, at: position) && hasCachedByte(file, at: position + Int64(count) - 1)
-    }
-
-    /// The fallback without cachestat checks a range's first and last byte. Data that was read or written in one go is
-    /// usually cached if both ends are.
-    private func hasCachedByte(_ file: OpenFile, at position: Int64) -> Bool {
-        var byte: UInt8 = 0
-        return unsafe myelin_read_nowait(file.descriptor, &byte, 1, position) == 1
-    }
-
-    private static func pageCount(_ position: Int64, _ count: Int) -> Int64 {
-        let pageSize = Int64(sysconf(Int32(_SC_PAGESIZE)))
-        return (position + Int64(count) - 1) / pageSize - position / pageSize + 1
+        count == 0 || hints?.isCached(opened(file), at: position, count: count) == true
     }
 
     // MARK: Checks

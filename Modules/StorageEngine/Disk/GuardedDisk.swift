@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import Primitives
-
 /// A disk that traps on a blocking synchronize. Debug builds and simulations give it to each shard.
-package final class GuardedDisk: Disk {
-    private let disk: any Disk
+package final class GuardedDisk: ForwardingDisk {
+    package let disk: any Disk
 
     package init(_ disk: any Disk) { self.disk = disk }
 
@@ -14,64 +12,5 @@ package final class GuardedDisk: Disk {
 
     package func synchronizeDirectory(_ path: String) {
         preconditionFailure("a shard's loop waits for a synchronize of the directory '\(path)'")
-    }
-
-    // MARK: Passed on
-
-    package func createDirectory(_ path: String) throws(DiskFault) { try disk.createDirectory(path) }
-    package func list(_ directory: String) throws(DiskFault) -> [String] { try disk.list(directory) }
-    package func exists(_ path: String) -> Bool { disk.exists(path) }
-    package func rename(_ path: String, to target: String) throws(DiskFault) { try disk.rename(path, to: target) }
-    package func remove(_ path: String) throws(DiskFault) { try disk.remove(path) }
-    package func freeByteCount() throws(DiskFault) -> Int64 { try disk.freeByteCount() }
-    package func open(_ path: String, _ mode: OpenMode) throws(DiskFault) -> FileID { try disk.open(path, mode) }
-    package func close(_ file: FileID) { disk.close(file) }
-    package func size(of file: FileID) throws(DiskFault) -> Int64 { try disk.size(of: file) }
-    package func allocate(_ file: FileID, size: Int64) throws(DiskFault) { try disk.allocate(file, size: size) }
-    package func truncate(_ file: FileID, to size: Int64) throws(DiskFault) { try disk.truncate(file, to: size) }
-    package func trim(_ file: FileID, to size: Int64) throws(DiskFault) { try disk.trim(file, to: size) }
-
-    package func write(_ pieces: [SharedBytes], to file: FileID, at position: Int64) throws(DiskFault) {
-        try disk.write(pieces, to: file, at: position)
-    }
-
-    package func read(_ file: FileID, at position: Int64, count: Int) throws(DiskFault) -> SharedBytes {
-        try disk.read(file, at: position, count: count)
-    }
-
-    package func readIfCached(_ file: FileID, at position: Int64, count: Int) throws(DiskFault) -> SharedBytes? {
-        try disk.readIfCached(file, at: position, count: count)
-    }
-
-    package func readJustWritten(_ file: FileID, at position: Int64, count: Int) throws(DiskFault) -> SharedBytes? {
-        try disk.readJustWritten(file, at: position, count: count)
-    }
-
-    package func submitSynchronize(_ file: FileID, ticket: DiskTicket) { disk.submitSynchronize(file, ticket: ticket) }
-
-    package func submitSynchronize(paths: [String], then file: FileID?, ticket: DiskTicket) {
-        disk.submitSynchronize(paths: paths, then: file, ticket: ticket)
-    }
-
-    package func submitDurableWrite(
-        _ pieces: [SharedBytes], to file: FileID, at position: Int64, ticket: DiskTicket
-    ) throws(DiskFault) {
-        try disk.submitDurableWrite(pieces, to: file, at: position, ticket: ticket)
-    }
-
-    package func submitRead(_ file: FileID, at position: Int64, count: Int, ticket: DiskTicket) {
-        disk.submitRead(file, at: position, count: count, ticket: ticket)
-    }
-
-    package func submitRemove(_ path: String, ticket: DiskTicket) { disk.submitRemove(path, ticket: ticket) }
-    package func flushSubmissions() { disk.flushSubmissions() }
-    package func takeCompletions(into completions: inout [DiskCompletion]) { disk.takeCompletions(into: &completions) }
-    package var completionDescriptor: Int32? { disk.completionDescriptor }
-    package func descriptor(of file: FileID) -> Int32? { disk.descriptor(of: file) }
-    package var folioByteCount: Int64? { disk.folioByteCount }
-    package var mechanism: String { disk.mechanism }
-
-    package func isCached(_ file: FileID, at position: Int64, count: Int) -> Bool {
-        disk.isCached(file, at: position, count: count)
     }
 }

@@ -34,7 +34,11 @@ import Primitives
     private struct Slot {
         let submission: Submission
         var done = 0
+        var retryCount = 0
     }
+
+    /// How often a read is repeated that the kernel turns away. Its caller then gets the fault.
+    private static let retryCountMax = 16
 
     /// The token of the cancel request. It is not a valid slot index.
     private static let cancelToken = UInt64.max
@@ -182,6 +186,8 @@ import Primitives
         case .synchronize(let file):
             synchronizeCount -= 1
             outcome = result < 0 ? .failed(SystemCalls.synchronizeFault(file, errno: -result)) : .synchronized
+        case .durableWrite(let file, _, _) where SystemCalls.maybeEndDirectWrites(to: file, after: -result):
+            return requeue(slot)
         case .durableWrite(let file, _, let bytes):
             // A direct write is cut short only when the file cannot grow.
             let fault = DiskFault(.write, target: file.path, errno: result < 0 ? -result : ENOSPC)
@@ -191,7 +197,8 @@ import Primitives
             // A signal can cause a short read. Only a read of zero bytes means the end of the file.
             guard result == 0 || slot.done == buffer.count else { return requeue(slot) }
             outcome = .read(buffer.shared(count: slot.done))
-        case .read where result == -EINTR || result == -EAGAIN:
+        case .read where (result == -EINTR || result == -EAGAIN) && slot.retryCount < Self.retryCountMax:
+            slot.retryCount += 1
             return requeue(slot)
         case .read(let file, _, _):
             outcome = .failed(DiskFault(.read, target: file.path, errno: -result))

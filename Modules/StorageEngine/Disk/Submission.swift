@@ -39,7 +39,7 @@ struct Submission: Sendable {
                 if let file { try SystemCalls.synchronize(file) }
                 return .synchronized
             case .durableWrite(let file, let position, let bytes):
-                try SystemCalls.write([bytes], to: file, at: position)
+                try SystemCalls.writeDurably(bytes, to: file, at: position)
                 return .synchronized
             case .read(let file, let position, let buffer):
                 return .read(try SystemCalls.read(file, at: position, into: buffer))

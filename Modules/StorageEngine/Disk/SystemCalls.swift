@@ -14,6 +14,14 @@ enum SystemCalls {
         return !numbers.lexicographicallyPrecedes(version)
     }
 
+    /// Whether an error number says that an optional call or flag is missing. EPERM comes from seccomp filters.
+    static func isUnsupported(_ number: Int32) -> Bool {
+        number == EOPNOTSUPP || number == ENOSYS || number == EINVAL || number == EPERM
+    }
+
+    /// Whether the error of a directory's fsync says that the file system has none, as some shared folders do.
+    static func cannotSynchronize(_ number: Int32) -> Bool { number == EINVAL || number == EOPNOTSUPP }
+
     /// The kernel's IOV_MAX: more pieces than this in one call are refused.
     static let pieceCountMax = 1024
     /// No call writes across a multiple of this position. The kernel takes blocks of page cache as large as the write,
@@ -42,6 +50,21 @@ enum SystemCalls {
             done += written
             position += Int64(written)
         }
+    }
+
+    /// Writes to a file that was opened for direct, synchronous writes.
+    static func writeDurably(_ bytes: SharedBytes, to file: OpenFile, at position: Int64) throws(DiskFault) {
+        do throws(DiskFault) { try write([bytes], to: file, at: position) } catch {
+            guard maybeEndDirectWrites(to: file, after: error.errno) else { throw error }
+            try write([bytes], to: file, at: position)
+        }
+    }
+
+    /// A file system can accept O_DIRECT and then refuse the writes, because it wants larger blocks, say.
+    ///
+    /// - Returns: Whether the file's writes go through the page cache from now on, so that the caller can try again.
+    static func maybeEndDirectWrites(to file: OpenFile, after number: Int32) -> Bool {
+        (number == EINVAL || number == EOPNOTSUPP) && myelin_end_direct(file.descriptor) == 1
     }
 
     /// - Parameter skipped: How many bytes to leave out at the start of the first piece.
@@ -89,7 +112,11 @@ enum SystemCalls {
         let descriptor = unsafe openat(root, path, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { throw DiskFault(.open, target: path, errno: errno) }
         defer { _ = close(descriptor) }
-        guard fsync(descriptor) == 0 else { throw DiskFault(.synchronize, target: path, errno: errno) }
+        guard fsync(descriptor) != 0 else { return }
+        let number = errno
+        var status = stat()
+        guard cannotSynchronize(number), unsafe fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFDIR
+        else { throw DiskFault(.synchronize, target: path, errno: number) }
     }
 
     /// Evicts the file's pages from the page cache after a failed synchronize. The kernel marks them clean although

@@ -46,8 +46,8 @@ public enum ReplicatedAppendRefusal: Error, Equatable, Sendable {
 public enum ReadRefusal: Error, Hashable, Sendable {
     /// Kafka: OFFSET_OUT_OF_RANGE.
     case offsetOutOfRange(logStart: Offset, logEnd: Offset)
-    /// Finding the batch needs bytes that are not in the page cache. Submit a read of this range, discard its result,
-    /// and try again when it has completed.
+    /// Finding the batch needs bytes that are not in the page cache. Submit a read of this range, and try again on a
+    /// `WarmedDisk` when it has completed.
     case cold(FileID, position: Int64, byteCount: Int)
     /// The batch lies in a corrupt range. Kafka: KAFKA_STORAGE_ERROR.
     case damaged(LogDamage)

@@ -71,9 +71,12 @@ extension BrokerShard {
 
     /// The first record below `bound` with the largest time (KIP-734); nil if there are no records.
     package func searchLargestTimestamp(_ partition: Partition, below bound: Offset, reply: @escaping SearchReply) {
-        warming({ [self] () throws(ReadRefusal) in
-            try partition.withLog { log throws(ReadRefusal) in try log.maxTimestamp(below: bound, on: disk) }
-        }) { [self] local in
+        warming(
+            partition,
+            { (disk: any Disk) throws(ReadRefusal) in
+                try partition.withLog { log throws(ReadRefusal) in try log.maxTimestamp(below: bound, on: disk) }
+            }
+        ) { [self] local in
             guard case .success(let found) = local, let newest = partition.tierPointer?.newestTime,
                 newest >= max(found?.timestamp ?? .none, Timestamp(0))
             else { return reply(local.mapError { .log($0) }) }
@@ -87,11 +90,14 @@ extension BrokerShard {
     fileprivate func searchLog(
         of partition: Partition, _ timestamp: Timestamp, below bound: Offset, _ reply: @escaping SearchReply
     ) {
-        warming({ [self] () throws(ReadRefusal) in
-            try partition.withLog { log throws(ReadRefusal) in
-                try log.offset(atOrAfter: timestamp, below: bound, on: disk)
+        warming(
+            partition,
+            { (disk: any Disk) throws(ReadRefusal) in
+                try partition.withLog { log throws(ReadRefusal) in
+                    try log.offset(atOrAfter: timestamp, below: bound, on: disk)
+                }
             }
-        }) { reply($0.mapError { .log($0) }) }
+        ) { reply($0.mapError { .log($0) }) }
     }
 
     // MARK: Epochs

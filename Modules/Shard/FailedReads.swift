@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import NodeRuntime
+package import Primitives
+package import StorageEngine
+
+/// A series of reads of one partition that the disk has failed. Successful reads do not end it, because they may be of
+/// other offsets.
+package struct FailedReads: Sendable {
+    /// A series ends after this long without a failure. Clients and followers retry much sooner.
+    private static let pauseMilliseconds: Int64 = 300_000
+    /// From this many failures on, a retry is not expected to help.
+    private static let persistentCount = 3
+
+    package let count: Int
+    package let lastFault: DiskFault
+    private let lastAt: Instant
+
+    package init(_ fault: DiskFault, at now: Instant, after earlier: FailedReads?) {
+        count = 1 + (earlier.map { $0.hasEnded(at: now) ? 0 : $0.count } ?? 0)
+        (lastFault, lastAt) = (fault, now)
+    }
+
+    package func isPersistent(at now: Instant) -> Bool { count >= Self.persistentCount && !hasEnded(at: now) }
+
+    private func hasEnded(at now: Instant) -> Bool { now.milliseconds(since: lastAt) > Self.pauseMilliseconds }
+}
+
+extension BrokerShard {
+    /// Logs and counts a refusal if the disk has caused it, and returns it. Damage is reported by the repairer.
+    @discardableResult
+    func noted(_ refusal: ReadRefusal, of partition: Partition) -> ReadRefusal {
+        guard case .disk(let fault) = refusal, !fault.isTemporary else { return refusal }
+        metrics.failedReadCount += 1
+        partition.failedReads = FailedReads(fault, at: now, after: partition.failedReads)
+        logger.error(
+            "a read of partition \(partition.folder) failed with error \(fault.errno) in \(fault.target)",
+            limitedBy: "read")
+        return refusal
+    }
+}
