@@ -16,9 +16,17 @@ extension AdminClient {
 
     /// Diagnoses the cluster and returns its problems with remedies, worst first.
     ///
-    /// - Parameter checks: Names of checks to run; empty runs all.
-    public func doctor(checks: [String] = []) async throws(RPCError) -> Admin.DoctorResponse {
-        try await call(Admin.doctor, .with { $0.checks = checks })
+    /// - Parameters:
+    ///   - checks: Names of checks to run; empty runs all.
+    ///   - mayWrite: Whether "all" includes writing records to each broker's disk and reading them back.
+    public func doctor(checks: [String] = [], mayWrite: Bool = false) async throws(RPCError) -> Admin.DoctorResponse {
+        var response = try await call(Admin.doctor, .with { ($0.checks, $0.mayWrite) = (checks, mayWrite) })
+        let readBack = Admin.Finding.readBackCheck
+        if mayWrite, checks.isEmpty, !response.checksRun.contains(readBack) {
+            let place = response.findings.firstIndex { $0.severity == .info } ?? response.findings.endIndex
+            response.findings.insert(.unknownToOlderVersion([readBack], of: "cluster"), at: place)
+        }
+        return response
     }
 
     /// The metrics of the node that answers.

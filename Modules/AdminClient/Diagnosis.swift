@@ -25,7 +25,7 @@ package struct Diagnosis {
     package var finding: Admin.Finding {
         // Any other code means that the node answered and refused.
         guard error.code.endsConnection || error.code == .deadlineExceeded else {
-            var refusal = finding(error.message, error.remedy, "")
+            var refusal = finding("not checked: \(error.message)", error.remedy, "")
             refusal.severity = .error
             return refusal
         }

@@ -248,12 +248,15 @@ extension Admin {
         public var checks: [String] = []
         /// Whether the broker handles only its own part, without asking other brokers.
         public var localOnly = false
+        /// Whether "all" includes `read-back`, which writes to every broker's disk.
+        public var mayWrite = false
 
         public init() {}
 
         public mutating func fields<Visitor: FieldVisitor>(_ visitor: inout Visitor) throws(DecodeError) {
             try visitor.field(1, "checks", &checks)
             try visitor.field(2, "localOnly", &localOnly)
+            try visitor.field(3, "mayWrite", &mayWrite)
         }
     }
 

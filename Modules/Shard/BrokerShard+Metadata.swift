@@ -245,10 +245,11 @@ extension BrokerShard {
     }
 
     /// Removes what is left of a deleted partition, off this thread.
-    func removeFolder(_ folder: String) {
+    func removeFolder(_ folder: String, then done: @escaping () -> Void = {}) {
         let ticket = nextTicket()
         awaitDisk(ticket) { [self] outcome in
             if case .failed(let fault) = outcome { logger.warning("\(folder) cannot be removed: \(fault)") }
+            done()
         }
         disk.submitRemove(folder, ticket: ticket)
     }

@@ -55,6 +55,8 @@ package final class BrokerShard {
     var producerIDs: Range<Int64> = 0..<0
     var producerIDWaiters: [(Result<ProducerID, ProducerIDRefusal>) -> Void] = []
     let codecs = CodecWorkspace()
+    /// Present while the doctor's scratch partition exists.
+    var readBack: ReadBack?
     var erasureFilter = ErasureFilter()
     /// The tenants that are over their storage quota.
     var fullTenants: [String: StorageExcess] = [:]
@@ -298,7 +300,7 @@ extension BrokerShard {
         tierWriter.abandon()
         tierReader.abandon()
         mirrors.abandon()
-        discards = []
+        (discards, readBack) = ([], nil)
         frontEnd?.abandon()
         (auditing, usage) = (nil, nil)
         duties?.abandon()

@@ -119,7 +119,7 @@ final class SharedState: Sendable {
         }
         service.on(Admin.topicDelete) { [self] request, _ in topicDelete(request) }
         service.on(Admin.doctor) { [self] _, _ in
-            .with { ($0.findings, $0.checksRun) = (mutex.withLock { $0.findings }, ["disk-space"]) }
+            .with { ($0.findings, $0.checksRun) = (mutex.withLock { $0.findings }, ["disk-space", "read-back"]) }
         }
         service.on(Admin.groupLag) { _, _ in .with { $0.groups = [.billing] } }
         service.on(Admin.groupOffsetReset) { [self] request, _ in reset(request) }

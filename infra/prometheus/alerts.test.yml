@@ -249,6 +249,19 @@ tests:
           - labels: ALERTS{alertname="MyelinCompactionStuck",alertstate="firing",partition="7",severity="warning",topic="t"}
             value: 1
 
+  - name: reads that keep failing, and a few that failed once
+    interval: 1m
+    input_series:
+      - {series: 'myelin_log_read_failures_total{instance="b1"}', values: '0+20x20'}
+      - {series: 'myelin_log_read_failures_total{instance="b2"}', values: '0 3x20'}
+    promql_expr_test:
+      - {eval_time: 5m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+      - eval_time: 7m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - labels: ALERTS{alertname="MyelinReadsFailing",alertstate="firing",instance="b1",severity="critical"}
+            value: 1
+
   - name: a group that falls behind, a transaction that stays open, connections that are refused
     interval: 1m
     input_series:

@@ -114,6 +114,7 @@ extension ShardNumbers {
             bucketCounts: latency.counts, sumNanoseconds: latency.sumNanoseconds, to: MetricCatalogue.syncDuration)
         set.add(Int64(metrics.journalWriteCount), to: MetricCatalogue.journalWrites)
         set.add(Int64(metrics.failedSynchronizeCount), to: MetricCatalogue.failedSyncs)
+        set.add(Int64(metrics.failedReadCount), to: MetricCatalogue.failedReads)
         let read = [
             ("cached", metrics.readCachedByteCount), ("sendfile", metrics.readSendfileByteCount),
             ("cold", metrics.readColdByteCount),

@@ -103,6 +103,37 @@ extension Doctor {
         )
     }
 
+    func failedReads() -> [Admin.Finding] {
+        facts.shards.flatMap(\.failedReads).sorted { $0.partition < $1.partition }.map { partition, reads in
+            finding(
+                .failedReads, .critical, "partition \(partition)",
+                "\(reads.count) reads of \(partition) have failed on \(broker), the last with error"
+                    + " \(reads.lastFault.errno) in \(reads.lastFault.target): consumers and followers stop there.",
+                "Look at the system's log for the disk and at the broker's limit of open files. If the disk is failing,"
+                    + " move the broker's replicas away.", command: "dmesg --level err,warn")
+        }
+    }
+
+    func readBack() -> [Admin.Finding] {
+        // All shards share the disk, so one finding tells enough.
+        for case .failed(let reason) in facts.readBacks {
+            return [
+                finding(
+                    .readBack, .critical, broker,
+                    "Records cannot be written to \(folder) and read back: \(reason).",
+                    "Look at the broker's log and the system's, and repair or replace the file system.",
+                    command: "dmesg --level err,warn")
+            ]
+        }
+        for case .unknown(let reason) in facts.readBacks {
+            let check = DoctorCheck.readBack.rawValue
+            return [
+                .notChecked([check], of: broker, because: reason, remedy: "Run the doctor again when that is over.")
+            ]
+        }
+        return []
+    }
+
     func scrub() -> [Admin.Finding] {
         let age = facts.scrub.age(at: facts.view.wallClock)
         var findings: [Admin.Finding] = []

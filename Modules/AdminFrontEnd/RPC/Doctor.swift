@@ -19,6 +19,9 @@ enum DoctorCheck: String, CaseIterable, Sendable {
     case underReplicatedPartitions = "under-replicated-partitions"
     case unopenedPartitions = "unopened-partitions"
     case damagedPartitions = "damaged-partitions"
+    case failedReads = "failed-reads"
+    /// The only check that writes. It runs if it is named, or if the caller allows writing.
+    case readBack = "read-back"
     case scrub
     case uncleanablePartitions = "uncleanable-partitions"
     case groupCoordinators = "group-coordinators"
@@ -65,7 +68,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
         case .logDirectory, .metadataLog, .unopenedPartitions, .damagedPartitions, .scrub, .uncleanablePartitions,
             .groupCoordinators, .transactionCoordinators, .openTransactions, .diskSpace, .syncLatency, .diskMechanism,
             .strayFolders, .groupLag, .blockedGroups, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl,
-            .loginSettings, .registryLogin, .objectStore, .tierUploads:
+            .loginSettings, .registryLogin, .objectStore, .tierUploads, .failedReads, .readBack:
             false
         }
     }
@@ -90,7 +93,8 @@ enum DoctorCheck: String, CaseIterable, Sendable {
         case .scrub, .uncleanablePartitions, .openTransactions, .syncLatency, .diskMechanism, .strayFolders,
             .groupLag, .blockedGroups, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl, .singleCopies,
             .unevenReplication, .losses, .clockSkew, .leaderBalance, .loginSettings, .registryLogin, .caseTwins,
-            .deadLetterTopics, .objectStore, .storeSetup, .tierUploads, .stoppedMirrors, .standby:
+            .deadLetterTopics, .objectStore, .storeSetup, .tierUploads, .stoppedMirrors, .standby, .failedReads,
+            .readBack:
             false
         }
     }
@@ -130,6 +134,8 @@ struct Doctor {
         case .underReplicatedPartitions: underReplicatedPartitions()
         case .unopenedPartitions: unopenedPartitions()
         case .damagedPartitions: damagedPartitions()
+        case .failedReads: failedReads()
+        case .readBack: readBack()
         case .scrub: scrub()
         case .uncleanablePartitions: uncleanablePartitions()
         case .groupCoordinators: groupCoordinators()

@@ -22,6 +22,8 @@ struct ShardFacts: Sendable {
     let overdueTransactions: [OverdueTransaction]
     /// The partitions that fail to compact, with the reason. Only the cleaner's shard reports them.
     let uncleanable: [(partition: String, reason: String)]
+    /// The partitions whose reads keep failing.
+    let failedReads: [(partition: String, reads: FailedReads)]
     /// The size of the removed segments that are still on disk.
     let removedByteCount: Int64
     /// Durations of synchronizes by bucket of `Metric.histogramBounds`, not cumulative.
@@ -36,6 +38,11 @@ struct ShardFacts: Sendable {
         overdueTransactions = transactions.filter(\.isLoaded).flatMap { $0.coordinator.overdue(at: wall) }
             .map { OverdueTransaction(id: $0.transactionalID.rawValue, state: $0.metadata.state.description) }
         uncleanable = (shard.duties?.cleaner?.schedule.uncleanable ?? []).map { ($0.name, $0.reason.sentence) }
+        let now = shard.now
+        failedReads = shard.partitions.values.compactMap { partition in
+            guard let reads = partition.failedReads, reads.isPersistent(at: now) else { return nil }
+            return ("\(partition.topic)-\(partition.id.index)", reads)
+        }
         removedByteCount = shard.removedByteCount
         synchronizeCounts = Array(shard.metrics.synchronizeLatency[0].counts)
     }
@@ -82,6 +89,8 @@ struct DoctorFacts: Sendable {
     var tier: TierFacts?
     /// Empty if no check needs them.
     var links: [Admin.LinkStatus] = []
+    /// One for each shard. Empty if the check was not asked for.
+    var readBacks: [ReadBackOutcome] = []
 
     /// Whether no controller is active. Leaders and in-sync sets are then known only as of `acknowledgedAt`.
     var isMetadataStale: Bool { if case .failure? = quorum { true } else { false } }
@@ -119,6 +128,10 @@ extension AdminService {
         facts.futureRecords = await futureRecords()
         facts.lags = await observer.lag().lags
         return facts
+    }
+
+    func readBacks() async -> [ReadBackOutcome] {
+        await ask { shard, reply in shard.askAll({ $0.checkReadBack(reply: $1) }, then: reply) }
     }
 
     private func futureRecords() async -> [FutureRecord] {

@@ -8,11 +8,12 @@ internal import WireProtocol
 
 extension AdminService {
     func doctor(_ request: Admin.DoctorRequest) async throws -> Admin.DoctorResponse {
-        let checks = try checks(named: request.checks)
-        let findings = await diagnosis(
+        let checks = try checks(named: request.checks, mayWrite: request.mayWrite)
+        let diagnosis = await diagnosis(
             by: checks, countsByBroker: checks.contains(.fencedBrokers), localOnly: request.localOnly,
             withinMilliseconds: Self.examinationMilliseconds
-        ).findings
+        )
+        let findings = diagnosis.findings + (request.localOnly ? [] : diagnosis.gaps)
         return .with {
             // Sort by severity, worst first, and then by the order of the checks.
             $0.findings = findings.enumerated().sorted {
@@ -33,9 +34,10 @@ extension AdminService {
             localOnly ? [:] : examinations(by: own, in: await image(), withinMilliseconds: milliseconds)
         async let tier = checks.contains(where: \.isOfTier) ? tierFacts() : nil
         async let links = checks.contains(where: \.isOfLinks) && !localOnly ? everyLink() : []
+        async let readBacks = checks.contains(.readBack) ? self.readBacks() : []
         var facts = await doctorFacts(deep: checks.contains(where: \.readsRecords), localOnly: localOnly)
         if checks.contains(.blockedGroups) { facts.obstacles = await obstaclesHere() }
-        (facts.tier, facts.links) = await (tier, links)
+        (facts.tier, facts.links, facts.readBacks) = await (tier, links, readBacks)
         let doctor = Doctor(facts: facts, countsByBroker: countsByBroker)
         let wanted = checks.filter { !($0.isOfCluster && localOnly) }
         return Diagnosis(doctor: doctor, checks: wanted, others: await others)
@@ -46,14 +48,15 @@ extension AdminService {
     ) async -> [NodeID: Result<Admin.DoctorResponse, RPCError>] {
         guard !checks.isEmpty else { return [:] }
         // Send no names to mean all checks, because an older broker would refuse a name that it does not know.
-        let isEvery = checks == DoctorCheck.allCases.filter { !$0.isOfCluster }
+        let mayWrite = checks.contains(.readBack)
+        let isEvery = checks == DoctorCheck.all(mayWrite: mayWrite).filter { !$0.isOfCluster }
         let names = isEvery ? [] : checks.map(\.rawValue)
         return await peers.askEach(
             image.peers(of: identity.id), in: image, Admin.doctor, withinMilliseconds: milliseconds
-        ) { _ in .with { ($0.checks, $0.localOnly) = (names, true) } }
+        ) { _ in .with { ($0.checks, $0.localOnly, $0.mayWrite) = (names, true, mayWrite) } }
     }
 
-    private func checks(named names: [String]) throws(RPCError) -> [DoctorCheck] {
+    private func checks(named names: [String], mayWrite: Bool) throws(RPCError) -> [DoctorCheck] {
         for name in names where DoctorCheck(rawValue: name) == nil {
             let known = DoctorCheck.allCases.map(\.rawValue)
             let nearest = Spelling.nearest(to: name, among: known)
@@ -61,7 +64,8 @@ extension AdminService {
                 .invalidRequest, "there is no check '\(name)'",
                 remedy: nearest.map { "Did you mean '\($0)'?" } ?? "There are \(known.joined(separator: ", ")).")
         }
-        return DoctorCheck.allCases.filter { names.isEmpty || names.contains($0.rawValue) }
+        guard !names.isEmpty else { return DoctorCheck.all(mayWrite: mayWrite) }
+        return DoctorCheck.allCases.filter { names.contains($0.rawValue) }
     }
 
     func health(_ request: Admin.HealthRequest) async -> Admin.HealthResponse {
@@ -90,7 +94,7 @@ private struct Diagnosis {
 
     /// The findings in the order of the checks. Within a check, this broker comes first, then the others by id.
     var findings: [Admin.Finding] {
-        let unreachable = Set(doctor.facts.view.unreachable.map(\.nodeID))
+        let unreachable = Set(checks.contains(.unreachableBrokers) ? doctor.facts.view.unreachable.map(\.nodeID) : [])
         let others = others.sorted { $0.key < $1.key }.flatMap { id, answer -> [Admin.Finding] in
             switch answer {
             case .success(let response): response.findings
@@ -100,6 +104,32 @@ private struct Diagnosis {
         return checks.flatMap { check in
             (doctor.isKnown(check) ? doctor.findings(of: check) : []) + others.filter { $0.check == check.rawValue }
         } + others.filter { finding in !checks.contains { $0.rawValue == finding.check } }
+    }
+
+    /// What was asked for and not checked, unless one of the findings already gives the cause.
+    var gaps: [Admin.Finding] {
+        let ofBrokers = checks.filter { !$0.isOfCluster }.map(\.rawValue)
+        var gaps = others.sorted { $0.key < $1.key }.compactMap { id, answer -> Admin.Finding? in
+            guard case .success(let response) = answer else { return nil }
+            let missing = ofBrokers.filter { !response.checksRun.contains($0) }
+            return missing.isEmpty ? nil : .unknownToOlderVersion(missing, of: "broker \(id)")
+        }
+        if !ofBrokers.isEmpty, !checks.contains(.fencedBrokers) {
+            for broker in doctor.facts.view.image.brokers()
+            where broker.isFenced && broker.id != doctor.facts.view.node.id {
+                gaps.append(
+                    .notChecked(
+                        ofBrokers, of: "broker \(broker.id)", because: "the broker is fenced", remedy: "Start it."))
+            }
+        }
+        let stale = checks.filter { !doctor.isKnown($0) }.map(\.rawValue)
+        if !stale.isEmpty, !checks.contains(.quorum) {
+            gaps.append(
+                .notChecked(
+                    stale, of: "cluster", because: "no controller is active",
+                    remedy: "'myelin doctor quorum' tells why."))
+        }
+        return gaps
     }
 }
 
@@ -141,6 +171,8 @@ extension Admin.HealthCheck {
 }
 
 extension DoctorCheck {
+    fileprivate static func all(mayWrite: Bool) -> [Self] { allCases.filter { mayWrite || $0 != .readBack } }
+
     fileprivate var healthySentence: String {
         switch self {
         case .logDirectory: "The data folder takes writes."
@@ -149,6 +181,8 @@ extension DoctorCheck {
         case .underReplicatedPartitions: "Every partition has all of its replicas in sync."
         case .unopenedPartitions: "Every log is open."
         case .damagedPartitions: "No damage is known."
+        case .failedReads: "No read keeps failing."
+        case .readBack: "Records that are written can be read back."
         case .scrub: "All stored bytes are checked in time."
         case .uncleanablePartitions: "Compaction is not held up."
         case .groupCoordinators: "Every group coordinator is loaded."

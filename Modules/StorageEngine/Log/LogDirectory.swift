@@ -40,7 +40,7 @@ public struct LogDirectory: Sendable {
     public let reserveByteCount: Int64
 
     private static let reservePath = "space.reserve"
-    static let deletedSuffix = "-delete"
+    package static let deletedSuffix = "-delete"
     public static let straySuffix = ".stray"
 
     /// Creates the reserve file if needed. If there is no room for it, the directory starts as full.

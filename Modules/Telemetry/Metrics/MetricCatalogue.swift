@@ -138,6 +138,8 @@ public enum MetricCatalogue {
         help: "Durable writes of the journals. Each stands in for the syncs of one or more partitions.")
     public static let failedSyncs = Metric(
         "myelin_disk_sync_failures_total", .counter, help: "Syncs that failed; each takes its log directory offline.")
+    public static let failedReads = Metric(
+        "myelin_log_read_failures_total", .counter, help: "Reads of partition logs that the disk failed.")
     public static let appendedBytes = Metric(
         "myelin_log_appended_bytes_total", .counter, .bytes, ["shard"],
         help: "Bytes written to logs, internal topics included.")
@@ -350,7 +352,8 @@ public enum MetricCatalogue {
             producedBatches, rejectedBatches, invalidRecords, validatingBytes, fetchedBytes,
             fetchSessions, waitingFetches, topics, partitions, logSize, logStartOffset, logEndOffset, logDirectoryState,
             logDirectoryFreeBytes, logDirectoryStrayBytes,
-            syncDuration, journalWrites, failedSyncs, appendedBytes, appendedRecords, readBytes, recoveryDuration,
+            syncDuration, journalWrites, failedSyncs, failedReads, appendedBytes, appendedRecords, readBytes,
+            recoveryDuration,
             recoveryScannedBytes, recoveryCutBytes, damagedRanges, damagesFound, damagesMended, mendedBytes,
             failedRepairs, scrubbedBytes, scrubPendingBytes, scrubAge, scrubFaults, retentionBytes, retentionSegments,
             dirtyBytes, cleanerPasses, cleanerReadBytes, cleanerWrittenBytes, cleanerRemovedRecords, cleanerDuration,

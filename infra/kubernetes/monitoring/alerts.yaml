@@ -136,6 +136,14 @@ spec:
             summary: >-
               {{ $labels.instance }} has damaged records that no other replica could mend. 'myelin doctor' names them;
               docs/operations/restore.md tells how to get them back. Do not restart or replace other replicas before.
+        - alert: MyelinReadsFailing
+          expr: sum by (cluster, instance) (increase(myelin_log_read_failures_total[2m])) > 0
+          for: 5m
+          labels: {severity: critical}
+          annotations:
+            summary: >-
+              Reads from the disk of {{ $labels.instance }} keep failing, and consumers or followers wait there.
+              'myelin doctor failed-reads' names the partitions and the error.
         - alert: MyelinCompactionStuck
           expr: max by (cluster, topic, partition) (myelin_cleaner_uncleanable) == 1
           for: 1h

@@ -12,7 +12,8 @@ struct DoctorCommand: ParsableCommand, ToolCommand {
         commandName: "doctor", abstract: "Tells what is wrong and what to do.",
         discussion: """
             Asks the node to examine itself and the cluster. Where no node answers, looks at the address from here: is the name \
-            known, the port open, and who speaks there? Ends with status 1 when something is wrong; infos alone are not.
+            known, the port open, and who speaks there? Ends with status 1 when something is wrong or was not \
+            checked; infos alone are not. Every broker writes a few records to a scratch log, reads them back and removes it.
 
             EXAMPLES:
               myelin doctor
@@ -55,7 +56,7 @@ struct DoctorCommand: ParsableCommand, ToolCommand {
 
     private func answer(of client: AdminClient) async -> Result<Admin.DoctorResponse, RPCError> {
         do throws(RPCError) {
-            return .success(try await client.doctor(checks: checks))
+            return .success(try await client.doctor(checks: checks, mayWrite: true))
         } catch {
             return .failure(error)
         }
