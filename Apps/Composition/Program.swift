@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import ArgumentParser
+import CShims
 import Foundation
 
 /// The life of a server process around its command: signals, parsing, errors, exit status.
@@ -11,6 +12,8 @@ package enum Program {
     package static func run<Command: ParsableCommand>(_ root: Command.Type) async -> Never {
         // A client that disconnects during a response must not kill the process.
         signal(SIGPIPE, SIG_IGN)
+        // Clients and controllers fail over only once the ports close. An operator who sets the variable accepts the wait.
+        if ProcessInfo.processInfo.environment["SWIFT_BACKTRACE", default: ""].isEmpty { myelin_exit_at_trap() }
         do {
             var command = try root.parseAsRoot()
             if var asynchronous = command as? any AsyncParsableCommand {

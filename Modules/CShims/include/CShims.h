@@ -3,5 +3,6 @@
 #define MYELIN_CSHIMS_H
 #include "crc32c.h"
 #include "syscalls.h"
+#include "trap.h"
 #include "uring.h"
 #endif
