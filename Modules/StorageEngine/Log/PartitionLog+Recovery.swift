@@ -364,8 +364,13 @@ extension PartitionLog {
     }
 
     private mutating func noteGap(before base: Offset) {
-        guard let last = segments.last, logEndOffset < base else { return }
         missProducers(from: logEndOffset, to: base)
+        guard let last = segments.last, last.nextOffset == logEndOffset else {
+            // The file that these records were appended to is lost, so a repair gives them a segment of their own.
+            return note(
+                LogDamage(
+                    segment: logEndOffset, position: 0, byteCount: 0, offsets: logEndOffset..<base, evidence: .missing))
+        }
         note(
             LogDamage(
                 segment: last.baseOffset, position: last.byteCount, byteCount: last.reservedByteCount - last.byteCount,

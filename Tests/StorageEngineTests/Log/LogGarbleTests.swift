@@ -32,6 +32,32 @@ struct LogGarbleTests {
         #expect(try fixture.batches(from: Offset(3)).map(\.header.baseOffset) == (3..<6).map { Offset($0) })
     }
 
+    @Test(
+        "records that a lost segment took after the checkpoint are damage too, and can be put back", arguments: [0, 1])
+    func lostAfterCheckpoint(firstLost: Int) throws {
+        var fixture = try LogFixture(LogFixture.small())
+        for number in 0..<80 {
+            try fixture.write(clientBatch(["value \(number)"]))
+            fixture.synchronize()
+            if number == 39 { _ = try fixture.log.writeCheckpoint(on: fixture.disk) }
+        }
+        let (batches, bases) = (try fixture.batches(), fixture.log.segmentByteCounts.map(\.baseOffset))
+        try #require(bases[1] < Offset(40) && bases[2] > Offset(40))
+        let files = try fixture.disk.list("payments-0").filter { $0.hasSuffix(".log") }.sorted()
+        for name in files[firstLost...1] { try fixture.disk.remove("payments-0/\(name)") }
+        try fixture.reopen()
+        let lost = [bases[0]..<bases[1], bases[1]..<Offset(40), Offset(40)..<bases[2]]
+        #expect(fixture.log.damages.map(\.offsets) == Array(lost[firstLost...]))
+        for damage in fixture.log.damages {
+            let bytes = batches.filter { damage.offsets.contains($0.header.baseOffset) }.flatMap(\.bytes.array)
+            try fixture.log.mend(damage, with: SharedBytes(bytes), on: fixture.disk)
+        }
+        #expect(try fixture.batches() == batches)
+        fixture.disk.crash()
+        try fixture.reopen()
+        #expect(try fixture.batches() == batches && fixture.log.damages.isEmpty)
+    }
+
     @Test("after a truncation no segment file comes back that was in the wrong place")
     func misplaced() throws {
         var fixture = try LogFixture(LogFixture.small())
