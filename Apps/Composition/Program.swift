@@ -12,7 +12,7 @@ package enum Program {
     package static func run<Command: ParsableCommand>(_ root: Command.Type) async -> Never {
         // A client that disconnects during a response must not kill the process.
         signal(SIGPIPE, SIG_IGN)
-        // Clients and controllers fail over only once the ports close. An operator who sets the variable accepts the wait.
+        // Nothing fails over until the ports close. An operator who sets the variable accepts that wait.
         if ProcessInfo.processInfo.environment["SWIFT_BACKTRACE", default: ""].isEmpty { myelin_exit_at_trap() }
         do {
             var command = try root.parseAsRoot()
