@@ -24,16 +24,15 @@ public struct DailyCosts: Hashable, Sendable {
     }
 
     /// Spreads each charge over the days at the month's average price, so that tiers do not make early days dearer.
-    ///
-    /// - Parameter flows: Those whose readings the bill has priced. Flows of other payers are ignored.
-    public init(_ bill: Bill, of flows: [TenantFlow]) {
-        let days = bill.month.days
+    init(_ usage: PricedUsage) {
+        let (bill, days) = (usage.bill, usage.bill.month.days)
         let zeros = [Int64](repeating: 0, count: days.count)
         let charges = Dictionary(bill.charges.map { ($0.meter, $0) }) { $1 }
         var quantities: [Meter: [Int64]] = [:]
         var topics: [[String]: [Int64]] = [:]
-        for flow in flows {
-            let day = days.lowerBound.distance(to: flow.flow.day)
+        for flow in usage.flows {
+            // A flow of another month counts for the nearest day.
+            let day = days.lowerBound.distance(to: min(max(flow.flow.day, days.lowerBound), days.upperBound))
             flow.forEachReading { payer, meter, quantity in
                 guard payer == bill.tenant, let charge = charges[meter] else { return }
                 quantities[meter, default: zeros][day] += quantity

@@ -68,16 +68,17 @@ extension Int64 {
     ///
     /// Each share is rounded towards zero, and the units that are left go to the largest remainders, the first of
     /// equal ones first.
-    /// - Parameter weights: Not negative, and not all zero unless the amount is.
+    /// - Parameter weights: A negative one counts as zero. If all are zero, the shares are equal.
     package func spread(over weights: [Int64]) -> [Int64] {
         guard self != 0 else { return weights.map { _ in 0 } }
-        let total = weights.reduce(Int128(0)) { $0 + Int128($1) }
-        precondition(total > 0, "an amount of \(self) has no weights to be spread over")
-        let exact = weights.map { (Int128(magnitude) * Int128($0)).quotientAndRemainder(dividingBy: total) }
-        var shares = exact.map { Int64($0.quotient) }
+        let least: Int64 = weights.contains { $0 > 0 } ? 0 : 1
+        let weights = weights.map { Int128(Swift.max(least, $0)) }
+        let total = weights.reduce(0, +)
+        let exact = weights.map { (Int128(magnitude) * $0).quotientAndRemainder(dividingBy: total) }
+        var shares = exact.map { $0.quotient }
         let order = exact.indices.sorted { (exact[$1].remainder, $0) < (exact[$0].remainder, $1) }
-        for index in order.prefix(Int(abs(self) - shares.reduce(0, +))) { shares[index] += 1 }
-        return shares.map { $0 * signum() }
+        for index in order.prefix(Int(clamping: Int128(magnitude) - shares.reduce(0, +))) { shares[index] += 1 }
+        return shares.map { Int64($0 * Int128(signum())) }
     }
 
     func check(isAmountFrom lowest: Int64, field: String) throws {

@@ -83,10 +83,8 @@ public struct RecentUsage: Sendable {
             byTopic[entry.topicRowID, default: []].append(index)
             if !entry.application.isEmpty { byApplication[entry.application, default: []].append(index) }
         }
-        for (name, flows) in Dictionary(grouping: entries.map(\.sum), by: \.payer) {
-            let payer = name.isEmpty ? TenantFlow.unallocated : name
-            let bill = try rows.bill(of: payer, for: flows.readings[payer] ?? Readings(), under: tariff)
-            for item in Statement(bill, of: flows).items {
+        for (payer, items) in try rows.chargedItems(of: entries.map(\.sum), under: tariff) {
+            for item in items {
                 cost += item.amount
                 topicCosts[OwnedTopic.id(item.environment, item.topic), default: 0] += item.amount
                 // An earlier tenant of the name may have had an application of the same name.

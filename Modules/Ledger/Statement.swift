@@ -51,13 +51,21 @@ public struct Statement: Hashable, Sendable {
     }
 
     /// Spreads each of the bill's charges over the flows that caused it.
-    ///
-    /// - Parameter flows: Those whose readings the bill has priced. Flows of other payers are ignored.
-    public init(_ bill: Bill, of flows: [TenantFlow]) {
+    init(_ usage: PricedUsage) {
+        var items = Self.unpricedItems(of: usage.bill.tenant, in: usage.flows)
+        for charge in usage.bill.charges {
+            let indices = items.indices.filter { items[$0].meter == charge.meter }
+            let shares = charge.amount.spread(over: indices.map { items[$0].quantity })
+            for (index, share) in zip(indices, shares) { items[index].amount = share }
+        }
+        self.init(usage.bill, items: items)
+    }
+
+    private static func unpricedItems(of tenant: String, in flows: [TenantFlow]) -> [Item] {
         var quantities: [Item: Int64] = [:]
         for flow in flows {
             flow.forEachReading { payer, meter, quantity in
-                guard payer == bill.tenant else { return }
+                guard payer == tenant else { return }
                 let key = Item(
                     environment: flow.environment, topic: flow.flow.topic, application: flow.application, meter: meter,
                     quantity: 0, amount: 0)
@@ -69,19 +77,14 @@ public struct Statement: Hashable, Sendable {
             items.append(key)
             items[items.count - 1].quantity = quantity
         }
-        for charge in bill.charges {
-            let indices = items.indices.filter { items[$0].meter == charge.meter }
-            let shares = charge.amount.spread(over: indices.map { items[$0].quantity })
-            for (index, share) in zip(indices, shares) { items[index].amount = share }
-        }
-        self.init(bill, items: items)
+        return items
     }
 
     /// The parts of the items that `flows` have caused, for flows that are some of those that the bill has priced.
     public func items(causedBy flows: [TenantFlow]) -> [Item] {
-        let caused = Dictionary(Statement(bill, of: flows).items.map { ($0.key, $0.quantity) }) { $1 }
+        let caused = Dictionary(Self.unpricedItems(of: bill.tenant, in: flows).map { ($0.key, $0.quantity) }) { $1 }
         return items.compactMap { item in
-            guard let quantity = caused[item.key].map({ min($0, item.quantity) }) else { return nil }
+            guard let quantity = caused[item.key].map({ min($0, item.quantity) }), quantity > 0 else { return nil }
             var part = item
             part.quantity = quantity
             part.amount = Int64((Int128(item.amount) * Int128(quantity)).divided(roundingBy: Int128(item.quantity)))

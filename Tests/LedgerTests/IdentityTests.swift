@@ -111,7 +111,8 @@ struct IdentityTests {
         var world = try world()
         for size: Int64 in [1, 3] { world.write(size, to: "ads.clicks", as: "ads.app") }
         let flows = try world.flows(in: month)
-        let items = Statement(try world.bill(of: "ads"), of: flows).items(causedBy: [flows[1]])
+        let tariff = try world.rows.tariff(of: month, at: world.now)
+        let items = try world.rows.price(flows, for: "ads", under: tariff).statement.items(causedBy: [flows[1]])
         #expect(items.map { [$0.quantity, $0.amount] } == [[3 << 30, 300]])
     }
 }

@@ -84,7 +84,7 @@ struct LedgerWorld {
             return try rows.storedBills(of: month).map { try rows.storedStatement(of: $0.tenant, under: tariff) }
         }
         return try rows.bills(for: flows.readings, tenants: try rows.all(Payer.self).map(\.id), under: tariff)
-            .map { (Statement($0, of: flows), DailyCosts($0, of: flows)) }
+            .map { try rows.price(flows, for: $0.tenant, under: tariff) }.map { ($0.statement, $0.dailyCosts) }
     }
 
     func bill(of tenant: String) throws -> Bill {

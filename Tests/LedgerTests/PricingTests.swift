@@ -91,6 +91,22 @@ struct PricingTests {
         #expect(Int64(100).spread(over: [1, 1, 1]) == [34, 33, 33])
         #expect(Int64(-10).spread(over: [14, 0, 27, 59]) == [-1, 0, -3, -6])
         #expect(Int64.max.spread(over: [.max, .max]) == [1 << 62, 1 << 62 - 1])
+        #expect(Int64.min.spread(over: [0, 5]) == [0, .min])
+        #expect(Int64(3).spread(over: [0, 0]) == [2, 1])
+        #expect(Int64(3).spread(over: []) == [])
+    }
+
+    @Test("a part of an owner's statement needs none of the flows that its credit comes from")
+    func partsBesideCredit() throws {
+        var world = try LedgerWorld()
+        world.use("pay.orders", as: "pay.till") { $0.written.byteCount = 100 << 30 }
+        world.use("pay.orders", as: "web.shop") { $0.read.byteCount = 50 << 30 }
+        let (flows, tariff) = (try world.flows(in: month), try world.rows.tariff(of: month, at: world.now))
+        let charged = try world.rows.chargedItems(of: flows, under: tariff)
+        #expect(charged.mapValues { $0.map(\.amount) } == ["pay": [400], "web": [200]])
+        let statement = try world.rows.price(flows, for: "pay", under: tariff).statement
+        #expect(statement.bill.sum == 350)
+        #expect(statement.items(causedBy: [flows[0]]).map(\.amount) == [400])
     }
 
     @Test("the reader pays for its reads, and the owner is credited")

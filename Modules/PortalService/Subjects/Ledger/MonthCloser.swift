@@ -73,11 +73,11 @@ struct MonthCloser: Sendable {
         let tariff = try await service.tariff(of: month)
         let metered = try await service.summedFlows(in: month.days).readings
         for payer in try await service.bills(for: metered, under: tariff).map(\.tenant) {
-            let (bill, flows) = try await service.rate(payer, under: tariff)
+            let priced = try await service.rate(payer, under: tariff)
             // The unallocated flows come summed over the month, so they have no days.
-            let costs = payer == TenantFlow.unallocated ? nil : DailyCosts(bill, of: flows)
-            for part in StatementPart.parts(of: Statement(bill, of: flows), costs) {
-                try await store.change { try $0.store(part, of: bill, attempt: attempt) }
+            let costs = payer == TenantFlow.unallocated ? nil : priced.dailyCosts
+            for part in StatementPart.parts(of: priced.statement, costs) {
+                try await store.change { try $0.store(part, of: priced.bill, attempt: attempt) }
             }
         }
         try await store.change { try $0.finishClosing(month, metered: metered, warnings: warnings, attempt: attempt) }

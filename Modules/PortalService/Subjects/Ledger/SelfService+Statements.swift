@@ -108,8 +108,7 @@ extension SelfService {
             if tariff.isClosed {
                 months.append(try await store.read { try $0.storedStatement(of: tenant, under: tariff).1 })
             } else {
-                let (bill, flows) = try await rate(tenant, under: tariff)
-                months.append(DailyCosts(bill, of: flows))
+                months.append(try await rate(tenant, under: tariff).dailyCosts)
             }
         }
         return (CostTrend(days, of: months), books.currency)
@@ -144,19 +143,17 @@ extension SelfService {
     func tariff(of month: Month) async throws -> Tariff { try await store.read { try $0.tariff(of: month, at: .now) } }
 
     /// Prices a payer's usage of an open month. The caller checks access.
-    func rate(_ payer: String, under tariff: Tariff) async throws -> (bill: Bill, flows: [TenantFlow]) {
+    func rate(_ payer: String, under tariff: Tariff) async throws -> PricedUsage {
         let flows =
             payer == TenantFlow.unallocated
             ? try await summedFlows(in: tariff.month.days).filter(\.payer.isEmpty)
             : try await flows(ofTenant: payer, in: tariff.month.days)
-        let readings = flows.readings[payer] ?? Readings()
-        return (try await store.read { try $0.bill(of: payer, for: readings, under: tariff) }, flows)
+        return try await store.read { try $0.price(flows, for: payer, under: tariff) }
     }
 
     private func statement(of payer: String, under tariff: Tariff) async throws -> Statement {
         if tariff.isClosed { return try await store.read { try $0.storedStatement(of: payer, under: tariff).0 } }
-        let (bill, flows) = try await rate(payer, under: tariff)
-        return Statement(bill, of: flows)
+        return try await rate(payer, under: tariff).statement
     }
 
     private func monthly<Value>(_ value: Value, under tariff: Tariff) async throws -> Monthly<Value> {

@@ -77,14 +77,11 @@ extension SelfService {
     private func useOfTopics(in environment: String) async throws -> [ImportantTopic] {
         let tariff = try await tariff(of: Day(.now).month)
         let flows = try await summedFlows(in: tariff.month.days)
-        let byPayer = Dictionary(grouping: flows, by: \.payer)
         // What a team is credited when others read its topic is no cost of that topic.
         var costs: [String: Int64] = [:]
-        for bill in try await bills(for: flows.readings, under: tariff).filter({ !$0.charges.isEmpty }) {
-            let own = byPayer[bill.tenant == TenantFlow.unallocated ? "" : bill.tenant] ?? []
-            for item in Statement(bill, of: own).items where item.environment == environment {
-                costs[item.topic, default: 0] += item.amount
-            }
+        let items = try await store.read { try $0.chargedItems(of: flows, under: tariff) }
+        for item in items.values.joined() where item.environment == environment {
+            costs[item.topic, default: 0] += item.amount
         }
         let byTopic = Dictionary(grouping: flows.filter { $0.environment == environment }, by: \.flow.topic)
         return try await store.read { [costs] rows in
