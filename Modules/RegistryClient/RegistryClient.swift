@@ -32,7 +32,7 @@ public struct RegistryClient: Sendable {
             var headers = ["accept": "application/json", "content-type": "application/vnd.schemaregistry.v1+json"]
             headers["authorization"] = authorization
             guard let target = HTTPLocation(base + request.path + (request.query.isEmpty ? "" : "?\(request.query)"))
-            else { preconditionFailure("\(request.path) is not percent-encoded") }
+            else { throw RegistryRefusal(code: 400, "\(base) and \(request.path.prefix(200)) make no valid address") }
             let answer = try await client.send(request.method, target, headers: headers, body: request.body.array)
             return .with { ($0.status, $0.body, $0.url) = (Int32(answer.status), SharedBytes(answer.body), base) }
         }

@@ -159,7 +159,7 @@ package actor TopicFollower {
                 } onCancel: {
                     Task { try await consumer.close() }
                 }
-                let offsets = next..<(await consumer.position(of: partition) ?? next)
+                let offsets = next..<max(next, await consumer.position(of: partition) ?? next)
                 next = offsets.upperBound
                 try checkInterruption(of: topic)
                 try await copy.apply(records, covering: offsets, isComplete: next >= end)

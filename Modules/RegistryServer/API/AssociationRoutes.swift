@@ -27,7 +27,7 @@ extension Route {
             try await associate($0, mayExist: true)
         },
         Route("DELETE /associations/resources/{resource}", "DeleteAssociations") { call in
-            try await call.change(call.namedSubject) { image throws(RegistryRefusal) in
+            try await call.change(call.namedSubject) { image, _ throws(RegistryRefusal) in
                 let associations = call.associationsOfResource(in: image).filter(call.asks)
                 let (removable, cascades) = (try call.access.removable(associations), call.flag("cascadeLifecycle"))
                 for association in removable where cascades && association.lifecycle == .strong {
@@ -40,7 +40,7 @@ extension Route {
     ]
 
     private static func associate(_ call: RegistryCall, mayExist: Bool) async throws -> Reply {
-        let body = try call.body()
+        let body = try await call.body()
         let context = call["context"].map { ContextName($0) } ?? call.context
         let requests: [(association: Association, schema: Registration?)]
         do throws(ParseError) {
@@ -59,14 +59,14 @@ extension Route {
         } catch {
             throw RegistryRefusal.invalidAssociation(error)
         }
-        try await call.change(requests[0].association.subject) { image throws(RegistryRefusal) in
+        try await call.change(requests[0].association.subject) { image, budget throws(RegistryRefusal) in
             for (association, schema) in requests {
                 try call.access.requireRight(to: association)
                 guard let schema else { continue }
                 try call.access.require(.write, schema.subject)
                 try call.access.requireReferences(of: schema, in: image)
             }
-            return call.unlessDryRun(try image.associate(requests, mayExist: mayExist))
+            return call.unlessDryRun(try image.associate(requests, mayExist: mayExist, budget: budget))
         }
         return .json(
             requests[0].association.resourceJSON.adding(["associations": .array(requests.map(\.association.linkJSON))]))

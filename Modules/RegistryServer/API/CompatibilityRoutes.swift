@@ -4,6 +4,7 @@ internal import ClusterSecurity
 internal import Primitives
 internal import SchemaRegistry
 internal import Text
+internal import Transport
 
 extension Route {
     /// Would a subject take a schema? Nothing is stored.
@@ -29,7 +30,10 @@ extension Route {
         let versions = try earlier(image, subject)
         let reasons: [String]
         do throws(RegistryRefusal) {
-            reasons = try image.reasons(against: call.registration(under: subject, in: image), after: versions)
+            reasons = try await WorkLane.answer { budget in
+                try image.reasons(
+                    against: call.registration(under: subject, in: image, budget), after: versions, budget: budget)
+            }
         } catch {
             guard error.code == RegistryRefusal.invalidSchemaCode, call.flag("verbose") else { throw error }
             reasons = [error.message]

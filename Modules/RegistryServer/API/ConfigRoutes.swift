@@ -18,15 +18,15 @@ extension Route {
             },
             Route("PUT \(path)", "AlterSchemaConfig") { call in
                 let subject = try call.configured(for: .alterConfigs)
-                let changes = try call.body().renaming("compatibility", to: "compatibilityLevel")
-                let config = try await call.change(subject) { image throws(RegistryRefusal) in
-                    try image.updateConfig(of: subject, by: changes)
+                let changes = try await call.body().renaming("compatibility", to: "compatibilityLevel")
+                let config = try await call.change(subject) { image, budget throws(RegistryRefusal) in
+                    try image.updateConfig(of: subject, by: changes, budget: budget)
                 }
                 return .json(config.json.renaming("compatibilityLevel", to: "compatibility"))
             },
             Route("DELETE \(path)", "DeleteSchemaConfig") { call in
                 let subject = try call.configured(for: .alterConfigs)
-                let config = try await call.change(subject) { image throws(RegistryRefusal) in
+                let config = try await call.change(subject) { image, _ throws(RegistryRefusal) in
                     try image.deleteConfig(of: subject)
                 }
                 return .json(config.json)
@@ -46,12 +46,12 @@ extension Route {
             Route("PUT \(path)", "AlterSchemaMode") { call in
                 let subject = try call.configured(for: .alterConfigs)
                 let (body, mode): (JSONValue, SubjectMode?)
-                body = try call.body()
+                body = try await call.body()
                 do { mode = try JSONFields(body).choice("mode") } catch { throw RegistryRefusal.invalidMode }
                 guard body["mode"] != nil else { throw RegistryRefusal.invalidMode }
                 // An import chooses ids, which all subjects of the context share.
                 if mode == .import { try call.access.require(.alterConfigs, subject.context.scope) }
-                try await call.change(subject) { image throws(RegistryRefusal) in
+                try await call.change(subject) { image, _ throws(RegistryRefusal) in
                     try image.setMode(of: subject, to: mode, force: call.flag("force"))
                 }
                 return reply(mode)
@@ -59,7 +59,7 @@ extension Route {
             Route("DELETE \(path)", "DeleteSchemaMode") { call in
                 let subject = try call.configured(for: .alterConfigs)
                 return reply(
-                    try await call.change(subject) { image throws(RegistryRefusal) in
+                    try await call.change(subject) { image, _ throws(RegistryRefusal) in
                         try image.deleteMode(of: subject, recursively: call.flag("recursive"))
                     })
             },

@@ -27,7 +27,8 @@ struct RegistryCall: Sendable {
 
     /// Decides a change, stores it, and writes it to the audit.
     func change<Answer>(
-        _ subject: SubjectName, _ decide: @Sendable (RegistryImage) throws(RegistryRefusal) -> RegistryChange<Answer>
+        _ subject: SubjectName,
+        _ decide: @escaping @Sendable (RegistryImage, WorkBudget) throws(RegistryRefusal) -> RegistryChange<Answer>
     ) async throws -> Answer {
         let change = try await service.log.change(until: deadline, decide)
         if !change.records.isEmpty {
@@ -104,11 +105,13 @@ struct RegistryCall: Sendable {
 
     // MARK: The body
 
-    func body() throws(RegistryRefusal) -> JSONValue {
+    func body() async throws(RegistryRefusal) -> JSONValue { try await WorkLane.answer { try body(within: $0) } }
+
+    func body(within budget: WorkBudget) throws(RegistryRefusal) -> JSONValue {
         let bytes = bodyBytes.starts(with: [0xef, 0xbb, 0xbf]) ? bodyBytes.dropFirst(3) : bodyBytes[...]
         guard !bytes.isEmpty else { throw RegistryRefusal(code: 422, "The request has no body.") }
         do {
-            let json = try JSONValue(parsing: bytes)
+            let json = try JSONValue(parsing: bytes, budget: budget)
             _ = try JSONFields(json)
             return json
         } catch {
@@ -117,8 +120,10 @@ struct RegistryCall: Sendable {
     }
 
     /// The schema in the body, once the client is known to be allowed its references.
-    func registration(under subject: SubjectName, in image: RegistryImage) throws(RegistryRefusal) -> Registration {
-        let json = try body()
+    func registration(under subject: SubjectName, in image: RegistryImage, _ budget: WorkBudget) throws(RegistryRefusal)
+        -> Registration
+    {
+        let json = try body(within: budget)
         var request: Registration
         do { request = try Registration(json, under: subject) } catch {
             throw error.path.hasPrefix("/ruleSet") ? .invalidRuleSet(error) : .invalidSchema(error)
@@ -133,29 +138,27 @@ struct RegistryCall: Sendable {
     // MARK: Answers
 
     /// The text of a version in the `format` that the query asks for.
-    func text(of version: SchemaVersion, in image: RegistryImage) throws(RegistryRefusal) -> String {
+    func text(of version: SchemaVersion, in image: RegistryImage) async throws(RegistryRefusal) -> String {
         guard let format = self["format"]?.lowercased(), !format.isEmpty else { return version.definition.text }
-        do {
-            return switch (format, try image.parse(version)) {
+        return try await WorkLane.answer { budget in
+            switch (format, try image.parse(version, budget: budget)) {
             case ("serialized", .protobuf(let schema)): schema.serializedText
             case ("resolved", .avro(let schema)): schema.selfContainedText
             default: version.definition.text
             }
-        } catch {
-            throw .invalidSchema(error)
         }
     }
 
     /// A version with its text and its references in the forms that the query asks for.
-    func json(of version: SchemaVersion, in image: RegistryImage) throws(RegistryRefusal) -> JSONValue {
+    func json(of version: SchemaVersion, in image: RegistryImage) async throws(RegistryRefusal) -> JSONValue {
         var definition = version.definition
-        definition.text = try text(of: version, in: image)
+        definition.text = try await text(of: version, in: image)
         if self["referenceFormat"] == "qualified" {
             for (index, key) in version.referencedKeys.enumerated() {
                 definition.references[index].subject = key.subject.rawValue
             }
         }
-        return version.json(showing: definition).adding(try foundTags(of: version, in: image))
+        return version.json(showing: definition).adding(try await foundTags(of: version, in: image))
     }
 }
 

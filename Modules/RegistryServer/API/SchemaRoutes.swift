@@ -13,12 +13,12 @@ extension Route {
         Route("GET /schemas/ids/{id}", "GetSchema") { call in
             let (version, image) = try await call.versionWithID()
             let lastID = image.lastID(in: version.subject.context).rawValue
-            let json = try call.json(of: version, in: image)
+            let json = try await call.json(of: version, in: image)
             return .json(call.flag("fetchMaxId") ? json.adding(["maxId": JSONValue(lastID)]) : json)
         },
         Route("GET /schemas/ids/{id}/schema", "GetSchema") { call in
             let (version, image) = try await call.versionWithID()
-            return .text(try call.text(of: version, in: image))
+            return .text(try await call.text(of: version, in: image))
         },
         Route("GET /schemas/ids/{id}/subjects", "GetSchema") { call in
             try call.page(Set(await call.listedVersionsWithID().map(\.subject)).sorted()) { .string($0.rawValue) }
@@ -31,7 +31,7 @@ extension Route {
         Route("GET /schemas/guids/{guid}", "GetSchema") { call in
             let (versions, image) = try await call.versionsWithGUID(mayLag: true)
             guard let version = versions.first else { throw RegistryRefusal.schemaNotFound(call.parameters["guid"]) }
-            return .json(try call.json(of: version, in: image))
+            return .json(try await call.json(of: version, in: image))
         },
         Route("GET /schemas/guids/{guid}/ids", "GetSchema") { call in
             let versions = try await call.versionsWithGUID(mayLag: false).versions

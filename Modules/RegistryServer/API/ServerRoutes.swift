@@ -15,7 +15,7 @@ extension Route {
         Route("DELETE /contexts/{context}", "DeleteContext") { call in
             let context = ContextName(call.parameters["context"] ?? "")
             try call.access.require(.delete, context.scope)
-            try await call.change(context.scope) { image throws(RegistryRefusal) in try image.delete(context) }
+            try await call.change(context.scope) { image, _ throws(RegistryRefusal) in try image.delete(context) }
             return .noContent
         },
     ]

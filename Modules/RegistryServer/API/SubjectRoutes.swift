@@ -4,6 +4,7 @@ internal import ClusterSecurity
 internal import Primitives
 internal import SchemaRegistry
 internal import Text
+internal import Transport
 
 extension Route {
     static let subjects = [
@@ -17,7 +18,7 @@ extension Route {
         },
         Route("POST /subjects/{subject}", "LookUpSchema", lookUp),
         Route("DELETE /subjects/{subject}", "DeleteSubject") { call in
-            let numbers = try await call.change(call.namedSubject) { image throws(RegistryRefusal) in
+            let numbers = try await call.change(call.namedSubject) { image, _ throws(RegistryRefusal) in
                 try image.delete(call.subject(for: .delete, in: image), permanently: call.flag("permanent"))
             }
             return .json(.array(numbers.map { JSONValue($0) }))
@@ -35,17 +36,19 @@ extension Route {
             }
         },
         Route("POST /subjects/{subject}/versions", "RegisterSchema") { call in
-            let version = try await call.change(call.namedSubject) { image throws(RegistryRefusal) in
-                try image.register(call.registration(under: call.subject(for: .write, in: image), in: image))
+            let version = try await call.change(call.namedSubject) { image, budget throws(RegistryRefusal) in
+                let subject = try call.subject(for: .write, in: image)
+                return try image.register(call.registration(under: subject, in: image, budget), budget: budget)
             }
-            return .json(try call.registered(version))
+            return .json(try await call.registered(version))
         },
         Route("GET /subjects/{subject}/versions/{version}", "GetSchema") { call in
             let image = try await call.image()
-            return .json(try call.json(of: call.version(in: image, includingDeleted: call.flag("deleted")), in: image))
+            return .json(
+                try await call.json(of: call.version(in: image, includingDeleted: call.flag("deleted")), in: image))
         },
         Route("DELETE /subjects/{subject}/versions/{version}", "DeleteVersion") { call in
-            let number = try await call.change(call.namedSubject) { image throws(RegistryRefusal) in
+            let number = try await call.change(call.namedSubject) { image, _ throws(RegistryRefusal) in
                 let key = try VersionKey(call.subject(for: .delete, in: image), call.versionNumber())
                 return try image.delete(key, permanently: call.flag("permanent"))
             }
@@ -53,7 +56,8 @@ extension Route {
         },
         Route("GET /subjects/{subject}/versions/{version}/schema", "GetSchema") { call in
             let image = try await call.image()
-            return .text(try call.text(of: call.version(in: image, includingDeleted: call.flag("deleted")), in: image))
+            return .text(
+                try await call.text(of: call.version(in: image, includingDeleted: call.flag("deleted")), in: image))
         },
         Route("GET /subjects/{subject}/versions/{version}/referencedby", "GetSchema") { call in
             let image = try await call.image()
@@ -67,16 +71,20 @@ extension Route {
         let image = try await call.image()
         let subject = try call.subject(for: .describe, in: image)
         let deleted = call.flag("deleted")
-        for namesake in call.namesakes(of: subject, in: image)
-        where namesake == subject || !image.versions(of: namesake, includingDeleted: deleted).isEmpty {
-            let request = try call.registration(under: namesake, in: image)
-            // A schema that is valid in the subject's own context need not be so in another one.
-            let found =
-                namesake == subject
-                ? try image.lookUp(request, includingDeleted: deleted)
-                : try? image.lookUp(request, includingDeleted: deleted)
-            if let found { return .json(try call.json(of: found, in: image)) }
+        let found = try await WorkLane.answer { budget -> SchemaVersion? in
+            for namesake in call.namesakes(of: subject, in: image)
+            where namesake == subject || !image.versions(of: namesake, includingDeleted: deleted).isEmpty {
+                let request = try call.registration(under: namesake, in: image, budget)
+                // A schema that is valid in the subject's own context need not be so in another one.
+                let found =
+                    namesake == subject
+                    ? try image.lookUp(request, includingDeleted: deleted, budget: budget)
+                    : try? image.lookUp(request, includingDeleted: deleted, budget: budget)
+                if let found { return found }
+            }
+            return nil
         }
+        if let found { return .json(try await call.json(of: found, in: image)) }
         throw image.versions(of: subject, includingDeleted: deleted).isEmpty
             ? RegistryRefusal.subjectNotFound(subject) : .schemaNotFound()
     }
@@ -89,7 +97,7 @@ extension Route {
         let wanted = zip(call.values("key"), call.values("value"))
         let found = versions.last { version in wanted.allSatisfy { version.definition.metadata.properties[$0] == $1 } }
         guard let found else { throw RegistryRefusal.schemaNotFound() }
-        return .json(try call.json(of: found, in: image))
+        return .json(try await call.json(of: found, in: image))
     }
 }
 
@@ -108,9 +116,9 @@ extension RegistryCall {
     }
 
     /// The answer to a registration: the version without its subject.
-    func registered(_ version: SchemaVersion) throws(RegistryRefusal) -> JSONValue {
+    func registered(_ version: SchemaVersion) async throws(RegistryRefusal) -> JSONValue {
         var definition = version.definition
-        if let image = service.log.image { definition.text = try text(of: version, in: image) }
+        if let image = service.log.image { definition.text = try await text(of: version, in: image) }
         let numbers: JSONValue = [
             "id": JSONValue(version.id.rawValue), "version": JSONValue(version.number),
             "guid": .string(version.guid.description),

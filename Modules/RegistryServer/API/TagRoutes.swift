@@ -3,38 +3,36 @@
 internal import ClusterSecurity
 internal import SchemaRegistry
 internal import Text
+internal import Transport
 
 extension Route {
     static let tags = [
         Route("POST /subjects/{subject}/versions/{version}/tags", "ModifySchemaTags") { call in
-            let version = try await call.change(call.namedSubject) { image throws(RegistryRefusal) in
+            let version = try await call.change(call.namedSubject) { image, budget throws(RegistryRefusal) in
                 let subject = try call.subject(for: .write, in: image)
                 let old = try call.version(in: image, includingDeleted: false)
-                let registration = try call.tagRequest().registration(of: old, under: subject, in: image)
+                let registration = try call.tagRequest(budget).registration(
+                    of: old, under: subject, in: image, budget: budget)
                 try call.access.requireReferences(of: registration, in: image)
-                return try image.register(registration)
+                return try image.register(registration, budget: budget)
             }
-            return .json(try call.registered(version))
+            return .json(try await call.registered(version))
         }
     ]
 }
 
 extension RegistryCall {
     /// The member `schemaTags` that the parameter `findTags` asks for; an empty object when nothing is asked or found.
-    func foundTags(of version: SchemaVersion, in image: RegistryImage) throws(RegistryRefusal) -> JSONValue {
+    func foundTags(of version: SchemaVersion, in image: RegistryImage) async throws(RegistryRefusal) -> JSONValue {
         // Java's client repeats the parameter on some paths and joins its values with commas on others.
         let wanted = Set(values("findTags").flatMap { [$0] + $0.split(separator: ",").map(String.init) })
         guard !wanted.isEmpty else { return [:] }
-        do {
-            let found = try image.parse(version).taggedEntities(withAnyOf: wanted)
-            return JSONValue(omittingEmpty: ["schemaTags": .array(found.map(\.json))])
-        } catch {
-            throw .invalidSchema(error)
-        }
+        let found = try await WorkLane.answer { try image.parse(version, budget: $0).taggedEntities(withAnyOf: wanted) }
+        return JSONValue(omittingEmpty: ["schemaTags": .array(found.map(\.json))])
     }
 
-    fileprivate func tagRequest() throws(RegistryRefusal) -> TagRequest {
-        let json = try body()
+    fileprivate func tagRequest(_ budget: WorkBudget) throws(RegistryRefusal) -> TagRequest {
+        let json = try body(within: budget)
         do { return try TagRequest(json) } catch {
             throw error.path.hasPrefix("/rule") ? .invalidRuleSet(error) : .invalidSchema(error)
         }

@@ -7,6 +7,7 @@ internal import Primitives
 internal import SchemaRegistry
 internal import Text
 internal import TopicLog
+internal import Transport
 internal import WireProtocol
 
 /// Follows `_schemas` into an image in memory, and appends to it.
@@ -102,18 +103,18 @@ final class SchemaLog: Sendable {
     /// - Throws: `timedOut` when the change may have been stored; after any other refusal it was not.
     func change<Answer>(
         until deadline: ContinuousClock.Instant,
-        _ decide: @Sendable (RegistryImage) throws(RegistryRefusal) -> RegistryChange<Answer>
+        _ decide: @escaping @Sendable (RegistryImage, WorkBudget) throws(RegistryRefusal) -> RegistryChange<Answer>
     ) async throws(RegistryRefusal) -> RegistryChange<Answer> {
         // Most registrations repeat a known schema: these neither wait for a turn nor hold one up.
         var image = try await latestImage(until: deadline)
-        var change = try decide(image)
+        var change = try await WorkLane.answer { [image] in try decide(image, $0) }
         guard !change.records.isEmpty else { return change }
         let busy = RegistryRefusal(code: 429, "Too many changes are waiting.")
         return try await writer.inTurn(orThrow: busy) { () async throws(RegistryRefusal) in
             while !change.records.isEmpty {
                 guard let end = try await append(change.records, at: image.position, until: deadline) else { break }
                 image = try await self.image(reaching: end, until: deadline)
-                change = try decide(image)
+                change = try await WorkLane.answer { [image] in try decide(image, $0) }
             }
             return change
         }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// Finds what keeps one schema from reading all data of another, by the rules of Avro's own library.
 struct AvroComparison {
     /// The deepest nesting of types, counted through named types.
@@ -14,13 +16,15 @@ struct AvroComparison {
 
     private let reader: [AvroDefinition]
     private let writer: [AvroDefinition]
+    private let budget: WorkBudget
     /// The result for each pair of named types. It is empty while the pair is being compared.
     private var found: [Pair: [Incompatibility]] = [:]
     private var depth = 0
     /// Two schemas of 25,000 fields take 50,000 steps; only contrived ones take the product of their sizes.
     private var stepsLeft = 1 << 20
 
-    init(reader: [AvroDefinition], writer: [AvroDefinition]) {
+    init(reader: [AvroDefinition], writer: [AvroDefinition], budget: WorkBudget) {
+        self.budget = budget
         self.reader = reader
         self.writer = writer
     }
@@ -29,7 +33,7 @@ struct AvroComparison {
     mutating func compare(_ type: AvroType, _ written: AvroType, at path: String) -> [Incompatibility] {
         depth += 1
         defer { depth -= 1 }
-        guard depth <= Self.depthMax, stepsLeft > 0 else {
+        guard depth <= Self.depthMax, stepsLeft > 0, budget.spend(steps: 1 + path.utf8.count / 16) else {
             return [tooEntangled(at: path)]
         }
         switch (type.form, written.form) {
@@ -55,7 +59,10 @@ struct AvroComparison {
     private mutating func findBranch(
         of branches: [AvroType], for written: AvroType, at path: String
     ) -> [Incompatibility] {
-        guard stepsLeft > 0 else { return [tooEntangled(at: path)] }
+        let name = written.form.name(among: writer)
+        guard stepsLeft > 0, budget.spend(steps: branches.count * (1 + name.utf8.count / 16)) else {
+            return [tooEntangled(at: path)]
+        }
         stepsLeft -= branches.count
         let isRead = branches.contains { branch in
             if case .named(let place) = branch.form, case .named(let writtenPlace) = written.form,
@@ -66,8 +73,7 @@ struct AvroComparison {
             return compare(branch, written, at: "").isEmpty
         }
         guard !isRead else { return [] }
-        let name = written.form.name(among: writer)
-        return [Incompatibility("MISSING_UNION_BRANCH", path, "No type of the union reads '\(name)'.")]
+        return [reason("MISSING_UNION_BRANCH", path, "No type of the union reads '\(name)'.")]
     }
 
     private mutating func compare(_ pair: Pair, at path: String) -> [Incompatibility] {
@@ -85,21 +91,22 @@ struct AvroComparison {
         var reasons: [Incompatibility] = []
         if !type.isCalled(written.name) {
             let message = "The type is called '\(type.name)', in the data '\(written.name)'. Add that name as an alias."
-            reasons.append(Incompatibility("NAME_MISMATCH", "\(path)/name", message))
+            reasons.append(reason("NAME_MISMATCH", "\(path)/name", message))
         }
         switch (type.body, written.body) {
         case (.record(let fields, _), .record(let writtenFields, _)):
             reasons += compare(fields, writtenFields, at: "\(path)/fields")
         case (.enumeration(let symbols, let fallback), .enumeration(let writtenSymbols, _)):
+            budget.spend(steps: symbols.count + writtenSymbols.count)
             let missing = Set(writtenSymbols).subtracting(symbols).sorted()
             if !missing.isEmpty, fallback == nil {
                 let message = "The enum has no default and lacks \(missing.joined(separator: ", "))."
-                reasons.append(Incompatibility("MISSING_ENUM_SYMBOLS", "\(path)/symbols", message))
+                reasons.append(reason("MISSING_ENUM_SYMBOLS", "\(path)/symbols", message))
             }
         case (.fixed(let byteCount), .fixed(let writtenByteCount)):
             if byteCount != writtenByteCount {
                 let message = "The type has \(byteCount) bytes, in the data \(writtenByteCount)."
-                reasons.append(Incompatibility("FIXED_SIZE_MISMATCH", "\(path)/size", message))
+                reasons.append(reason("FIXED_SIZE_MISMATCH", "\(path)/size", message))
             }
         default:
             return [mismatch(type.body.kind, written.body.kind, at: path)]
@@ -118,18 +125,23 @@ struct AvroComparison {
             guard let match = matches.first else {
                 guard field.defaultValue == nil else { return [] }
                 let message = "The field '\(field.name)' has no default, and the data has no such field."
-                return [Incompatibility("READER_FIELD_MISSING_DEFAULT_VALUE", path, message)]
+                return [reason("READER_FIELD_MISSING_DEFAULT_VALUE", path, message)]
             }
             guard matches.count == 1 else {
                 let message = "The field '\(field.name)' and its aliases name several fields of the data."
-                return [Incompatibility("NAME_MISMATCH", path, message)]
+                return [reason("NAME_MISMATCH", path, message)]
             }
             return compare(field.type, writtenFields[match].type, at: "\(path)/type")
         }
     }
 
+    private func reason(_ kind: String, _ path: String, _ message: String) -> Incompatibility {
+        budget.spend(text: path.utf8.count + message.utf8.count)
+        return Incompatibility(kind: kind, path: path, message: message)
+    }
+
     private func tooEntangled(at path: String) -> Incompatibility {
-        Incompatibility("TYPE_MISMATCH", path, "The types are too complex to be compared.")
+        reason("TYPE_MISMATCH", path, "The types are too complex to be compared.")
     }
 
     private func mismatch(_ type: AvroType, _ written: AvroType, at path: String) -> Incompatibility {
@@ -137,17 +149,11 @@ struct AvroComparison {
     }
 
     private func mismatch(_ type: String, _ written: String, at path: String) -> Incompatibility {
-        Incompatibility("TYPE_MISMATCH", path, "The type is '\(type)', in the data '\(written)'.")
+        reason("TYPE_MISMATCH", path, "The type is '\(type)', in the data '\(written)'.")
     }
 }
 
 extension AvroDefinition {
     /// Whether the writer's type `name` matches this one. Names match without their namespace, aliases only with it.
     fileprivate func isCalled(_ name: AvroName) -> Bool { self.name.simple == name.simple || aliases.contains(name) }
-}
-
-extension Incompatibility {
-    fileprivate init(_ kind: String, _ path: String, _ message: String) {
-        self.init(kind: kind, path: path, message: message)
-    }
 }

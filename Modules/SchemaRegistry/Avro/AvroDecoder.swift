@@ -13,10 +13,12 @@ struct AvroDecoder {
 
     private let definitions: [AvroDefinition]
     private var reader: ByteReader
+    private let budget: WorkBudget?
     private var depth = 0
     private var byteFreeValuesLeft: Int
 
-    init(_ bytes: [UInt8], definitions: [AvroDefinition]) {
+    init(_ bytes: [UInt8], definitions: [AvroDefinition], budget: WorkBudget?) {
+        self.budget = budget
         self.definitions = definitions
         reader = ByteReader(SharedBytes(bytes))
         byteFreeValuesLeft = Self.byteFreeValueCountMax(of: bytes.count)
@@ -38,6 +40,7 @@ struct AvroDecoder {
         guard depth <= Self.depthMax else {
             throw ParseError("Values are nested deeper than \(Self.depthMax) levels.")
         }
+        try budget?.require(bytes: JSONValue.valueByteCount)
         switch type.form {
         case .primitive(let primitive): return try read(primitive)
         case .array(let type):

@@ -16,6 +16,9 @@ struct AvroDefaultCheck {
         guard stepsLeft > 0 else { return false }
         stepsLeft -= 1
         switch (type.form, value) {
+        case (.primitive(let primitive), .number), (.primitive(let primitive), .string):
+            stepsLeft -= value.stepCount - 1
+            return primitive.takes(value)
         case (.primitive(let primitive), _): return primitive.takes(value)
         case (.array(let type), .array(let elements)):
             return elements.allSatisfy { fits($0, type, among: definitions, open: open) }
@@ -26,7 +29,7 @@ struct AvroDefaultCheck {
         case (.named(let place), _):
             switch (definitions[place].body, value) {
             case (.record(let fields, _), .object(let members)):
-                stepsLeft -= members.count + fields.count
+                stepsLeft -= (members.map(\.name) + fields.map(\.name)).reduce(0) { $0 + 1 + $1.utf8.count / 16 }
                 let values = Dictionary(members.map { ($0.name, $0.value) }) { first, _ in first }
                 return fields.allSatisfy { field in
                     // The field's own default was checked when the field was read.

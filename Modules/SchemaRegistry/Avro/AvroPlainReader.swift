@@ -7,20 +7,18 @@ internal import Text
 ///
 /// What has no plain reading passes unchanged, so that `AvroEncoder` says what is wrong with it.
 struct AvroPlainReader {
-    /// Defaults can hold further defaults, which multiply.
-    private static let stepCountMax = 10_000_000
-
     private let definitions: [AvroDefinition]
+    /// Defaults can hold further defaults, which multiply.
+    private let budget: WorkBudget
     private(set) var decimalStrings: DecimalStrings
     /// In a default, decimals are bytes, logical types are not checked, and a union takes the first type that fits.
     private var isInDefault = false
     private var hasDoubts = false
     private var refusesDoubts = false
     private var depth = 0
-    private var stepCount = 0
 
-    init(definitions: [AvroDefinition], decimalStrings: DecimalStrings) {
-        (self.definitions, self.decimalStrings) = (definitions, decimalStrings)
+    init(definitions: [AvroDefinition], decimalStrings: DecimalStrings, budget: WorkBudget) {
+        (self.definitions, self.decimalStrings, self.budget) = (definitions, decimalStrings, budget)
     }
 
     mutating func encoded(_ value: JSONValue, as type: AvroType) throws(ParseError) -> JSONValue {
@@ -32,9 +30,11 @@ struct AvroPlainReader {
     }
 
     private mutating func read(_ value: JSONValue, as type: AvroType) throws(ParseError) -> JSONValue {
-        (depth, stepCount) = (depth + 1, stepCount + 1)
+        depth += 1
         defer { depth -= 1 }
-        guard depth <= AvroDecoder.depthMax, stepCount <= Self.stepCountMax else {
+        let byteCount = JSONValue.valueByteCount + (value.stringValue?.utf8.count ?? 0)
+        guard depth <= AvroDecoder.depthMax, budget.spend(steps: type.stepCount(among: definitions), bytes: byteCount)
+        else {
             throw ParseError("The value is too large with the defaults of its fields.")
         }
         if !isInDefault, let logicalType = AvroLogicalType(of: type, among: definitions) {
@@ -64,6 +64,7 @@ struct AvroPlainReader {
     /// A field that is left out takes its default, or else null if its type has that.
     private mutating func read(_ members: [JSONMember], as fields: [AvroField]) throws(ParseError) -> [JSONMember] {
         var members = members
+        budget.spend(steps: fields.count)
         let places = Dictionary(members.enumerated().map { ($1.name, $0) }) { first, _ in first }
         for field in fields {
             if let place = places[field.name] {

@@ -11,8 +11,8 @@ public struct AvroSchema: Schema {
     let referencedCount: Int
     private let layout: AvroLayout
 
-    public init(_ source: SchemaSource, limits: SchemaLimits = SchemaLimits()) throws(ParseError) {
-        var reader = AvroSchemaReader(source, limits: limits)
+    public init(_ source: SchemaSource, limits: SchemaLimits, budget: WorkBudget) throws(ParseError) {
+        var reader = AvroSchemaReader(source, limits: limits, budget: budget)
         try reader.readReferences()
         referencedCount = reader.definitions.count
         type = try reader.readSchema()
@@ -34,8 +34,8 @@ public struct AvroSchema: Schema {
         return writer.document(of: type, in: "").text
     }
 
-    public func incompatibilities(readingDataOf writer: AvroSchema) -> [Incompatibility] {
-        var comparison = AvroComparison(reader: definitions, writer: writer.definitions)
+    public func incompatibilities(readingDataOf writer: AvroSchema, budget: WorkBudget) -> [Incompatibility] {
+        var comparison = AvroComparison(reader: definitions, writer: writer.definitions, budget: budget)
         return Array(comparison.compare(type, writer.type, at: "").prefix(AvroComparison.reasonCountMax))
     }
 
@@ -45,14 +45,14 @@ public struct AvroSchema: Schema {
     ///   Confluent's Java serializer writes such a value without its length.
     public func validate(_ bytes: SharedBytes) throws(ParseError) {
         if case .primitive(.bytes) = type.form { return }
-        if !layout.accepts(bytes) { _ = try decode(bytes.array) }
+        if !layout.accepts(bytes) { _ = try decode(bytes.array, budget: WorkBudget(.record)) }
     }
 
     /// A value in Avro's JSON encoding, from its binary one.
     ///
     /// - Throws: when `bytes` are not exactly one value of this schema.
-    public func decode(_ bytes: some Collection<UInt8>) throws(ParseError) -> JSONValue {
-        var decoder = AvroDecoder(Array(bytes), definitions: definitions)
+    public func decode(_ bytes: some Collection<UInt8>, budget: WorkBudget? = nil) throws(ParseError) -> JSONValue {
+        var decoder = AvroDecoder(Array(bytes), definitions: definitions, budget: budget)
         return try decoder.decode(type)
     }
 

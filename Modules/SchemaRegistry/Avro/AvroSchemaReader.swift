@@ -9,6 +9,7 @@ struct AvroSchemaReader {
 
     private let source: SchemaSource
     private let limits: SchemaLimits
+    private let budget: WorkBudget
     private var places: [AvroName: Int] = [:]
     /// Definitions that are still being read. Their own fields may already refer to them.
     private var open: Set<Int> = []
@@ -21,7 +22,8 @@ struct AvroSchemaReader {
     private var isStrict = false
     private var defaults: AvroDefaultCheck
 
-    init(_ source: SchemaSource, limits: SchemaLimits) {
+    init(_ source: SchemaSource, limits: SchemaLimits, budget: WorkBudget) {
+        self.budget = budget
         self.source = source
         self.limits = limits
         unreadReferences = Set(source.references.keys)
@@ -70,6 +72,8 @@ struct AvroSchemaReader {
         guard depth - depthOfText <= limits.depthMax, depth <= 4 * limits.depthMax else {
             throw ParseError("Types are nested deeper than \(limits.depthMax) levels.")
         }
+        // Each full name repeats the namespace.
+        try budget.require(steps: 1 + namespace.utf8.count / 16, bytes: namespace.utf8.count)
         switch value {
         case .string(let name): return AvroType(form: try find(name, in: namespace))
         case .array(let branches): return AvroType(form: .union(try readBranches(branches, in: namespace)))
@@ -109,6 +113,7 @@ struct AvroSchemaReader {
             let branch = try ParseError.within("\(index)", readType(value, in: namespace))
             if case .union = branch.form { throw ParseError("A union cannot directly hold another one.") }
             let name = branch.form.name(among: definitions)
+            try budget.require(steps: 1 + name.utf8.count / 16)
             guard names.insert(name).inserted else { throw ParseError("The union has '\(name)' twice.") }
             branches.append(branch)
         }
@@ -148,7 +153,9 @@ struct AvroSchemaReader {
             open.insert(place)
         }
         var definition = AvroDefinition(name: name, body: try readBody(value, of: kind, in: String(name.namespace)))
-        definition.aliases = try readAliases(value).map { AvroName($0, in: String(name.namespace)) }
+        let aliases = try readAliases(value)
+        try budget.require(steps: aliases.count, bytes: aliases.count * name.byteCount)
+        definition.aliases = aliases.map { AvroName($0, in: String(name.namespace)) }
         for alias in definition.aliases { try checkName(String(alias.simple)) }
         definition.documentation = value["doc"]?.stringValue
         definition.attributes = attributes(

@@ -4,11 +4,16 @@ internal import Text
 
 /// Writes a schema as JSON, its members in the order in which Avro's own library writes them.
 struct AvroSchemaWriter {
+    /// Each type of a reference can use the one before it, so writing them into each other could exhaust the stack. A
+    /// type below this depth stays a name; no reader takes a text that is nested so deep.
+    private static let depthMax = 256
+
     private let definitions: [AvroDefinition]
     /// Whether attributes without meaning to Avro are sorted by name or left out.
     private let isNormalized: Bool
     /// The indexes of types that have been written, which later uses refer to by name.
     private var written: Set<Int>
+    private var depth = 0
 
     /// - Parameter knownCount: how many of the first definitions are known by name from the start.
     init(_ definitions: [AvroDefinition], isNormalized: Bool, knownCount: Int) {
@@ -18,6 +23,8 @@ struct AvroSchemaWriter {
     }
 
     mutating func document(of type: AvroType, in namespace: String) -> JSONValue {
+        depth += 1
+        defer { depth -= 1 }
         switch type.form {
         case .primitive(let primitive):
             let name = JSONValue.string(primitive.rawValue)
@@ -36,7 +43,9 @@ struct AvroSchemaWriter {
             return .array(branches.map { document(of: $0, in: namespace) })
         case .named(let place):
             let definition = definitions[place]
-            guard written.insert(place).inserted else { return .string(definition.name.text(in: namespace)) }
+            guard depth <= Self.depthMax, written.insert(place).inserted else {
+                return .string(definition.name.text(in: namespace))
+            }
             return document(of: definition, in: namespace)
         }
     }

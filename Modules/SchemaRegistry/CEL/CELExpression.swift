@@ -54,11 +54,13 @@ struct CELExpression: Sendable {
     }
 
     /// - Parameter range: The part of `text` to parse. An error names its line and column within all of `text`.
-    init(parsing text: [Unicode.Scalar], in range: Range<Int>) throws(ParseError) {
+    init(parsing text: [Unicode.Scalar], in range: Range<Int>, budget: WorkBudget = WorkBudget()) throws(ParseError) {
         guard range.count <= Self.characterCountMax else {
             throw ParseError("The expression is longer than \(Self.characterCountMax) characters.")
         }
+        try budget.require(steps: range.count, bytes: 16 * range.count)
         var parser = try CELParser(CELLexer(text[range], of: text))
+        defer { budget.spend(steps: parser.patternStepCount, bytes: 48 * parser.patternStepCount) }
         self = try parser.parse()
     }
 

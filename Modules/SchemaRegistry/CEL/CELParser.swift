@@ -10,10 +10,13 @@ struct CELParser {
         "%": 5,
     ]
 
+    private static let patternStepCountMax = 200_000
+
     private var lexer: CELLexer
     private var depth = 0
     /// Bounds the memory of the literal patterns. Any that exceed it are left to clients.
-    private var patternBudget = CELBudget(steps: 200_000)
+    private var patternBudget = CELBudget(steps: Self.patternStepCountMax)
+    var patternStepCount: Int { Self.patternStepCountMax - patternBudget.steps }
 
     init(_ lexer: CELLexer) throws(ParseError) {
         self.lexer = lexer

@@ -17,8 +17,8 @@ public struct JSONSchema: Schema {
     /// What the text asks for, and validation does not or cannot check.
     public let warnings: [ParseError]
 
-    public init(_ source: SchemaSource, limits: SchemaLimits = SchemaLimits()) throws(ParseError) {
-        var reader = try JSONSchemaReader(source, limits: limits)
+    public init(_ source: SchemaSource, limits: SchemaLimits, budget: WorkBudget) throws(ParseError) {
+        var reader = try JSONSchemaReader(source, limits: limits, budget: budget)
         try reader.read()
         document = reader.document
         subschemas = reader.subschemas
@@ -39,8 +39,8 @@ public struct JSONSchema: Schema {
     ///
     /// Those rules compare keyword by keyword. So a few harmless changes count as incompatible, and `if`, `contains`
     /// and `propertyNames` may change freely.
-    public func incompatibilities(readingDataOf writer: JSONSchema) -> [Incompatibility] {
-        var comparison = JSONSchemaComparison(writer: writer.subschemas, reader: subschemas)
+    public func incompatibilities(readingDataOf writer: JSONSchema, budget: WorkBudget) -> [Incompatibility] {
+        var comparison = JSONSchemaComparison(writer: writer.subschemas, reader: subschemas, budget: budget)
         return comparison.run()
     }
 

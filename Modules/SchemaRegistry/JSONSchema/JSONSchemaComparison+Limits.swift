@@ -27,8 +27,10 @@ extension [JSONSubschema] {
     }
 
     /// As in Confluent's registry, an object with patterns is closed for the names that match none of them.
-    func content(of rules: JSONSubschema.ObjectRules, for name: PropertyName) -> ContentModel {
+    func content(of rules: JSONSubschema.ObjectRules, for name: PropertyName, _ budget: WorkBudget) -> ContentModel {
+        guard budget.spend(steps: rules.patterns.count) else { return .open }
         var steps = JSONSchemaValidation.stepCountMax
+        defer { budget.spend(steps: JSONSchemaValidation.stepCountMax - steps) }
         for (pattern, schema) in rules.patterns where pattern.matches(name.rawValue, steps: &steps) {
             return .covered(by: schema)
         }

@@ -113,7 +113,7 @@ extension JSONSchemaComparison {
     ) -> [Incompatibility] {
         let path = ["properties", name.rawValue]
         guard let property = new.properties[name] else {
-            let model = readers.content(of: new, for: name)
+            let model = readers.content(of: new, for: name, budget)
             return old.properties[name].map { compareRemoved("PROPERTY", $0, from: model, at: reader, path) } ?? []
         }
         let isNewlyRequired =
@@ -124,7 +124,7 @@ extension JSONSchemaComparison {
             return compare(before, property)
                 + [reason("REQUIRED_ATTRIBUTE_ADDED", at: reader, ["required", name.rawValue], message: message)]
         }
-        let model = writers.content(of: old, for: name)
+        let model = writers.content(of: old, for: name, budget)
         let isRequired = new.required.contains(name)
         var found = compareAdded(
             "PROPERTY", isRequired ? "REQUIRED_PROPERTY" : "OPTIONAL_PROPERTY", property, to: model, at: reader, path)

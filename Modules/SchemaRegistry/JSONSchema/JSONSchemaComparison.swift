@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 /// Finds why one JSON Schema does not accept everything that another accepts, keyword by keyword.
 ///
@@ -27,6 +28,7 @@ struct JSONSchemaComparison {
     private(set) var writers: [JSONSubschema]
     private(set) var readers: [JSONSubschema]
     private var isReversed = false
+    let budget: WorkBudget
     private var depth = 0
     /// How many comparisons are underway of which only the outcome matters.
     private var trialCount = 0
@@ -42,7 +44,8 @@ struct JSONSchemaComparison {
     /// The pairs that were assumed compatible before their comparison finished.
     private var assumed: [Pair] = []
 
-    init(writer: [JSONSubschema], reader: [JSONSubschema]) {
+    init(writer: [JSONSubschema], reader: [JSONSubschema], budget: WorkBudget) {
+        self.budget = budget
         writers = writer
         readers = reader
     }
@@ -51,9 +54,9 @@ struct JSONSchemaComparison {
         let whole = Pair(writer: writers.followed(0), reader: readers.followed(0))
         while true {
             compareAll(from: whole)
-            guard comparedCount <= Self.pairCountMax else {
+            guard comparedCount <= Self.pairCountMax, budget.refusal == nil else {
                 let message = "The schemas have too many alternatives to compare them."
-                return [reason("COMBINED_TYPE_SUBSCHEMAS_CHANGED", at: 0, message: message)]
+                return [Incompatibility(kind: "COMBINED_TYPE_SUBSCHEMAS_CHANGED", path: "", message: message)]
             }
             let isRefuted = assumed.contains { !refuted.contains($0) && reasons[$0]?.isEmpty == false }
             guard isRefuted else { return reasons[whole] ?? [] }
@@ -83,6 +86,7 @@ struct JSONSchemaComparison {
     /// Why the schema `reader` does not take all that `writer` takes.
     mutating func compare(_ writer: Int, _ reader: Int) -> [Incompatibility] {
         let pair = Pair(writer: writers.followed(writer), reader: readers.followed(reader), isReversed: isReversed)
+        guard budget.spend() else { return [] }
         if let known = reasons[pair], isTrial || known != Self.untold { return known }
         guard tooDeep == nil, comparedCount <= Self.pairCountMax else { return [] }
         guard !underway.contains(pair) else {
@@ -97,6 +101,7 @@ struct JSONSchemaComparison {
         underway.insert(pair)
         depth += 1
         comparedCount += 1
+        budget.spend(steps: writers[pair.writer].shape.stepCount + readers[pair.reader].shape.stepCount)
         var found = compareShapes(of: pair)
         depth -= 1
         underway.remove(pair)
@@ -191,7 +196,7 @@ struct JSONSchemaComparison {
         } else {
             fits = newSchemas.map { new in oldSchemas.indices.filter { isCompatible(oldSchemas[$0], new) } }
         }
-        if !Matching.exists(fits, count: max(oldSchemas.count, newSchemas.count)) {
+        if !Matching.exists(fits, count: max(oldSchemas.count, newSchemas.count), budget) {
             let message = "An alternative has no counterpart that accepts its values."
             found.append(reason("COMBINED_TYPE_SUBSCHEMAS_CHANGED", at: reader, message: message))
             // Usually one alternative has changed in place, and then its own reasons are more helpful.
@@ -206,8 +211,10 @@ struct JSONSchemaComparison {
 
     /// - Parameter steps: Where the reason lies below the schema `reader`.
     func reason(_ kind: String, at reader: Int, _ steps: [String] = [], message: String) -> Incompatibility {
-        guard !isTrial else { return Self.untold[0] }
-        return Incompatibility(kind: kind, path: readers.path(of: reader) + steps.pointer, message: message)
+        guard !isTrial, budget.refusal == nil else { return Self.untold[0] }
+        let path = readers.path(of: reader) + steps.pointer
+        budget.spend(steps: path.utf8.count, bytes: path.utf8.count + message.utf8.count)
+        return Incompatibility(kind: kind, path: path, message: message)
     }
 }
 
@@ -219,19 +226,20 @@ private struct Matching {
 
     /// - Parameter fits: For each item, which of the `count` items on the other side it may be paired with.
     /// - Complexity: O(all fits × items), by augmenting paths.
-    static func exists(_ fits: [[Int]], count: Int) -> Bool {
+    static func exists(_ fits: [[Int]], count: Int, _ budget: WorkBudget) -> Bool {
         var matching = Matching(
             fits: fits, partners: Array(repeating: nil, count: count), visited: Array(repeating: false, count: count))
         return fits.indices.allSatisfy { one in
             matching.visited = Array(repeating: false, count: count)
-            return matching.place(one)
+            return matching.place(one, budget)
         }
     }
 
-    private mutating func place(_ one: Int) -> Bool {
+    private mutating func place(_ one: Int, _ budget: WorkBudget) -> Bool {
+        guard budget.spend(steps: 1 + fits[one].count / 16) else { return false }
         for other in fits[one] where !visited[other] {
             visited[other] = true
-            guard partners[other].map({ place($0) }) ?? true else { continue }
+            guard partners[other].map({ place($0, budget) }) ?? true else { continue }
             partners[other] = one
             return true
         }
@@ -264,6 +272,19 @@ extension JSONSubschema.Shape {
         case .combined(let combination, let schemas): (combination, schemas)
         case .parts(let parts): (.allOf, parts)
         default: nil
+        }
+    }
+
+    /// What comparing the schema takes, without its subschemas.
+    fileprivate var stepCount: Int {
+        switch self {
+        case .object(let rules):
+            rules.properties.count + rules.dependentSchemas.count
+                + rules.dependentNames.values.reduce(0) { $0 + 1 + $1.count }
+        case .array(let rules): rules.prefix?.count ?? 0
+        case .enumeration(let values): values.reduce(0) { $0 + $1.stepCount }
+        case .constant(let value): value.stepCount
+        default: branches?.schemas.count ?? 0
         }
     }
 

@@ -46,6 +46,9 @@ extension JSONSchemaReader {
         do { pattern = try TextPattern(text) } catch {
             guard !isNew else { throw fault(error.message, at: index) }
         }
+        // `a{19999}` compiles to as many steps, and a pattern without any may have come that far.
+        let isCompiled = pattern.stepCount > 0
+        try budget.require(steps: isCompiled ? pattern.stepCount : TextPattern.costMax, bytes: 48 * pattern.stepCount)
         if !pattern.isSupported { warn("\(pattern.obstacle) Validation refuses every value that needs it.", at: index) }
         return pattern
     }
@@ -63,6 +66,7 @@ extension JSONSchemaReader {
         var schemas: [Int] = []
         var known: [JSONValue: Int] = [:]
         for (position, element) in elements.enumerated() {
+            try budget.require(steps: element.stepCount)
             let schema = if let schema = known[element] { schema } else { try subschema(String(position), of: place) }
             known[element] = schema
             schemas.append(schema)

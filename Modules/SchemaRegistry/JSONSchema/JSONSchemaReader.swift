@@ -15,6 +15,7 @@ struct JSONSchemaReader {
     private(set) var dynamicAnchors: [Int: [PropertyName: Int]] = [:]
     private(set) var warnings: [ParseError] = []
     let isNew: Bool
+    let budget: WorkBudget
 
     private static let warningCountMax = 20
     /// False if `$schema` names a meta-schema that leaves out the vocabulary of validation.
@@ -47,7 +48,8 @@ struct JSONSchemaReader {
         let step: PropertyName
     }
 
-    init(_ source: SchemaSource, limits: SchemaLimits) throws(ParseError) {
+    init(_ source: SchemaSource, limits: SchemaLimits, budget: WorkBudget) throws(ParseError) {
+        self.budget = budget
         let byteCount = source.references.values.reduce(source.text.utf8.count) { $0 + $1.utf8.count }
         guard byteCount <= limits.byteCountMax else {
             throw ParseError("The schema and what it refers to have \(byteCount) bytes, over \(limits.byteCountMax).")
@@ -97,13 +99,14 @@ struct JSONSchemaReader {
         for index in dynamicAnchors.values.flatMap(\.values).sorted() { enqueue(index) }
         while let index = unread.popLast() {
             do { try readSubschema(index) } catch {
-                guard !isNew else { throw error }
+                guard !isNew, budget.refusal == nil else { throw error }
                 subschemas[index].obstacle = error.message
             }
         }
     }
 
     private mutating func readSubschema(_ index: Int) throws(ParseError) {
+        try budget.require()
         let value = values[index]
         switch value {
         case .boolean(let isAnything): subschemas[index].shape = isAnything ? .anything : .nothing
@@ -201,6 +204,9 @@ struct JSONSchemaReader {
         let value = values[index]
         var scope = scopes[scopeIndexes[index]]
         scope.draft = JSONSchemaDraft(of: value) ?? scope.draft
+        // Each name of the schema repeats the URI of its scope.
+        let isNamed = ["$id", "id", "$anchor", "$dynamicAnchor"].contains { value[$0]?.stringValue != nil }
+        try budget.require(bytes: isNamed ? 3 * scope.uri.utf8.count : 0)
         // Up to draft 7, keywords next to a reference are ignored.
         if scope.draft < .draft2019, value["$ref"] != nil { return }
         if case .string(let id) = value[scope.draft < .draft6 ? "id" : "$id"] {
@@ -230,6 +236,7 @@ struct JSONSchemaReader {
 
     /// Visits all places that have an `$id` or an anchor, so that references find them.
     private mutating func findTargets(in value: JSONValue, of index: Int) throws(ParseError) {
+        try budget.require(steps: value.stepCount)
         guard value.namesTargets else { return }
         switch value {
         case .object(let members):
@@ -257,7 +264,10 @@ struct JSONSchemaReader {
     func draft(of index: Int) -> JSONSchemaDraft { scopes[scopeIndexes[index]].draft }
 
     func fault(_ message: String, at index: Int) -> ParseError {
-        ParseError(message, at: subschemas.path(of: index))
+        // Faults below a dynamic anchor do not end the reading, and each has a path of its own.
+        let path = subschemas.path(of: index)
+        budget.spend(steps: path.utf8.count)
+        return ParseError(message, at: path)
     }
 
     /// Keeps each message once, with its first place, and only for the schema's own text.
@@ -277,6 +287,7 @@ struct JSONSchemaReader {
     /// The schema that `reference` leads to from the place `index`.
     mutating func target(of reference: String, from index: Int) throws(ParseError) -> Int {
         let scope = scopes[scopeIndexes[index]]
+        try budget.require(steps: 1 + scope.uri.utf8.count / 16)
         let (document, fragment) = JSONSchemaURI.split(reference)
         let uri = document.isEmpty ? scope.uri : JSONSchemaURI.resolve(document, against: scope.uri)
         var roots = [targets[PropertyName(uri)], targets[PropertyName(document)]].compactMap(\.self)
@@ -300,6 +311,7 @@ struct JSONSchemaReader {
     mutating func dynamicTarget(of reference: String, from index: Int) throws(ParseError) -> Int {
         let target = try target(of: reference, from: index)
         let anchor = PropertyName(JSONSchemaURI.split(reference).fragment)
+        if case .object(let members) = values[target] { try budget.require(steps: members.count) }
         guard values[target].dynamicAnchor == anchor else { return target }
         let part = addPart(.reference(target), of: index)
         subschemas[part].dynamicAnchor = anchor

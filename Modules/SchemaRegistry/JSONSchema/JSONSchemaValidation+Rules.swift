@@ -9,6 +9,7 @@ extension JSONSchemaValidation {
             let type = rules.isInteger ? "an integer" : "a number"
             return !rules.isTyped || fail("The value is \(value.typeName), not \(type).")
         }
+        steps -= text.utf8.count / 16
         let number = JSONNumber(text)
         var isValid = !rules.isInteger || number.isInteger || fail("\(text) is not an integer.")
         if let least = rules.minimum, number < least { isValid = fail("\(text) is less than \(least).") }
@@ -25,6 +26,7 @@ extension JSONSchemaValidation {
         guard case .string(let text) = value else {
             return !rules.isTyped || fail("The value is \(value.typeName), not a string.")
         }
+        if rules.minLength != nil || rules.maxLength != nil || rules.pattern != nil { steps -= text.utf8.count / 16 }
         var isValid = true
         if rules.minLength != nil || rules.maxLength != nil {
             isValid = checkCount(text.unicodeScalars.count, "characters", rules.minLength, rules.maxLength)
@@ -36,7 +38,9 @@ extension JSONSchemaValidation {
     }
 
     private mutating func matches(_ text: String, _ pattern: TextPattern) -> Bool {
-        pattern.isSupported ? pattern.matches(text, steps: &steps) : giveUp(pattern.obstacle)
+        guard pattern.isSupported else { return giveUp(pattern.obstacle) }
+        steps -= pattern.stepCount / 64
+        return pattern.matches(text, steps: &steps)
     }
 
     private mutating func checkCount(_ count: Int, _ noun: String, _ least: Int?, _ most: Int?) -> Bool {
@@ -53,6 +57,7 @@ extension JSONSchemaValidation {
         guard case .array(let elements) = value else {
             return !rules.isTyped || fail("The value is \(value.typeName), not an array.")
         }
+        steps -= rules.isUnique ? value.stepCount / 4 : elements.count / 16
         var isValid = checkCount(elements.count, "elements", rules.minItems, rules.maxItems)
         for (position, element) in elements.enumerated() {
             guard let schema = rules.schema(at: position) else { continue }
@@ -93,6 +98,7 @@ extension JSONSchemaValidation {
         guard case .object(let members) = value else {
             return !rules.isTyped || fail("The value is \(value.typeName), not an object.")
         }
+        steps -= members.count / 4 + rules.dependentNames.count + rules.dependentSchemas.count
         var isValid = checkCount(members.count, "properties", rules.minProperties, rules.maxProperties)
         for (position, member) in members.enumerated() {
             var isDescribed = false
@@ -137,6 +143,7 @@ extension JSONSchemaValidation {
         if !rules.required.isEmpty {
             let present = members.count { rules.required.contains(PropertyName($0.name)) }
             if present < rules.required.count {
+                steps -= rules.required.count
                 let missing = rules.required.subtracting(members.map { PropertyName($0.name) }).sorted()
                 isValid = fail("Missing: \(missing.map(\.rawValue).joined(separator: ", ")).")
             }

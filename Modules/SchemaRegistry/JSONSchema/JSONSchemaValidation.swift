@@ -87,8 +87,11 @@ struct JSONSchemaValidation {
         case .array(let rules): return checkArray(value, rules, &evaluated)
         case .object(let rules): return checkObject(value, rules, &evaluated)
         case .enumeration(let values):
+            steps -= value.stepCount - 1
             return values.contains(value.comparable) || fail("The value is none of those that the schema lists.")
-        case .constant(let constant): return value.comparable == constant || fail("The value is not \(constant.text).")
+        case .constant(let constant):
+            steps -= value.stepCount - 1
+            return value.comparable == constant || fail("The value is not \(constant.text).")
         case .reference(let end):
             return check(value, dynamicAnchors.isEmpty ? end : next(after: index) ?? end, &evaluated)
         case .negation(let schema):

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// Finds out why a schema cannot read what another one wrote, by the rules and names of Confluent's registry.
 ///
 /// Fields are the same when their numbers are; names and places in the text do not count.
@@ -11,13 +13,14 @@ struct ProtoComparison {
 
     private let reader: ProtoTypes
     private let writer: ProtoTypes
+    private let budget: WorkBudget
     private var found: [Incompatibility] = []
     /// Imported messages to be compared because a field refers to them.
     private var pending: [Pair] = []
     private var known: Set<Pair> = []
 
-    static func compare(_ reader: ProtoTypes, withWriter writer: ProtoTypes) -> [Incompatibility] {
-        var comparison = ProtoComparison(reader: reader, writer: writer)
+    static func compare(_ reader: ProtoTypes, withWriter writer: ProtoTypes, budget: WorkBudget) -> [Incompatibility] {
+        var comparison = ProtoComparison(reader: reader, writer: writer, budget: budget)
         if reader.package != writer.package {
             comparison.report(
                 .packageChanged, at: [], "The package is '\(reader.package)' and was '\(writer.package)'.")
@@ -27,10 +30,14 @@ struct ProtoComparison {
             let path = reader.messages[pair.reader].localName.split(separator: ".").map(String.init)
             comparison.compare(pair, at: path)
         }
-        return comparison.found
+        guard budget.refusal != nil else { return comparison.found }
+        return [
+            Incompatibility(kind: "TOO_COMPLEX", path: "#/", message: "The messages are too complex to be compared.")
+        ]
     }
 
-    private init(reader: ProtoTypes, writer: ProtoTypes) {
+    private init(reader: ProtoTypes, writer: ProtoTypes, budget: WorkBudget) {
+        self.budget = budget
         self.reader = reader
         self.writer = writer
     }
@@ -54,6 +61,8 @@ struct ProtoComparison {
         guard known.insert(pair).inserted else { return }
         let readerMessage = reader.messages[pair.reader]
         let writerMessage = writer.messages[pair.writer]
+        let partCount = [readerMessage, writerMessage].reduce(1) { $0 + $1.fields.count + $1.messages.count }
+        guard budget.spend(steps: partCount * (1 + path.count), bytes: 16 * partCount) else { return }
         compareOneofs(readerMessage, writerMessage, at: path)
         for field in writerMessage.fields {
             if let readerField = readerMessage.field(field.number) {
@@ -136,7 +145,9 @@ struct ProtoComparison {
     }
 
     private mutating func report(_ kind: ProtoIncompatibility, at path: [String], _ message: String) {
-        found.append(Incompatibility(kind: kind.rawValue, path: "#/" + path.joined(separator: "/"), message: message))
+        let path = "#/" + path.joined(separator: "/")
+        guard budget.spend(text: path.utf8.count + message.utf8.count) else { return }
+        found.append(Incompatibility(kind: kind.rawValue, path: path, message: message))
     }
 }
 

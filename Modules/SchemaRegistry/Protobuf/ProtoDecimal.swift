@@ -5,7 +5,7 @@ internal import Text
 
 /// `confluent.type.Decimal` as a JSON number. Protobuf's own mapping shows its digits in base64.
 extension ProtoTypes.Message {
-    private var isDecimal: Bool {
+    var isDecimal: Bool {
         guard name == "confluent.type.Decimal", fields.map(\.number) == [1, 2, 3],
             fields.allSatisfy({ !$0.isRepeated }), case .scalar(.bytes) = fields[0].type,
             case .scalar(.uint32) = fields[1].type, case .scalar(.int32) = fields[2].type

@@ -64,7 +64,7 @@ struct ProtoDescriptorReader {
         for message in members.records("message_type") { file.messages.append(try self.message(message)) }
         file.enums = members.records("enum_type").map(enumeration)
         file.extensions = try extensions(members, bodies: file.messages.places)
-        file.messages.markGroups(of: file.extensions.flatMap(\.fields))
+        try file.messages.markGroups(of: file.extensions.flatMap(\.fields))
         file.services = members.records("service").map(service)
         return file
     }
@@ -96,7 +96,7 @@ struct ProtoDescriptorReader {
         // An optional field of proto3 has a oneof of its own in the descriptor.
         message.oneofs.removeAll { $0.fields.isEmpty }
         message.extensions = try extensions(members, bodies: bodies)
-        message.messages.markGroups(
+        try message.messages.markGroups(
             of: message.fields + message.oneofs.flatMap(\.fields) + message.extensions.flatMap(\.fields))
         return message
     }
@@ -203,7 +203,10 @@ extension [ProtoMessage] {
         Dictionary(enumerated().map { ($1.name, $0) }, uniquingKeysWith: { first, _ in first })
     }
 
-    fileprivate mutating func markGroups(of fields: [ProtoField]) {
-        for body in fields.compactMap(\.body) { self[body].isPartOfField = true }
+    /// The text has a body inside its field, so bodies that fields shared would multiply with each level.
+    fileprivate mutating func markGroups(of fields: [ProtoField]) throws(ParseError) {
+        for body in fields.compactMap(\.body) where exchange(&self[body].isPartOfField, with: true) {
+            throw ParseError("Two groups have the same body.", at: self[body].name)
+        }
     }
 }

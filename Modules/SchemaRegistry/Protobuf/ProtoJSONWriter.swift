@@ -7,10 +7,13 @@ internal import Text
 struct ProtoJSONWriter {
     let types: ProtoTypes
     private let isPlain: Bool
+    private let budget: WorkBudget?
     /// The current nesting depth. The reader limits it too, but not inside an `Any`.
     private var depth = 0
 
-    init(types: ProtoTypes, isPlain: Bool) { (self.types, self.isPlain) = (types, isPlain) }
+    init(types: ProtoTypes, isPlain: Bool, budget: WorkBudget?) {
+        (self.types, self.isPlain, self.budget) = (types, isPlain, budget)
+    }
 
     mutating func json(_ record: ProtoRecord, as index: Int) throws(ParseError) -> JSONValue {
         depth += 1
@@ -78,7 +81,15 @@ struct ProtoJSONWriter {
     }
 
     private mutating func json(_ value: ProtoRecord.Value, of field: ProtoTypes.Field) throws(ParseError) -> JSONValue {
-        switch (value, field.type) {
+        // A decimal takes time by the square of its length, which `BinaryDecimal` limits.
+        var length = 0
+        if isPlain, case .record(let record) = value, case .bytes(let bytes)? = record[1],
+            case .message(let index) = field.type, types.messages[index].isDecimal
+        {
+            length = min(bytes.count, BinaryDecimal.digitCountMax)
+        }
+        try budget?.require(steps: 1 + length * length / 8)
+        return switch (value, field.type) {
         case (.record(let record), .message(let index)):
             if isPlain, let number = types.messages[index].decimal(in: record) {
                 number
@@ -162,7 +173,7 @@ struct ProtoJSONWriter {
         guard let index = types.message(url: type) else {
             return .object([head, JSONMember("value", .string(Base64.encode(bytes.array)))])
         }
-        let inner = try ProtoReader(types: types).read(bytes, as: index)
+        let inner = try ProtoReader(types: types, budget: budget).read(bytes, as: index)
         let value = try json(inner, as: index)
         guard types.messages[index].wellKnown == nil, case .object(let members) = value else {
             return .object([head, JSONMember("value", value)])

@@ -20,31 +20,37 @@ struct ProtoLinker {
         var features: ProtoFeatures
     }
 
+    private let budget: WorkBudget
     private var types = ProtoTypes()
     private var messages: [(message: ProtoMessage, index: Int, inside: Surroundings)] = []
     private var extensions: [(fields: ProtoExtension, around: Surroundings)] = []
     /// Imports whose text was not supplied.
     private var missing: [String] = []
 
+    private init(budget: WorkBudget) { self.budget = budget }
+
     /// - Parameter references: The texts of files by the names under which they are imported.
     static func link(
-        _ file: ProtoFile, references: [String: String], limits: SchemaLimits
+        _ file: ProtoFile, references: [String: String], limits: SchemaLimits, budget: WorkBudget
     ) throws(ParseError) -> ProtoTypes {
         let imports = file.imports.map(\.path)
         do {
-            return try link(file, with: imports, references: references, limits: limits)
+            return try link(file, with: imports, references: references, limits: limits, budget: budget)
         } catch {
             // Confluent's registry knows the built-in files without an import.
             let more = imports + ProtoLibrary.files.keys.sorted()
-            guard let types = try? link(file, with: more, references: references, limits: limits) else { throw error }
+            guard let types = try? link(file, with: more, references: references, limits: limits, budget: budget) else {
+                throw error
+            }
             return types
         }
     }
 
     private static func link(
-        _ file: ProtoFile, with imports: [String], references: [String: String], limits: SchemaLimits
+        _ file: ProtoFile, with imports: [String], references: [String: String], limits: SchemaLimits,
+        budget: WorkBudget
     ) throws(ParseError) -> ProtoTypes {
-        var linker = ProtoLinker()
+        var linker = ProtoLinker(budget: budget)
         var imported: [String: [Int]] = [:]
         for (path, file) in try linker.read(imports, references: references, limits: limits) {
             imported[path] = try linker.declare(file)
@@ -57,6 +63,7 @@ struct ProtoLinker {
         }
         for (message, index, inside) in linker.messages { try linker.linkFields(of: message, at: index, inside) }
         try linker.linkExtensions()
+        linker.untangleMaps()
         for service in file.services { try linker.check(service) }
         linker.types.hasRequired = linker.types.messages.contains { !$0.required.isEmpty }
         return linker.types
@@ -177,6 +184,15 @@ struct ProtoLinker {
         types.messages[index].wellKnown = ProtoWellKnown(types.messages[index], in: types)
     }
 
+    /// A message that calls itself the entry of a map is an ordinary one if it holds an entry. Otherwise maps could be
+    /// their own values, and code that looks through a map to its value would never end.
+    private mutating func untangleMaps() {
+        let tangled = messages.map(\.index).filter {
+            types.messages[$0].isMapEntry && types.messages[$0].fields.contains(where: types.isMap)
+        }
+        for index in tangled { types.messages[index].isMapEntry = false }
+    }
+
     private mutating func linkExtensions() throws(ParseError) {
         var added: [(index: Int, field: ProtoTypes.Field)] = []
         for (type, around) in extensions {
@@ -202,6 +218,8 @@ struct ProtoLinker {
         _ field: ProtoField, in around: Surroundings, oneof: Int? = nil
     ) throws(ParseError) -> ProtoTypes.Field {
         let place = around.name.isEmpty ? field.name : "\(around.name).\(field.name)"
+        // The type is looked for in each scope around the field.
+        try budget.require(steps: 1 + around.name.utf8.count)
         guard (1...Self.fieldNumberMax).contains(field.number) else {
             throw ParseError(
                 "\(field.number) is not a field number; those are 1 to \(Self.fieldNumberMax).", at: place)

@@ -13,8 +13,11 @@ extension ProtoParser {
     }
 
     mutating func readOption() throws(ParseError) -> ProtoOption {
-        var name = ""
+        var (name, depth) = ("", 0)
         repeat {
+            // Each part of the name stands for a message around the value.
+            depth += 1
+            guard depth <= depthMax else { throw lexer.fault("The option is nested deeper than \(depthMax) levels.") }
             if !name.isEmpty { name += "." }
             if try take("(") {
                 name += "(\(try readPath()))"

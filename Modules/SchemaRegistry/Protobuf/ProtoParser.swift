@@ -6,6 +6,9 @@ internal import Text
 ///
 /// It takes what the grammar allows. Whether names and numbers fit together is for `ProtoLinker` to say.
 struct ProtoParser {
+    /// A normalized text and a descriptor repeat the options of a statement for each of its ranges.
+    private static let rangeWithOptionsCountMax = 16
+
     var lexer: ProtoLexer
     let depthMax: Int
 
@@ -207,6 +210,9 @@ struct ProtoParser {
             }
         } while try take(",")
         ranges.options = try endStatement(try readInlineOptions())
+        guard ranges.options.isEmpty || ranges.ranges.count <= Self.rangeWithOptionsCountMax else {
+            throw lexer.fault("A statement with options has more than \(Self.rangeWithOptionsCountMax) ranges.")
+        }
         return ranges
     }
 

@@ -12,7 +12,9 @@ struct ProtoReader {
     /// Whether to keep the values, or only check the bytes.
     private var keepsValues = true
 
-    init(types: ProtoTypes) { self.types = types }
+    private let budget: WorkBudget?
+
+    init(types: ProtoTypes, budget: WorkBudget? = nil) { (self.types, self.budget) = (types, budget) }
 
     /// Throws unless `bytes` are one valid message.
     func check(_ bytes: SharedBytes, as message: Int) throws(ParseError) {
@@ -96,6 +98,8 @@ struct ProtoReader {
             var counted = try readCounted(&reader)
             try read(&counted, as: types.messages[index], group: nil, into: &inner, depth: depth + 1)
         }
+        // A message has two dictionaries.
+        try pay(bytes: 4 * JSONValue.valueByteCount, at: reader.position)
         if keepsValues { record.set(.record(inner), for: field) }
         return true
     }
@@ -134,7 +138,14 @@ struct ProtoReader {
             }
             value = .number(bits)
         }
+        try pay(bytes: 2 * JSONValue.valueByteCount, at: reader.position)
         if keepsValues { record.set(value, for: field) }
+    }
+
+    /// - Parameter bytes: With the JSON that is made of the value.
+    private func pay(bytes: Int, at position: Int) throws(DecodeError) {
+        guard let budget, !budget.spend(bytes: bytes) else { return }
+        throw DecodeError(.countTooLarge(budget.stepCount, limit: 0), at: position)
     }
 
     private func skip(

@@ -36,12 +36,14 @@ extension ProtobufSchema {
     /// Shows a message as JSON, by protobuf's mapping.
     ///
     /// - Parameter isPlain: Whether Confluent's decimal is shown as a number.
-    public func decode(_ bytes: some Collection<UInt8>, message indexes: [Int] = [0], isPlain: Bool = false)
+    public func decode(
+        _ bytes: some Collection<UInt8>, message indexes: [Int] = [0], isPlain: Bool = false, budget: WorkBudget? = nil
+    )
         throws(ParseError) -> JSONValue
     {
         let index = try message(indexes)
-        let record = try ProtoReader(types: types).read(SharedBytes(Array(bytes)), as: index)
-        var writer = ProtoJSONWriter(types: types, isPlain: isPlain)
+        let record = try ProtoReader(types: types, budget: budget).read(SharedBytes(Array(bytes)), as: index)
+        var writer = ProtoJSONWriter(types: types, isPlain: isPlain, budget: budget)
         return try writer.json(record, as: index)
     }
 

@@ -9,9 +9,9 @@ public struct ProtobufSchema: Schema {
     let file: ProtoFile
     let types: ProtoTypes
 
-    public init(_ source: SchemaSource, limits: SchemaLimits = SchemaLimits()) throws(ParseError) {
+    public init(_ source: SchemaSource, limits: SchemaLimits, budget: WorkBudget) throws(ParseError) {
         file = try Self.readFile(source.text, limits: limits)
-        types = try ProtoLinker.link(file, references: source.references, limits: limits)
+        types = try ProtoLinker.link(file, references: source.references, limits: limits, budget: budget)
     }
 
     static func readFile(_ text: String, limits: SchemaLimits) throws(ParseError) -> ProtoFile {
@@ -31,7 +31,7 @@ public struct ProtobufSchema: Schema {
     /// The `FileDescriptorProto` in base64, which clients ask for with `format=serialized`.
     public var serializedText: String { Base64.encode(ProtoDescriptorWriter.descriptor(of: file, types: types)) }
 
-    public func incompatibilities(readingDataOf writer: ProtobufSchema) -> [Incompatibility] {
-        ProtoComparison.compare(types, withWriter: writer.types)
+    public func incompatibilities(readingDataOf writer: ProtobufSchema, budget: WorkBudget) -> [Incompatibility] {
+        ProtoComparison.compare(types, withWriter: writer.types, budget: budget)
     }
 }

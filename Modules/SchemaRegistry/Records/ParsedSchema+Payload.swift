@@ -7,27 +7,32 @@ public import Text
 
 extension ParsedSchema {
     /// Avro in its JSON encoding, Protobuf by its JSON mapping, and JSON as it is, without a look at the schema.
-    public func decode(payload: some Collection<UInt8>) throws(ParseError) -> JSONValue {
+    public func decode(payload: some Collection<UInt8>, budget: WorkBudget? = nil) throws(ParseError) -> JSONValue {
         switch self {
         case .avro(let schema):
-            guard case .primitive(.bytes) = schema.type.form else { return try schema.decode(payload) }
+            guard case .primitive(.bytes) = schema.type.form else { return try schema.decode(payload, budget: budget) }
             // Serializers leave out the length of a value that is all bytes.
             return .avroBytes(payload)
-        case .json: return try JSONValue(parsing: payload)
+        case .json: return try JSONValue(parsing: payload, budget: budget)
         case .protobuf(let schema):
             let (indexes, byteCount) = try ProtobufSchema.messageIndexes(in: payload)
-            return try schema.decode(payload.dropFirst(byteCount), message: indexes)
+            return try schema.decode(payload.dropFirst(byteCount), message: indexes, budget: budget)
         }
     }
 
     /// Like `decode`, but with decimals, dates and times as people write them.
-    public func plainValue(of payload: some Collection<UInt8>) throws(ParseError) -> JSONValue {
+    public func plainValue(of payload: some Collection<UInt8>, budget: WorkBudget? = nil) throws(ParseError)
+        -> JSONValue
+    {
         switch self {
-        case .avro(let schema): return schema.plain(try decode(payload: payload), as: schema.type)
-        case .json: return try decode(payload: payload)
+        case .avro(let schema):
+            let value = schema.plain(try decode(payload: payload, budget: budget), as: schema.type, budget)
+            try budget?.require()
+            return value
+        case .json: return try decode(payload: payload, budget: budget)
         case .protobuf(let schema):
             let (indexes, byteCount) = try ProtobufSchema.messageIndexes(in: payload)
-            return try schema.decode(payload.dropFirst(byteCount), message: indexes, isPlain: true)
+            return try schema.decode(payload.dropFirst(byteCount), message: indexes, isPlain: true, budget: budget)
         }
     }
 
@@ -35,10 +40,11 @@ extension ParsedSchema {
     ///
     /// - Parameter decimalStrings: If undecided, the value may decide it, even a value that is then refused.
     public func payload(
-        ofPlain value: JSONValue, message indexes: [Int] = [0], decimalStrings: inout DecimalStrings
+        ofPlain value: JSONValue, message indexes: [Int] = [0], decimalStrings: inout DecimalStrings,
+        budget: WorkBudget = WorkBudget()
     ) throws(ParseError) -> [UInt8] {
         guard case .avro(let schema) = self else { return try payload(of: value, message: indexes) }
-        var reader = AvroPlainReader(definitions: schema.definitions, decimalStrings: decimalStrings)
+        var reader = AvroPlainReader(definitions: schema.definitions, decimalStrings: decimalStrings, budget: budget)
         defer { decimalStrings = reader.decimalStrings }
         return try payload(of: reader.encoded(value, as: schema.type))
     }

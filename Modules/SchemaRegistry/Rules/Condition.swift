@@ -20,6 +20,7 @@ struct Condition: Sendable {
         else { return [] }
         var conditions: [Condition] = []
         var hiddenTags: Set<String> = []
+        let budget = WorkBudget()
         // The stored bytes are the result of the last transform, so the walk goes backwards from there.
         for rule in ruleSet.domainRules.reversed() where rule.runsOnWrite {
             if rule.kind == .transform {
@@ -29,11 +30,14 @@ struct Condition: Sendable {
                 let key = "cel.ignore.guard.separator"
                 let hasGuard = (rule.params[key] ?? definition.metadata.properties[key])?.lowercased() != "true"
                 // Java clients skip a rule whose first semicolon is within a string, because its guard does not parse.
-                if hasGuard, rule.expression?.contains(";") == true, (try? RuleExpression(rule, hasGuard: false)) != nil
+                if hasGuard, rule.expression?.contains(";") == true,
+                    (try? RuleExpression(rule, hasGuard: false, budget)) != nil
                 {
                     continue
                 }
-                conditions.append(Condition(rule, try RuleExpression(rule, hasGuard: hasGuard), hiding: hiddenTags))
+                try budget.require(steps: hiddenTags.count, bytes: 32 * hiddenTags.count)
+                conditions.append(
+                    Condition(rule, try RuleExpression(rule, hasGuard: hasGuard, budget), hiding: hiddenTags))
             }
         }
         return conditions.reversed()

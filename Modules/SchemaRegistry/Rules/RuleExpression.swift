@@ -9,15 +9,15 @@ struct RuleExpression: Sendable {
     let body: CELExpression
 
     /// - Parameter hasGuard: Whether the first semicolon ends a guard. Clients split there even within a string.
-    init(_ rule: Rule, hasGuard: Bool) throws(ParseError) {
+    init(_ rule: Rule, hasGuard: Bool, _ budget: WorkBudget) throws(ParseError) {
         // The Python client skips a rule without an expression.
         let text = Array((rule.expression ?? "true").unicodeScalars)
         let separator = hasGuard ? text.firstIndex(of: ";") : nil
         do {
             if let separator, !text[..<separator].allSatisfy(\.properties.isWhitespace) {
-                guardian = try CELExpression(parsing: text, in: 0..<separator)
+                guardian = try CELExpression(parsing: text, in: 0..<separator, budget: budget)
             }
-            body = try CELExpression(parsing: text, in: (separator.map { $0 + 1 } ?? 0)..<text.count)
+            body = try CELExpression(parsing: text, in: (separator.map { $0 + 1 } ?? 0)..<text.count, budget: budget)
         } catch {
             throw ParseError(error.message, at: "rule '\(rule.name)'" + (error.path.isEmpty ? "" : ", \(error.path)"))
         }

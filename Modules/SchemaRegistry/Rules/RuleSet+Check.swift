@@ -7,7 +7,7 @@ extension RuleSet {
     ///
     /// - Parameter expressions: Whether to check the syntax of CEL. Rules that are imported from another registry may
     ///   have mistakes.
-    public func check(expressions: Bool = true) throws(ParseError) {
+    public func check(expressions: Bool = true, budget: WorkBudget = WorkBudget()) throws(ParseError) {
         if let enableAt, !Self.environments.contains(enableAt) {
             throw ParseError("'enableAt' must be one of \(Self.environments.joined(separator: ", ")).")
         }
@@ -20,7 +20,7 @@ extension RuleSet {
             guard !hasTwoActions || rule.mode == .writeRead || rule.mode == .upDown else {
                 throw rule.fault("Only the modes WRITEREAD and UPDOWN take two actions.")
             }
-            if expressions, rule.isCEL { try rule.checkSyntax() }
+            if expressions, rule.isCEL { try rule.checkSyntax(budget) }
         }
         if let rule = migrationRules.first(where: { !$0.mode.isMigration }) {
             throw rule.fault("The mode of a migration rule must be UPGRADE, DOWNGRADE or UPDOWN.")
@@ -49,12 +49,12 @@ extension Rule {
         else { throw fault("A name must begin with a letter or '_' and hold only letters, digits, '_' and '-'.") }
     }
 
-    fileprivate func checkSyntax() throws(ParseError) {
+    fileprivate func checkSyntax(_ budget: WorkBudget) throws(ParseError) {
         do {
-            _ = try RuleExpression(self, hasGuard: true)
+            _ = try RuleExpression(self, hasGuard: true, budget)
         } catch {
             // A semicolon may be part of a string: the schema's metadata can tell clients not to look for a guard.
-            guard (try? RuleExpression(self, hasGuard: false)) != nil else { throw error }
+            guard (try? RuleExpression(self, hasGuard: false, budget)) != nil else { throw error }
         }
     }
 }

@@ -26,12 +26,14 @@ public struct TagRequest: Sendable {
     }
 
     /// The registration that carries out the request on `version`.
-    public func registration(of version: SchemaVersion, under subject: SubjectName, in image: RegistryImage)
-        throws(RegistryRefusal) -> Registration
-    {
+    public func registration(
+        of version: SchemaVersion, under subject: SubjectName, in image: RegistryImage,
+        budget: WorkBudget = WorkBudget()
+    ) throws(RegistryRefusal) -> Registration {
         var definition = version.definition
         do {
-            definition.text = try image.parse(version).text(addingTags: tagsToAdd, removingTags: tagsToRemove)
+            definition.text = try image.parse(version, budget: budget).text(
+                addingTags: tagsToAdd, removingTags: tagsToRemove)
         } catch {
             throw .invalidSchema(error)
         }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+public import Text
+
 /// What a subject demands of its next schema, by the registry's names.
 public enum CompatibilityLevel: String, CaseIterable, Sendable {
     case none = "NONE"
@@ -35,8 +37,10 @@ public enum CompatibilityLevel: String, CaseIterable, Sendable {
     }
 
     /// Why `schema` may not follow one earlier version; empty when it may.
-    public func incompatibilities(of schema: ParsedSchema, after version: ParsedSchema) -> [Incompatibility] {
-        (readsEarlier ? schema.incompatibilities(readingDataOf: version) : [])
-            + (isReadByEarlier ? version.incompatibilities(readingDataOf: schema) : [])
+    public func incompatibilities(
+        of schema: ParsedSchema, after version: ParsedSchema, budget: WorkBudget = WorkBudget()
+    ) -> [Incompatibility] {
+        (readsEarlier ? schema.incompatibilities(readingDataOf: version, budget: budget) : [])
+            + (isReadByEarlier ? version.incompatibilities(readingDataOf: schema, budget: budget) : [])
     }
 }

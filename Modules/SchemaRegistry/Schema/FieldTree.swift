@@ -28,14 +28,26 @@ public struct FieldTree: Equatable, Sendable {
     public init(_ kind: Kind?, typeName: String = "") { (self.kind, self.typeName) = (kind, typeName) }
 
     /// Of a Protobuf file, the first message, which serializers take unless they are told otherwise.
-    public init(of schema: ParsedSchema) {
-        var walk = FieldWalk()
+    /// The tree is incomplete if the budget runs out.
+    public init(of schema: ParsedSchema, budget: WorkBudget = WorkBudget()) {
+        var walk = FieldWalk(budget: budget)
         switch schema {
         case .avro(let avro): self = walk.tree(of: avro.type, in: avro)
         case .json(let json): self = walk.tree(of: json.document, in: json.document)
         case .protobuf(let protobuf):
             self = protobuf.types.ownMessages.first.map { walk.tree(ofMessage: $0, in: protobuf.types) } ?? Self(nil)
         }
+    }
+
+    /// Pays for writing each field out with its path. Fields share the texts of their types, which then multiply.
+    ///
+    /// - Returns: Whether the budget covers that.
+    @discardableResult
+    public func pay(from budget: WorkBudget, pathByteCount: Int = 0) -> Bool {
+        let path = pathByteCount + 1 + name.utf8.count
+        let texts = [typeName, documentation] + symbols + keywords.compactMap(\.value.stringValue)
+        return budget.spend(text: texts.reduce(path) { $0 + JSONValue.valueByteCount + $1.utf8.count })
+            && children.allSatisfy { $0.pay(from: budget, pathByteCount: path) }
     }
 
     /// Every field below this type, with the names that lead to it.
@@ -60,14 +72,20 @@ struct FieldWalk {
     /// The types that are being expanded, outermost first.
     private var entered: [String] = []
     private var typeCount = 0
+    let budget: WorkBudget
+
+    init(budget: WorkBudget) { self.budget = budget }
 
     /// - Returns: Nothing for a type inside itself, or beyond the bounds.
     mutating func entering(_ type: String, _ expand: (inout FieldWalk) -> [FieldTree]) -> [FieldTree] {
-        guard !entered.contains(type), entered.count < Self.depthMax, typeCount < Self.typeCountMax else { return [] }
+        guard budget.spend(steps: 1 + type.utf8.count / 16), !entered.contains(type), entered.count < Self.depthMax,
+            typeCount < Self.typeCountMax
+        else { return [] }
         entered.append(type)
         defer { entered.removeLast() }
         let trees = expand(&self)
         typeCount += trees.count
+        budget.spend(steps: trees.count, bytes: trees.count * MemoryLayout<FieldTree>.stride)
         return trees
     }
 

@@ -7,6 +7,7 @@ internal import Text
 
 extension FieldWalk {
     mutating func tree(of type: AvroType, in schema: AvroSchema) -> FieldTree {
+        guard budget.spend(steps: type.stepCount(among: schema.definitions)) else { return FieldTree(nil) }
         switch type.form {
         case .primitive(let primitive):
             return Self.logical(type, type.attributes, in: schema)
@@ -66,6 +67,7 @@ extension FieldWalk {
 
     /// Follows references inside `document`. A reference to another document appears by its name.
     mutating func tree(of schema: JSONValue, in document: JSONValue) -> FieldTree {
+        guard budget.spend(steps: schema.stepCount) else { return FieldTree(nil) }
         var tree = type(of: schema, in: document)
         // The parts of `allOf` add their fields, and the first says what the schema itself leaves open.
         for part in descending({ walk in schema.elements("allOf").map { walk.tree(of: $0, in: document) } }) {
@@ -73,6 +75,7 @@ extension FieldWalk {
                 tree = part
                 continue
             }
+            guard budget.spend(steps: tree.children.count + part.children.count) else { break }
             let names = Set(tree.children.map(\.name))
             tree.children += part.children.filter { !names.contains($0.name) }
         }
@@ -81,7 +84,7 @@ extension FieldWalk {
 
     private mutating func type(of schema: JSONValue, in document: JSONValue) -> FieldTree {
         if let reference = schema["$ref"]?.stringValue {
-            guard let target = document.value(at: reference) else { return FieldTree(nil, typeName: reference) }
+            guard let target = document.value(at: reference, budget) else { return FieldTree(nil, typeName: reference) }
             return entering(reference) { [$0.tree(of: target, in: document)] }.first
                 ?? FieldTree(.object, typeName: reference)
         }
@@ -122,11 +125,11 @@ extension JSONValue {
     }
 
     /// - Parameter reference: `#`, or a pointer through objects such as `#/$defs/Address`.
-    fileprivate func value(at reference: String) -> JSONValue? {
+    fileprivate func value(at reference: String, _ budget: WorkBudget) -> JSONValue? {
         guard reference == "#" || reference.hasPrefix("#/") else { return nil }
         return reference.split(separator: "/").dropFirst().reduce(Optional(self)) { value, step in
-            guard case .object(let members)? = value else { return nil }
-            return members.first { [$0.name].pointer.dropFirst() == step }?.value
+            guard case .object(let members)? = value, budget.spend(steps: 1 + members.count / 4) else { return nil }
+            return value?[String(step.replacing("~1", with: "/").replacing("~0", with: "~"))]
         }
     }
 }
@@ -175,6 +178,8 @@ extension FieldWalk {
         case .scalar(let scalar): return FieldTree(scalar.kind, typeName: scalar.rawValue)
         case .enumeration(let place):
             var tree = FieldTree(.string, typeName: types.enums[place].name)
+            let count = types.enums[place].names.count
+            guard budget.spend(steps: count, bytes: 16 * count) else { return tree }
             tree.symbols = types.enums[place].names.sorted { $0.key < $1.key }.map(\.value)
             return tree
         }

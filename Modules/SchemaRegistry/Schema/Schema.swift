@@ -42,10 +42,10 @@ public struct SchemaSource: Hashable, Sendable {
 
 /// A schema that was read and found valid.
 ///
-/// Reading takes time linear in the text; comparing two schemas is bounded by the product of their sizes.
+/// Names and patterns let a short text stand for much work, so reading and comparing take a budget.
 public protocol Schema: Sendable {
-    /// - Throws: If the text is not a valid schema or exceeds `limits`.
-    init(_ source: SchemaSource, limits: SchemaLimits) throws(ParseError)
+    /// - Throws: If the text is not a valid schema or exceeds `limits` or `budget`.
+    init(_ source: SchemaSource, limits: SchemaLimits, budget: WorkBudget) throws(ParseError)
 
     /// A text that is equal for all schemas that the registry treats as the same.
     var canonicalText: String { get }
@@ -53,8 +53,19 @@ public protocol Schema: Sendable {
     /// The text that `normalize=true` stores.
     var normalizedText: String { get }
 
-    /// Why data written by `writer` cannot always be read by this schema; empty when it can.
-    func incompatibilities(readingDataOf writer: Self) -> [Incompatibility]
+    /// Why data written by `writer` cannot always be read by this schema; empty when it can, and never empty when
+    /// the budget runs out.
+    func incompatibilities(readingDataOf writer: Self, budget: WorkBudget) -> [Incompatibility]
+}
+
+extension Schema {
+    public init(_ source: SchemaSource, limits: SchemaLimits = SchemaLimits()) throws(ParseError) {
+        try self.init(source, limits: limits, budget: WorkBudget())
+    }
+
+    public func incompatibilities(readingDataOf writer: Self) -> [Incompatibility] {
+        incompatibilities(readingDataOf: writer, budget: WorkBudget())
+    }
 }
 
 /// One reason why a schema cannot read what another one wrote.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Text
+public import Text
 
 /// The difference of two texts, line by line.
 ///
@@ -54,12 +54,15 @@ public struct SchemaDiff: Sendable {
     /// All lines of both texts, without their line ends.
     public let lines: [Line]
 
-    public init(from old: String, to new: String) {
+    /// If the budget runs out, the changes are shown as one replacement, as for texts that differ too much.
+    public init(from old: String, to new: String, budget: WorkBudget = WorkBudget()) {
+        budget.spend(text: 2 * (old.utf8.count + new.utf8.count))
         let (old, new) = (Self.lines(of: old), Self.lines(of: new))
         let head = zip(old, new).prefix { $0 == $1 }.count
         let tail = zip(old[head...].reversed(), new[head...].reversed()).prefix { $0 == $1 }.count
         let (removed, added) = (Array(old[head..<old.count - tail]), Array(new[head..<new.count - tail]))
-        let middle = Self.shortestEdit(from: removed, to: added) ?? removed.map(Line.removed) + added.map(Line.added)
+        let middle =
+            Self.shortestEdit(from: removed, to: added, budget) ?? removed.map(Line.removed) + added.map(Line.added)
         lines = old.prefix(head).map(Line.same) + middle + old.suffix(tail).map(Line.same)
     }
 
@@ -89,12 +92,12 @@ public struct SchemaDiff: Sendable {
     }
 
     /// nil when the search takes more than `stepCountMax` steps.
-    private static func shortestEdit(from old: [String], to new: [String]) -> [Line]? {
+    private static func shortestEdit(from old: [String], to new: [String], _ budget: WorkBudget) -> [Line]? {
         guard !old.isEmpty, !new.isEmpty else { return nil }
         // `rounds[d][a]` is how many old lines the furthest path of d edits has passed, a of which are removals.
         var rounds: [[Int]] = []
         var stepCount = 0
-        while stepCount <= stepCountMax {
+        while stepCount <= stepCountMax, budget.spend(steps: 1 + rounds.count, bytes: 8 * rounds.count) {
             var round: [Int] = []
             for removalCount in 0...rounds.count {
                 let start = rounds.last.map { lastEdit(after: $0, removalCount).oldIndex } ?? 0
@@ -143,6 +146,6 @@ extension ParsedSchema {
 }
 
 extension SchemaDefinition {
-    /// The text as it is stored, indented if it is JSON.
-    public var readableText: String { JSONValue(schemaText: text)?.indentedText ?? text }
+    /// The text as it is stored, indented if it is JSON and that does not make it huge.
+    public var readableText: String { JSONValue(schemaText: text)?.indentedTextIfSmall ?? text }
 }

@@ -38,13 +38,19 @@ package enum ExampleKind {
 private struct ExampleMaker {
     /// Types that are used many times multiply.
     private static let typeCountMax = 2_000
+    /// So little that a page can make an example by itself.
+    private static let limits = WorkLimits(stepCountMax: 500_000, byteCountMax: 4 << 20)
     private static let depthMax = 30
+    /// Of all Avro types, also those without a name.
+    private static let nestingMax = 200
 
     /// `2026-03-01T12:30:05.250Z`
     let time: String
     let spell: (ExampleKind, JSONValue) -> JSONValue
     private var entered: [Int] = []
     private var typeCount = 0
+    private var nesting = 0
+    private let budget = WorkBudget(Self.limits)
 
     init(time: String, spell: @escaping (ExampleKind, JSONValue) -> JSONValue) {
         (self.time, self.spell) = (time, spell)
@@ -52,10 +58,23 @@ private struct ExampleMaker {
 
     private mutating func entering(_ type: Int, _ make: (inout Self) -> JSONValue?) -> JSONValue? {
         typeCount += 1
-        guard !entered.contains(type), entered.count < Self.depthMax, typeCount <= Self.typeCountMax else { return nil }
+        guard !entered.contains(type), entered.count < Self.depthMax, typeCount <= Self.typeCountMax else {
+            return nil
+        }
         entered.append(type)
         defer { entered.removeLast() }
         return make(&self)
+    }
+
+    /// A value that the schema gives, which the example may repeat.
+    private func paid(_ value: JSONValue) -> JSONValue? {
+        let count = value.stepCount
+        return budget.spend(steps: count, bytes: 16 * count) ? value : nil
+    }
+
+    private func least(of values: Set<JSONValue>) -> JSONValue? {
+        guard budget.spend(steps: values.reduce(0) { $0 + $1.stepCount } / 16) else { return nil }
+        return values.map { ($0.text, $0) }.min { $0.0 < $1.0 }.flatMap { paid(Self.plain($0.1)) }
     }
 
     private func text(named name: String) -> String {
@@ -65,6 +84,11 @@ private struct ExampleMaker {
     // MARK: Avro
 
     mutating func value(of type: AvroType, named name: String, in schema: AvroSchema) -> JSONValue? {
+        nesting += 1
+        defer { nesting -= 1 }
+        guard nesting <= Self.nestingMax,
+            budget.spend(steps: type.stepCount(among: schema.definitions), bytes: 2 * name.utf8.count)
+        else { return nil }
         if let logicalType = AvroLogicalType(of: type, among: schema.definitions) { return value(of: logicalType) }
         switch type.form {
         case .primitive(.null): return .some(.null)
@@ -80,14 +104,15 @@ private struct ExampleMaker {
             for branch in others {
                 guard let value = value(of: branch, named: name, in: schema) else { continue }
                 let name = branch.form.name(among: schema.definitions)
-                return others.count == 1 ? value : spell(.branch, JSONValue([(name, value)]))
+                return others.count == 1
+                    ? value : paid(.string(name)).map { _ in spell(.branch, JSONValue([(name, value)])) }
             }
             return others.count < branches.count ? .some(.null) : nil
         case .named(let place):
             switch schema.definitions[place].body {
-            case .enumeration(let symbols, _): return symbols.first.map(JSONValue.string)
+            case .enumeration(let symbols, _): return symbols.first.flatMap { paid(.string($0)) }
             case .fixed(let byteCount):
-                return spell(.bytes, .string(String(repeating: "x", count: min(byteCount, 1_000))))
+                return paid(spell(.bytes, .string(String(repeating: "x", count: min(byteCount, 1_000)))))
             case .record(let fields, _): return entering(place) { $0.record(of: fields, in: schema) }
             }
         }
@@ -130,6 +155,7 @@ private struct ExampleMaker {
         return entering(index) { maker in
             var (members, oneofs) = ([JSONMember](), Set<Int>())
             for field in message.fields where field.oneof.map({ oneofs.insert($0).inserted }) ?? true {
+                guard maker.budget.spend(bytes: 16 + field.name.utf8.count + field.jsonName.utf8.count) else { break }
                 guard let value = types.isMap(field) ? [:] : maker.value(of: field, in: types) else { continue }
                 members.append(JSONMember(field.jsonName, field.isRepeated && !types.isMap(field) ? [value] : value))
             }
@@ -144,7 +170,9 @@ private struct ExampleMaker {
         case .scalar(.bool): true
         case .scalar(.float), .scalar(.double): .number("1.5")
         case .scalar: 1
-        case .enumeration(let index): types.enums[index].names.max { $0.key < $1.key }.map { .string($0.value) }
+        case .enumeration(let index):
+            budget.spend(steps: types.enums[index].names.count / 16)
+                ? types.enums[index].names.max { $0.key < $1.key }.map { .string($0.value) } : nil
         case .message(let index): message(index, in: types)
         }
     }
@@ -152,7 +180,8 @@ private struct ExampleMaker {
     // MARK: JSON Schema
 
     mutating func value(of index: Int, named name: String, in schema: JSONSchema) -> JSONValue? {
-        entering(index) { $0.value(of: schema.subschemas[index].shape, named: name, in: schema) }
+        guard budget.spend(bytes: 2 * name.utf8.count) else { return nil }
+        return entering(index) { $0.value(of: schema.subschemas[index].shape, named: name, in: schema) }
     }
 
     private mutating func value(of shape: JSONSubschema.Shape, named name: String, in schema: JSONSchema) -> JSONValue?
@@ -162,16 +191,16 @@ private struct ExampleMaker {
         case .anything: return [:]
         case .null: return .some(.null)
         case .boolean: return true
-        case .constant(let value): return Self.plain(value)
-        case .enumeration(let values): return values.min { $0.text < $1.text }.map(Self.plain)
+        case .constant(let value): return paid(Self.plain(value))
+        case .enumeration(let values): return least(of: values)
         case .reference(let target): return value(of: target, named: name, in: schema)
         case .number(let rules):
             let above = rules.exclusiveMinimum?.integer.map { JSONNumber("\($0 &+ 1)") }
-            return .number((rules.minimum ?? above ?? rules.multipleOf ?? rules.maximum)?.text ?? "1")
+            return paid(.number((rules.minimum ?? above ?? rules.multipleOf ?? rules.maximum)?.text ?? "1"))
         case .string(let rules):
-            let padding = String(repeating: "x", count: min(rules.minLength ?? 0, 1_000))
+            let padding = String(repeating: "x", count: min(max(rules.minLength ?? 0, 0), 1_000))
             let text = text(named: name)
-            return .string(String((text + padding.dropFirst(text.count)).prefix(rules.maxLength ?? .max)))
+            return .string(String((text + padding.dropFirst(text.count)).prefix(max(rules.maxLength ?? .max, 0))))
         case .array(let rules):
             let elements =
                 rules.prefix ?? rules.items.map { Array(repeating: $0, count: min(max(1, rules.minItems ?? 1), 10)) }
@@ -182,7 +211,8 @@ private struct ExampleMaker {
                     value(of: type, named: name.rawValue, in: schema).map { JSONMember(name.rawValue, $0) }
                 })
         case .combined(.allOf, let parts), .parts(let parts):
-            return Self.merged(parts.compactMap { value(of: $0, named: name, in: schema) }, parts, in: schema)
+            let values = parts.compactMap { value(of: $0, named: name, in: schema) }
+            return merged(values, parts, in: schema)
         case .combined(_, let parts):
             let values = parts.compactMap { value(of: $0, named: name, in: schema) }
             return values.first { $0 != .null } ?? values.first
@@ -190,17 +220,15 @@ private struct ExampleMaker {
     }
 
     /// One value for parts that all have to hold: a listed value if a part lists any, or else the members of all.
-    private static func merged(_ values: [JSONValue], _ parts: [Int], in schema: JSONSchema) -> JSONValue? {
+    private func merged(_ values: [JSONValue], _ parts: [Int], in schema: JSONSchema) -> JSONValue? {
         for part in parts {
-            if case .constant(let value) = schema.subschemas[part].shape { return plain(value) }
-            if case .enumeration(let listed) = schema.subschemas[part].shape {
-                return listed.min { $0.text < $1.text }.map(plain)
-            }
+            if case .constant(let value) = schema.subschemas[part].shape { return paid(Self.plain(value)) }
+            if case .enumeration(let listed) = schema.subschemas[part].shape { return least(of: listed) }
         }
-        var members: [JSONMember] = []
+        var (members, names) = ([JSONMember](), Set<String>())
         for value in values {
             guard case .object(let more) = value else { return value }
-            members += more.filter { member in !members.contains { $0.name == member.name } }
+            members += more.filter { names.insert($0.name).inserted }
         }
         return .object(members)
     }

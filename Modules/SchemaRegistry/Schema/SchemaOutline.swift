@@ -14,6 +14,8 @@ public struct SchemaOutline: Sendable {
     /// Types that are used many times multiply the paths.
     private static let stepCountMax = 20_000
     private static let depthMax = 200
+    /// Each path repeats the names around its field, which can be long or have many aliases.
+    private static let pathByteCountMax = 16 << 20
 
     /// The fields of each type. -1 stands for a type without any.
     private var types: [[Field]]
@@ -26,7 +28,8 @@ public struct SchemaOutline: Sendable {
             types = avro.definitions.map { definition in
                 guard case .record(let fields, _) = definition.body else { return [] }
                 return fields.flatMap { field in
-                    (field.type.namedTypes + [-1]).map { Field(names: [field.name] + field.aliases, type: $0) }
+                    let names = [field.name] + field.aliases
+                    return (field.type.namedTypes + [-1]).map { Field(names: names, type: $0) }
                 }
             }
         case .json(let json):
@@ -47,11 +50,13 @@ public struct SchemaOutline: Sendable {
 
     /// For a name in decoded values, the other names of such fields: Avro's aliases, and the name in a `.proto` file.
     public var synonyms: [String: [String]] {
-        var synonyms: [String: [String]] = [:]
-        for field in types.joined() {
-            for name in field.names.dropFirst() where synonyms[field.names[0]]?.contains(name) != true {
-                synonyms[field.names[0], default: []].append(name)
-            }
+        var (synonyms, known) = ([String: [String]](), [String: Set<String>]())
+        // An Avro field stands here for each named type that it can hold, and once without a type.
+        for field in types.joined() where field.names.count == 2 || field.names.count > 2 && field.type < 0 {
+            var names = known.removeValue(forKey: field.names[0]) ?? []
+            let new = field.names.dropFirst().filter { names.insert($0).inserted }
+            synonyms[field.names[0], default: []] += new
+            known[field.names[0]] = names
         }
         return synonyms
     }
@@ -59,12 +64,14 @@ public struct SchemaOutline: Sendable {
     /// For each field, all names of the fields that lead to it and its own; nil if they are too many. A recursive type
     /// is entered twice.
     public var paths: [[String]]? {
-        var paths: [[String]] = []
+        var (paths, byteCount) = ([[String]](), 0)
         var pending = roots.map { (field: $0, path: [String](), outer: [Int]()) }
         for _ in 0..<Self.stepCountMax {
             guard let (field, above, outer) = pending.popLast() else { return paths }
             guard outer.count < Self.depthMax, pending.count < Self.stepCountMax else { return nil }
             let (path, entered) = (above + field.names, outer + [field.type])
+            byteCount = path.reduce(byteCount) { $0 + 16 + $1.utf8.count }
+            guard byteCount <= Self.pathByteCountMax else { return nil }
             if !field.names.isEmpty { paths.append(path) }
             guard outer.count(where: { $0 == field.type }) < 2, let inner = types[safe: field.type] else { continue }
             pending += inner.map { ($0, path, entered) }

@@ -1,18 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
-internal import Text
+public import Text
 
 extension RegistryImage {
     /// Makes associations, each after it has registered the schema that may come with it.
     ///
     /// - Parameter mayExist: Whether one that exists may change its lifecycle; its subject never changes.
     public func associate(
-        _ requests: [(association: Association, schema: Registration?)], mayExist: Bool
+        _ requests: [(association: Association, schema: Registration?)], mayExist: Bool,
+        budget: WorkBudget = WorkBudget()
     ) throws(RegistryRefusal) -> RegistryChange<Void> {
         var (image, records) = (self, [RegistryRecord]())
         for (association, schema) in requests {
-            let registered = try schema.map(image.register)?.records ?? []
+            let registered =
+                try schema.map { [image] schema throws(RegistryRefusal) in
+                    try image.register(schema, budget: budget).records
+                } ?? []
             for record in registered { image.replay(record) }
             let associated = try image.records(making: association, mayExist: mayExist)
             for record in associated { image.replay(record) }

@@ -18,7 +18,7 @@ extension RegistryImage {
 
     /// Changes the members of a config that `changes` names; a null clears one.
     public func updateConfig(
-        of subject: SubjectName, by changes: JSONValue
+        of subject: SubjectName, by changes: JSONValue, budget: WorkBudget = WorkBudget()
     ) throws(RegistryRefusal) -> RegistryChange<SubjectConfig> {
         guard subject.isValid else { throw .invalidSubject(subject) }
         let config: SubjectConfig
@@ -26,7 +26,7 @@ extension RegistryImage {
             throw error.path == "/compatibilityLevel" ? .invalidLevel : RegistryRefusal(code: 400, "\(error)")
         }
         for rules in [config.defaultRuleSet, config.overrideRuleSet].compactMap(\.self) {
-            try check(rules, by: config.inheriting(from: self.config(of: subject)))
+            try check(rules, by: config.inheriting(from: self.config(of: subject)), budget)
         }
         try requireWritable(subject)
         return RegistryChange([.config(subject, config)], answer: config)

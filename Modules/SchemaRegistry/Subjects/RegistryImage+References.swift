@@ -5,15 +5,17 @@ public import Text
 
 extension RegistryImage {
     /// Reads a stored version with all that it refers to.
-    public func parse(_ version: SchemaVersion) throws(ParseError) -> ParsedSchema {
-        try ParsedSchema(version.definition.format, source(of: version.definition, in: version.subject.context))
+    public func parse(_ version: SchemaVersion, budget: WorkBudget = WorkBudget()) throws(ParseError) -> ParsedSchema {
+        try ParsedSchema(
+            version.definition.format, source(of: version.definition, in: version.subject.context, budget: budget),
+            budget: budget)
     }
 
     /// The text of a definition with the texts of all that it refers to, directly or not.
     ///
     /// - Parameter isNew: A new schema may not refer to a soft-deleted version, and is held to all rules of its format.
     public func source(
-        of definition: SchemaDefinition, in context: ContextName, isNew: Bool = false
+        of definition: SchemaDefinition, in context: ContextName, isNew: Bool = false, budget: WorkBudget = WorkBudget()
     ) throws(ParseError) -> SchemaSource {
         let countMax = SchemaLimits().referenceCountMax
         var source = SchemaSource(definition.text, isNew: isNew)
@@ -28,6 +30,8 @@ extension RegistryImage {
                 throw ParseError("The schema refers to more than \(countMax) others.")
             }
             source.references[name] = version.definition.text
+            let count = version.definition.references.count
+            try budget.require(steps: 10 * count, bytes: 64 * count)
             pending += zip(version.definition.references, version.referencedKeys).map { ($0.name, $1, false) }
         }
         return source

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
-internal import Text
+public import Text
 
 extension RegistryImage {
     /// A registration whose schema is valid, in the form in which it would be stored.
@@ -11,17 +11,22 @@ extension RegistryImage {
     }
 
     /// Gives a schema its version and id, or finds those that it has.
-    public func register(_ request: Registration) throws(RegistryRefusal) -> RegistryChange<SchemaVersion> {
+    public func register(_ request: Registration, budget: WorkBudget = WorkBudget()) throws(RegistryRefusal)
+        -> RegistryChange<SchemaVersion>
+    {
         let (subject, mode) = (request.subject, mode(of: request.subject))
         guard subject.isValid, !subject.isContext, subject.context != .global else { throw .invalidSubject(subject) }
-        try check(request.definition.ruleSet, by: config(of: subject))
-        let parsed = Result { () throws(RegistryRefusal) in try self.candidate(request, isNew: mode != .import) }
+        try check(request.definition.ruleSet, by: config(of: subject), budget)
+        let parsed = Result { () throws(RegistryRefusal) in try self.candidate(request, isNew: mode != .import, budget)
+        }
         // A schema that is stored already need not be valid by the rules for new ones.
-        if let sent = (try? parsed.get()) ?? (try? self.candidate(request, isNew: false)),
-            let known = known(sent.definition, for: request)
+        if let sent = (try? parsed.get()) ?? (try? self.candidate(request, isNew: false, budget)),
+            let known = known(sent.definition, for: request, budget)
         {
             return RegistryChange([], answer: known)
         }
+        // A search that has ended early must not lead to a second version of the same schema.
+        if let refusal = budget.refusal { throw RegistryRefusal(refusal) }
         try requireWritable(subject)
         guard (request.id != nil) == (mode == .import) else {
             throw .notPermitted("Subject \(subject) is not in \(request.id == nil ? "read-write" : "import") mode")
@@ -32,7 +37,7 @@ extension RegistryImage {
         if mode != .import {
             candidate.definition = inheriting(candidate.definition, for: request, as: key.number)
             let earlier = request.isForced ? [] : versions(of: subject)
-            let reasons = try reasons(against: candidate, after: earlier, in: subject)
+            let reasons = try reasons(against: candidate, after: earlier, in: subject, budget)
             guard reasons.isEmpty else { throw .incompatible(subject, reasons) }
         }
         let version = SchemaVersion(key, id: try id(for: candidate.definition, request), candidate.definition)
@@ -43,44 +48,53 @@ extension RegistryImage {
     }
 
     /// The version of a subject that has this schema, the latest one if there are several.
-    public func lookUp(_ request: Registration, includingDeleted: Bool = false) throws(RegistryRefusal)
+    public func lookUp(_ request: Registration, includingDeleted: Bool = false, budget: WorkBudget = WorkBudget())
+        throws(RegistryRefusal)
         -> SchemaVersion?
     {
         guard request.hasText else { return nil }
-        let sent = try candidate(request, isNew: false).definition
+        let sent = try candidate(request, isNew: false, budget).definition
         let versions = versions(of: request.subject, includingDeleted: includingDeleted)
         let inherited = inheriting(sent, for: request, as: nil)
-        if let found = versions.last(where: { matches(sent, $0) }) ?? versions.last(where: { matches(inherited, $0) }) {
+        if let found = versions.last(where: { matches(sent, $0, budget) })
+            ?? versions.last(where: { matches(inherited, $0, budget) })
+        {
             return found
         }
         guard sent.format == .protobuf, Base64.decode(request.definition.text) != nil else { return nil }
         return versions.last { version in
-            guard let described = describedDefinition(of: version, for: request) else { return false }
+            guard let described = budget.releasing({ describedDefinition(of: version, for: request, budget) }) else {
+                return false
+            }
             let stored = SchemaVersion(version.key, id: version.id, described)
-            return matches(sent, stored) || matches(inherited, stored)
+            return matches(sent, stored, budget) || matches(inherited, stored, budget)
         }
     }
 
     /// What would be stored of a Protobuf version if `request` sent its descriptor. Reading a descriptor drops custom
     /// options, so a file that has any never equals its own descriptor.
-    private func describedDefinition(of version: SchemaVersion, for request: Registration) -> SchemaDefinition? {
-        guard case .protobuf(let schema)? = try? parse(version) else { return nil }
+    private func describedDefinition(of version: SchemaVersion, for request: Registration, _ budget: WorkBudget)
+        -> SchemaDefinition?
+    {
+        guard case .protobuf(let schema)? = try? parse(version, budget: budget) else { return nil }
         var request = request
         request.definition = version.definition
         request.definition.text = schema.serializedText
-        return try? candidate(request, isNew: false).definition
+        return try? candidate(request, isNew: false, budget).definition
     }
 
     /// Why the subject would refuse a schema; empty when it would take it.
     ///
     /// - Parameter earlier: What to compare it with, from the oldest to the latest.
-    public func reasons(against request: Registration, after earlier: [SchemaVersion]) throws(RegistryRefusal)
+    public func reasons(
+        against request: Registration, after earlier: [SchemaVersion], budget: WorkBudget = WorkBudget()
+    ) throws(RegistryRefusal)
         -> [String]
     {
         guard request.hasText else { throw .invalidSchema("Empty schema") }
-        var candidate = try candidate(request, isNew: true)
+        var candidate = try candidate(request, isNew: true, budget)
         candidate.definition = inheriting(candidate.definition, for: request, as: nil)
-        return try reasons(against: candidate, after: earlier, in: request.subject)
+        return try reasons(against: candidate, after: earlier, in: request.subject, budget)
     }
 
     func requireWritable(_ subject: SubjectName) throws(RegistryRefusal) {
@@ -89,13 +103,17 @@ extension RegistryImage {
             "\(subject.isContext ? "Context \(subject.context)" : "Subject \(subject)") is in read-only mode")
     }
 
-    func check(_ rules: RuleSet, by config: SubjectConfig) throws(RegistryRefusal) {
-        do { try rules.check(expressions: config.validatesRules != false) } catch { throw .invalidRuleSet(error) }
+    func check(_ rules: RuleSet, by config: SubjectConfig, _ budget: WorkBudget) throws(RegistryRefusal) {
+        do { try rules.check(expressions: config.validatesRules != false, budget: budget) } catch {
+            throw .invalidRuleSet(error)
+        }
     }
 
     // MARK: What would be stored
 
-    private func candidate(_ request: Registration, isNew: Bool) throws(RegistryRefusal) -> Candidate {
+    private func candidate(_ request: Registration, isNew: Bool, _ budget: WorkBudget) throws(RegistryRefusal)
+        -> Candidate
+    {
         let (context, config) = (request.subject.context, config(of: request.subject))
         var definition = request.definition
         guard definition.text.utf8.count <= SchemaLimits().byteCountMax else {
@@ -112,16 +130,18 @@ extension RegistryImage {
             definition.references[index].version = version(reference.key(in: context))?.number ?? reference.version
         }
         do throws(ParseError) {
-            var source = try source(of: definition, in: context, isNew: isNew)
+            var source = try source(of: definition, in: context, isNew: isNew, budget: budget)
             source.isNew = isNew && config.validatesNewSchemas != false
-            let schema = try ParsedSchema(definition.format, source)
+            let schema = try ParsedSchema(definition.format, source, budget: budget)
             let normalizes = request.normalizes || config.normalizes == true
             definition.text = normalizes ? schema.normalizedText : schema.canonicalText
             if normalizes { definition.references.sort { $0.name.utf16.lexicographicallyPrecedes($1.name.utf16) } }
             // The stored text may be longer than the one that was sent, and has to be read again.
             if definition.text.utf8.count > source.text.utf8.count {
                 source.text = definition.text
-                _ = try ParsedSchema(definition.format, source)
+                _ = try budget.releasing { () throws(ParseError) in
+                    try ParsedSchema(definition.format, source, budget: budget)
+                }
             }
             return Candidate(definition: definition, schema: schema)
         } catch {
@@ -154,7 +174,7 @@ extension RegistryImage {
     // MARK: Finding it again
 
     /// The live version that a registration only repeats.
-    private func known(_ sent: SchemaDefinition, for request: Registration) -> SchemaVersion? {
+    private func known(_ sent: SchemaDefinition, for request: Registration, _ budget: WorkBudget) -> SchemaVersion? {
         let config = config(of: request.subject)
         let inherited = inheriting(sent, for: request, as: nil)
         let eligible = versions(of: request.subject).filter { request.id ?? $0.id == $0.id }
@@ -166,11 +186,15 @@ extension RegistryImage {
             case SchemaVersion.latest?: eligible.suffix(1)
             case let number?: eligible.filter { $0.number == number }
             }
-        return forms.lazy.compactMap { form in versions.last { matches(form, $0) } }.first
+        for form in forms {
+            if let found = versions.last(where: { matches(form, $0, budget) }) { return found }
+        }
+        return nil
     }
 
     /// Whether a definition is that of a version, apart from what clients cannot know to send.
-    private func matches(_ definition: SchemaDefinition, _ version: SchemaVersion) -> Bool {
+    private func matches(_ definition: SchemaDefinition, _ version: SchemaVersion, _ budget: WorkBudget) -> Bool {
+        guard budget.spend(steps: 1 + definition.metadata.properties.count) else { return false }
         var (sent, stored) = (definition, version.definition)
         let property = SchemaMetadata.versionProperty
         let number = sent.metadata.properties.removeValue(forKey: property)
@@ -178,7 +202,7 @@ extension RegistryImage {
         guard number ?? storedNumber == storedNumber else { return false }
         // Java's Avro serializer sends a schema with its references written into it.
         if sent.format == .avro, sent.references.isEmpty, !stored.references.isEmpty,
-            case .avro(let schema)? = try? parse(version)
+            case .avro(let schema)? = budget.releasing({ try? parse(version, budget: budget) })
         {
             (stored.text, stored.references) = (schema.selfContainedText, [])
         }
@@ -188,7 +212,7 @@ extension RegistryImage {
     // MARK: Compatibility
 
     private func reasons(
-        against candidate: Candidate, after earlier: [SchemaVersion], in subject: SubjectName
+        against candidate: Candidate, after earlier: [SchemaVersion], in subject: SubjectName, _ budget: WorkBudget
     ) throws(RegistryRefusal) -> [String] {
         let config = config(of: subject)
         guard let level = config.level, level != .none else { return [] }
@@ -197,11 +221,15 @@ extension RegistryImage {
         }
         let peers = earlier.filter { group($0.definition) == group(candidate.definition) }
         for version in level.isTransitive ? peers.reversed() : peers.suffix(1) {
-            let schema: ParsedSchema
-            do { schema = try parse(version) } catch {
+            let found: [Incompatibility]
+            do {
+                found = try budget.releasing { () throws(ParseError) in
+                    level.incompatibilities(
+                        of: candidate.schema, after: try parse(version, budget: budget), budget: budget)
+                }
+            } catch {
                 throw .invalidSchema("version \(version.number) of subject \(subject) cannot be read: \(error)")
             }
-            let found = level.incompatibilities(of: candidate.schema, after: schema)
             guard found.isEmpty else {
                 return found.map { "{errorType:'\($0.kind)', description:'\($0.message)', path:'\($0.path)'}" }
                     + ["{oldSchemaVersion: \(version.number)}", "{compatibility: '\(level.rawValue)'}"]

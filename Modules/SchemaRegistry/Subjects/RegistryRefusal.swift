@@ -126,6 +126,12 @@ extension RegistryRefusal {
 
     public static func tooLarge(_ reason: String) -> Self { Self(code: 42209, "The schema is too large: \(reason)") }
 
+    public init(_ refusal: WorkRefusal) {
+        self =
+            refusal.isPermanent
+            ? .tooLarge("\(refusal).") : Self(code: 503, "The registry cannot do it now: \(refusal).")
+    }
+
     public static func invalidRuleSet(_ reason: ParseError) -> Self {
         Self(code: 42210, "Invalid rule set: \(reason)")
     }
