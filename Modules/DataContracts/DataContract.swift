@@ -2,6 +2,7 @@
 
 public import SchemaRegistry
 public import Tenancy
+public import Text
 
 /// The terms of a data product, apart from any file format.
 ///
@@ -54,6 +55,13 @@ public struct DataContract: Sendable {
 
     public init(name: String) { self.name = name }
 
+    /// Pays for the schemas of `odcs` or `asyncAPI`, before either is made.
+    ///
+    /// - Returns: Whether the budget covers them.
+    public func pay(from budget: WorkBudget) -> Bool {
+        topics.flatMap(\.schemas.values).allSatisfy { $0.pay(from: budget) }
+    }
+
     /// `tenant.name`.
     var id: String { tenant.map { "\($0).\(name)" } ?? name }
 }
@@ -81,6 +89,11 @@ public struct TopicContract: Sendable {
     var harmlessFields: [[String]] = []
 
     public init(name: String) { self.name = name }
+
+    /// What `TopicChanges` takes to compare the classified fields with the masks.
+    public var stepCount: Int {
+        (sensitiveFields.map(\.path) + harmlessFields).joined().reduce(0) { $0 + 200 + 8 * $1.utf8.count }
+    }
 }
 
 /// The schema of a topic's keys or values, and its rules.
@@ -99,10 +112,18 @@ public struct SchemaContract: Sendable {
 
     init() {}
 
+    /// Pays for reading the text and for writing the fields out.
+    ///
+    /// - Returns: Whether the budget covers that.
+    public func pay(from budget: WorkBudget) -> Bool {
+        let byteCount = text?.utf8.count ?? 0
+        return budget.spend(steps: 4 * byteCount, bytes: 8 * byteCount) && fields?.pay(from: budget) != false
+    }
+
     /// - Parameter parsed: Nil if the reader of the contract may not see what the schema refers to.
-    public init(_ definition: SchemaDefinition, parsed: ParsedSchema?) {
+    public init(_ definition: SchemaDefinition, parsed: ParsedSchema?, budget: WorkBudget = WorkBudget()) {
         (format, text, references) = (definition.format, definition.text, definition.references)
-        fields = parsed.map { FieldTree(of: $0) }
+        fields = parsed.map { FieldTree(of: $0, budget: budget) }
         // Avro can hold the types that it refers to, so the contract needs no other subject.
         if case .avro(let schema)? = parsed { (text, references) = (schema.selfContainedText, []) }
     }

@@ -35,6 +35,13 @@ public struct FileNode: Sendable {
 
     func refusal(_ rule: String) -> ContractRefusal { ContractRefusal("\(key) \(rule)", at: line) }
 
+    /// Pays for work that the node causes.
+    func pay(steps: Int, from budget: WorkBudget) throws(ContractRefusal) {
+        guard budget.spend(steps: steps) else {
+            throw ContractRefusal("reading the file takes too much work", at: line)
+        }
+    }
+
     /// The scalar with all its white space.
     func verbatim() throws(ContractRefusal) -> String {
         guard case .scalar(let text) = content else { throw refusal("has to be a text") }
@@ -51,7 +58,8 @@ public struct FileNode: Sendable {
     /// One of `words`, in any letter case and with any separators.
     func word<Value>(among words: [(String, Value)]) throws(ContractRefusal) -> Value {
         let text = try text()
-        guard let found = words.first(where: { $0.0.folded == text.folded }) else {
+        let folded = text.folded
+        guard let found = words.first(where: { $0.0.folded == folded }) else {
             throw refusal("has to be one of \(words.map(\.0).joined(separator: ", ")), not '\(text.prefix(60))'")
         }
         return found.1
@@ -83,8 +91,9 @@ public struct FileNode: Sendable {
             throw ContractRefusal("\(what) has to have lines of the form name: value", at: line)
         }
         var members: [String: FileNode] = [:]
+        lazy var spellings = Dictionary(known.map { ($0.folded, $0) }) { first, _ in first }
         for (key, value) in pairs {
-            guard let name = known.contains(key) ? key : known.first(where: { $0.folded == key.folded }) else {
+            guard let name = known.contains(key) ? key : spellings[key.folded] else {
                 let hint = Spelling.nearest(to: key, among: known).map { "; did you mean '\($0)'?" } ?? ""
                 throw ContractRefusal("'\(key.prefix(60))' is not a field of \(what)\(hint)", at: value.line)
             }
@@ -98,7 +107,9 @@ public struct FileNode: Sendable {
 
     /// One value of a mapping, whatever other keys it has.
     subscript(name: String) -> FileNode? {
-        guard case .mapping(let pairs) = content, let found = pairs.first(where: { $0.key.folded == name.folded })
+        let folded = name.folded
+        guard case .mapping(let pairs) = content,
+            let found = pairs.first(where: { $0.key == name || $0.key.folded == folded })
         else { return nil }
         if case .null = found.value.content { return nil }
         return found.value.named("'\(name)'")

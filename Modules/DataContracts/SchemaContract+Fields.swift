@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import SchemaRegistry
-internal import Text
+public import Text
 
 // Makes a schema from the fields that a file lists.
 extension SchemaContract {
@@ -27,8 +27,10 @@ extension SchemaContract {
     }
 
     /// Refuses a file whose properties and whose schema text disagree, since one of the two was edited in vain.
-    public func checkFields(against schema: ParsedSchema) throws(ContractRefusal) {
-        guard text != nil, let difference = fields?.difference(from: FieldTree(of: schema)) else { return }
+    public func checkFields(against schema: ParsedSchema, budget: WorkBudget = WorkBudget()) throws(ContractRefusal) {
+        guard text != nil, let difference = fields?.difference(from: FieldTree(of: schema, budget: budget)) else {
+            return
+        }
         throw ContractRefusal(
             "this schema and the topic's 'properties' disagree: \(difference). Change both, or remove one of them",
             at: line)
@@ -37,6 +39,7 @@ extension SchemaContract {
     /// Whether a file that lists only the fields gives this very schema.
     func followsFromFields(of topic: String) -> Bool {
         guard let format, let fields, fields.kind == .object, !fields.children.isEmpty,
+            fields.pay(from: WorkBudget(.record)),
             let made = try? fields.schema(in: format, of: topic)
         else { return false }
         return (try? ParsedSchema(format, SchemaSource(made.text)))?.canonicalText == text

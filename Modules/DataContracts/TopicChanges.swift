@@ -50,7 +50,8 @@ public struct TopicChanges: Sendable {
         var masks = wanted.maskedFields ?? oldMasks
         let mask = FieldMask(masks)
         masks += wanted.sensitiveFields.map(\.path).filter { !mask.hides(field: $0) }.map { $0.joined(separator: ".") }
-        note(wanted.harmlessFields, hiddenBy: FieldMask(masks))
+        // Each field is compared with each mask, and a topic with more masks than this is refused anyway.
+        if masks.count <= ODCSReader.maskCountMax { note(wanted.harmlessFields, hiddenBy: FieldMask(masks)) }
         guard masks != oldMasks else { return }
         edit.maskedFields = masks
         sentences.append("Mask \(masks.isEmpty ? "nothing" : masks.joined(separator: ", ")) in \(name).")

@@ -3,7 +3,7 @@
 internal import Primitives
 package import RecordBatch
 internal import SchemaRegistry
-internal import Text
+package import Text
 
 /// What a search looks for. A record matches if it has all of it.
 ///
@@ -31,20 +31,23 @@ package struct RecordFilter: Sendable {
 
     /// - Parameter read: Gives the key or the value as text. It is called only for a part that decides, because it may
     ///   have to decode it.
-    func matches(headers: some Sequence<RecordHeader>, read: (RecordPart) -> SharedBytes?) -> Bool {
-        if let header, !headers.contains(where: header.matches) { return false }
-        if let key, !(read(.key).map(key.matches) ?? false) { return false }
+    func matches(headers: some Sequence<RecordHeader>, _ budget: WorkBudget, read: (RecordPart) -> SharedBytes?) -> Bool
+    {
+        if let header, !headers.contains(where: { header.matches($0, budget) }) { return false }
+        if let key, !(read(.key).map { key.matches($0, budget) } ?? false) { return false }
         guard text != nil || field != nil else { return true }
         let value = read(.value)
-        if let field, !(value.map(field.matches) ?? false) { return false }
+        if let field, !(value.map { field.matches($0, budget) } ?? false) { return false }
         guard let text else { return true }
-        func has(_ bytes: SharedBytes?) -> Bool { bytes.map(text.occurs) ?? false }
+        func has(_ bytes: SharedBytes?) -> Bool { bytes.map { text.occurs(in: $0, budget) } ?? false }
         return has(value) || has(read(.key)) || headers.contains { has($0.value) }
     }
 
     /// Whether a record matches as a person sees it, which is decoded and masked.
-    package func matches(key: String?, value: String?, headers: [RecordHeader]) -> Bool {
-        matches(headers: headers) { ($0 == .key ? key : value).map { SharedBytes($0) } }
+    package func matches(
+        key: String?, value: String?, headers: [RecordHeader], budget: WorkBudget = WorkBudget(.record)
+    ) -> Bool {
+        matches(headers: headers, budget) { ($0 == .key ? key : value).map { SharedBytes($0) } }
     }
 }
 
@@ -60,8 +63,8 @@ private struct KeyCondition: Sendable {
         object = text.hasPrefix("{") ? JSONValue(document: SharedBytes(text))?.withSortedMembers : nil
     }
 
-    func matches(_ key: SharedBytes) -> Bool {
-        spellings.contains(key) || object != nil && JSONValue(document: key)?.withSortedMembers == object
+    func matches(_ key: SharedBytes, _ budget: WorkBudget) -> Bool {
+        spellings.contains(key) || object != nil && JSONValue(document: key, budget)?.withSortedMembers == object
     }
 }
 
@@ -75,9 +78,9 @@ private struct HeaderCondition: Sendable {
         (self.name, nameByteCount, self.value) = (Needle(name), name.utf8.count, value.map(KeyCondition.init))
     }
 
-    func matches(_ header: RecordHeader) -> Bool {
-        header.key.count == nameByteCount && name.occurs(in: header.key)
-            && value?.matches(header.value ?? .empty) ?? true
+    func matches(_ header: RecordHeader, _ budget: WorkBudget) -> Bool {
+        header.key.count == nameByteCount && name.occurs(in: header.key, budget)
+            && value?.matches(header.value ?? .empty, budget) ?? true
     }
 }
 
@@ -91,26 +94,30 @@ private struct FieldCondition: Sendable {
     init(_ text: String) {
         let (name, value) = text.nameAndValue
         path = name.split(whereSeparator: ".[]".contains).map { $0.lowercased() }
-        wanted = value.map { JSONValue(document: SharedBytes($0))?.stringValue ?? $0 }
+        wanted = value.map { (JSONValue(document: SharedBytes($0))?.stringValue ?? $0).lowercased() }
         wantedNumber = value.flatMap { JSONNumber(validating: $0.replacing(",", with: ".")) }
         // 12.50 and 12,50 also find 12.5, and a string may have its quotation marks escaped.
         let word = wanted?.prefix { !".,\"\\".contains($0) } ?? ""
         clue = Needle(word.isEmpty ? path.last ?? "" : String(word))
     }
 
-    func matches(_ value: SharedBytes) -> Bool {
-        clue.occurs(in: value) && JSONValue(document: value).map { has(path[...], in: $0) } ?? false
+    func matches(_ value: SharedBytes, _ budget: WorkBudget) -> Bool {
+        clue.occurs(in: value, budget)
+            && JSONValue(document: value, budget).map { has(path[...], in: $0, budget) } ?? false
     }
 
     /// Other fields may stand before and between the names of the path, such as the branch of an Avro union.
-    private func has(_ path: ArraySlice<String>, in value: JSONValue) -> Bool {
+    private func has(_ path: ArraySlice<String>, in value: JSONValue, _ budget: WorkBudget) -> Bool {
+        guard budget.spend() else { return false }
         if path.isEmpty, wanted == nil { return true }
         switch value {
-        case .array(let elements): return elements.contains { has(path, in: $0) }
+        case .array(let elements): return elements.contains { has(path, in: $0, budget) }
         case .object(let members):
-            return members.contains { has(path.dropFirst($0.name.lowercased() == path.first ? 1 : 0), in: $0.value) }
+            return members.contains {
+                has(path.dropFirst($0.name.lowercased() == path.first ? 1 : 0), in: $0.value, budget)
+            }
         case .number(let text) where path.isEmpty: return JSONNumber(text) == wantedNumber
-        default: return path.isEmpty && (value.stringValue ?? value.text).lowercased() == wanted?.lowercased()
+        default: return path.isEmpty && (value.stringValue ?? value.text).lowercased() == wanted
         }
     }
 }

@@ -43,18 +43,22 @@ package struct RecordSchemas: Sendable {
         if schema == nil { missCounts[missing.part, default: 0] += 1 }
     }
 
-    /// Nil if the part names no known schema, or does not fit it.
-    package func decoded(_ part: RecordPart, of record: Record) -> Decoded? {
-        decoded(part, part == .key ? record.key : record.value, headers: record.headers)
+    /// Nil if the part names no known schema, or does not fit it or the budget.
+    package func decoded(_ part: RecordPart, of record: Record, _ budget: WorkBudget) -> Decoded? {
+        decoded(part, part == .key ? record.key : record.value, headers: record.headers, budget)
     }
 
-    func decoded(_ part: RecordPart, _ bytes: SharedBytes?, headers: some Sequence<RecordHeader>) -> Decoded? {
+    func decoded(_ part: RecordPart, _ bytes: SharedBytes?, headers: some Sequence<RecordHeader>, _ budget: WorkBudget)
+        -> Decoded?
+    {
         guard let bytes else { return nil }
         let header = Self.header(of: part, among: headers)
         guard let tag = Self.tag(leading: header ?? bytes), let entry = entries[tag] ?? nil else { return nil }
+        // The payload is copied twice, and its strings once more.
+        guard budget.spend(text: 3 * (bytes.count + (header?.count ?? 0))) else { return nil }
         // The indexes of a Protobuf message follow the tag, also into a header.
         let payload = ((header?.array ?? []) + bytes.array).dropFirst(tag.byteCount)
-        guard let value = try? entry.schema.plainValue(of: payload) else { return nil }
+        guard let value = try? entry.schema.plainValue(of: payload, budget: budget) else { return nil }
         return Decoded(value: value, format: entry.schema.format, synonyms: entry.synonyms)
     }
 

@@ -3,7 +3,7 @@
 package import Primitives
 package import RecordBatch
 internal import SchemaRegistry
-internal import Text
+package import Text
 
 /// Finds the records that match a filter in fetched batches.
 ///
@@ -21,16 +21,28 @@ package struct RecordSieve: Sendable {
         package var time: Timestamp?
         /// The first offsets of batches that were skipped, because they are damaged or expand too far.
         package var unreadable: [Offset] = []
+        /// The records that were left out, because they are too large to tell whether they match.
+        package var tooLarge: [Offset] = []
+        /// The size of the batches that were looked at, without compression.
+        package var expandedByteCount = 0
         /// Set if the sieve has stopped before a record whose schema it needs.
         package var missing: RecordSchemas.Missing?
 
         package init(rest: Range<Offset>) { self.rest = rest }
     }
 
+    /// Each header of a hit takes several allocations.
+    package static let headerCountMax = 10_000
+    /// A larger record with masks is reported without a look at it. Otherwise the report would tell that it matches as
+    /// it is stored, perhaps in a masked field.
+    package static let maskedByteCountMax = 4 << 20
+
     private let filter: RecordFilter
     private let period: ClosedRange<Timestamp>
     private let isBackward: Bool
     package var schemas = RecordSchemas()
+    /// Whether a record with these headers may have masks.
+    package var mayBeMasked: @Sendable ([RecordHeader]) -> Bool = { _ in false }
 
     package init(filter: RecordFilter, period: ClosedRange<Timestamp>, isBackward: Bool) {
         (self.filter, self.period, self.isBackward) = (filter, period, isBackward)
@@ -41,27 +53,32 @@ package struct RecordSieve: Sendable {
     /// - Parameters:
     ///   - batches: All committed batches of these offsets, ascending.
     ///   - confirms: Asked for each candidate.
-    ///   - isEnough: Asked after each hit, and now and then between them.
+    ///   - budget: Holds for each record anew. If it is interrupted, the record stays in the rest.
+    ///   - isEnough: Asked after each hit, each batch and each costly record, and now and then between them.
     package func sift(
-        _ batches: [Batch], _ progress: inout Progress, confirms: (Record) -> Bool, isEnough: (Progress) -> Bool
+        _ batches: [Batch], _ progress: inout Progress, budget: WorkBudget = WorkBudget(.record),
+        confirms: (Record) -> Bool, isEnough: (Progress) -> Bool
     ) {
         let decompressor = Decompressor()
         progress.missing = nil
+        defer { budget.renew() }
         for batch in isBackward ? batches.reversed() : batches {
             guard progress.rest.overlaps(batch.header.baseOffset..<batch.header.nextOffset) else { continue }
             do {
-                guard try sift(batch, decompressor, &progress, confirms, isEnough) else { return }
+                guard try sift(batch, decompressor, &progress, budget, confirms, isEnough) else { return }
             } catch {
                 progress.unreadable.append(batch.header.baseOffset)
-                pass(isBackward ? batch.header.baseOffset : batch.header.lastOffset, &progress)
             }
+            pass(isBackward ? batch.header.baseOffset : batch.header.lastOffset, &progress)
+            if isEnough(progress) { return }
         }
         pass(isBackward ? progress.rest.lowerBound : progress.rest.upperBound, &progress)
     }
 
     /// - Returns: Whether to go on with the next batch.
     private func sift(
-        _ batch: Batch, _ decompressor: Decompressor, _ progress: inout Progress, _ confirms: (Record) -> Bool,
+        _ batch: Batch, _ decompressor: Decompressor, _ progress: inout Progress, _ budget: WorkBudget,
+        _ confirms: (Record) -> Bool,
         _ isEnough: (Progress) -> Bool
     ) throws -> Bool {
         // Compaction leaves a producer's last batch without records.
@@ -75,33 +92,48 @@ package struct RecordSieve: Sendable {
         let records = unsafe owned.withUnsafeBytes {
             unsafe SharedBytes(base: $0.baseAddress, count: $0.count, owner: nil)
         }
+        progress.expandedByteCount += owned.count
         var positions = try RecordSlices.positions(in: records)
         if isBackward { positions.reverse() }
         for (index, position) in positions.enumerated() {
             let record = try RecordSlices(at: position, in: records, of: batch.header)
             guard progress.rest.contains(record.offset) else { continue }
-            let isCandidate = period.contains(record.timestamp) && matches(record, missing: &progress.missing)
+            budget.renew()
+            let isInPeriod = period.contains(record.timestamp)
+            let isTooLarge = isInPeriod && self.isTooLarge(record)
+            let isCandidate = isInPeriod && !isTooLarge && matches(record, missing: &progress.missing, budget)
             guard progress.missing == nil else { return false }
+            let hit = isCandidate && budget.refusal == nil ? record.copied : nil
+            let isHit = hit.map(confirms) ?? false
+            guard budget.refusal?.isPermanent != false else { return false }
             pass(record.offset, &progress)
             progress.time = record.timestamp
-            if isCandidate, case let hit = record.copied, confirms(hit) {
+            if isTooLarge || budget.refusal != nil {
+                progress.tooLarge.append(record.offset)
+            } else if isHit, let hit {
                 progress.hits.append(hit)
-                progress.hitByteCount += hit.contentByteCount
+                progress.hitByteCount += hit.contentByteCount + 128 * hit.headers.count
             }
-            if isCandidate || index % 64 == 63, isEnough(progress) { return false }
+            let wasCostly = record.byteCount > 4_096 || budget.stepCount > 256
+            if isCandidate || wasCostly || index % 64 == 63, isEnough(progress) { return false }
         }
         return true
     }
 
+    private func isTooLarge(_ record: RecordSlices) -> Bool {
+        record.headerCount > Self.headerCountMax
+            || record.byteCount > Self.maskedByteCountMax && !filter.isEmpty && mayBeMasked(Array(record.headers))
+    }
+
     /// - Parameter missing: Set if a schema is needed to decide, or to show the record.
-    private func matches(_ record: RecordSlices, missing: inout RecordSchemas.Missing?) -> Bool {
-        let matches = filter.matches(headers: record.headers) { part in
+    private func matches(_ record: RecordSlices, missing: inout RecordSchemas.Missing?, _ budget: WorkBudget) -> Bool {
+        let matches = filter.matches(headers: record.headers, budget) { part in
             guard let tag = RecordSchemas.tag(of: part, record[part], headers: record.headers) else {
                 return record[part]
             }
             missing = missing ?? schemas.missing(tag, for: part)
-            let decoded = schemas.decoded(part, record[part], headers: record.headers)
-            return decoded.map { SharedBytes($0.value.text) } ?? record[part]
+            let decoded = schemas.decoded(part, record[part], headers: record.headers, budget)
+            return decoded?.value.text(within: budget).map { SharedBytes($0) } ?? record[part]
         }
         guard matches else { return false }
         for part in RecordPart.allCases where missing == nil {

@@ -21,6 +21,9 @@ struct RecordSlices {
     let key: SharedBytes?
     let value: SharedBytes?
     let headers: Headers
+    let headerCount: Int
+    /// Of the key, the value and the headers, with their lengths.
+    let byteCount: Int
 
     /// Where each record begins in the uncompressed records of a batch.
     static func positions(in records: SharedBytes) throws(DecodeError) -> [Int] {
@@ -38,10 +41,11 @@ struct RecordSlices {
         try reader.skip(1)  // The attributes byte is unused.
         let created = Timestamp(batch.baseTimestamp.rawValue &+ (try reader.readVarint64()))
         timestamp = batch.timestampType == .createTime ? created : batch.maxTimestamp
-        offset = batch.baseOffset + Int64(try reader.readVarint32())
+        offset = Offset(batch.baseOffset.rawValue &+ Int64(try reader.readVarint32()))
+        byteCount = reader.remaining
         key = try reader.readNullable()
         value = try reader.readNullable()
-        _ = try reader.readVarint32()  // The headers fill the rest, so their count is not needed.
+        headerCount = Int(try reader.readVarint32())
         headers = Headers(reader: reader)
     }
 

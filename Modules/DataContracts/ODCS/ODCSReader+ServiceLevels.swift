@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Tenancy
+internal import Text
 
 extension ODCSReader {
     private enum ServiceLevel: String {
@@ -15,9 +16,13 @@ extension ODCSReader {
     private static let usualFreshness = Percentage(99, of: 100)
 
     /// - Parameter element: For the service levels that name none. Without it, they hold for every topic.
-    mutating func readServiceLevels(_ nodes: [FileNode], element: FileNode?) throws(ContractRefusal) {
+    mutating func readServiceLevels(_ nodes: [FileNode], element: FileNode?, _ budget: WorkBudget)
+        throws(ContractRefusal)
+    {
         var seen: Set<String> = []
+        var usualTopics: [Int]?
         for node in nodes {
+            try node.pay(steps: 100, from: budget)
             let members = try node.members(
                 of: "a service level",
                 [
@@ -36,7 +41,9 @@ extension ODCSReader {
             }
             // Many contracts give their freshness as a time, which the standard calls latency.
             if level == .freshness, try Self.percentage(value, unit: members["unit"]) == nil { level = .latency }
-            for index in try topics(meantBy: members["element"] ?? element) {
+            if members["element"] == nil, usualTopics == nil { usualTopics = try topics(meantBy: element, budget) }
+            for index in try members["element"] == nil ? usualTopics ?? [] : topics(meantBy: members["element"], budget)
+            {
                 guard seen.insert("\(level) \(index)").inserted else {
                     throw value.refusal("stands here twice for '\(contract.topics[index].name)'")
                 }
@@ -46,10 +53,12 @@ extension ODCSReader {
     }
 
     /// An element is an object or one of its properties, and commas separate several.
-    private mutating func topics(meantBy element: FileNode?) throws(ContractRefusal) -> [Int] {
+    private mutating func topics(meantBy element: FileNode?, _ budget: WorkBudget) throws(ContractRefusal) -> [Int] {
         guard let element else { return Array(contract.topics.indices) }
-        var found: Set<Int> = []
-        for path in try element.text().lowercased().split(whereSeparator: { $0 == "," || $0 == " " }) {
+        var (found, seen) = (Set<Int>(), Set<Substring>())
+        for path in try element.text().lowercased().split(whereSeparator: { $0 == "," || $0 == " " })
+        where seen.insert(path).inserted {
+            try element.pay(steps: 20 + path.utf8.count, from: budget)
             // Names have dots themselves, so the longest one that begins the path is meant.
             let steps = path.split(separator: ".", maxSplits: 20)
             let names = steps.indices.reversed().map { steps[...$0].joined(separator: ".") }

@@ -8,7 +8,7 @@ extension ODCSReader {
     /// As deep as `FieldTree` follows a schema, so that every contract that the portal writes can be read.
     private static let depthMax = 48
     /// As many as a topic can have. Each sensitive property is compared with each of them.
-    private static let maskCountMax = 100
+    static let maskCountMax = 100
     /// The standard leaves the words open. Any word but these calls a field sensitive.
     private static let harmlessWords = ["public", "open", "internal", "none", "unclassified"]
     private static let personalWords = ["personal", "personaldata", "pii", "phi"]
@@ -21,7 +21,7 @@ extension ODCSReader {
         ]
 
     /// - Parameter format: That of the contract's Kafka server.
-    mutating func readTopic(_ node: FileNode, format: FileNode?) throws(ContractRefusal) {
+    mutating func readTopic(_ node: FileNode, format: FileNode?, _ budget: WorkBudget) throws(ContractRefusal) {
         let what = "an object of 'schema'"
         let members = try members(
             of: node, what,
@@ -56,7 +56,7 @@ extension ODCSReader {
         }
         if let properties = members["properties"], !properties.items.isEmpty {
             var (schema, root) = (topic.schemas[.value] ?? SchemaContract(), FieldTree(.object))
-            root.children = try fields(properties, below: [], depth: 0, of: &topic)
+            root.children = try fields(properties, below: [], depth: 0, of: &topic, budget)
             if schema.format == nil, schema.text == nil { schema.format = try format?.choice() }
             (schema.fields, schema.line) = (root, schema.text == nil ? properties.line : schema.line)
             topic.schemas[.value] = schema
@@ -89,7 +89,9 @@ extension ODCSReader {
 
     // MARK: Properties
 
-    private mutating func fields(_ list: FileNode, below path: [String], depth: Int, of topic: inout TopicContract)
+    private mutating func fields(
+        _ list: FileNode, below path: [String], depth: Int, of topic: inout TopicContract, _ budget: WorkBudget
+    )
         throws(ContractRefusal) -> [FieldTree]
     {
         var (fields, names) = ([FieldTree](), Set<String>())
@@ -99,7 +101,7 @@ extension ODCSReader {
             guard names.insert(name).inserted else {
                 throw ContractRefusal("the property '\(name.prefix(60))' stands here twice", at: node.line)
             }
-            var field = try type(node, at: path + [name], depth: depth, isRequired: false, of: &topic)
+            var field = try type(node, at: path + [name], depth: depth, isRequired: false, of: &topic, budget)
             field.name = name
             fields.append(field)
         }
@@ -108,11 +110,14 @@ extension ODCSReader {
 
     /// - Parameter isRequired: Holds unless the file says otherwise.
     private mutating func type(
-        _ node: FileNode, at path: [String], depth: Int, isRequired: Bool, of topic: inout TopicContract
+        _ node: FileNode, at path: [String], depth: Int, isRequired: Bool, of topic: inout TopicContract,
+        _ budget: WorkBudget
     ) throws(ContractRefusal) -> FieldTree {
         guard depth < Self.depthMax else {
             throw ContractRefusal("properties are nested more than \(Self.depthMax) deep", at: node.line)
         }
+        // Masks and the names of Avro's types repeat the whole path of each property, and masks fold its letters.
+        try node.pay(steps: path.reduce(100) { $0 + 16 * $1.utf8.count }, from: budget)
         let members = try members(
             of: node, "a property",
             taking: [
@@ -135,8 +140,8 @@ extension ODCSReader {
             field.kind = kind
             field.children =
                 try kind == .array
-                ? [type(inner, at: path, depth: depth + 1, isRequired: true, of: &topic)]
-                : fields(inner, below: path, depth: depth + 1, of: &topic)
+                ? [type(inner, at: path, depth: depth + 1, isRequired: true, of: &topic, budget)]
+                : fields(inner, below: path, depth: depth + 1, of: &topic, budget)
         }
         for rule in members["quality"]?.items ?? [] {
             if let values = rule["arguments"]?["validValues"], field.kind == .string, field.symbols.isEmpty,
@@ -147,13 +152,16 @@ extension ODCSReader {
                 omit("quality", rule)
             }
         }
-        if let options = members["logicalTypeOptions"] { try readOptions(options, of: &field) }
+        if let options = members["logicalTypeOptions"] { try readOptions(options, of: &field, budget) }
         return field
     }
 
-    private mutating func readOptions(_ node: FileNode, of field: inout FieldTree) throws(ContractRefusal) {
+    private mutating func readOptions(_ node: FileNode, of field: inout FieldTree, _ budget: WorkBudget)
+        throws(ContractRefusal)
+    {
         guard case .mapping(let pairs) = node.content else { throw node.refusal("has to have lines like name: value") }
         for (key, unnamed) in pairs {
+            try node.pay(steps: 20 + key.utf8.count + field.children.count, from: budget)
             let value = unnamed.named("'\(key.prefix(60))'")
             switch (field.optionNames.first { $0.folded == key.folded }, key.folded) {
             case (let name?, "pattern"), (let name?, "format"):

@@ -2,11 +2,12 @@
 
 internal import SchemaRegistry
 internal import Tenancy
+public import Text
 
 /// Reads a contract in version 3 of the Open Data Contract Standard.
 ///
 /// A key that the standard does not have is refused. One that the portal has no place for is listed in `omissions`.
-public struct ODCSReader {
+public struct ODCSReader: Sendable {
     /// Keys of most parts of a contract, for which the portal has no place.
     static let annotations = ["authoritativeDefinitions", "customProperties"]
     /// More than the standard has keys.
@@ -25,7 +26,7 @@ public struct ODCSReader {
     /// The index of each topic, by the names in small letters by which a service level may mean it.
     var elements: [String: Int] = [:]
 
-    public init(_ root: FileNode) throws(ContractRefusal) {
+    public init(_ root: FileNode, budget: WorkBudget = WorkBudget()) throws(ContractRefusal) {
         try Self.checkStandard(of: root)
         // The portal has its own values for the second line of keys.
         let members = try members(
@@ -51,12 +52,13 @@ public struct ODCSReader {
         if let description = members["description"] { try readDescription(description) }
         if let team = members["team"] { try readTeam(team) }
         let server = members["servers"]?.items.first { (try? $0["type"]?.text().folded) == "kafka" }
-        for object in members["schema"]?.items ?? [] { try readTopic(object, format: server?["format"]) }
+        let format = server?["format"]
+        for object in members["schema"]?.items ?? [] { try readTopic(object, format: format, budget) }
         guard !contract.topics.isEmpty || contract.state == .draft else {
             throw ContractRefusal(
                 "the contract has no topic: list one under 'schema'", at: lines["schema"] ?? root.line)
         }
-        try readServiceLevels(members["slaProperties"]?.items ?? [], element: members["slaDefaultElement"])
+        try readServiceLevels(members["slaProperties"]?.items ?? [], element: members["slaDefaultElement"], budget)
     }
 
     private static func checkStandard(of root: FileNode) throws(ContractRefusal) {

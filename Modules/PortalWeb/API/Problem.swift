@@ -10,6 +10,7 @@ internal import PortalService
 internal import SchemaRegistry
 internal import Tables
 internal import Tenancy
+internal import Text
 internal import Transport
 internal import UsageStore
 internal import WireProtocol
@@ -64,6 +65,10 @@ extension Problem {
             self.init(
                 .serviceUnavailable, "too many people sign in at this moment: try again in \(refusal.seconds) s",
                 headers: ["retry-after": "\(refusal.seconds)"])
+        case let refusal as WorkRefusal where refusal.isPermanent:
+            self.init(.unprocessableContent, "this is too large: \(refusal)")
+        case let refusal as WorkRefusal:
+            self.init(.serviceUnavailable, "the portal cannot do it now: \(refusal)", headers: ["retry-after": "5"])
         case is StaleVersion:
             self.init(.preconditionFailed, "it was changed meanwhile: read it again, and send the new ETag as If-Match")
         case is ReusedKey:

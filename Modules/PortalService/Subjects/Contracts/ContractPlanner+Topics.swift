@@ -6,6 +6,7 @@ internal import Primitives
 internal import SchemaRegistry
 internal import Tenancy
 internal import Text
+internal import Transport
 
 extension ContractPlanner {
     /// - Parameter name: The topic's full name in this portal.
@@ -15,7 +16,10 @@ extension ContractPlanner {
         var wanted = topic
         wanted.name = name
         let present = try await ContractRefusal.locating(at: topic.line, "topic \(name)") { try await terms(of: name) }
-        let changes = try TopicChanges(from: present, to: wanted)
+        let changes = try await WorkLane.run { [wanted] budget in
+            try budget.require(steps: wanted.stepCount)
+            return try TopicChanges(from: present, to: wanted)
+        }
         let edits = changes.edit == TopicEdit() ? [] : [ContractPlan.Step.editTopic(name, changes.edit)]
         let steps =
             (changes.creation.map { [.createTopic($0)] } ?? edits)
@@ -72,13 +76,21 @@ extension ContractPlanner {
         async throws
     {
         let (present, what) = (terms?.schemas[part], part == .key ? "key schema of \(topic)" : "schema of \(topic)")
-        if let definition = try wanted.definition(for: topic, over: present) {
+        let definition = try await WorkLane.run { budget -> SchemaDefinition? in
+            guard wanted.pay(from: budget), present?.pay(from: budget) != false else { return nil }
+            return try wanted.definition(for: topic, over: present)
+        }
+        if let definition {
             let parsed = try await parse(definition, at: wanted.line)
-            try wanted.checkFields(against: parsed)
+            let text = try await WorkLane.run { budget in
+                try budget.require(steps: definition.text.utf8.count)
+                try wanted.checkFields(against: parsed, budget: budget)
+                return parsed.canonicalText
+            }
             if wanted.text == nil, wanted.fields?.hasLimits(beyond: definition.format) == true {
                 plan.notes.append("Avro has no place for the limits and valid values in the \(what).")
             }
-            var isNew = parsed.canonicalText != present?.text || definition.references != present?.references
+            var isNew = text != present?.text || definition.references != present?.references
             if isNew, present != nil { isNew = try await isNext(definition, as: part, of: topic, what) }
             if isNew {
                 let title = [.avro: "Avro", .json: "JSON Schema", .protobuf: "Protobuf"][definition.format] ?? ""

@@ -3,6 +3,7 @@
 internal import DataContracts
 internal import Primitives
 package import Tenancy
+internal import Text
 
 extension SelfService {
     /// Compares an ODCS file with what is in force, and changes nothing.
@@ -15,7 +16,7 @@ extension SelfService {
         async throws -> ContractPlan
     {
         try await refusingFile {
-            let file = try ContractFile.read(text)
+            let file = try await ContractFile.read(text)
             guard let tenant = tenant ?? file.contract.tenant?.lowercased() else {
                 throw TenancyRefusal.invalid(field: "tenant", "is missing, and the file names none", validValue: "")
             }
@@ -83,6 +84,8 @@ extension SelfService {
             return try await body()
         } catch let refusal as ContractRefusal {
             throw TenancyRefusal.invalid(field: "contract", "\(refusal)", validValue: "")
+        } catch let refusal as WorkRefusal where refusal.isPermanent {
+            throw TenancyRefusal.invalid(field: "contract", "is too large: \(refusal)", validValue: "")
         }
     }
 }

@@ -7,6 +7,7 @@ internal import Primitives
 internal import SchemaRegistry
 package import Tenancy
 internal import Text
+internal import Transport
 internal import Usage
 internal import WireProtocol
 
@@ -69,7 +70,10 @@ extension VisibleRegistry {
         } catch  where error is TenancyRefusal || error is ParseError {
             // The contract then has the schema's own text, as its page does, and no fields.
         }
-        var terms = SchemaContract(latest.definition, parsed: parsed)
+        var terms = try await WorkLane.run { [parsed] budget in
+            budget.spend(steps: latest.definition.text.utf8.count)
+            return SchemaContract(latest.definition, parsed: parsed, budget: budget)
+        }
         terms.compatibility = subject.level
         return terms
     }

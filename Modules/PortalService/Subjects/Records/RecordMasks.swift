@@ -18,12 +18,19 @@ struct RecordMasks: Sendable {
 
     /// Complete only for a record whose origins have been looked up.
     func mask(of record: Record) -> FieldMask {
-        let more = Self.origins(of: record).flatMap { originFields[$0] ?? [] }
+        let more = Set(Self.origins(in: record.headers)).sorted().flatMap { originFields[$0] ?? [] }
         return more.isEmpty ? own : FieldMask(topic.maskedFields + more)
     }
 
+    func knowsOrigins(of record: Record) -> Bool {
+        Self.origins(in: record.headers).allSatisfy { originFields[$0] != nil }
+    }
+
+    /// Whether the topic has masks, or the headers are those of a dead letter.
+    func mayMask(_ headers: [RecordHeader]) -> Bool { !own.isEmpty || !Self.origins(in: headers).isEmpty }
+
     mutating func lookUpOrigins(of records: [Record], in store: TenancyStore) async throws {
-        let unknown = Set(records.flatMap(Self.origins)).filter { originFields[$0] == nil }
+        let unknown = Set(records.flatMap { Self.origins(in: $0.headers) }).filter { originFields[$0] == nil }
         guard !unknown.isEmpty else { return }
         let found = try await store.read { [topic] rows in
             try unknown.map { ($0, try rows.masksOfDeadLetters(from: $0, in: topic.environment)) }
@@ -32,8 +39,8 @@ struct RecordMasks: Sendable {
     }
 
     /// A record that has failed several times names a topic for each failure.
-    private static func origins(of record: Record) -> [String] {
-        record.headers.compactMap { header in
+    private static func origins(in headers: [RecordHeader]) -> [String] {
+        headers.compactMap { header in
             let name = String(decoding: header.key.array, as: UTF8.self)
             return name.hasSuffix("topic") ? DeadLetter(headers: [(name, header.value?.array ?? [])])?.topic : nil
         }

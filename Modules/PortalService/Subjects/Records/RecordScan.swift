@@ -6,6 +6,7 @@ internal import RecordBatch
 internal import RecordSearch
 internal import SchemaRegistry
 internal import Tenancy
+internal import Text
 
 /// One bounded look through the partitions of a topic. It always goes on in the partition that is furthest behind in
 /// time, so the records come in the order of their timestamps, and those of one partition in that of their offsets.
@@ -13,12 +14,15 @@ struct RecordScan {
     /// How long the scan waits for one answer of the cluster.
     static let callMilliseconds: Int64 = 5_000
     private static let durationMax = Duration.seconds(2)
-    /// A scan that has fetched less than this may take `callMilliseconds` longer, so that a slow moment does not cut
+    /// A scan that has looked at less than this may take `callMilliseconds` longer, so that a slow moment does not cut
     /// the first page short.
-    private static let fetchedByteCountMin = 1 << 20
+    private static let expandedByteCountMin = 1 << 20
     private static let fetchedByteCountMax = 1 << 30
     /// The bound of the records that were found, whether they are in the answer or still wait for their turn.
     private static let hitByteCountMax = 16 << 20
+    /// Slow steps end after this time, so that the scans which share a worker take turns.
+    private static let turnDuration = Duration.milliseconds(100)
+    private static let warningCountMax = 10
 
     private let topic: OwnedTopic
     private let query: RecordQuery
@@ -28,16 +32,20 @@ struct RecordScan {
     private var masks: RecordMasks
     private var sieve: RecordSieve
     private var partitions: [PartitionScan] = []
-    private var taken: [(record: Record, partition: TopicPartition)] = []
+    /// Each with the index of its partition.
+    private var taken: [(record: Record, index: Int)] = []
     private var fetchedByteCount = 0
+    private var expandedByteCount = 0
     private var hitByteCount = 0
     private var warnings: [String] = []
+    private var furtherWarningCount = 0
 
     init(of topic: OwnedTopic, _ query: RecordQuery, registry: VisibleRegistry) {
         (self.topic, self.query, self.registry, masks) = (topic, query, registry, RecordMasks(of: topic))
         worker = query.conditions.isEmpty && !query.isWhole ? .browsing : .searching
         let period = (query.from ?? Timestamp(.min))...(query.to ?? Timestamp(.max))
         sieve = RecordSieve(filter: query.filter, period: period, isBackward: query.isNewestFirst)
+        sieve.mayBeMasked = { [masks] in masks.mayMask($0) }
     }
 
     consuming func run() async throws -> FoundRecords {
@@ -56,13 +64,17 @@ struct RecordScan {
         }
         while taken.count < query.count, let index = nextPartition() {
             if let hit = partitions[index].hits.popFirst() {
-                taken.append((hit, partitions[index].partition))
+                taken.append((hit, index))
             } else {
                 try await advance(index)
             }
         }
+        let records = try await shown()
+        if furtherWarningCount > 0 {
+            warnings.append("\(furtherWarningCount) more records or batches were left out or cut.")
+        }
         let unanswered = partitions.map(\.unanswered)
-        var found = FoundRecords(records: await shown(), end: "\(bounds.end)", warnings: warnings)
+        var found = FoundRecords(records: records, end: "\(bounds.end)", warnings: warnings)
         found.partitionCount = bounds.partitionCount
         found.remainingCount = unanswered.reduce(0) { $0 + $1.length }
         found.scannedCount = bounds.ranges.reduce(0) { $0 + $1.offsets.length } - found.remainingCount
@@ -72,12 +84,16 @@ struct RecordScan {
         return found
     }
 
-    /// At its limits the scan only takes what it has found already. It always makes one step, so that `next` moves on.
-    private func nextPartition() -> Int? {
-        let grace = Duration.milliseconds(fetchedByteCount < Self.fetchedByteCountMin ? Self.callMilliseconds : 0)
-        let isSpent =
-            fetchedByteCount > 0 && .now > deadline + grace || fetchedByteCount > Self.fetchedByteCountMax
+    /// A scan always makes one step, so that `next` moves on.
+    private var isSpent: Bool {
+        let grace = Duration.milliseconds(expandedByteCount < Self.expandedByteCountMin ? Self.callMilliseconds : 0)
+        return fetchedByteCount > 0 && .now > deadline + grace || fetchedByteCount > Self.fetchedByteCountMax
             || hitByteCount > Self.hitByteCountMax || Task.isCancelled
+    }
+
+    /// At its limits the scan only takes what it has found already.
+    private func nextPartition() -> Int? {
+        let isSpent = isSpent
         var best: (index: Int, rank: Int64)?
         for (index, scan) in partitions.enumerated() where !scan.hits.isEmpty || !isSpent && !scan.rest.isEmpty {
             if best.map({ scan.rank < $0.rank }) ?? true { best = (index, scan.rank) }
@@ -88,10 +104,11 @@ struct RecordScan {
     private mutating func advance(_ index: Int) async throws {
         var scan = partitions[index]
         let step = try await scan.fetchStep(with: registry.environment.client)
-        var progress = await sift(step.batches, of: scan.partition, RecordSieve.Progress(rest: step.offsets))
-        while let missing = progress.missing {
+        var progress = try await sift(step.batches, of: scan.partition, RecordSieve.Progress(rest: step.offsets))
+        // Each record may name another schema.
+        while let missing = progress.missing, progress.rest == step.offsets || .now < deadline {
             await lookUp(missing)
-            progress = await sift(step.batches, of: scan.partition, progress)
+            progress = try await sift(step.batches, of: scan.partition, progress)
         }
         scan.rest =
             scan.isBackward
@@ -100,7 +117,9 @@ struct RecordScan {
         scan.time = progress.time ?? scan.time
         partitions[index] = scan
         fetchedByteCount += step.byteCount
-        hitByteCount += scan.hits.reduce(0) { $0 + $1.contentByteCount }
+        expandedByteCount += progress.expandedByteCount
+        hitByteCount += progress.hitByteCount
+        for offset in progress.tooLarge { warn(tooLargeToSearch: offset, of: scan.partition) }
         for offset in progress.unreadable {
             warn("The batch at offset \(offset) of \(scan.partition) is damaged or too large, and was skipped.")
         }
@@ -108,17 +127,23 @@ struct RecordScan {
 
     private func sift(
         _ batches: [Batch], of partition: TopicPartition, _ progress: RecordSieve.Progress
-    ) async -> RecordSieve.Progress {
+    ) async throws -> RecordSieve.Progress {
         let (display, filter) = (display, query.filter)
         let (countMax, byteCountMax) = (query.count - taken.count, Self.hitByteCountMax / 2 / partitions.count)
-        return await worker.run { [sieve] in
+        return try await worker.run { [sieve] budget in
             var progress = progress
-            // Slow steps end early, so that the scans which share the worker take turns.
-            let turnEnd = ContinuousClock.now + .milliseconds(100)
-            sieve.sift(batches, &progress) { record in
-                filter.isEmpty || filter.matches(display.seen(record, in: partition))
+            // The turn begins after the first batch is decompressed, or a large one would leave no time for its records.
+            var turnEnd: ContinuousClock.Instant?
+            var needsOrigins = false
+            sieve.sift(batches, &progress, budget: budget) { record in
+                guard !filter.isEmpty else { return true }
+                let isHit = display.matches(record, in: partition, filter, budget)
+                needsOrigins = isHit && budget.refusal == nil && !display.masks.knowsOrigins(of: record)
+                return isHit
             } isEnough: {
-                $0.hits.count >= countMax || $0.hitByteCount >= byteCountMax || .now > turnEnd
+                let end = turnEnd ?? ContinuousClock.now + Self.turnDuration
+                turnEnd = end
+                return $0.hits.count >= countMax || $0.hitByteCount >= byteCountMax || needsOrigins || .now > end
             }
             return progress
         }
@@ -147,25 +172,56 @@ struct RecordScan {
 
     private var display: RecordDisplay { RecordDisplay(masks: masks, schemas: sieve.schemas) }
 
-    /// Leaves out the dead letters that match only in what their original topics mask.
+    /// Leaves out a dead letter that matches only in what its original topics mask. The sieve stops at the first hit
+    /// whose origins are unknown, so that is the last one.
     private mutating func confirmed(_ hits: [Record], of partition: TopicPartition) async throws -> [Record] {
+        let wasKnown = hits.last.map(masks.knowsOrigins) ?? true
         try await masks.lookUpOrigins(of: hits, in: registry.store)
-        guard masks.hasMaskedOrigins, !query.conditions.isEmpty else { return hits }
-        return await worker.run { [display, filter = query.filter] in
-            hits.filter { filter.matches(display.seen($0, in: partition)) }
+        guard !wasKnown, masks.hasMaskedOrigins, !query.conditions.isEmpty, let last = hits.last else { return hits }
+        let isHit = try await worker.run { [display, filter = query.filter] budget -> Bool? in
+            defer { budget.renew() }
+            let isHit = display.matches(last, in: partition, filter, budget)
+            return budget.refusal == nil ? isHit : nil
         }
+        if isHit == nil { warn(tooLargeToSearch: last.offset, of: partition) }
+        return isHit == true ? hits : hits.dropLast()
     }
 
-    private func shown() async -> [SeenRecord] {
-        await worker.run { [taken, query, display] in
-            taken.map {
-                let record = display.seen($0.record, in: $0.partition)
-                return query.isWhole ? record : record.shortened
+    /// As many of the records that were taken as time and memory allow, and at least one. The others go back to their
+    /// partitions, for the next scan.
+    private mutating func shown() async throws -> [SeenRecord] {
+        let records = try await worker.run { [taken, query, display, names = partitions.map(\.partition)] budget in
+            var (records, byteCount) = ([SeenRecord](), 0)
+            let end = ContinuousClock.now + Self.durationMax
+            for (record, index) in taken {
+                guard records.isEmpty || byteCount < Self.hitByteCountMax && .now < end && budget.refusal == nil else {
+                    break
+                }
+                let whole = display.seen(record, in: names[index], budget)
+                let seen = query.isWhole ? whole : whole.shortened
+                records.append(seen)
+                byteCount += seen.textByteCount
+                budget.renew()
             }
+            return records
         }
+        for (record, index) in taken.dropFirst(records.count).reversed() {
+            partitions[index].hits.insert(record, at: partitions[index].hits.startIndex)
+        }
+        for record in records where record.isTooLarge {
+            warn(
+                "The record at offset \(record.offset) of \(topic.name)-\(record.partition) is too large to show whole."
+            )
+        }
+        return records
+    }
+
+    private mutating func warn(tooLargeToSearch offset: Offset, of partition: TopicPartition) {
+        warn("The record at offset \(offset) of \(partition) is too large to search, and was left out.")
     }
 
     private mutating func warn(_ warning: String) {
-        if warnings.count < 10, !warnings.contains(warning) { warnings.append(warning) }
+        guard !warnings.contains(warning) else { return }
+        if warnings.count < Self.warningCountMax { warnings.append(warning) } else { furtherWarningCount += 1 }
     }
 }

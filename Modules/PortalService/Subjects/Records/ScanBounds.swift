@@ -35,7 +35,7 @@ struct ScanBounds: Sendable {
         }
         let (starts, ends) = (try await offsets(at: .earliest), try await offsets(at: .latest))
         let firsts = try await offsets(at: query.from.map { .at(max($0, Timestamp(0))) })
-        let laters = try await offsets(at: query.to.map { .at(Timestamp(max($0.rawValue + 1, 0))) })
+        let laters = try await offsets(at: query.to.map { .at(max($0.advanced(byMilliseconds: 1), Timestamp(0))) })
         end = ScanPosition(partitions.map { ends[$0] ?? .zero })
         for (index, partition) in partitions.enumerated() {
             var (lower, upper) = (starts[partition] ?? .zero, end.offsets[index])

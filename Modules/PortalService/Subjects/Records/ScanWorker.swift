@@ -1,22 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Dispatch
 internal import Synchronization
+internal import Text
+internal import Transport
 
 /// Runs the steps of scans one at a time on a thread of its own, so that they take at most one processor and none of
 /// the threads that serve pages.
 final class ScanWorker: Sendable {
     /// There are two, so that a list of records never waits behind searches.
-    static let searching = ScanWorker(name: "searches", scanCountMax: 12)
-    static let browsing = ScanWorker(name: "records", scanCountMax: 64)
+    static let searching = ScanWorker(scanCountMax: 12)
+    static let browsing = ScanWorker(scanCountMax: 64)
 
-    private let queue: DispatchQueue
+    private let lane: WorkLane
     /// Bounds the memory, since each scan holds what it has fetched.
     private let scanCountMax: Int
     private let scanCount = Atomic(0)
 
-    private init(name: String, scanCountMax: Int) {
-        (queue, self.scanCountMax) = (DispatchQueue(label: name), scanCountMax)
+    private init(scanCountMax: Int) {
+        (lane, self.scanCountMax) = (WorkLane(queueLength: scanCountMax), scanCountMax)
     }
 
     /// Runs a scan, unless too many run already.
@@ -29,7 +30,8 @@ final class ScanWorker: Sendable {
         return try await scan()
     }
 
-    func run<Value: Sendable>(_ step: @escaping @Sendable () -> Value) async -> Value {
-        await withCheckedContinuation { done in queue.async { done.resume(returning: step()) } }
+    /// - Parameter step: Gets the budget of one record, and renews it after each.
+    func run<Value: Sendable>(_ step: @escaping @Sendable (WorkBudget) -> Value) async throws -> Value {
+        try await lane.run(within: .record, step)
     }
 }

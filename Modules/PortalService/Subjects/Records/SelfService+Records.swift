@@ -49,7 +49,7 @@ extension SelfService {
             let found = try await records(of: name, in: environment, matching: query, for: account, from: host)
             all.records += found.records
             all.warnings += found.warnings
-            byteCount += found.records.reduce(0) { $0 + $1.byteCount }
+            byteCount += found.records.reduce(0) { $0 + max($1.byteCount, $1.textByteCount) }
             (all.next, query.cursor) = (found.next, found.next)
         } while all.next != nil && all.records.count < Self.downloadCountMax && byteCount < 16 << 20 && .now < deadline
         return all
@@ -64,6 +64,9 @@ extension SelfService {
         (query.partition, query.offset, query.count, query.isWhole) = (partition, offset, 1, true)
         let found = try await records(of: name, in: environment, matching: query, for: account, from: host)
         guard let record = found.records.first, record.offset == offset else {
+            if let warning = found.warnings.first(where: { $0.contains(" offset \(offset) of ") }) {
+                throw TenancyRefusal.conflict(warning)
+            }
             throw TenancyRefusal.notFound("record", name: "\(name)/\(partition)/\(offset)")
         }
         return record

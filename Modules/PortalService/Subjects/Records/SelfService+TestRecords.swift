@@ -7,6 +7,7 @@ internal import RecordBatch
 package import SchemaRegistry
 package import Tenancy
 package import Text
+internal import Transport
 internal import WireProtocol
 
 /// The latest schema of a topic's keys or values, by which new records are written.
@@ -17,27 +18,28 @@ package struct WritingSchema: Sendable {
     package var example: JSONValue { schema.example(at: .now) }
 
     /// The bytes of a value that is written as JSON, as Confluent's serializers make them.
-    func encoded(_ text: String, as part: RecordPart) throws(TenancyRefusal) -> SharedBytes {
+    func encoded(_ text: String, as part: RecordPart, _ budget: WorkBudget) throws(TenancyRefusal) -> SharedBytes {
         let value: JSONValue
         do {
-            value = try JSONValue(parsing: text.utf8.trimmingPrefix([0xef, 0xbb, 0xbf]))
+            value = try JSONValue(parsing: text.utf8.trimmingPrefix([0xef, 0xbb, 0xbf]), budget: budget)
         } catch {
             // A key is mostly a plain string, which people write without quotation marks.
             guard part == .key else { throw .invalid(field: "value", "is not valid JSON: \(error)", validValue: "") }
             value = .string(text)
         }
         do {
-            return try encoded(value)
+            return try encoded(value, budget)
         } catch {
-            if part == .key, let bytes = try? encoded(.string(text)) { return bytes }
+            if part == .key, let bytes = try? encoded(.string(text), budget) { return bytes }
             throw .invalid(
                 field: part.rawValue, "does not fit version \(version.number) of the schema: \(error)", validValue: "")
         }
     }
 
-    private func encoded(_ value: JSONValue) throws(ParseError) -> SharedBytes {
+    private func encoded(_ value: JSONValue, _ budget: WorkBudget) throws(ParseError) -> SharedBytes {
+        try budget.require(steps: version.definition.text.utf8.count)
         var decimalStrings = DecimalStrings.numbers
-        let payload = try schema.payload(ofPlain: value, decimalStrings: &decimalStrings)
+        let payload = try schema.payload(ofPlain: value, decimalStrings: &decimalStrings, budget: budget)
         return SharedBytes(SchemaTag.id(version.id).bytes + payload)
     }
 }
@@ -86,13 +88,14 @@ extension SelfService {
             throw TenancyRefusal.invalid(field: "value", rule, validValue: "")
         }
         let schemas = try await writingSchemas(of: topic, for: account)
-        func bytes(_ text: String?, _ part: RecordPart) throws -> SharedBytes? {
-            try text.map { try schemas[part]?.encoded($0, as: part) ?? SharedBytes($0) }
+        func bytes(_ text: String?, _ part: RecordPart) async throws -> SharedBytes? {
+            guard let text, let schema = schemas[part] else { return text.map { SharedBytes($0) } }
+            return try await WorkLane.run { try schema.encoded(text, as: part, $0) }
         }
         let headers = (new.headers ?? [:]).sorted { $0.key < $1.key }
         let record = ProducerRecord(
             topic: name, partition: try await partition(for: new, in: view, by: account).map { PartitionIndex($0) },
-            key: try bytes(new.key, .key), value: try bytes(new.value, .value),
+            key: try await bytes(new.key, .key), value: try await bytes(new.value, .value),
             headers: headers.map { RecordHeader(key: SharedBytes($0), value: SharedBytes($1)) })
         let position = try await self.environment(topic.environment).produce(record)
         return SentRecord(partition: position.partition.partition.rawValue, offset: position.offset?.rawValue ?? -1)

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import SchemaRegistry
+internal import Text
+internal import Transport
 
 /// What would follow from registering a proposed schema.
 package struct SchemaCheck: Sendable {
@@ -47,5 +49,22 @@ package struct TopicUser: Hashable, Sendable {
 
     package init(application: String, tenant: String, contact: String) {
         (self.application, self.tenant, self.contact) = (application, tenant, contact)
+    }
+}
+
+extension SchemaDiff {
+    /// The difference of two schemas as people read them.
+    package static func between(_ old: SchemaDefinition?, _ new: SchemaDefinition) async throws -> SchemaDiff {
+        try await WorkLane.run { budget in
+            try budget.require(steps: (old?.text.utf8.count ?? 0) + new.text.utf8.count)
+            return SchemaDiff(from: old?.readableText ?? "", to: new.readableText, budget: budget)
+        }
+    }
+}
+
+extension ParsedSchema {
+    /// Why this schema cannot read all that `writer` writes, computed on a `WorkLane`.
+    func reasons(againstReading writer: ParsedSchema) async throws -> [Incompatibility] {
+        try await WorkLane.run { incompatibilities(readingDataOf: writer, budget: $0) }
     }
 }

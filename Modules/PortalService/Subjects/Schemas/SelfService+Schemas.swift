@@ -8,6 +8,7 @@ internal import RegistryClient
 package import SchemaRegistry
 package import Tenancy
 internal import Text
+internal import Transport
 internal import Usage
 internal import UsageStore
 
@@ -62,18 +63,23 @@ extension SelfService {
             let verdict = try await client.check(proposal, in: subject.name)
             var latest: ParsedSchema?
             if let version = subject.recent.first { latest = try await registry.parseOwn(version) }
+            let size = proposal.text.utf8.count + (subject.recent.first?.definition.text.utf8.count ?? 0)
+            let diff = try await WorkLane.run { [latest] budget in
+                try budget.require(steps: size)
+                return SchemaDiff(from: latest?.readableText ?? "", to: schema.readableText, budget: budget)
+            }
             var check = SchemaCheck(
                 level: subject.level, latestNumber: subject.numbers.last,
                 existingNumber: verdict.isCompatible
                     ? try await client.version(of: proposal, in: subject.name)?.number : nil,
-                diff: SchemaDiff(from: latest?.readableText ?? "", to: schema.readableText))
+                diff: diff)
             check.warnings = schema.warnings.map(\.description)
             if !verdict.isCompatible {
                 check.objection = try await objection(to: schema, in: subject, verdict, registry)
             }
             if let latest, check.existingNumber == nil {
-                check.readers = try await breakage(.read, of: topic, latest.incompatibilities(readingDataOf: schema))
-                check.writers = try await breakage(.write, of: topic, schema.incompatibilities(readingDataOf: latest))
+                check.readers = try await breakage(.read, of: topic, latest.reasons(againstReading: schema))
+                check.writers = try await breakage(.write, of: topic, schema.reasons(againstReading: latest))
             }
             return check
         }
@@ -151,7 +157,9 @@ extension SelfService {
         for number in subject.numbers.suffix(subject.level.isTransitive ? Self.comparedVersionCountMax : 1).reversed() {
             let earlier = try await registry.parseOwn(
                 registry.version(VersionKey(subject.name, number)))
-            let reasons = subject.level.incompatibilities(of: schema, after: earlier)
+            let reasons = try await WorkLane.run {
+                subject.level.incompatibilities(of: schema, after: earlier, budget: $0)
+            }
             if !reasons.isEmpty { return SchemaCheck.Objection(version: number, reasons: reasons) }
         }
         return SchemaCheck.Objection(

@@ -5,6 +5,7 @@ internal import RegistryClient
 package import SchemaRegistry
 package import Tenancy
 internal import Text
+internal import Transport
 
 /// The part of an environment's schema registry that one account may read.
 ///
@@ -87,12 +88,18 @@ package struct VisibleRegistry: Sendable {
                 if part == .value { return [] }
                 continue
             }
-            guard let schema = try? await parseOwn(latest), let paths = SchemaOutline(of: schema).paths else {
-                return []
+            let paths = try? await client.parse(latest.definition, in: latest.subject.context) { schema, _ in
+                SchemaOutline(of: schema).paths
             }
+            guard let paths else { return [] }
             fields += paths
         }
-        return FieldMask(topic.maskedFields).unmatched(among: fields)
+        let unmatched = try? await WorkLane.run { [fields] budget in
+            let byteCount = fields.joined().reduce(0) { $0 + $1.utf8.count }
+            try budget.require(steps: byteCount * (4 + topic.maskedFields.count / 4))
+            return FieldMask(topic.maskedFields).unmatched(among: fields)
+        }
+        return unmatched ?? []
     }
 
     /// The schema that a record of `topic` names; nil unless it is under a subject that the account may read.

@@ -39,7 +39,7 @@ extension PortalPages {
         let origin = Callout(
             "It is made from the schemas, objectives and prices that are in force, so it is never out of date.",
             link: PageLink("Show as \(other.title)", .contract(of: name).with("format", other.rawValue)))
-        let file = Panel("As \(format.title)", [origin, CodeBlock(try format.text(of: contract))])
+        let file = Panel("As \(format.title)", [origin, CodeBlock(try await format.text(of: contract))])
         return productPage(
             .contract, of: try await service.details(ofProduct: name, for: visit.account),
             Stack([withheld.isEmpty ? nil : gap, Stack(standards, as: .columns), file]))

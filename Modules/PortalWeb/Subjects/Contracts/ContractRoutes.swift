@@ -31,7 +31,7 @@ extension APIServer {
     private func contract(_ call: Call) async throws -> ContractDownload {
         let (name, format) = (try call.path("product"), try call.choice(ContractFormat.self, Self.format) ?? .odcs)
         let contract = try await service.contract(ofProduct: name, for: call.account)
-        return ContractDownload(name: "\(name).\(format.rawValue).yaml", text: try format.text(of: contract))
+        return ContractDownload(name: "\(name).\(format.rawValue).yaml", text: try await format.text(of: contract))
     }
 
     /// An import makes many changes and can be repeated, so it takes the service without an idempotency key.
@@ -50,8 +50,8 @@ extension APIServer {
 }
 
 extension ContractFormat {
-    func text(of contract: DataContract) throws -> String {
-        try self == .odcs ? ContractFile.odcs(of: contract) : ContractFile.asyncAPI(of: contract)
+    func text(of contract: DataContract) async throws -> String {
+        try await self == .odcs ? ContractFile.odcs(of: contract) : ContractFile.asyncAPI(of: contract)
     }
 }
 

@@ -90,7 +90,9 @@ extension RecordView {
         self.init(
             partition: record.partition, offset: record.offset, timestamp: Moment(record.timestamp), key: record.key,
             value: record.value)
-        headers = Dictionary(record.headers.map { ($0.name, $0.value ?? "") }) { "\($0), \($1)" }
+        headers = Dictionary(grouping: record.headers, by: \.name).mapValues {
+            $0.map { $0.value ?? "" }.joined(separator: ", ")
+        }
         (format, isCut) = (record.format, record.isCut ? true : nil)
     }
 }

@@ -34,6 +34,8 @@ struct RecordTable: PageContent {
 }
 
 extension RecordTable.Row {
+    /// A page indents by itself, so a larger value stays as it is.
+    private static let indentingLimits = WorkLimits(stepCountMax: 100_000, byteCountMax: 4 << 20)
     private static let formats = [
         "avro": "Avro", "protobuf": "Protobuf", "json": "JSON with a schema", "text": "Text",
         "binary": #"Binary, with bytes shown as \xNN"#,
@@ -41,16 +43,18 @@ extension RecordTable.Row {
 
     init(_ record: SeenRecord, href: PagePath) {
         let moment = Text.TimeText.format(record.timestamp)
-        let document = record.value.flatMap { try? JSONValue(parsing: $0) }
+        let document = record.value.flatMap { try? JSONValue(parsing: $0, budget: WorkBudget(Self.indentingLimits)) }
         let format = record.format.flatMap { $0 == "text" && document != nil ? "JSON" : Self.formats[$0] }
         self.init(
             moment: moment, day: String(moment.prefix { $0 != "T" }),
             clock: String(moment.drop { $0 != "T" }.dropFirst().dropLast()),
             place: "\(record.partition) · \(record.offset)", key: record.key,
             line: String((document?.text ?? record.value ?? "").unicodeScalars.prefix(200)),
-            formatted: document?.indentedText ?? record.value,
+            formatted: document?.indentedTextIfSmall ?? record.value,
             headers: record.headers.map { Header(header: $0.name, content: $0.value ?? "") },
-            facts: "\(format ?? "Tombstone") · \(Words.size(Int64(record.byteCount)))", isCut: record.isCut,
+            facts:
+                "\(record.isTooLarge ? "Too large to show whole" : format ?? "Tombstone") · \(Words.size(Int64(record.byteCount)))",
+            isCut: record.isCut,
             recordHref: href, note: record.value.map { $0.isEmpty ? "empty" : nil } ?? "tombstone")
     }
 }

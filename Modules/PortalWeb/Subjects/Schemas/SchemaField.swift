@@ -36,7 +36,7 @@ extension SchemaField {
         return elements(type["fields"]).flatMap { field in
             let (path, type) = (prefix + (field["name"]?.stringValue ?? ""), field["type"] ?? .null)
             let row = SchemaField(path: path, kind: avroKind(of: type), doc: field["doc"]?.stringValue ?? "")
-            return [row] + avroFields(of: type, prefix: "\(path).")
+            return [row] + avroFields(of: type, prefix: Self.prefix(below: path))
         }
     }
 
@@ -62,7 +62,7 @@ extension SchemaField {
                 kind: alternatives(
                     jsonKinds(of: property.value) + (required.contains(.string(property.name)) ? [] : ["null"])),
                 doc: property.value["description"]?.stringValue ?? "")
-            return [row] + jsonFields(of: property.value, prefix: "\(path).")
+            return [row] + jsonFields(of: property.value, prefix: Self.prefix(below: path))
         }
     }
 
@@ -76,6 +76,11 @@ extension SchemaField {
     }
 
     // MARK: Both
+
+    /// Each nested field repeats the path, so a very long one is cut.
+    private static func prefix(below path: String) -> String {
+        path.utf8.count <= 500 ? "\(path)." : "\(String(path.unicodeScalars.prefix(500)))…."
+    }
 
     private static func elements(_ value: JSONValue?) -> [JSONValue] {
         if case .array(let elements)? = value { elements } else { [] }

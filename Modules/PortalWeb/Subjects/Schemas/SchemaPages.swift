@@ -113,7 +113,7 @@ extension PortalPages {
                 SchemaPanel.Part(
                     schemaHeading: part.heading, edition: latest.edition, schemaHref: href(part, of: topic),
                     predates: isOlder ? "It was registered before the topic was created." : nil,
-                    schema: SchemaTextView(
+                    schema: try await .of(
                         latest.definition, masking: FieldMask(topic.maskedFields),
                         fieldCountMax: Self.panelFieldCountMax)))
         }
@@ -149,7 +149,7 @@ extension PortalPages {
         let new = try await registry.version(VersionKey(subject.name, visit.version("to") ?? latest))
         let shown = new.number
         page.shown = SchemaPage.Shown(
-            edition: new.edition, schema: SchemaTextView(new.definition, masking: FieldMask(topic.maskedFields)))
+            edition: new.edition, schema: try await .of(new.definition, masking: FieldMask(topic.maskedFields)))
         let unmatched = try await registry.unmatchedMasks(of: topic)
         if !unmatched.isEmpty { page.unmatchedMasks = unmatched.joined(separator: ", ") }
         let authors = try await service.authors(of: subject.recent, of: topic)
@@ -163,7 +163,7 @@ extension PortalPages {
             let options = subject.numbers.reversed().map { ("\($0)", "Version \($0)") }
             page.comparison = SchemaPage.Comparison(
                 diffTitle: "Changes from version \(old.number) to \(shown)",
-                diff: DiffView(SchemaDiff(from: old.definition.readableText, to: new.definition.readableText)),
+                diff: DiffView(try await .between(old.definition, new.definition)),
                 choices: [
                     .choice("from", "From", "\(old.number)", options), .choice("to", "To", "\(shown)", options),
                 ])

@@ -67,7 +67,7 @@ extension APIServer {
         if let number = try call.version(.from) ?? numbers.last(where: { $0 < new.number }) {
             old = try await fetch(number, call)
         }
-        let diff = SchemaDiff(from: old?.definition.readableText ?? "", to: new.definition.readableText)
+        let diff = try await SchemaDiff.between(old?.definition, new.definition)
         return OK(DiffBody(from: old?.number, to: new.number, diff: diff.hunkText))
     }
 

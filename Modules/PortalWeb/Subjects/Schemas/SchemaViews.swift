@@ -5,6 +5,8 @@ internal import PortalService
 internal import Primitives
 internal import SchemaRegistry
 internal import Tenancy
+internal import Text
+internal import Transport
 
 /// One version of a schema: its fields, references and text.
 struct SchemaTextView: Sendable {
@@ -13,6 +15,15 @@ struct SchemaTextView: Sendable {
     let moreFields: String?
     let references: [String]
     let source: String
+
+    static func of(_ definition: SchemaDefinition, masking mask: FieldMask, fieldCountMax: Int = 100) async throws
+        -> Self
+    {
+        try await WorkLane.run { budget in
+            try budget.require(steps: 4 * definition.text.utf8.count)
+            return Self(definition, masking: mask, fieldCountMax: fieldCountMax)
+        }
+    }
 
     init(_ definition: SchemaDefinition, masking mask: FieldMask, fieldCountMax: Int = 100) {
         let all = SchemaField.all(in: definition)
