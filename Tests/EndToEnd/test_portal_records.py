@@ -378,3 +378,18 @@ def test_see_whom_a_schema_change_or_deletion_breaks(portal, browse):
 
     browser.open(f"{portal.address}/topics/{owner.topic}/edit")
     assert reader.key["name"] in browser.run("document.querySelector('form[action*=delete]').closest('section').textContent")
+
+
+def test_a_record_that_is_too_large_is_reported_and_never_shown_unmasked(portal: Portal) -> None:
+    team = Team(portal, maskedFields=["card"])
+    producer = Producer(team.key["clientConfig"] | {"compression.type": "zstd", "message.max.bytes": 30_000_000})
+    for value in (json.dumps({"card": "4711", "note": 25_000_000 * "x"}), '{"note": "x"}'):
+        producer.produce(team.topic, value)
+    assert producer.flush(PATIENCE) == 0
+    search = list(parts(team, contains="x"))
+    assert [item["offset"] for part in search for item in part["items"]] == [1]
+    assert [text for part in search for text in part.get("warnings", [])] == [
+        f"The record at offset 0 of {team.topic}-0 is too large to search, and was left out."]
+    listed = next(parts(team, offset=0, limit=1))
+    assert (listed["items"][0]["value"], listed["items"][0]["isCut"]) == ("•••", True)
+    assert "too large to show" in listed["warnings"][0]
