@@ -63,7 +63,7 @@ class Processes:
         """The path of an executable that was built."""
         path = self.binaries / name
         if not os.access(path, os.X_OK):
-            raise Trouble(f"{path} is not there: 'swift build -c release' makes it, or name another --binaries", 2)
+            raise Trouble(f"{path} is not there: 'infra/local/swift build -c release' makes it, or name another --binaries", 2)
         return path
 
     def myelin(self, *words):
