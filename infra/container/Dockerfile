@@ -14,13 +14,9 @@ RUN infra/ci/install-dependencies build
 COPY Package.swift ./
 # Apart from the sources, so that a change of these does not fetch the packages again.
 RUN swift package resolve
-COPY Modules Modules
-COPY Patterns Patterns
-COPY Apps Apps
-COPY Tools Tools
-COPY Tests Tests
-COPY infra/container infra/container
-RUN swift build -c release && infra/container/assemble .build/release /image
+COPY . .
+RUN infra/local/build myelin-standalone myelin-broker myelin-controller myelin-portal myelin \
+    && infra/container/assemble .build/release /image
 
 FROM debian:bookworm-slim
 # What the executables link that is not in the base: compression, checksums, io_uring, SQLite, TLS, HTTP, Markdown; and the
