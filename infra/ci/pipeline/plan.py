@@ -1,0 +1,90 @@
+"""The stages of a whole run, and their order."""
+
+import os
+from collections.abc import Callable
+
+from pipeline.linters import LINTERS
+from pipeline.stage import PYTHON, SWIFT, Stage, StageRun, Word
+from pipeline.units import SANITIZERS, TIMED_UNITS, UNITS
+
+PYTEST: list[Word] = [PYTHON, "-m", "pytest", "-q"]
+
+
+def checking(*words: Word) -> Callable[[StageRun], None]:
+    def work(run: StageRun) -> None:
+        run.check(*words)
+    return work
+
+
+def torture(run: StageRun) -> None:
+    """The checker against planted anomalies, then real clients on clusters under faults."""
+    run.suite(*PYTEST, "Tests/Torture", report_option="--junitxml")
+    run.script(PYTHON, "Tests/Torture/run", "--ci")
+
+
+def exactly_once(run: StageRun) -> None:
+    """A transactional job under kill -9, on a node and on a cluster."""
+    run.script(PYTHON, "Tests/Torture/exactly-once", "--ci")
+
+
+def end_to_end(run: StageRun) -> None:
+    """Four files at a time, because they wait most of their time."""
+    run.suite(*PYTEST, "Tests/EndToEnd", "-m", "not long", "-n", "4", "--dist", "loadfile", report_option="--junitxml")
+
+
+def simulation(run: StageRun) -> None:
+    """Seeds that once failed, then the same ones each time, so that chance does not judge a commit."""
+    seeds = os.environ.get("MYELIN_SIMULATION_SEEDS", "1..200")
+    run.check(".build/release/simulator", "--regressions", "Tests/simulator/Seeds/found.txt", "--seeds", seeds, "--floor")
+
+
+def deployment(run: StageRun) -> None:
+    """Units, manifests, alerts, the package and the image, as far as they can be checked without their machines."""
+    for subject in ("systemd", "kubernetes", "prometheus"):
+        run.check(f"infra/{subject}/verify")
+    # The checks expect one package, and that of an earlier commit has another name.
+    run.command("rm", "-rf", ".build/package")
+    run.check("env", "ARCHIVE_LEVEL=1", "infra/package/build")
+    has_root, reason = run.command("infra/container/debian-root", "--check")
+    for script in ("infra/package/verify", "infra/container/verify"):
+        if has_root:
+            run.check(script)
+        else:
+            run.skipped.append(f"{script}: {reason.strip()}")
+
+
+BUILD = Stage("build", checking(SWIFT, "build", "-c", "release"), budget=1500)
+BUILD_TESTS = Stage(
+    "build-tests", checking(SWIFT, "build", "-c", "release", "--build-tests"), budget=500, gives_way=True, needs="build")
+
+# A run has phases. The lanes of a phase run side by side, and the stages of a lane one after another. SwiftPM runs one
+# command at a time, so the stages that call it share a lane.
+Phase = list[list[Stage]]
+LINTING: Phase = [[stage] for stage in LINTERS]
+TESTING: Phase = [
+    [Stage("end-to-end", end_to_end, budget=700, needs="build")],
+    [
+        Stage("torture", torture, budget=200, needs="build"),
+        Stage("exactly-once", exactly_once, budget=100, needs="build"),
+        Stage("deployment", deployment, budget=100, needs="build"),
+        Stage("fuzzers", checking("Tests/Fuzz/run", "--replay"), budget=10, needs="build"),
+    ],
+    [BUILD_TESTS, UNITS, Stage("docs", checking("infra/ci/docs"), budget=30, gives_way=True, needs="build")],
+    [Stage("simulation", simulation, budget=200, gives_way=True, needs="build")],
+]
+EVERYTHING: list[Phase] = [LINTING, [[BUILD]], TESTING, [[TIMED_UNITS]]]
+# These run only by name.
+EXTRAS: Phase = [[*SANITIZERS, Stage("mutants", checking("Tests/simulator/mutants"))]]
+
+STAGES = {stage.name: stage for phase in [*EVERYTHING, EXTRAS] for lane in phase for stage in lane}
+GROUPS = {"check": LINTERS, "sanitizers": SANITIZERS}
+
+
+def phases(words: list[str]) -> list[Phase]:
+    """The stages or groups that `words` name, with the builds that they need. Without words, everything."""
+    if not words:
+        return EVERYTHING
+    names = {stage.name for word in words for stage in GROUPS.get(word) or [STAGES[word]]}
+    while missing := {needed for name in names if (needed := STAGES[name].needs)} - names:
+        names |= missing
+    return [[[stage for stage in lane if stage.name in names] for lane in phase] for phase in [*EVERYTHING, EXTRAS]]

@@ -1,0 +1,42 @@
+"""What a run prints."""
+
+from pipeline.stage import StageRun
+
+SLOWEST_COUNT = 20
+FAILURES_MAX = 20
+
+
+def show_stage(run: StageRun) -> None:
+    budget = f" (budget {run.stage.budget})" if run.stage.budget else ""
+    lines = [
+        f"{run.stage.name}: {run.passed} passed, {len(run.failed)} failed, {len(run.skipped)} skipped, "
+        f"{run.seconds:.0f} s, {run.processor_seconds:.0f} processor seconds{budget}"]
+    if run.failed:
+        lines += run.log.read_text(errors="replace").splitlines()[-60:]
+    print("\n".join(lines), flush=True)
+
+
+def show_summary(runs: list[StageRun], not_run: list[str]) -> bool:
+    """Ends with the line `N passed, N failed`. Returns whether the run has passed."""
+    timings = sorted((timing for run in runs for timing in run.timings), key=lambda timing: -timing.seconds)
+    if timings:
+        print("\nthe slowest tests: seconds, processor seconds")
+    for timing in timings[:SLOWEST_COUNT]:
+        used = "" if timing.processor_seconds is None else f"{timing.processor_seconds:.1f}"
+        print(f"{timing.seconds:7.1f} {used:>6}  {timing.test}")
+    print(f"\n{sum(run.processor_seconds for run in runs):.0f} processor seconds in all")
+    for run in runs:
+        name, budget = run.stage.name, run.stage.budget
+        if budget and run.processor_seconds > budget:
+            print(f"over budget: {name} took {run.processor_seconds:.0f} processor seconds, and has {budget}")
+        for line in run.skipped:
+            print(f"skipped: {name}: {line}")
+    for run in runs:
+        for line in list(dict.fromkeys(run.failed))[:FAILURES_MAX]:
+            print(f"failed: {run.stage.name}: {line}")
+    if not_run:
+        print(f"not run: {', '.join(not_run)}")
+    passed, failed = sum(run.passed for run in runs), sum(len(run.failed) for run in runs)
+    print(f"{sum(len(run.skipped) for run in runs)} skipped")
+    print(f"{passed} passed, {failed} failed", flush=True)
+    return passed > 0 and not failed and not not_run

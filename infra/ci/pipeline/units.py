@@ -1,0 +1,88 @@
+"""The stages that run the unit tests."""
+
+import json
+import re
+import subprocess
+from collections import defaultdict
+from pathlib import Path
+
+from pipeline.stage import PYTHON, ROOT, SWIFT, Stage, StageRun
+
+SANITIZED = ROOT / ".build" / "sanitized"
+RUNNER = [".build/release/myelinPackageTests.xctest", "--testing-library", "swift-testing"]
+
+
+def with_deadlines() -> str:
+    """The pattern of the test modules that start nodes or use sockets."""
+    modules = {
+        path.relative_to(ROOT / "Tests").parts[0] for path in (ROOT / "Tests").glob("*Tests/**/*.swift")
+        if re.search(r"^(\w+ )?import (TestNode|Transport)$", path.read_text(), re.MULTILINE)}
+    return rf"^({'|'.join(sorted(modules))})\."
+
+
+def at_a_time(count: int) -> list[str]:
+    """Without a bound all tests begin at once, and each waits for a thread while its clock runs."""
+    return ["env", f"SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH={count}"]
+
+
+def cores(run: StageRun) -> None:
+    run.suite(*at_a_time(2), *RUNNER, "--skip", with_deadlines(), report_option="--xunit-output")
+
+
+def beside_object_store(run: StageRun, pattern: str) -> None:
+    run.suite(
+        PYTHON, "Tests/EndToEnd/object_store.py", *at_a_time(8), *RUNNER, "--filter", pattern,
+        report_option="--xunit-output")
+
+
+def timed(run: StageRun) -> None:
+    beside_object_store(run, with_deadlines())
+
+
+def sanitized(run: StageRun, sanitizer: str, *options: str) -> None:
+    """The unit tests in a build of their own, one at a time. Each finding counts as a failure."""
+    good, output = run.command(
+        # All findings in one run, with enough history for both stacks. What the Swift runtime keeps is not a leak.
+        "env", "TSAN_OPTIONS=halt_on_error=0:history_size=4", "ASAN_OPTIONS=detect_leaks=0",
+        SWIFT, "test", "--no-parallel", "--sanitize", sanitizer, "--scratch-path", SANITIZED / sanitizer, *options)
+    failed = set(re.findall(r"✘ Test (?!run|case)(.*?) failed after", output))
+    run.passed += sum(map(int, re.findall(r"Test run with (\d+) tests", output))) - len(failed)
+    run.failed += sorted(failed | set(re.findall(r"SUMMARY: (\w+Sanitizer: .*)", output)))
+    if not good and not run.failed:
+        run.failed.append("the tests did not run to their end")
+
+
+def thread_sanitizer(run: StageRun) -> None:
+    """Only where there are threads: the cores have none, and their tests take longest."""
+    threaded = [
+        "(Primitives|Telemetry|Transport|AdminClient|MyelinClient|CLI|ControllerNode|BrokerNode)Tests",
+        r"StorageEngineTests\.(FileDisk|DirectoryLock|DiskConformance|DiskModel)Tests"]
+    sanitized(run, "thread", "--filter", f"^({'|'.join(threaded)})")
+
+
+def address_sanitizer(run: StageRun) -> None:
+    sanitized(run, "address", "--enable-code-coverage")
+    if not run.failed:
+        show_coverage()
+
+
+def show_coverage() -> None:
+    """Prints the lines of each module that the unit tests reach. End-to-end tests reach more, and do not count here."""
+    path = subprocess.run(
+        [SWIFT, "test", "--sanitize", "address", "--scratch-path", SANITIZED / "address", "--show-codecov-path"],
+        cwd=ROOT, capture_output=True, text=True, check=True).stdout.strip()
+    modules: dict[str, list[int]] = defaultdict(lambda: [0, 0])
+    for file in json.loads(Path(path).read_text())["data"][0]["files"]:
+        name = Path(file["filename"])
+        if name.is_relative_to(ROOT / "Modules"):
+            total = modules[name.relative_to(ROOT / "Modules").parts[0]]
+            total[0] += file["summary"]["lines"]["covered"]
+            total[1] += file["summary"]["lines"]["count"]
+    modules["all"] = [sum(column) for column in zip(*modules.values())]
+    for module, (covered, count) in modules.items():
+        print(f"  {module:16} {covered:7,} of {count:7,} lines  {covered / count:4.0%}", flush=True)
+
+
+UNITS = Stage("units", cores, budget=150, gives_way=True, needs="build-tests")
+TIMED_UNITS = Stage("timed-units", timed, budget=100, needs="build-tests")
+SANITIZERS = [Stage("thread-sanitizer", thread_sanitizer), Stage("address-sanitizer", address_sanitizer)]
