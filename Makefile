@@ -1,21 +1,24 @@
 # Two commands are for everyone: `make run` and `make test`. The others are for people who change the code.
 
-.PHONY: run demo cluster test unit check check-sanitizers torture oracles contracts patterns bench docs package clean help
+.PHONY: run demo cluster test unit flakes check check-sanitizers torture oracles contracts patterns bench docs package clean help
 .DEFAULT_GOAL := help
 
 help: ## What can be made
 	@awk -F':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 run: ## Build and start one node, filled with this machine's own package data (ARGS="…" passes flags on)
+	@infra/local/forecast myelin-standalone myelin
 	@infra/ci/install-dependencies build
 	@infra/local/run $(ARGS)
 
 demo: ## Build and start one node with a made-up retailer whose teams write and read (ARGS="…" passes flags on)
-	@infra/ci/install-dependencies check
+	@infra/local/forecast myelin-standalone myelin
+	@infra/ci/install-dependencies demo
 	@infra/local/build myelin-standalone myelin
-	@.build/python/bin/python Demo/run $(ARGS)
+	@.build/demo-python/bin/python Demo/run $(ARGS)
 
 cluster: ## Build and start three brokers, three controllers and a portal in ./.cluster (ARGS="…" passes flags on)
+	@infra/local/forecast myelin-broker myelin-controller myelin-portal myelin
 	@infra/ci/install-dependencies build
 	@infra/local/build myelin-broker myelin-controller myelin-portal myelin
 	@infra/local/cluster up --foreground $(ARGS)
@@ -31,6 +34,10 @@ unit: ## The unit tests of one module, in a debug build (MODULE=Groups; ARGS="--
 	@UNIT_TESTS="$(MODULE)" swift build --product myelinPackageTests
 	@UNIT_TESTS="$(MODULE)" swift test --skip-build $(ARGS)
 
+flakes: ## The test files that you changed, ten times beside two busy loops (ARGS="PATH…" for others)
+	@infra/ci/install-dependencies test
+	@infra/ci/flakes $(ARGS)
+
 check: ## Format, types of Python, tidiness, architecture, freshness of generated code; no release build
 	@infra/ci/install-dependencies check
 	@infra/ci/test check
@@ -41,12 +48,14 @@ check-sanitizers: ## Unit tests under ThreadSanitizer and AddressSanitizer, with
 
 torture: ## Real clients on clusters that are broken in every way, ten minutes a row (ARGS="kill network" for some)
 	@infra/ci/install-dependencies test
-	@swift build -q -c release
+	@infra/local/swift build -q -c release
 	@Tests/Torture/run $(ARGS)
 	@[ -n "$(ARGS)" ] || Tests/Torture/groups
 	@[ -n "$(ARGS)" ] || .build/python/bin/python -m pytest -q -m long Tests/EndToEnd
 	@[ -n "$(ARGS)" ] || METERING_SECONDS=120 MYELIN_KILLS=100 .build/python/bin/python -m pytest -q \
 		Tests/EndToEnd/test_metering.py Tests/EndToEnd/test_durability.py
+	@[ -n "$(ARGS)" ] || Tests/Torture/exactly-once
+	@[ -n "$(ARGS)" ] || API_FUZZ_EXAMPLES=100 .build/python/bin/python -m pytest -q Tests/EndToEnd/test_portal_api.py
 
 oracles: ## Generated schemas and values, judged by other libraries and by ours (ARGS="--count 500 --seed 7")
 	@infra/ci/install-dependencies test
