@@ -29,6 +29,7 @@ extension AccessRefusal: CustomStringConvertible {
         case .invalidLabel(let byteCountMax): "the label of a password can have at most \(byteCountMax) bytes"
         case .unknownLabel(let label, let user): "user '\(user)' has no password with the label '\(label)'"
         case .tooManyCredentials(let user): "user '\(user)' has two passwords already: end one of them first"
+        case .tooManyFilters: "the filters of the request go through too many rules: send several requests"
         case .otherSalt(let user): "the password of user '\(user)' was replaced meanwhile: try again"
         case .levelTooLowForSecondCredential(let level, let needed):
             "the cluster has \(Features.metadata.name) level \(level), a second password needs \(needed): run "

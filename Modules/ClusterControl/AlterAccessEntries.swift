@@ -11,6 +11,8 @@ public struct AlterAccessEntries: ControllerCommand {
     public static let entryCountMax = 500_000
     /// The rules that one request may change, as in Kafka. That many fit one log entry and are decided quickly.
     public static let changeCountMax = 10_000
+    /// Each filter without a name and a principal goes through all rules, so a request gets a few such passes.
+    private static let examinedCountMax = 4 * entryCountMax
 
     public var added: [AccessControlEntry]
     /// For each added rule, the topic to bind it to, if any. nil, from an earlier version, binds none.
@@ -45,10 +47,15 @@ public struct AlterAccessEntries: ControllerCommand {
             }
         }
         let present = draft.image.security
+        var examinedCount = 0
         let removed = removed.map { filter in
             Result { () throws(AccessRefusal) in
                 guard draft.image.allowsSecurity else { throw .levelTooLow(of: draft.image) }
-                let picked = present.entries(filter)
+                guard examinedCount <= Self.examinedCountMax else { throw .tooManyFilters }
+                let wider = AccessFilter(name: filter.name, match: .covering, principal: filter.principal)
+                let examined = present.entries(wider)
+                examinedCount += examined.count
+                let picked = examined.filter(filter.picks)
                 // An earlier filter may already have removed some of them.
                 try draft.change(picked.filter(draft.image.security.contains).map { .entryRemoved($0) })
                 return picked
@@ -95,6 +102,8 @@ public enum AccessRefusal: Error, Hashable, Sendable, Codable {
     /// One request changes too many rules.
     case tooManyChanges(countMax: Int)
     case tooManyUsers(countMax: Int)
+    /// The filters of one request have gone through too many rules.
+    case tooManyFilters
     /// The number of iterations is out of range.
     case invalidIterations(Int32)
     case notScram(SaslMechanism)

@@ -172,13 +172,6 @@ private func checkDistinct(_ names: [String]) throws(AlterConfigRefusal) {
 }
 
 extension MetadataImage {
-    fileprivate func checkRoomForSubscription(_ name: String) throws(AlterConfigRefusal) {
-        let known = clientMetricsSubscriptions()
-        guard known.contains(name) || known.count < ClientMetricsSubscription.countMax else {
-            throw .tooManySubscriptions(countMax: ClientMetricsSubscription.countMax)
-        }
-    }
-
     fileprivate func checkMirror(_ resource: ConfigResource, after records: [MetadataRecord]) throws(AlterConfigRefusal)
     {
         guard case .topic(let name) = resource, topic(named: name).flatMap({ mirror($0.id) })?.state == .mirroring
@@ -227,12 +220,17 @@ extension ControllerState {
         var draft = Draft(self)
         let check = topicCheck
         lazy var groups = ConfiguredGroups(image)
+        lazy var subscriptions = Set(image.clientMetricsSubscriptions())
         lazy var bounds = groupBounds ?? GroupBounds(settings)
         let outcome = resources.map { target, request in
             Result { () throws(AlterConfigRefusal) in
                 guard counts[target] == 1 else { throw .duplicateResource }
                 var records = try decideOne(target, request)
-                if case .clientMetrics = target.kind { try draft.image.checkRoomForSubscription(target.name) }
+                if target.kind == .clientMetrics, !subscriptions.contains(target.name) {
+                    let countMax = ClientMetricsSubscription.countMax
+                    guard subscriptions.count < countMax else { throw .tooManySubscriptions(countMax: countMax) }
+                    if !records.isEmpty { subscriptions.insert(target.name) }
+                }
                 if target.kind == .group, !records.isEmpty {
                     try image.checkGroup(target.name, after: records, within: bounds)
                     if image.configEntries(of: .group(target.name)).isEmpty { try groups.admit(target.name) }
@@ -340,9 +338,10 @@ extension ControllerState {
         let operands = [String].split(operand)
         var elements = [String].split(inheritedText(of: definition, on: resource) ?? "")
         if operation == .append {
-            elements += operands.filter { !elements.contains($0) }
+            let present = Set(elements)
+            elements += operands.filter { !present.contains($0) }
         } else {
-            elements.removeAll(where: operands.contains)
+            elements.removeAll(where: Set(operands).contains)
         }
         return try definition.checked(elements.joined(separator: ","))
     }

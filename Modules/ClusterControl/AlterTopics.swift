@@ -70,11 +70,12 @@ public struct AlterTopics: ControllerCommand {
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
         var draft = Draft(state)
+        var budget = PlacementBudget()
         let nameCounts = Dictionary(topics.map { ($0.name, 1) }, uniquingKeysWith: +)
         let outcome = topics.map { alteration in
             Result { () throws(AlterTopicRefusal) in
                 guard nameCounts[alteration.name] == 1 else { throw .duplicate }
-                let records = try records(of: alteration, on: state.on(draft.image), using: &entropy)
+                let records = try records(of: alteration, on: state.on(draft.image), within: &budget, using: &entropy)
                 for record in records { draft.add(record) }
                 guard let topic = draft.image.topic(named: alteration.name) else { throw .unknownTopic }
                 return TopicShape(topic, in: draft.image)
@@ -84,7 +85,8 @@ public struct AlterTopics: ControllerCommand {
     }
 
     private func records(
-        of alteration: Alteration, on state: ControllerState, using entropy: inout Entropy
+        of alteration: Alteration, on state: ControllerState, within budget: inout PlacementBudget,
+        using entropy: inout Entropy
     ) throws(AlterTopicRefusal) -> [MetadataRecord] {
         guard state.image.topic(named: alteration.name) != nil else { throw .unknownTopic }
         var change = AlterConfigs([(ConfigTarget(.topic, name: alteration.name), alteration.changes)])
@@ -94,7 +96,7 @@ public struct AlterTopics: ControllerCommand {
         guard let totalCount = alteration.totalCount else { return configs.records }
         var growth = CreatePartitions([MorePartitions(topic: alteration.name, totalCount: totalCount)])
         growth.isByLink = isByLink
-        let partitions = growth.decide(on: state, using: &entropy)
+        let partitions = growth.decide(on: state, within: &budget, using: &entropy)
         if case .failure(let refusal)? = partitions.outcome.first { throw .partitions(refusal) }
         return configs.records + partitions.records
     }

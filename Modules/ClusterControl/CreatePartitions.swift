@@ -41,6 +41,7 @@ public enum CreatePartitionsRefusal: Error, Hashable, Sendable, Codable {
     case invalidAssignment(AssignmentProblem)
     /// The policies that the request violates; never empty.
     case policies([PolicyViolation])
+    case requestTooLarge
 }
 
 /// Adds partitions to topics. Each topic succeeds or is refused independently.
@@ -62,6 +63,13 @@ public struct CreatePartitions: ControllerCommand {
     public typealias Outcome = [Result<Int, CreatePartitionsRefusal>]
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
+        var budget = PlacementBudget()
+        return decide(on: state, within: &budget, using: &entropy)
+    }
+
+    func decide(on state: ControllerState, within budget: inout PlacementBudget, using entropy: inout Entropy)
+        -> Decision<Outcome>
+    {
         var decision = Decision<Outcome>([])
         var partitionCount = state.image.partitionCount
         var quotas = PartitionQuotaCheck(state.image)
@@ -71,7 +79,8 @@ public struct CreatePartitions: ControllerCommand {
                 guard nameCounts[request.topic] == 1 else { throw .duplicate }
                 let mirror = state.image.topic(named: request.topic).flatMap { state.image.mirror($0.id) }
                 guard mirror?.state != .mirroring || isByLink == true else { throw .isMirror }
-                let records = try state.newPartitions(request, besides: partitionCount, using: &entropy)
+                let records = try state.newPartitions(
+                    request, besides: partitionCount, within: &budget, using: &entropy)
                 if let excess = quotas.excess(adding: records.count, to: request.topic) { throw .tenantIsFull(excess) }
                 quotas.add(records.count, to: request.topic)
                 partitionCount += records.count
@@ -87,7 +96,8 @@ public struct CreatePartitions: ControllerCommand {
 
 extension ControllerState {
     fileprivate func newPartitions(
-        _ request: MorePartitions, besides partitionCount: Int, using entropy: inout Entropy
+        _ request: MorePartitions, besides partitionCount: Int, within budget: inout PlacementBudget,
+        using entropy: inout Entropy
     ) throws(CreatePartitionsRefusal) -> [MetadataRecord] {
         guard let topic = image.topic(named: request.topic) else { throw .unknownTopic(request.topic) }
         guard !InternalTopic.isInternal(request.topic) else { throw .isInternal }
@@ -96,6 +106,7 @@ extension ControllerState {
             throw .notMore(current: current, asked: request.totalCount)
         }
         try checkRoom(total: Int(request.totalCount), added: Int(request.totalCount) - current, partitionCount)
+        guard budget.spend(Int(request.totalCount) - current) else { throw .requestTooLarge }
         let replicas = try newReplicas(request, topic, using: &entropy)
         if let shortage = sessions.shortage(of: image.placementCandidates(), for: replicas) {
             throw .brokerIsFull(shortage)

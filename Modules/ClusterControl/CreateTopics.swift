@@ -108,6 +108,7 @@ public enum CreateTopicRefusal: Error, Hashable, Sendable, Codable {
     case duplicateConfig(name: String)
     /// The policies that the request violates; never empty.
     case policies([PolicyViolation])
+    case requestTooLarge
 }
 
 /// Creates topics. Each one succeeds or is refused independently.
@@ -160,6 +161,7 @@ struct TopicPlan {
     private lazy var inheritedConfigs = configs.topicEntries(overrides: [])
     private var partitionCount: Int
     private var quotas: PartitionQuotaCheck
+    private var budget = PlacementBudget()
     private var namesByCollisionKey: [String: String] = [:]
     private var namesByLowercased: [String: String] = [:]
 
@@ -218,7 +220,7 @@ struct TopicPlan {
         }
     }
 
-    private func replicas(
+    private mutating func replicas(
         of topic: NewTopic, using entropy: inout Entropy
     ) throws(CreateTopicRefusal) -> [[NodeID]] {
         guard topic.assignment.isEmpty else { return try assignedReplicas(of: topic) }
@@ -232,6 +234,7 @@ struct TopicPlan {
         guard factor <= candidates.count else {
             throw .tooFewBrokers(replicationFactor: factor, brokerCount: candidates.count)
         }
+        guard budget.spend(count) else { throw .requestTooLarge }
         var placement = Placement(over: candidates, using: &entropy)
         return (0..<count).map { _ in placement.next(replicationFactor: factor) }
     }

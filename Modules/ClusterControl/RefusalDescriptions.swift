@@ -41,6 +41,7 @@ extension CreateTopicRefusal: CustomStringConvertible {
             "replication factor \(factor): give at least 1, or -1 for default.replication.factor"
         case .brokerIsFull(let shortage): shortage.description
         case .tenantIsFull(let excess): excess.description
+        case .requestTooLarge: PlacementBudget.refusal
         case .tooFewBrokers(let factor, let count):
             "replication factor \(factor) needs as many brokers, and \(count) live"
         case .assignmentWithCounts: "give either an assignment or counts of partitions and replicas"
@@ -79,6 +80,7 @@ extension CreatePartitionsRefusal: CustomStringConvertible {
             "the cluster would have \(count) partitions, the limit is \(limit) (myelin.cluster.partitions.max)"
         case .brokerIsFull(let shortage): shortage.description
         case .tenantIsFull(let excess): excess.description
+        case .requestTooLarge: PlacementBudget.refusal
         case .tooFewBrokers(let factor, let count):
             "replication factor \(factor) needs as many brokers, and \(count) live"
         case .assignmentCount(let expected, let found): "\(found) assignments for \(expected) new partitions"

@@ -10,6 +10,8 @@ public enum RestoreRefusal: Error, Hashable, Sendable, Codable {
     /// The folder's objects are gone, or are being removed.
     case discarded
     case topic(CreateTopicRefusal)
+    /// An object has so high a leader epoch that elections would run out of epochs.
+    case noEpochLeft
 }
 
 /// Creates a topic that takes over a folder of the object store. It is checked like any other new topic.
@@ -66,7 +68,8 @@ public struct RestoreTopic: ControllerCommand {
             guard !isDeleted else { return Decision(.failure(.discarded)) }
             last = max(last, .zero)
         }
-        let epoch = LeaderEpoch(Int32(clamping: Int64(last.rawValue) + Int64(Self.epochGap)))
+        guard last.rawValue < 1_000_000_000 else { return Decision(.failure(.noEpochLeft)) }
+        let epoch = LeaderEpoch(last.rawValue + Self.epochGap)
         var plan = TopicPlan(state, ignoresPolicies: ignoresPolicies)
         var created: CreatedTopic
         do throws(CreateTopicRefusal) {

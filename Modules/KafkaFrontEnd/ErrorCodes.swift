@@ -62,7 +62,8 @@ extension CreateTopicRefusal {
         case .exists: .topicAlreadyExists
         case .duplicate, .assignmentWithCounts: .invalidRequest
         case .invalidPartitionCount: .invalidPartitions
-        case .tooManyPartitions, .clusterIsFull, .brokerIsFull, .tenantIsFull, .policies: .policyViolation
+        case .tooManyPartitions, .clusterIsFull, .brokerIsFull, .tenantIsFull, .policies, .requestTooLarge:
+            .policyViolation
         case .invalidReplicationFactor, .tooFewBrokers: .invalidReplicationFactor
         case .invalidAssignment: .invalidReplicaAssignment
         case .config, .nullConfig, .duplicateConfig: .invalidConfig

@@ -79,7 +79,7 @@ public struct EndRequest: Equatable, Sendable {
 /// Selects the transactions to list. An empty filter matches all.
 public struct TransactionFilter: Equatable, Sendable {
     public var states: [TransactionState] = []
-    public var producerIDs: [ProducerID] = []
+    public var producerIDs: Set<ProducerID> = []
     /// Matches only transactions that began more than this long ago.
     public var olderThanMilliseconds: Int64?
 

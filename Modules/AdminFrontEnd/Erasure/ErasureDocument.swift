@@ -20,6 +20,8 @@ struct ErasureDocument: Codable {
 
     private static let currentVersion = 1
     private static let digitCount = 32
+    /// Every dead-letter topic of an order lists the topics that its letters come from: one or two in a real order.
+    private static let originCountMax = 100
 
     private var version = Self.currentVersion
     private var id: String
@@ -81,6 +83,13 @@ struct ErasureDocument: Codable {
         }
         guard !topics.isEmpty, scopes.count == topics.count, topics.allSatisfy({ ($0.ends.min() ?? -1) >= 0 }) else {
             throw Self.invalid("each of its topics needs an id and end offsets")
+        }
+        let origins = Set(topics.flatMap(\.lettersOf))
+        guard Set(topics.map(\.name)).count == topics.count, origins.count <= Self.originCountMax,
+            origins.allSatisfy({ TopicName.problem(of: $0) == nil })
+        else {
+            throw Self.invalid(
+                "it repeats a topic, or its lettersOf are not at most \(Self.originCountMax) topic names")
         }
         var order = ErasureOrder(
             id: id.onOneLine, scopes: scopes, subjectField: "\(field)",

@@ -22,9 +22,9 @@ extension AdminService {
         }
         methods.on(Admin.erasureList, .each(.describe, .topic, \.topics)) { [self] request, access in
             let image = await image()
+            let (ids, topics) = (Set(request.ids), Set(request.topics))
             var erasures = image.erasures().filter {
-                (request.ids.isEmpty || request.ids.contains($0.order.id))
-                    && (request.topics.isEmpty || request.topics.contains($0.order.topic))
+                (ids.isEmpty || ids.contains($0.order.id)) && (topics.isEmpty || topics.contains($0.order.topic))
             }
             access.keepDescribable(&erasures, .topic, \.order.topic)
             return .with { $0.erasures = erasures.map { $0.description(in: image, for: access) } }
@@ -165,7 +165,8 @@ extension Admin.ErasureStartRequest {
             throw RPCError(
                 .invalidRequest, "an order's id has at most \(Self.idByteCountMax) letters, digits and dashes")
         }
-        for text in [reference, orderedFor] where text.count > Self.textCountMax || text != text.onOneLine {
+        for text in [reference, orderedFor]
+        where text.unicodeScalars.count > Self.textCountMax || text != text.onOneLine {
             throw RPCError(
                 .invalidRequest, "a reference or name has one line of at most \(Self.textCountMax) characters")
         }

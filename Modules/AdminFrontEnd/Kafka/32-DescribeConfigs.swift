@@ -12,11 +12,17 @@ internal import Shard
 extension BrokerShard {
     func describeConfigs(_ request: DescribeConfigsRequest, _ context: RequestContext) {
         var response = DescribeConfigsResponse()
+        // Groups and subscriptions have settings under any name, so the cluster does not limit their number.
+        var freeNameCount = 0
         response.results = request.resources.uniqued(on: \.target).map { resource in
             var result = DescribeConfigsResponse.DescribeConfigsResult()
             result.resourceType = resource.resourceType
             result.resourceName = resource.resourceName
             do throws(DescribeConfigRefusal) {
+                if [.group, .clientMetrics].contains(resource.target.kind) {
+                    freeNameCount += 1
+                    guard freeNameCount <= RequestLimits.nameCountMax else { throw .tooManyResources }
+                }
                 let wanted = resource.configurationKeys.map(Set.init)
                 result.errorMessage = nil
                 result.configs = try entries(of: resource.target).filter { wanted?.contains($0.name) ?? true }.map {
@@ -63,6 +69,7 @@ enum DescribeConfigRefusal: Error {
     case emptyGroupID
     /// Each broker knows its own static settings only.
     case otherBroker(NodeID)
+    case tooManyResources
 }
 
 extension DescribeConfigsRequest.DescribeConfigsResource {

@@ -52,7 +52,8 @@ extension BrokerShard {
     private func volumeByteCount() -> Int64 {
         var volume = statvfs()
         guard unsafe statvfs(node.dataDirectory, &volume) == 0 else { return -1 }
-        return Int64(clamping: volume.f_blocks) * Int64(clamping: volume.f_frsize)
+        // A network file system may claim to be endless.
+        return Int64(clamping: UInt128(volume.f_blocks) * UInt128(volume.f_frsize))
     }
 
     func partitionSizes() -> [PartitionSize] {

@@ -15,8 +15,8 @@ extension BrokerShard {
             TransactionState.allCases.first { $0.description == name }
         }
         var filter = TransactionFilter()
-        filter.states = states.compactMap(\.self)
-        filter.producerIDs = request.producerIDFilters.map { ProducerID($0) }
+        filter.states = TransactionState.allCases.filter { states.contains($0) }
+        filter.producerIDs = Set(request.producerIDFilters.map { ProducerID($0) })
         filter.olderThanMilliseconds = request.durationFilter >= 0 ? request.durationFilter : nil
         var response = ListTransactionsResponse()
         response.unknownStateFilters = zip(request.stateFilters, states).filter { $0.1 == nil }.map(\.0)

@@ -118,7 +118,7 @@ extension AccessRefusal {
     var kafkaCode: ErrorCode {
         switch self {
         case .invalidResourceName, .notTheCluster, .operationNotOfKind, .notAnAddress, .invalidName: .invalidRequest
-        case .tooManyEntries, .tooManyChanges, .tooManyUsers: .policyViolation
+        case .tooManyEntries, .tooManyChanges, .tooManyFilters, .tooManyUsers: .policyViolation
         case .invalidIterations, .malformedCredential: .unacceptableCredential
         case .notScram: .unsupportedSASLMechanism
         case .notOneTopic, .invalidLabel: .invalidRequest

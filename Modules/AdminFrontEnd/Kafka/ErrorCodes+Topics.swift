@@ -25,7 +25,8 @@ extension CreatePartitionsRefusal {
         case .unknownTopic: .unknownTopicOrPartition
         case .duplicate: .invalidRequest
         case .notMore, .isInternal, .isMirror: .invalidPartitions
-        case .tooManyPartitions, .clusterIsFull, .brokerIsFull, .tenantIsFull, .policies: .policyViolation
+        case .tooManyPartitions, .clusterIsFull, .brokerIsFull, .tenantIsFull, .policies, .requestTooLarge:
+            .policyViolation
         case .tooFewBrokers: .invalidReplicationFactor
         case .assignmentCount, .invalidAssignment: .invalidReplicaAssignment
         }
@@ -49,7 +50,7 @@ extension AlterConfigRefusal {
 extension DescribeConfigRefusal {
     var kafkaCode: ErrorCode {
         switch self {
-        case .unsupportedResource, .invalidBrokerID, .emptyGroupID, .otherBroker: .invalidRequest
+        case .unsupportedResource, .invalidBrokerID, .emptyGroupID, .otherBroker, .tooManyResources: .invalidRequest
         case .illegalTopicName: .invalidTopicException
         case .unknownTopic: .unknownTopicOrPartition
         }
@@ -59,6 +60,7 @@ extension DescribeConfigRefusal {
         switch self {
         case .unsupportedResource(let kind): "\(kind) has no settings here; only topics, groups and brokers do"
         case .emptyGroupID: "the id of the group is empty"
+        case .tooManyResources: "a request describes at most \(RequestLimits.nameCountMax) groups and subscriptions"
         case .illegalTopicName(let problem): problem.description
         case .unknownTopic(let name): "there is no topic '\(name)'"
         case .invalidBrokerID(let text): "'\(text)' is not a valid broker id"

@@ -23,7 +23,7 @@ extension AdminService {
     private func status(
         of links: [Link], in image: MetadataImage, _ request: Admin.LinkStatusRequest
     ) async -> Admin.LinkStatusResponse {
-        let topics = Set(request.topics)
+        let (topics, names) = (Set(request.topics), Set(request.names))
         func isWanted(_ topic: String) -> Bool { topics.isEmpty || topics.contains(topic) }
 
         var response = Admin.LinkStatusResponse()
@@ -36,7 +36,7 @@ extension AdminService {
         }
         // Those of the link's name are kept, because a pair of clusters uses one name in both directions.
         response.copies = Admin.TopicCopyInfo.list(image.copies(), in: image).filter {
-            isWanted($0.topic) && (request.names.isEmpty || request.names.contains($0.link))
+            isWanted($0.topic) && (names.isEmpty || names.contains($0.link))
         }
         guard !request.skipsProgress else { return response }
 

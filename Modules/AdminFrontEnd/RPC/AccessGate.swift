@@ -114,7 +114,7 @@ struct GuardedMethods {
                 }
                 throw error
             }
-            return try await body(request, access)
+            return try await Suggestions.$ofRequest.withValue(Suggestions()) { try await body(request, access) }
         }
     }
 }

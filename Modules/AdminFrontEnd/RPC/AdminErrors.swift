@@ -27,8 +27,8 @@ extension RPCError {
         if let problem = TopicName.problem(of: name) {
             return RPCError(kafka: .invalidTopicException, problem.description)
         }
-        let known = image.security.entryCount == 0 && image.topicCount <= 1_000 ? image.topicsByName().map(\.name) : []
-        let nearest = Spelling.nearest(to: name, among: known)
+        let maySuggest = image.security.entryCount == 0 && image.topicCount <= 1_000
+        let nearest = Suggestions.nearest(to: name, among: maySuggest ? image.topicsByName().map(\.name) : [])
         return RPCError(
             kafka: .unknownTopicOrPartition, "there is no topic '\(name)'",
             remedy: nearest.map { "Did you mean '\($0)'? " + seeTopics } ?? seeTopics)
@@ -74,7 +74,7 @@ extension RPCError {
 
     /// There is no group of this name; names the one that was probably meant.
     static func unknownGroup(_ id: String, among known: [String]) -> RPCError {
-        let nearest = Spelling.nearest(to: id, among: known)
+        let nearest = Suggestions.nearest(to: id, among: known)
         let seeGroups = "'myelin group list' shows the groups."
         return RPCError(
             kafka: .groupIDNotFound, "there is no group '\(id)'",

@@ -40,7 +40,9 @@ extension AdminService {
         switch change.result {
         case .success(let response):
             let found = Self.errors(in: response)
-            errors = found.count == parts.count ? found : parts.map { _ in found.lazy.compactMap(\.self).first }
+            errors =
+                found.count == parts.count
+                ? found : Array(repeating: found.lazy.compactMap(\.self).first, count: parts.count)
         case .failure(let error): errors = parts.map { _ in error }
         }
         let ended = zip(parts, errors).map { part, error in

@@ -30,6 +30,8 @@ extension AdminService {
 
     func configDescribe(_ request: Admin.ConfigDescribeRequest) async throws -> Admin.ConfigDescribeResponse {
         try requireSome(request.resources, "resource")
+        try RequestLimits.check(request.resources.map { "\($0.type.rawValue):\($0.name)" }, "resource")
+        try RequestLimits.check(request.names, "setting")
         var response = Admin.ConfigDescribeResponse()
         for resource in request.resources {
             var description = Admin.ConfigDescription()
@@ -146,14 +148,10 @@ extension AdminService {
         for name in names {
             do throws(SettingError) { _ = try table.definition(of: name) } catch { throw RPCError(error) }
         }
-        let result: Result<[ConfigEntry], RPCError> = await ask { shard, reply in
-            do throws(DescribeConfigRefusal) {
-                reply(.success(try shard.entries(of: target)))
-            } catch {
-                reply(.failure(RPCError(error, in: shard.image)))
-            }
+        let (result, image): (Result<[ConfigEntry], DescribeConfigRefusal>, MetadataImage) = await ask { shard, reply in
+            reply((Result { () throws(DescribeConfigRefusal) in try shard.entries(of: target) }, shard.image))
         }
-        return try result.get().filter { names.isEmpty || names.contains($0.name) }
+        return try result.mapError { RPCError($0, in: image) }.get().filter { names.isEmpty || names.contains($0.name) }
     }
 }
 

@@ -43,10 +43,10 @@ extension AdminService {
     }
 
     func partitionMoveList(_ request: Admin.PartitionMoveListRequest) async -> Admin.PartitionMoveListResponse {
-        let image = await image()
+        let (image, names) = (await image(), Set(request.topics))
         let moving = image.reassigningPartitions().compactMap { id in
             image.topic(id.topic).map { (topic: $0, id: id) }
-        }.filter { request.topics.isEmpty || request.topics.contains($0.topic.name) }
+        }.filter { names.isEmpty || names.contains($0.topic.name) }
         guard !moving.isEmpty else { return Admin.PartitionMoveListResponse() }
         let view = await view(of: Set(moving.map(\.topic.name)))
         return .with {

@@ -27,6 +27,14 @@ extension AdminService {
     }
 
     func policyTest(_ request: Admin.PolicyTestRequest) async throws -> Admin.PolicyTestResponse {
+        // The controller holds every topic to every planned policy, and matches the name against their patterns.
+        guard request.planned.count <= AlterPolicies.countMax else {
+            throw RPCError(
+                kafka: .policyViolation, AlterPolicyRefusal.tooMany(countMax: AlterPolicies.countMax).description)
+        }
+        if let name = request.topic?.name, name.utf8.count > TopicName.byteCountMax {
+            throw RPCError(CreateTopicRefusal.illegalName(.tooLong(byteCount: name.utf8.count)))
+        }
         let planned = try request.planned.map { try TopicPolicy($0) }
         let outcome = try await command(TestPolicies(request.topic.map { NewTopic($0) }, planned: planned))
         return .with {
@@ -46,7 +54,17 @@ extension RPCError {
 }
 
 extension TopicPolicy {
+    /// More than one rule for each setting of a topic needs.
+    private static let ruleCountMax = 100
+    private static let constraintByteCountMax = 16_384
+
     fileprivate init(_ policy: Admin.TopicPolicy) throws(RPCError) {
+        let longest = policy.rules.map(\.constraint.utf8.count).max() ?? 0
+        guard policy.rules.count <= Self.ruleCountMax, longest <= Self.constraintByteCountMax else {
+            throw RPCError(
+                .invalidRequest,
+                "a policy has at most \(Self.ruleCountMax) rules of at most \(Self.constraintByteCountMax) bytes")
+        }
         var rules: [PolicyRule] = []
         for rule in policy.rules {
             let subject = PolicySubject(rule.subject)

@@ -60,12 +60,13 @@ extension AdminService {
             let known = states.compactMap(\.self)
             guard known.count == states.count else { return }
             $0.byteCount = known.reduce(0) { $0 + $1.byteCount }
-            $0.recordCount = known.reduce(0) { $0 + $1.highWatermark.distance(from: $1.logStartOffset) }
+            $0.recordCount = known.map { $0.highWatermark.distance(from: $0.logStartOffset) }.clampedSum
         }
     }
 
     func topicDescribe(_ request: Admin.TopicDescribeRequest) async throws -> Admin.TopicDescribeResponse {
         try requireSome(request.topics, "topic")
+        try RequestLimits.check(request.topics, "topic")
         let view = await view(of: Set(request.topics))
         return .with {
             $0.topics = request.topics.map { name in

@@ -12,6 +12,7 @@ extension AdminService {
     func transactionList(_ request: Admin.TransactionListRequest) async throws -> Admin.TransactionListResponse {
         var filter = TransactionFilter()
         filter.olderThanMilliseconds = request.olderThanMilliseconds
+        try RequestLimits.check(request.states, "state")
         for name in request.states {
             guard let state = TransactionState(named: name) else {
                 let known = TransactionState.allCases.map(\.description).joined(separator: ", ")
@@ -48,6 +49,7 @@ extension AdminService {
         _ request: Admin.TransactionDescribeRequest
     ) async throws -> Admin.TransactionDescribeResponse {
         try requireSome(request.transactionalIDs, "transactional id")
+        try RequestLimits.check(request.transactionalIDs, "transactional id")
         let transactions = try await ofCoordinators(
             request.transactionalIDs, Admin.transactionDescribe, of: transactionCoordinator,
             localOnly: request.localOnly,

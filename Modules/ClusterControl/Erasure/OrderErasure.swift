@@ -36,6 +36,7 @@ public struct OrderErasure: ControllerCommand {
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
         let image = state.image
+        guard !order.scopes.isEmpty else { return Decision(.failure(.topicGone(""))) }
         if let refusal = Self.refusal(ofLevelIn: image) { return Decision(.failure(refusal)) }
         if let known = image.erasure(order.id) {
             return Decision(known.order.topic == order.topic ? .success(Done()) : .failure(.idTaken(order.id)))

@@ -145,8 +145,9 @@ extension ErasureProgress {
         guard let known = places.firstIndex(where: place.isSamePlace) else {
             return places.insert(place, at: places.firstIndex { place < $0 } ?? places.count)
         }
-        places[known].erasedCount += place.erasedCount
-        places[known].scannedCount += place.scannedCount
+        // Other clusters report their counts, and can confirm an order any number of times.
+        places[known].erasedCount.addClamping(place.erasedCount)
+        places[known].scannedCount.addClamping(place.scannedCount)
     }
 
     fileprivate mutating func beginRound() {

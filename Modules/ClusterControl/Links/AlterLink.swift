@@ -47,7 +47,7 @@ public struct AlterLink: ControllerCommand {
                 guard state.image.link(named: link) == nil else { throw .exists(link) }
             }
             var changed = if case .create(let new) = changes.first { new } else { try state.link(named: link) }
-            for change in changes { changed.apply(change) }
+            for change in changes { try changed.apply(change) }
             if changes.contains(.delete) { try draft.delete(link: link) } else { try draft.set(changed) }
             return changed
         }
@@ -55,7 +55,15 @@ public struct AlterLink: ControllerCommand {
 }
 
 extension Link {
-    fileprivate mutating func apply(_ change: AlterLink.Change) {
+    fileprivate mutating func apply(_ change: AlterLink.Change) throws(LinkRefusal) {
+        // The lists are compared with each other, so their lengths are checked first.
+        switch change {
+        case .addTopics(let list), .removeTopics(let list), .excluded(let list):
+            guard list.count <= AlterLink.patternCountMax else {
+                throw .tooManyPatterns(countMax: AlterLink.patternCountMax)
+            }
+        default: break
+        }
         switch change {
         case .create, .delete: break
         case .state(let new): state = new

@@ -55,6 +55,8 @@ public struct Supersede: ControllerCommand {
             try draft.set(link)
             for successor in successors {
                 let topic = try state.topic(successor.topic)
+                // The name goes into Kafka's requests, whose strings are limited.
+                guard TopicName.problem(of: successor.name) == nil else { throw .invalidTopics(successor.name) }
                 switch step {
                 case .stopWrites: try stopWrites(to: topic, for: successor, in: &draft)
                 case .resumeWrites: resumeWrites(to: topic, for: successor, in: &draft)

@@ -23,6 +23,7 @@ public struct NamePattern: Hashable, Sendable {
 
     /// Returns nil if `text` is not a valid pattern or is too long.
     public init?(_ text: String) {
+        guard text.utf8.count <= Self.byteCountMax else { return nil }
         var elements: [Element] = []
         var rest = text.utf8[...]
         while let byte = rest.popFirst() {
@@ -46,7 +47,7 @@ public struct NamePattern: Hashable, Sendable {
                 }
             }
         }
-        guard !elements.isEmpty, text.utf8.count <= Self.byteCountMax else { return nil }
+        guard !elements.isEmpty else { return nil }
         self.text = text
         self.elements = elements
     }

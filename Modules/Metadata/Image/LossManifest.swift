@@ -174,8 +174,8 @@ extension LossManifest {
         let new = touched.filter { !known.contains($0.group) }
         let room = max(0, Self.groupCountMax - groups.count)
         groups = (groups + new.prefix(room)).sorted { $0.group < $1.group }
-        leftOutGroupCount.add(leftOutCount)
-        leftOutGroupCount.add(Int32(clamping: new.count - min(room, new.count)))
+        leftOutGroupCount.addClamping(leftOutCount)
+        leftOutGroupCount.addClamping(Int32(clamping: new.count - min(room, new.count)))
     }
 }
 
@@ -189,9 +189,9 @@ extension ReplicaAccount {
         guard !other.covers(from..<end) else { return self = other }
         from = min(from, other.from)
         end = max(end, other.end)
-        recordCount.add(other.recordCount)
+        recordCount.addClamping(other.recordCount)
         lastTimestamp = max(lastTimestamp, other.lastTimestamp)
-        leftOutProducerCount.add(other.leftOutProducerCount)
+        leftOutProducerCount.addClamping(other.leftOutProducerCount)
         for producer in other.producers { add(producer) }
     }
 
@@ -199,19 +199,19 @@ extension ReplicaAccount {
         if let place = producers.firstIndex(where: { $0.id == producer.id && $0.epoch == producer.epoch }) {
             producers[place].firstOffset = min(producers[place].firstOffset, producer.firstOffset)
             producers[place].lastOffset = max(producers[place].lastOffset, producer.lastOffset)
-            producers[place].recordCount.add(producer.recordCount)
+            producers[place].recordCount.addClamping(producer.recordCount)
         } else if producers.count < Self.producerCountMax {
             producers.append(producer)
             producers.sort { ($0.id, $0.epoch) < ($1.id, $1.epoch) }
         } else {
-            leftOutProducerCount.add(1)
+            leftOutProducerCount.addClamping(1)
         }
     }
 }
 
 extension FixedWidthInteger {
     /// Adds with saturation, because the counts come from other processes.
-    fileprivate mutating func add(_ other: Self) {
+    package mutating func addClamping(_ other: Self) {
         let (sum, overflow) = addingReportingOverflow(other)
         self = overflow ? other < 0 ? .min : .max : sum
     }

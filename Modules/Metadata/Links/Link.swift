@@ -57,7 +57,8 @@ public struct Link: Hashable, Sendable, Codable {
         func matches(_ text: String) -> Bool {
             text == topic || text.contains("*") && NamePattern(text)?.matches(topic, tenant: nil) == true
         }
-        return topics.contains(where: matches) && !excluded.contains(where: matches)
+        return topic.utf8.count <= TopicName.byteCountMax && topics.contains(where: matches)
+            && !excluded.contains(where: matches)
     }
 
     /// The client id at the source, which tells it where the records go.

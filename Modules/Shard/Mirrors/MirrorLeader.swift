@@ -172,7 +172,7 @@ extension MirrorLeader {
         defer { if !isUnderWay { settled() } }
         // The log has changed since the request, or cannot take the records. The next fetch asks for them again.
         guard case .known(let last) = lastBatch, offset <= max(logEnd, sourceStart), canWrite() else { return nil }
-        sourceEnd = end
+        sourceEnd = max(.zero, end)
         if !isMatched, offset < logEnd, let last {
             guard let first = try? BatchHeader(parsing: bytes) else {
                 return end < logEnd

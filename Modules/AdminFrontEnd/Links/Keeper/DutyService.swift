@@ -13,7 +13,10 @@ extension AdminService {
 
     func registerLinkKeeper(in methods: inout GuardedMethods) {
         methods.on(Admin.linkDuties, .cluster(.clusterAction)) { [self] request, _ in try await linkDuties(request) }
-        methods.on(Admin.linkOffsets, .cluster(.clusterAction)) { [self] request, _ in await linkOffsets(request) }
+        methods.on(Admin.linkOffsets, .cluster(.clusterAction)) { [self] request, _ in
+            try RequestLimits.check(request.groups.map(\.groupID), "group")
+            return await linkOffsets(request)
+        }
         methods.on(Admin.linkDrill, .cluster(.alter)) { [self] request, _ in try await linkDrill(request) }
         // A caller with this right could set any user's password anyway.
         methods.on(Admin.userExport, .cluster(.alter)) { [self] in await userExport($0, to: $1.client) }

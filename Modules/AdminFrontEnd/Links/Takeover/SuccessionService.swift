@@ -87,7 +87,7 @@ extension AdminService {
 
     func successionList(_ request: Admin.SuccessionListRequest) async -> Admin.SuccessionListResponse {
         let image = await image()
-        return .with { $0.topics = request.topics.compactMap(image.topic(named:)).map(image.succession) }
+        return .with { $0.topics = Set(request.topics).sorted().compactMap(image.topic(named:)).map(image.succession) }
     }
 
     func linkSupersede(_ request: Admin.LinkSupersedeRequest) async throws -> Admin.LinkSupersedeResponse {

@@ -40,7 +40,7 @@ struct MyelinWriteGate: WriteGate {
             let own = known[linked.mirror.sourceTopic]
             // An earlier attempt may have closed the source, and so has given it the generation to come.
             let isClosed = own?.state == Mirror.State.superseded.rawValue && own?.predecessor == linked.topic.id
-            let generation = max(linked.mirror.generation, (own?.generation ?? 0) - (isClosed ? 1 : 0))
+            let generation = max(linked.mirror.generation, max(0, own?.generation ?? 0) - (isClosed ? 1 : 0))
             generations[linked.topic.id] = generation
             return linked.successor(in: generation.successor)
         }

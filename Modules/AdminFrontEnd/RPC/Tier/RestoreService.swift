@@ -40,7 +40,7 @@ private struct Restorable: Sendable {
             ($0.name, $0.folderID, $0.clusterID) = (topic.name, folder.id, clusterID)
             $0.topicID = tier == nil ? nil : topic.id
             ($0.time, $0.expiresAt, $0.partitionCount) = (time, expiry, topic.partitionCount)
-            $0.byteCount = tier?.pointers().reduce(0) { $0 + $1.pointer.byteCount }
+            $0.byteCount = tier?.pointers().map(\.pointer.byteCount).clampedSum
             $0.configs = topic.configs.sorted { $0.key < $1.key }.map { name, value in
                 .with { ($0.name, $0.value) = (name, value) }
             }
@@ -180,6 +180,10 @@ extension AdminService {
         case .success(let created): return created
         case .failure(.topic(let refusal)): throw RPCError(refusal)
         case .failure(.inUse(let other)): throw RPCError(.alreadyExists, "it is restored already, as '\(other)'")
+        case .failure(.noEpochLeft):
+            throw RPCError(
+                .refused, "an object in the topic's folder has a leader epoch that no cluster reaches",
+                remedy: "Remove the objects whose names begin with ten digits.")
         case .failure(.discarded): throw RPCError(.notFound, "the topic's objects are being removed, or are gone")
         }
     }
@@ -222,9 +226,9 @@ extension AdminService {
         let name = TopicKey<Int>.retentionMilliseconds.name
         guard let retention = created.retention(name) else { return nil }
         let limit: Timestamp = await ask { $1($0.wallClock.advanced(byMilliseconds: -retention)) }
-        let total = manifests.reduce(0) { $0 + $1.byteCount }
-        let expired = manifests.reduce(0) { $0 + $1.byteCount(olderThan: limit) }
-        guard expired > 0 else { return nil }
+        let total = Int128(manifests.map(\.byteCount).clampedSum)
+        let expired = Int128(manifests.map { $0.byteCount(olderThan: limit) }.clampedSum)
+        guard expired > 0, total > 0 else { return nil }
         let sentence = "\(name)=\(retention) deletes \(max(1, expired * 100 / total)) % of the records at once"
         guard expired * 2 <= total || request.configs.contains(where: { $0.name == name }) else {
             throw RPCError(.refused, sentence, remedy: "Say how long they are to stay, such as: --set \(name)=-1")
@@ -255,7 +259,7 @@ extension Manifest {
         let parts: [(time: Timestamp, byteCount: Int64)] =
             pages.map { ($0.largestTimestamp, $0.byteCount) }
             + pieces.map { ($0.largestTimestamp, Int64($0.byteCount)) }
-        return parts.prefix { $0.time != .none && $0.time < limit }.reduce(0) { $0 + $1.byteCount }
+        return parts.prefix { $0.time != .none && $0.time < limit }.map(\.byteCount).clampedSum
     }
 }
 

@@ -21,6 +21,8 @@ struct PartitionRemains: Sendable {
 extension TierObjects {
     /// Leaves half of the broker's reads in flight to consumers.
     private static let requestCountMax = 16
+    /// The highest value of `myelin.cluster.partitions.max`.
+    private static let partitionCountMax = 150_000
 
     /// The folders below a prefix that the image does not know, each with a recent manifest.
     func lostTopics(below prefix: String, unknownTo image: MetadataImage) async throws -> [(TierFolder, Manifest)] {
@@ -61,6 +63,10 @@ extension TierObjects {
         var partitions: [PartitionRemains] = []
         var count = partitionCount
         while partitions.count < count {
+            guard count <= Self.partitionCountMax else {
+                throw RPCError(
+                    .refused, "a manifest in \(folder.prefix) claims \(count) partitions, which no cluster can have")
+            }
             let indexes = (partitions.count..<count).map { PartitionIndex(Int32($0)) }
             partitions += try await each(indexes) {
                 try await remains(in: folder.partition($0), committed: known?.pointer(of: $0))

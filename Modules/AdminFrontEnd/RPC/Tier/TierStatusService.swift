@@ -148,10 +148,9 @@ extension Admin.TierSummary {
     init?(of topic: TopicImage, in view: NodeView) {
         guard let tier = view.image.tier(of: topic.id) else { return nil }
         self.init()
-        for (_, pointer) in tier.pointers() {
-            byteCount += pointer.byteCount
-            recordCount += pointer.end.distance(from: pointer.start)
-        }
+        let pointers = tier.pointers().map(\.pointer)
+        byteCount = pointers.map(\.byteCount).clampedSum
+        recordCount = pointers.map { $0.end.distance(from: $0.start) }.clampedSum
         restorableMilliseconds = Int64(view.configs.settings[.tierDeletedRetentionMilliseconds])
     }
 }

@@ -20,8 +20,6 @@ struct AccessDuty: LinkDuty {
     static let intervalMilliseconds: Int64 = 3_000
     /// The rules in one command, well below the controller's bound.
     private static let batchCount = 2_000
-    /// Leaves the cluster room for rules of its own.
-    private static let ruleCountMax = AlterAccessEntries.entryCountMax / 2
 
     static func runs(for link: Link) -> Bool { link.state == .active && link.parts.contains(.acls) }
 
@@ -40,10 +38,10 @@ struct AccessDuty: LinkDuty {
             rule.pattern.kind == .topic && rule.pattern.match == .literal && frozen.contains(rule.pattern.name)
         }
         let wanted = rules.entries.filter { !isFrozen($0) }
-        guard wanted.count <= Self.ruleCountMax else {
+        guard rules.entries.count <= MirroredRules.countMax else {
             return round.fails(
                 "",
-                "the source's rules would become \(wanted.count) here, and a link copies at most \(Self.ruleCountMax)",
+                "the source's rules would become more than \(MirroredRules.countMax) here, the most that a link copies",
                 remedy:
                     "A pattern that covers other topics here becomes a rule for each mirror. Use a link with --prefix.")
         }

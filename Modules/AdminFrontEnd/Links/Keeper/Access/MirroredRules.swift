@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 package import ClusterSecurity
 internal import Primitives
 
@@ -7,6 +8,9 @@ internal import Primitives
 ///
 /// No translated rule about topics reaches further than the link's mirrors, and none is about the cluster.
 package struct MirroredRules {
+    /// Half of what a cluster can have, which leaves room for its own rules. With more, `entries` is incomplete.
+    static let countMax = AlterAccessEntries.entryCountMax / 2
+
     package private(set) var entries: Set<AccessControlEntry> = []
     /// The source's rules about the cluster itself, and those that give its administrators every group.
     package private(set) var administrativeCount = 0
@@ -21,7 +25,8 @@ package struct MirroredRules {
         for (pattern, rules) in Dictionary(grouping: source, by: \.pattern).sorted(by: { $0.key < $1.key }) {
             switch pattern.kind {
             case .topic:
-                for here in patterns(for: pattern, prefix, mirrors, others) {
+                // Each rule of a pattern can become a rule for each mirror, so the product is not built to its end.
+                for here in patterns(for: pattern, prefix, mirrors, others) where entries.count <= Self.countMax {
                     for var rule in rules where !rule.isFence {
                         rule.pattern = here
                         entries.insert(rule)

@@ -45,7 +45,7 @@ package struct BatchSample: Sendable {
         // A cleaner also rewrites a batch that it keeps whole, to note when its tombstones expire.
         let deleteHorizonFlag: Int16 = 0x40
         let areWhole = [own, theirs].allSatisfy {
-            $0.recordCount == $0.lastOffsetDelta + 1 && $0.attributes & deleteHorizonFlag == 0
+            Int($0.recordCount) == Int($0.lastOffsetDelta) + 1 && $0.attributes & deleteHorizonFlag == 0
         }
         guard !isThinned || areWhole && own.baseOffset <= theirs.baseOffset else { return .incomparable }
         return .different(at: theirs.baseOffset)

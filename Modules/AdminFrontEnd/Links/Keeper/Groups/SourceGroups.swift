@@ -25,7 +25,7 @@ struct SourceGroups: Sendable {
     ///
     /// - Parameter mirrorNames: By the name of the source's topic.
     static func read(from source: RemoteCluster, mirrorNames: [String: String]) async throws -> SourceGroups {
-        let brokers = try await source.metadata(topics: []).brokers.map { NodeID($0.nodeID) }
+        let brokers = Set(try await source.metadata(topics: []).brokers.map { NodeID($0.nodeID) }).sorted()
         return await withTaskGroup(of: SourceGroups.self) { tasks in
             for broker in brokers {
                 tasks.addTask {

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+internal import Synchronization
+internal import WireProtocol
+
+/// Limits for the lists of a request in which a few bytes cost much work, such as the description of a large topic.
+enum RequestLimits {
+    /// Twice the groups that can have settings. Descriptions of more would not fit into a response.
+    static let nameCountMax = 20_000
+    /// A response has an entry for each repeat, so a few are harmless and stay allowed.
+    private static let repeatCountMax = 100
+
+    static func check(_ names: [some Hashable], _ noun: String) throws(RPCError) {
+        guard names.count > nameCountMax || names.count - Set(names).count > repeatCountMax else { return }
+        throw RPCError(
+            .invalidRequest,
+            "the request has more than \(nameCountMax) \(noun)s, or repeats more than \(repeatCountMax)",
+            remedy: "Send several requests, and name each \(noun) once.")
+    }
+}
+
+/// Counts the "Did you mean" of one request. Each compares a name with all known ones, so only the first few get one.
+final class Suggestions: Sendable {
+    @TaskLocal static var ofRequest: Suggestions?
+
+    private static let countMax = 10
+    private let count = Atomic(0)
+
+    static func nearest(to name: String, among known: @autoclosure () -> [String]) -> String? {
+        let usedCount = ofRequest?.count.add(1, ordering: .relaxed).oldValue ?? 0
+        return usedCount < countMax ? Spelling.nearest(to: name, among: known()) : nil
+    }
+}
