@@ -1,37 +1,64 @@
 # SPDX-License-Identifier: Apache-2.0
 """`make demo`: what the portal says of the made-up retailer follows from Demo/retailer.yaml and its programs."""
 
+import itertools
 import re
 import subprocess
 import sys
+from collections.abc import Iterator
+from datetime import UTC, date, datetime
+from typing import NamedTuple
+from urllib.parse import urlencode, urlsplit
 
 import pytest
+from demo_tour import API, Guest, archive_usage, queries, registered
+from extremes import EXTREME_TEXTS
 from node import BINARIES, ROOT, clean_environment
-from portal import Account
+from portal import PASSWORD, Account
 from ports import free_ports, release
 from tenant_clients import answered
 from waiting import until
 
+# The pages that can only refuse in the demo, with the reason.
+CLOSED = {"/topics/{topic}/promotion": "The demo has one environment."}
+
+
+class Demo(NamedTuple):
+    administrator: Account
+    password: str
+    bootstrap: str
+    first_day: date
+
+    def person(self, name: str) -> Account:
+        account = Account(self.administrator.address)
+        login = {"email": f"{name}@fernhill.example", "password": self.password}
+        account.session.headers["authorization"] = f"Bearer {answered(account.post('tokens', login), 201)['token']}"
+        return account
+
 
 @pytest.fixture(scope="module")
-def administrator():
-    ports = free_ports(5)
+def demo() -> Iterator[Demo]:
+    ports, first_day = free_ports(5), datetime.now(UTC).date()
     flags = [f"--{name}-port={port}" for name, port in zip(("portal", "kafka", "rpc", "admin", "registry"), ports)]
-    command = [sys.executable, ROOT / "Demo" / "run", "--node", BINARIES, *flags]
+    command = [sys.executable, ROOT / "Demo" / "run", "--node", BINARIES, *flags, "--set=myelin.audit.enable=true"]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True, env=clean_environment()) as demo:
         try:
             greeting = ""
             while not greeting.endswith("ready\n"):
                 assert (line := demo.stdout.readline()), f"the demo has ended after: {greeting}"
                 greeting += line
-            account = Account(f"http://127.0.0.1:{ports[0]}")
-            login = {"email": "priya@fernhill.example", "password": re.search(r"password (\S+)", greeting)[1]}
-            account.session.headers["authorization"] = f"Bearer {answered(account.post('tokens', login), 201)['token']}"
-            yield account
+            password = re.search(r"password (\S+)", greeting)[1]
+            started = Demo(Account(f"http://127.0.0.1:{ports[0]}"), password, f"127.0.0.1:{ports[1]}", first_day)
+            yield started._replace(administrator=started.person("priya"))
         finally:
             demo.terminate()
     release(*ports)
     assert demo.returncode == 0
+
+
+@pytest.fixture(scope="module")
+def administrator(demo: Demo) -> Account:
+    return demo.administrator
 
 
 def test_the_teams_reach_their_stages(administrator):
@@ -58,3 +85,94 @@ def test_a_product_has_its_factors(administrator, product, lacking):
 
 def test_the_join_picks_from_the_stores(administrator):
     until(lambda: answered(administrator.get("topics/fulfilment.picks/records", params={"contains": "Ashford"}))["items"])
+
+
+# The tests below add usage and things to the demo, so they come last.
+
+
+def add_usage(demo: Demo, millisecond: int, reading: int) -> None:
+    """Returns once the statement and the figures that jobs keep in memory have the usage."""
+    get, month = demo.administrator.get, f"{demo.first_day:%Y-%m}"
+    archive_usage(demo.bootstrap, "production", demo.first_day, millisecond, reading)
+    until(lambda: any(line.get("quantity", 0) >= reading for line in answered(get(f"tenants/tills/statements/{month}"))["lines"]))
+    until(lambda: any(link["bytes"] >= reading for link in answered(get("adoption"))["network"]["links"]))
+
+
+@pytest.fixture(scope="module")
+def addresses(demo: Demo) -> dict[str, str]:
+    """For each registered page and GET route, an address that names things which the demo has."""
+    add_usage(demo, 0, 1 << 30)
+    ann, diego, month = demo.person("ann"), demo.person("diego"), f"{demo.first_day:%Y-%m}"
+    cards = {"name": "cards", "partitions": 1, "settings": {"myelin.erasure.subject": "key"}}
+    answered(ann.post("tenants/tills/topics", cards), 201)
+    pattern = answered(ann.get("patterns"))["items"][0]["name"]
+    post = answered(ann.post("posts", {"kind": "event", "title": "Tour", "body": "Of all pages"}), 201)["id"]
+    record = until(lambda: answered(ann.get("topics/tills.sales/records"))["items"])[0]
+    names = {
+        "tenant": "tills", "team": "tills", "topic": "tills.sales", "product": "tills.sales", "name": "tills.takings",
+        "application": "tills.checkout", "group": "inventory.counter", "account": "tom@fernhill.example", "month": month,
+        "key": 1, "part": "value", "version": 1, "partition": record["partition"], "offset": record["offset"], "figure": "links",
+        "check": "owned-topics", "policy": "partitions", "pattern": pattern, "post": post,
+        "reply": answered(ann.post(f"posts/{post}/replies", {"body": "Welcome"}), 201)["id"],
+        "request": answered(diego.get("requests"))["items"][0]["id"],
+        "project": answered(ann.post(f"tenants/tills/patterns/{pattern}", {"name": "tour"}), 201)["name"],
+        "erasure": answered(ann.post("erasures", {"topic": "tills.cards", "subjects": ["card-1"]}), 202)["id"]}
+    until(lambda: ann.get(f"erasures/{names['erasure']}/certificate").ok)
+    answered(ann.post("tenants/tills/applications", {"name": "connect", "program": "connect"}), 201)
+    answered(diego.post("tenants", {"name": "gone"}), 201)
+    assert diego.call("DELETE", "tenants/gone").ok
+    pipeline = "/completeness?topics=tills.sales,inventory.stock"
+    links = [
+        demo.administrator.post("accounts/lena@fernhill.example/password-link"),
+        ann.post("tenants/tills/members/tom@fernhill.example/invitation")]
+    special = {link.path: f"{link.path}?{link.query}" for link in (urlsplit(answered(each, 201)["url"]) for each in links)}
+    special |= {
+        "/completeness": pipeline, f"{API}/completeness": API + pipeline,
+        "/applications/{application}/program": "/applications/tills.connect/program",
+        f"{API}/deleted-tenants/{{name}}": f"{API}/deleted-tenants/gone"}
+    return {each: special.get(each) or each.format_map(names) for each in registered(answered(ann.get("openapi.json")))}
+
+
+@pytest.fixture(scope="module")
+def guests(demo: Demo) -> dict[str, Guest]:
+    address, ann = demo.administrator.address, demo.person("ann")
+    people = {"platform administrator": "priya", "team administrator": "ann", "developer": "tom", "reading team": "omar"}
+    roles = {role: Guest(address, f"{name}@fernhill.example", demo.password) for role, name in people.items()}
+    for role in ("viewer", "cost viewer", "without a team"):
+        email = Account(address, f"{role.replace(' ', '-')}@fernhill.example").email
+        roles[role] = Guest(address, email, PASSWORD)
+    assert ann.call("PUT", "tenants/tills/members/viewer@fernhill.example", {"role": "viewer"}).ok
+    assert demo.administrator.call("PATCH", "accounts/cost-viewer@fernhill.example", {"isCostViewer": True}).ok
+    return roles | {"anonymous": Guest(address)}
+
+
+def test_every_meter_has_an_amount(demo: Demo, addresses: dict[str, str]) -> None:
+    schemas = answered(demo.administrator.get("openapi.json"))["components"]["schemas"]
+    meters = schemas["NewPrices"]["properties"]["plans"]["items"]["properties"]["rates"]["items"]["properties"]["meter"]["enum"]
+    lines = answered(demo.administrator.get(f"tenants/tills/statements/{demo.first_day:%Y-%m}"))["lines"]
+    lines += answered(demo.administrator.get(f"tenants/fraud/statements/{demo.first_day:%Y-%m}"))["lines"]
+    assert {line["meter"] for line in lines if line["amount"]} == set(meters)
+
+
+def test_every_page_and_route_opens_in_every_role(addresses: dict[str, str], guests: dict[str, Guest]) -> None:
+    statuses = {
+        pattern: {role: guest.open(address).status_code for role, guest in guests.items()}
+        for pattern, address in addresses.items()}
+    assert len(statuses) > 150
+    assert not {pattern: found for pattern, found in statuses.items() if max(found.values()) >= 500}
+    unreached = {pattern: set(found.values()) for pattern, found in statuses.items() if 200 not in found.values()}
+    assert unreached.keys() == CLOSED.keys(), str(unreached)
+
+
+def test_every_query_of_a_page_takes_extreme_values(addresses: dict[str, str], guests: dict[str, Guest]) -> None:
+    """Each link and search form as the page has it, and then with one value after the other replaced."""
+    guest, extremes, seen, wrong = guests["platform administrator"], itertools.cycle(EXTREME_TEXTS), set(), []
+    for page in (guest.open(address) for address in addresses.values() if not address.startswith(API)):
+        for path, query in queries(page):
+            if (kind := (re.sub(r"/[^/]*[.@\d][^/]*", "/", path), *sorted(query))) in seen:
+                continue
+            seen.add(kind)
+            for values in [query, *(query | {name: next(extremes)} for name in query for _ in range(3))]:
+                if (answer := guest.open(f"{path}?{urlencode(values)}")).status_code >= 500:
+                    wrong.append(answer.url)
+    assert len(seen) > 20 and not wrong
