@@ -26,27 +26,30 @@ public struct PortalServer: Sendable {
         } catch {
             throw PortalSettingsError.folderUnusable(path: settings.dataDirectory)
         }
+        var clock = PortalClock.system
+        clock.deadlineFactor = settings.deadlineFactor
         let environments = try settings.environments.map {
-            try ClusterEnvironment($0, dataDirectory: settings.dataDirectory)
+            try ClusterEnvironment($0, dataDirectory: settings.dataDirectory, clock: clock)
         }
         let store = try await TenancyStore(
             TableSettings(portalIndexPath: settings.dataDirectory + "/index.sqlite"), in: environments[0],
             logger: logger)
-        var service = SelfService(
+        let messenger = Messenger(webhookHosts: settings.webhookHosts, mail: settings.mail, clock: clock)
+        let service = SelfService(
             store: store, environments: environments,
             signInRules: SignInRules(
                 admins: settings.admins, adminGroups: settings.adminGroups, groupDays: settings.groupDays),
             allowsRegistration: settings.allowsRegistration,
-            passwords: PasswordWorker(logRounds: settings.passwordLogRounds), logger: logger)
-        service.messenger = Messenger(webhookHosts: settings.webhookHosts, mail: settings.mail)
+            passwords: PasswordWorker(logRounds: settings.passwordLogRounds),
+            messenger: messenger, logger: logger)
         let site = PortalSite(
             service: service, address: settings.address, provider: settings.identityProvider,
             proxies: settings.trustedProxies)
         do {
             let listener = try await site.listen(host: settings.host, port: settings.port, tls: settings.tls)
             let address = settings.address ?? "\(settings.tls == nil ? "http" : "https")://\(listener.address)"
-            service.messenger.portal = address
-            let worker = PortalWorker(service: service, messenger: service.messenger)
+            messenger.portal = address
+            let worker = PortalWorker(service: service)
             let jobs =
                 [.health, .standby, .storeProbe, .lateAudit, .provisioning(Subject.all.flatMap(\.provisionedRows))]
                 + Subject.all.flatMap(\.jobs)

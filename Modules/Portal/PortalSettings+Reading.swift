@@ -35,6 +35,7 @@ extension PortalSettings {
         webhookHosts = settings[.portalWebhookHosts]
         mail = try MailSettings(settings)
         passwordLogRounds = settings[.portalPasswordLogRounds]
+        deadlineFactor = settings[.portalDeadlineFactor]
         address = settings[.portalAddress].map { $0.hasSuffix("/") ? String($0.dropLast()) : $0 }
         if let address, address.drop(while: { $0 != "/" }).dropFirst(2).contains(where: "/?#".contains) {
             throw PortalSettingsError.addressWithPath(address)

@@ -26,6 +26,8 @@ public struct PortalSettings: Sendable {
     public var identityProvider: IdentityProviderSettings?
     /// Binary logarithm of scrypt's rounds for new passwords; each step doubles time and memory of a sign-in.
     public var passwordLogRounds = 15
+    /// Multiplies the deadlines of requests.
+    public var deadlineFactor = 1
     /// Hosts of webhooks that may have an address of a private network.
     public var webhookHosts: [String] = []
     /// nil: the portal sends no mail.

@@ -27,16 +27,18 @@ package struct SelfService: Sendable {
     let tokenUses = TokenUses()
     let linkMailing = LinkMailing()
     package let costMetrics = CostMetrics()
-    package var messenger = Messenger()
+    package let messenger: Messenger
     package let auditLog: AuditLog
     package let logger: Logger
+
+    package var clock: PortalClock { store.clock }
 
     /// Applies stored decisions to the clusters.
     var provisioner: Provisioner { Provisioner(store: store, environments: environments) }
 
     package init(
         store: TenancyStore, environments: [ClusterEnvironment], signInRules: SignInRules, allowsRegistration: Bool,
-        passwords: PasswordWorker, logger: Logger
+        passwords: PasswordWorker, messenger: Messenger, logger: Logger
     ) {
         self.store = store
         self.environments = environments
@@ -44,6 +46,7 @@ package struct SelfService: Sendable {
         self.signInRules = signInRules
         self.allowsRegistration = allowsRegistration
         self.passwords = passwords
+        self.messenger = messenger
         self.logger = logger
         auditLog = AuditLog(in: environments[0], logger: logger)
     }

@@ -1,25 +1,39 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminClient
+internal import PortalAPI
 
 extension ClusterEnvironment {
-    /// Runs `ask`, and cancels it after `timeout`. For work that can go on without the cluster's answer.
+    /// A healthy cluster gets `deadline`, and one that is known to be unwell does not hold a page up.
+    func ifHealthy(_ deadline: Deadline) -> Deadline { health.state == .healthy ? deadline : .unwellCluster }
+
+    @discardableResult
+    func within<Value: Sendable>(_ timeout: Duration, _ ask: @escaping @Sendable () async throws -> Value) async throws
+        -> Value
+    {
+        try await firstToEnd(ask) {
+            try await clock.sleep(for: timeout)
+            throw ClusterTrouble.unable(environment: name, because: "it does not answer")
+        }
+    }
+
+    /// Runs `ask`, and cancels it at the deadline. For work that can go on without the cluster's answer.
     @discardableResult
     func within<Value: Sendable>(
-        _ timeout: Duration, _ ask: @escaping @Sendable () async throws -> Value
+        _ deadline: Deadline, _ ask: @escaping @Sendable () async throws -> Value
     ) async throws -> Value {
         try await firstToEnd(ask) {
-            try await Task.sleep(for: timeout)
+            try await clock.sleep(for: clock.duration(of: deadline))
             throw ClusterTrouble.unable(environment: name, because: "it does not answer")
         }
     }
 
     /// Calls the cluster for a page, which must not wait long for one that is down.
     func ask<Value: Sendable>(
-        within timeout: Duration = .seconds(5), _ call: @escaping @Sendable (AdminClient) async throws -> Value
+        within deadline: Deadline = .question, _ call: @escaping @Sendable (AdminClient) async throws -> Value
     ) async throws -> Value {
         try requireAnswers()
-        return try await within(timeout) { try await call(admin) }
+        return try await within(deadline) { try await call(admin) }
     }
 
     /// Throws at once if no broker answered at the last look, where a call would first wait for its deadline.

@@ -26,12 +26,10 @@ extension ClusterEnvironment {
 // MARK: Whole ranges
 
 extension ClusterEnvironment {
-    /// How long a reader waits for its next record.
-    private static let stallSeconds = 30
-
     /// The partition's high watermark.
     func end(of partition: TopicPartition) async throws -> Offset {
-        try await client.offsets(of: [partition], at: .latest, withinMilliseconds: 10_000)[partition] ?? .zero
+        let patience = clock.milliseconds(of: .call)
+        return try await client.offsets(of: [partition], at: .latest, withinMilliseconds: patience)[partition] ?? .zero
     }
 
     /// Where a partition ends, and the record before that offset if there is one.
@@ -53,14 +51,14 @@ extension ClusterEnvironment {
         _ partition: TopicPartition, _ offsets: Range<Offset>, _ body: ([ConsumerRecord]) async throws -> Void
     ) async throws {
         guard !offsets.isEmpty else { return }
-        var (position, movedAt) = (Optional(offsets.lowerBound), ContinuousClock.now)
+        var (position, movedAt) = (Optional(offsets.lowerBound), clock.uptime)
         try await consuming([partition: offsets.lowerBound], upTo: [partition: offsets.upperBound]) { consumer in
             while await !consumer.hasReachedEnd {
                 let records = try await consumer.poll()
                 if !records.isEmpty { try await body(records) }
                 let next = await consumer.position(of: partition)
-                if next != position { (position, movedAt) = (next, .now) }
-                guard movedAt + .seconds(Self.stallSeconds) > .now else {
+                if next != position { (position, movedAt) = (next, clock.uptime) }
+                guard clock.uptime - movedAt < clock.duration(of: .nextRecord) else {
                     throw ClusterTrouble.unable(
                         environment: name, because: "\(partition) cannot be read up to offset \(offsets.upperBound)")
                 }

@@ -13,10 +13,8 @@ internal import WireProtocol
 
 /// A cluster that tenants use, and the portal's operations on it. All operations are idempotent.
 package struct ClusterEnvironment: Sendable {
-    /// Short, so that a page does not hang while the cluster is unreachable.
-    private static let callMilliseconds: Int64 = 10_000
-
     package let name: String
+    let clock: PortalClock
     let admin: AdminClient
     let client: MyelinClient
     let usage: UsageFollower
@@ -33,15 +31,16 @@ package struct ClusterEnvironment: Sendable {
     private let clientTrust: TrustFile?
 
     /// - Parameter dataDirectory: The portal's folder.
-    package init(_ settings: EnvironmentSettings, dataDirectory: String) throws {
+    package init(_ settings: EnvironmentSettings, dataDirectory: String, clock: PortalClock) throws {
         name = settings.name
-        monitor = HealthMonitor(environment: name)
+        self.clock = clock
+        monitor = HealthMonitor(environment: name, clock: clock)
         clientTrust = settings.clientTrust
         rpcAddresses = settings.bootstrap
         rpcUsesTLS = settings.credentials.tls != nil
         let hello = Hello.node(.none, role: .portal, clusterID: "", wants: .broker)
         admin = try AdminClient(
-            address: settings.bootstrap, hello: hello, deadlineMilliseconds: Self.callMilliseconds,
+            address: settings.bootstrap, hello: hello, deadlineMilliseconds: clock.milliseconds(of: .call),
             credentials: settings.credentials)
         client = try MyelinClient(
             bootstrap: settings.bootstrap, clientID: "myelin-portal", createsTopics: false, hello: hello,

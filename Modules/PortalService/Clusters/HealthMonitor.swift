@@ -5,13 +5,15 @@ internal import Synchronization
 
 /// What `Job.health` last found in a cluster, for requests to read without asking the cluster.
 final class HealthMonitor: Sendable {
-    /// How long a write waits for a cluster that cannot take it. A broker that restarts is often back by then.
-    private static let patience = Duration.seconds(3)
     private static let pause = Duration.milliseconds(100)
 
+    private let clock: PortalClock
     private let found: Mutex<(health: ClusterHealth, writeObstacle: String?)>
 
-    init(environment: String) { found = Mutex((ClusterHealth(environment: environment, since: .now), nil)) }
+    init(environment: String, clock: PortalClock) {
+        self.clock = clock
+        found = Mutex((ClusterHealth(environment: environment, since: clock.now), nil))
+    }
 
     var health: ClusterHealth {
         get { found.withLock { $0.health } }
@@ -34,15 +36,15 @@ final class HealthMonitor: Sendable {
     ///
     /// - Throws: `ClusterTrouble.unable` if `write` was not begun, and `.interrupted` if it was given up.
     func whileWritable<Value: Sendable>(_ write: @escaping @Sendable () async throws -> Value) async throws -> Value {
-        let (name, deadline) = (health.environment, ContinuousClock.now + Self.patience)
+        let (name, deadline) = (health.environment, clock.end(of: .blockedWrite))
         while let obstacle = writeObstacle {
-            guard ContinuousClock.now < deadline else {
+            guard clock.uptime < deadline else {
                 throw ClusterTrouble.unable(environment: name, because: obstacle)
             }
-            try await Task.sleep(for: Self.pause)
+            try await clock.sleep(for: Self.pause)
         }
         return try await firstToEnd(write) { [self] in
-            try await Task.sleep(for: Self.patience)
+            try await clock.sleep(for: clock.duration(of: .blockedWrite))
             throw ClusterTrouble.interrupted(environment: name, because: try await awaitObstacle())
         }
     }
@@ -50,7 +52,7 @@ final class HealthMonitor: Sendable {
     private func awaitObstacle() async throws -> String {
         while true {
             if let writeObstacle { return writeObstacle }
-            try await Task.sleep(for: Self.pause)
+            try await clock.sleep(for: Self.pause)
         }
     }
 }

@@ -1,27 +1,75 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Background work that every portal runs from its start until it stops.
+/// Background work, which a `PortalWorker` runs in rounds from the portal's start until it stops.
 ///
-/// Several portals run the same job at once, so a job has to be idempotent.
+/// Several portals run the same job at once, so a round has to be idempotent.
 package struct Job: Sendable {
-    /// Returns when its task is cancelled.
-    let run: @Sendable (PortalWorker) async -> Void
-
-    /// A job that runs `round` again and again, with a pause after each round.
+    /// One round. It may add tasks that outlast it.
     ///
-    /// - Parameter name: Appears in the log beside the errors of a round.
-    static func repeating(
-        _ name: String, seconds: Int, _ round: @escaping @Sendable (PortalWorker) async throws -> Void
-    ) -> Job {
-        Job { worker in await worker.repeating(name, seconds: seconds) { try await round(worker) } }
+    /// - Returns: How much longer than the job's period the worker rests afterwards.
+    typealias Round = (inout TaskGroup<Void>) async throws -> Duration
+
+    enum Scope {
+        /// The rounds get the first environment.
+        case portal
+        /// Each environment has its own rounds, so that a cluster that does not answer delays no other.
+        case eachEnvironment
     }
 
-    /// A job with a task for each environment, so that a cluster that does not answer delays no other.
-    static func inEachEnvironment(_ run: @escaping @Sendable (PortalWorker, ClusterEnvironment) async -> Void) -> Job {
-        Job { worker in
-            await withDiscardingTaskGroup { group in
-                for environment in worker.service.environments { group.addTask { await run(worker, environment) } }
+    /// Without this, the worker skips the rounds.
+    enum Need {
+        case nothing
+        /// The portal does not stand by.
+        case rows
+        /// The portal has an account too. An unused portal must not create topics in the cluster.
+        case account
+    }
+
+    /// Appears in the log beside the errors of a round.
+    let name: String
+    /// The pause after each round.
+    let period: Duration
+    let scope: Scope
+    let need: Need
+    /// Sets up what the rounds remember from one to the next.
+    let begin: @Sendable (PortalWorker, ClusterEnvironment) -> Round
+
+    init(
+        _ name: String, seconds: Int, in scope: Scope = .portal, needs need: Need = .rows,
+        begin: @escaping @Sendable (PortalWorker, ClusterEnvironment) -> Round
+    ) {
+        (self.name, period, self.scope, self.need, self.begin) = (name, .seconds(seconds), scope, need, begin)
+    }
+
+    /// A job whose rounds remember nothing.
+    static func repeating(
+        _ name: String, seconds: Int, needs need: Need = .rows,
+        _ round: @escaping @Sendable (PortalWorker) async throws -> Void
+    ) -> Job {
+        Job(name, seconds: seconds, needs: need) { worker, _ in
+            { _ in
+                try await round(worker)
+                return .zero
             }
         }
     }
+
+    /// Like `repeating`, for each environment.
+    static func inEachEnvironment(
+        _ name: String, seconds: Int, needs need: Need = .rows,
+        _ round: @escaping @Sendable (PortalWorker, ClusterEnvironment) async throws -> Void
+    ) -> Job {
+        Job(name, seconds: seconds, in: .eachEnvironment, needs: need) { worker, environment in
+            { _ in
+                try await round(worker, environment)
+                return .zero
+            }
+        }
+    }
+
+    /// A second for every 200 things that a round has handled, and at most five minutes.
+    ///
+    /// A round's work grows with that count too, so its share of a processor does not. Unlike a multiple of the
+    /// round's duration, the rest stays short in a small organisation on a busy machine.
+    static func rest(afterHandling count: Int) -> Duration { min(.milliseconds(5 * count), .seconds(300)) }
 }

@@ -2,52 +2,83 @@
 
 internal import Logging
 internal import Tenancy
+internal import UsageStore
 
-/// Runs the portal's jobs. Every portal has a worker, and each can do the work of all others.
+/// Schedules the portal's jobs. Every portal has a worker, and each can do the work of all others.
 package struct PortalWorker: Sendable {
     /// The most rows that a job puts into one change.
     static let batchCount = 200
+    /// How soon a job that lacks what it needs is tried again.
+    private static let retryInterval = Duration.seconds(1)
 
     let service: SelfService
-    let messenger: Messenger
+
+    var clock: PortalClock { service.clock }
+    var messenger: Messenger { service.messenger }
     var store: TenancyStore { service.store }
     var provisioner: Provisioner { service.provisioner }
 
-    package init(service: SelfService, messenger: Messenger) { (self.service, self.messenger) = (service, messenger) }
+    package init(service: SelfService) { self.service = service }
 
-    /// Works until the task is cancelled.
+    /// Works until the task is cancelled, and then closes the files of the usage, which only jobs fill.
     package func run(_ jobs: [Job]) async {
+        await service.usageSources.start()
         await withDiscardingTaskGroup { group in
-            for job in jobs { group.addTask { await job.run(self) } }
-        }
-    }
-
-    /// Runs `body` at an interval, and logs an error only when it differs from the previous one.
-    ///
-    /// - Parameter waitsForTakeover: Whether the work rests while the portal stands by.
-    func repeating(_ work: String, seconds: Int, waitsForTakeover: Bool = true, _ body: () async throws -> Void) async {
-        var told = ""
-        while !Task.isCancelled {
-            do {
-                if waitsForTakeover { try store.standing.check() }
-                try await body()
-                told = ""
-            } catch is StandingBy {
-                try? await Task.sleep(for: .seconds(1))
-                continue
-            } catch {
-                guard !Task.isCancelled else { return }
-                if told != "\(error)" { service.logger.warning("\(error)", metadata: ["work": "\(work)"]) }
-                told = "\(error)"
+            for job in jobs {
+                for environment in environments(of: job) {
+                    group.addTask { await repeatRounds(of: job, in: environment) }
+                }
             }
-            try? await Task.sleep(for: .seconds(seconds))
+        }
+        for environment in service.environments { try? await environment.usage.close() }
+        try? await service.usageSources.close()
+    }
+
+    /// A job for a test to run by hand. Each call of the result runs one round in each environment, and waits for
+    /// its tasks.
+    package func rounds(of job: Job) -> () async throws -> Void {
+        let rounds = environments(of: job).map { job.begin(self, $0) }
+        return {
+            guard try await has(job.need) else { return }
+            for round in rounds {
+                let outcome = await withTaskGroup(of: Void.self, returning: Result<Duration, any Error>.self) { tasks in
+                    do { return .success(try await round(&tasks)) } catch { return .failure(error) }
+                }
+                _ = try outcome.get()
+            }
         }
     }
 
-    /// An unused portal must not create topics in the cluster, so work that writes waits for the first account.
-    func awaitFirstAccount() async throws {
-        while try await store.read({ try $0.page(Account.self, atMost: 1).isEmpty }) {
-            try await Task.sleep(for: .seconds(1))
+    private func environments(of job: Job) -> [ClusterEnvironment] {
+        job.scope == .eachEnvironment ? service.environments : [service.environments[0]]
+    }
+
+    /// Logs an error only when it differs from the previous one.
+    private func repeatRounds(of job: Job, in environment: ClusterEnvironment) async {
+        await withTaskGroup(of: Void.self) { tasks in
+            let round = job.begin(self, environment)
+            var told = ""
+            while !Task.isCancelled {
+                var pause = Self.retryInterval
+                do {
+                    if try await has(job.need) { pause = job.period + (try await round(&tasks)) }
+                    told = ""
+                } catch is StandingBy {
+                    // The standby began during the round, and `Job.standby` logs it.
+                } catch {
+                    guard !Task.isCancelled else { return }
+                    if told != "\(error)" { service.logger.warning("\(error)", metadata: ["work": "\(job.name)"]) }
+                    (told, pause) = ("\(error)", max(pause, job.period))
+                }
+                try? await clock.sleep(for: pause)
+            }
         }
+    }
+
+    private func has(_ need: Job.Need) async throws -> Bool {
+        guard need != .nothing else { return true }
+        guard store.standing.hold == nil else { return false }
+        guard need == .account else { return true }
+        return try await store.read { try !$0.page(Account.self, atMost: 1).isEmpty }
     }
 }

@@ -6,7 +6,13 @@ internal import Tenancy
 extension Job {
     /// Applies the rows of these types that a crashed portal or an unreachable cluster left pending.
     package static func provisioning(_ types: [any Provisionable.Type]) -> Job {
-        .inEachEnvironment { await $0.settleLeftOvers(of: types, in: $1) }
+        Job("provisioning", seconds: 1, in: .eachEnvironment) { worker, environment in
+            var waiting: [RowKey: Timestamp] = [:]
+            return { _ in
+                try await worker.settleLeftOvers(of: types, in: environment, waiting: &waiting)
+                return .zero
+            }
+        }
     }
 }
 
@@ -14,20 +20,19 @@ extension PortalWorker {
     /// How long the worker leaves a new row to the portal that wrote it and is probably applying it.
     private static let graceMilliseconds: Int64 = 2_000
 
-    fileprivate func settleLeftOvers(of types: [any Provisionable.Type], in environment: ClusterEnvironment) async {
-        /// When this worker first saw each pending row.
-        var waiting: [RowKey: Timestamp] = [:]
-        await repeating("provisioning", seconds: 1) {
-            let rows = try await store.read { try $0.unsettled(of: types, in: environment.name) }
-            let now = Timestamp.now
-            let earlier = waiting
-            waiting = Dictionary(rows.map { ($0.key, earlier[$0.key] ?? now) }) { first, _ in first }
-            for row in rows {
-                let due =
-                    row.trouble?.nextAttemptAt
-                    ?? (waiting[row.key] ?? now).advanced(byMilliseconds: Self.graceMilliseconds)
-                if due <= now { try await provisioner.settle(row) }
-            }
+    /// - Parameter waiting: When this worker first saw each pending row.
+    fileprivate func settleLeftOvers(
+        of types: [any Provisionable.Type], in environment: ClusterEnvironment, waiting: inout [RowKey: Timestamp]
+    ) async throws {
+        let rows = try await store.read { try $0.unsettled(of: types, in: environment.name) }
+        let now = clock.now
+        let earlier = waiting
+        waiting = Dictionary(rows.map { ($0.key, earlier[$0.key] ?? now) }) { first, _ in first }
+        for row in rows {
+            let due =
+                row.trouble?.nextAttemptAt
+                ?? (waiting[row.key] ?? now).advanced(byMilliseconds: Self.graceMilliseconds)
+            if due <= now { try await provisioner.settle(row) }
         }
     }
 }

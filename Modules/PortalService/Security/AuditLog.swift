@@ -38,19 +38,20 @@ package actor AuditLog {
 
     private let admin: AdminClient
     private let monitor: HealthMonitor
+    private let clock: PortalClock
     private let logger: Logger
     /// Oldest first. While there are any, no request waits for the cluster.
     private var waiting: [Admin.AuditedAction] = []
 
     init(in environment: ClusterEnvironment, logger: Logger) {
-        (admin, monitor, self.logger) = (environment.admin, environment.monitor, logger)
+        (admin, monitor, clock, self.logger) = (environment.admin, environment.monitor, environment.clock, logger)
     }
 
     package func write(_ entry: PortalAction) async {
         let action = Admin.AuditedAction.with {
             ($0.person, $0.personID, $0.host, $0.action) = (entry.person, entry.personID, entry.host, entry.action)
             ($0.resources, $0.outcome, $0.detail) = (entry.resources, entry.outcome.rawValue, entry.detail)
-            $0.time = Timestamp.now.rawValue
+            $0.time = clock.now.rawValue
         }
         var metadata = entry.metadata
         if waiting.isEmpty, monitor.writeObstacle == nil {

@@ -16,14 +16,14 @@ package final class UseLimit: Sendable {
     }
 
     /// - Throws: `TooManyUses` when `name` has to wait; then nothing is counted.
-    func check(_ name: String, at now: Instant = .now) throws {
+    func check(_ name: String, at now: Instant) throws {
         let wait = paidUntil.withLock { paidUntil in
             rate.waitNanoseconds(of: paidUntil[place(of: name, in: &paidUntil, at: now)] ?? now, at: now)
         }
         guard wait == 0 else { throw TooManyUses(seconds: Int(wait / 1_000_000_000) + 1) }
     }
 
-    func count(_ name: String, at now: Instant = .now) {
+    func count(_ name: String, at now: Instant) {
         paidUntil.withLock { paidUntil in
             let place = place(of: name, in: &paidUntil, at: now)
             paidUntil[place] = rate.paidUntil(paidUntil[place] ?? rate.unused(at: now), using: 1, at: now)
@@ -49,13 +49,4 @@ package final class UseLimit: Sendable {
 package struct TooManyUses: Error, Equatable {
     /// How long the client has to wait.
     package let seconds: Int
-}
-
-extension Instant {
-    private static let start = ContinuousClock.now
-
-    package static var now: Instant {
-        let (seconds, attoseconds) = (ContinuousClock.now - start).components
-        return Instant(nanoseconds: seconds * 1_000_000_000 + attoseconds / 1_000_000_000)
-    }
 }

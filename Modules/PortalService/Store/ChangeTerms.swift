@@ -38,7 +38,7 @@ package final class ChangeTerms: Sendable {
     func applied<Answer: Sendable>(to decide: @escaping Decision<Answer>) -> Decision<Answer>? {
         guard !isUsed.exchange(true, ordering: .relaxed) else { return nil }
         return { [key, check] draft in
-            if let key, let earlier = try key.answer(Answer.self, in: draft) { return earlier }
+            if let key, let earlier = try key.answer(Answer.self, in: draft, at: draft.now) { return earlier }
             try check(&draft)
             let answer = try decide(&draft)
             if let key { try key.note(answer, in: &draft) }
@@ -71,8 +71,8 @@ package struct RequestKey: Sendable {
     }
 
     /// The stored result of the first attempt; nil if there was none, or if its result has another type.
-    func answer<Answer>(_ type: Answer.Type, in rows: some Rows) throws -> Answer? {
-        guard let done = try rows.find(KeyedRequest.self, id), !done.isOver(at: .now),
+    func answer<Answer>(_ type: Answer.Type, in rows: some Rows, at now: Timestamp) throws -> Answer? {
+        guard let done = try rows.find(KeyedRequest.self, id), !done.isOver(at: now),
             account.isMeant(by: done.account, at: done.createdAt)
         else { return nil }
         guard done.fingerprint == fingerprint else { throw ReusedKey() }
@@ -93,7 +93,7 @@ package struct RequestKey: Sendable {
     /// Deletes some of the keys whose time is up.
     static func expire(in store: TenancyStore) async throws {
         try await store.expire(
-            KeyedRequest.self, where: "createdAt", upTo: .now.advanced(byMilliseconds: -lifeMilliseconds))
+            KeyedRequest.self, where: "createdAt", upTo: store.clock.now.advanced(byMilliseconds: -lifeMilliseconds))
     }
 
     /// What was decided on a request that has a key.
@@ -128,6 +128,6 @@ extension SelfService {
 
     /// The stored result of the first request with this key; nil if there was none.
     package func earlierAnswer<R: Tenancy.Row>(_ type: R.Type, to key: RequestKey) async throws -> R? {
-        try await store.read { try key.answer(type, in: $0) }
+        try await store.read { try key.answer(type, in: $0, at: $0.now) }
     }
 }

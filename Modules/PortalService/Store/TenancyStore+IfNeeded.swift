@@ -8,7 +8,7 @@ extension TenancyStore {
     /// For a decision that mostly changes nothing, which a read finds out without waiting for the turn to write.
     func changeIfNeeded(_ decide: @escaping ChangeTerms.Decision<Void>) async throws {
         let isCurrent = try await read { rows in
-            var draft = Draft(rows, at: .now)
+            var draft = Draft(rows, at: rows.now)
             try decide(&draft)
             return draft.changes.isEmpty
         }

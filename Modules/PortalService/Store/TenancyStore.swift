@@ -11,27 +11,26 @@ package import Tenancy
 
 /// The rows of the portal: accounts, tenants, topics, requests.
 package struct TenancyStore: Sendable {
-    /// How long a portal that starts waits for its cluster, before it serves the rows that it had.
-    private static let startMilliseconds: Int64 = 2_000
-
+    let clock: PortalClock
     private let table: Table
     private let monitor: HealthMonitor
     let standing = Standing()
     /// The request's `Idempotency-Key` and `If-Match` conditions; nil if it has none.
     var terms: ChangeTerms?
 
-    package init(table: Table) { (self.table, monitor) = (table, HealthMonitor(environment: "")) }
-
     /// Begins to follow the table in the environment's cluster, which need not answer yet. If it does, this returns
     /// with the changes that other portals have made while this one was down.
     package init(_ settings: TableSettings, in environment: ClusterEnvironment, logger: Logger) async throws {
+        clock = environment.clock
+        var settings = settings
+        settings.changeMilliseconds = clock.milliseconds(of: .call)
         table = try Table(
             settings, client: environment.client, admin: environment.admin,
             find: { [standing] in try await standing.find(with: environment.admin) },
             report: { logger.warning("\($0)") })
         monitor = environment.monitor
         await table.start()
-        await table.awaitFirstReading(withinMilliseconds: Self.startMilliseconds)
+        await table.awaitFirstReading(withinMilliseconds: clock.milliseconds(of: .firstRows))
     }
 
     package func close() async { await table.close() }
@@ -47,7 +46,7 @@ package struct TenancyStore: Sendable {
     func readWhileStandingBy<Value: Sendable>(
         _ body: @escaping @Sendable (StoredRows) throws -> Value
     ) async throws -> Value {
-        try await table.read { try body(StoredRows(rows: $0)) }
+        try await table.read { [clock] in try body(StoredRows(rows: $0, now: clock.now)) }
     }
 
     /// Ends the standby if this cluster has taken over, and returns whether it did.
@@ -73,12 +72,13 @@ package struct TenancyStore: Sendable {
     ) async throws -> Answer {
         try standing.check()
         let decide = terms?.applied(to: decide) ?? decide
-        let (answer, keys) = try await monitor.whileWritable { [table, standing] in
+        let (answer, keys) = try await monitor.whileWritable { [table, standing, clock] in
             try await table.change { rows in
                 try standing.check()
-                var draft = Draft(StoredRows(rows: rows), at: .now)
+                let stored = StoredRows(rows: rows, now: clock.now)
+                var draft = Draft(stored, at: stored.now)
                 let answer = try decide(&draft)
-                try draft.endTenures(since: StoredRows(rows: rows))
+                try draft.endTenures(since: stored)
                 return (try TableChange(draft.changes), (answer, Array(draft.changes.keys)))
             }
         }
@@ -96,7 +96,9 @@ package struct TenancyStore: Sendable {
         }
         guard try await !read(due).isEmpty else { return }
         try await table.change { rows in
-            let keys = try due(StoredRows(rows: rows)).map { TableChange.Row(kind: R.kind, id: $0.id, document: nil) }
+            let keys = try due(StoredRows(rows: rows, now: limit)).map {
+                TableChange.Row(kind: R.kind, id: $0.id, document: nil)
+            }
             return (TableChange(keys), ())
         }
     }
@@ -121,6 +123,8 @@ extension Timestamp {
 /// Rows of a table as values.
 package struct StoredRows: Rows {
     let rows: TableRows
+    /// When they were read.
+    let now: Timestamp
 
     package func find<R: Row>(_ type: R.Type, _ id: String) throws -> R? {
         try rows.document(R.kind, id).map { try Self.decode(type, $0) }

@@ -33,7 +33,8 @@ package struct PortalSite: Sendable {
         PortalPages(service: service, identity: identity).add(to: router)
         if let provider, let address {
             ProviderSignIn(
-                identity: identity, provider: IdentityProvider(provider, logger: service.logger), address: address
+                identity: identity, provider: IdentityProvider(provider, clock: service.clock, logger: service.logger),
+                address: address
             ).add(to: router)
         }
         var limits = HTTPLimits()

@@ -6,8 +6,8 @@ internal import Tenancy
 extension Job {
     /// Deletes the tokens, sessions, links and idempotency keys whose time is up.
     package static let tokenExpiry = Job.repeating("expiry", seconds: 1) { worker in
-        try await worker.store.expire(AccessToken.self, where: "expiresAt", upTo: .now)
-        try await worker.store.expire(OneTimeLink.self, where: "expiresAt", upTo: .now)
+        try await worker.store.expire(AccessToken.self, where: "expiresAt", upTo: worker.clock.now)
+        try await worker.store.expire(OneTimeLink.self, where: "expiresAt", upTo: worker.clock.now)
         try await RequestKey.expire(in: worker.store)
     }
 
@@ -20,7 +20,7 @@ extension Job {
     package static let groupExpiry = Job.repeating("groups", seconds: 10) { worker in
         let due = try await worker.store.read {
             try $0.all(
-                Account.self, where: "groupsUntil", upTo: Timestamp.now.rawValue, atMost: PortalWorker.batchCount)
+                Account.self, where: "groupsUntil", upTo: $0.now.rawValue, atMost: PortalWorker.batchCount)
         }
         for email in due.map(\.email) {
             try await worker.store.change { [rules = worker.service.signInRules] draft in

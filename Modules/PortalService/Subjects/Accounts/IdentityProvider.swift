@@ -20,11 +20,13 @@ package actor IdentityProvider {
 
     package nonisolated let settings: IdentityProviderSettings
     private let client: HTTPClient
+    private let clock: PortalClock
     private let logger: Logger
     private var known: (configuration: Configuration, tokens: TokenChecker)?
 
-    package init(_ settings: IdentityProviderSettings, logger: Logger) {
+    package init(_ settings: IdentityProviderSettings, clock: PortalClock, logger: Logger) {
         self.settings = settings
+        self.clock = clock
         self.logger = logger
         client = HTTPClient(tls: settings.tls)
     }
@@ -51,7 +53,7 @@ package actor IdentityProvider {
                 ("code_verifier", verifier),
             ])
         do {
-            _ = try await checker.check(tokens.id_token, at: .now)
+            _ = try await checker.check(tokens.id_token, at: clock.now)
         } catch {
             throw SignInFault.refused("its ID token is not valid: \(error)")
         }

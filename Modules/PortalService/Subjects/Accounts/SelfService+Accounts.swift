@@ -13,7 +13,7 @@ extension SelfService {
         guard allowsRegistration else {
             throw TenancyRefusal.forbidden(needs: "an administrator: nobody registers alone")
         }
-        try newcomers.use(host, at: .now)
+        try newcomers.use(host, at: clock.instant)
         let hash = try await hash(password, "password")
         let account = try await store.change { [admins = signInRules.admins + signInRules.adminGroups] in
             try $0.register(name: name, email: email, passwordHash: hash, admins: admins)
@@ -40,12 +40,12 @@ extension SelfService {
 
     private func holder(of email: String, password: String, from host: String) async throws -> Account? {
         let guesser = "\(email) \(host)"
-        try guesses.check(guesser)
-        for name in [email, host] { try failures.check(name) }
+        try guesses.check(guesser, at: clock.instant)
+        for name in [email, host] { try failures.check(name, at: clock.instant) }
         let account = try await store.read { try $0.find(Account.self, email) }
         guard try await passwords.matches(password, account?.passwordHash), let account, !account.isDisabled else {
-            guesses.count(guesser)
-            for name in [email, host] { failures.count(name) }
+            guesses.count(guesser, at: clock.instant)
+            for name in [email, host] { failures.count(name, at: clock.instant) }
             return nil
         }
         RequestTrail.note(account)
@@ -130,7 +130,7 @@ extension SelfService {
         guard parts.count == 3, parts[0] == "myelin" else { return nil }
         let holder: (token: AccessToken, account: Account)? = try await store.read { rows in
             guard let token = try rows.find(AccessToken.self, parts[1]), token.use == use,
-                token.expiresAt.map({ $0 > .now }) ?? true,
+                token.expiresAt.map({ $0 > clock.now }) ?? true,
                 constantTimeEqual(token.secretHash.utf8, Secret.hash(parts[2]).utf8),
                 let account = try rows.find(Account.self, token.account), !account.isDisabled
             else { return nil }
@@ -138,7 +138,7 @@ extension SelfService {
         }
         if let holder {
             RequestTrail.note(holder.account)
-            tokenUses.note(holder.token, at: .now)
+            tokenUses.note(holder.token, at: clock.now)
         }
         return holder
     }

@@ -33,7 +33,7 @@ extension SelfService {
 
     /// The account whose password a link sets.
     package func account(ofPasswordLink code: String) async throws -> Account {
-        try await store.read { try $0.passwordLink(code, at: .now).account }
+        try await store.read { try $0.passwordLink(code, at: clock.now).account }
     }
 
     package func resetPassword(code: String, to password: String) async throws -> Account {
@@ -44,7 +44,7 @@ extension SelfService {
     }
 
     package func invitation(code: String, for account: Account) async throws -> Invitation {
-        try await store.read { try $0.invitation(code, for: account, at: .now) }
+        try await store.read { try $0.invitation(code, for: account, at: clock.now) }
     }
 
     package func acceptInvitation(code: String, by account: Account) async throws -> Invitation {

@@ -58,8 +58,8 @@ extension SelfService {
         guard messenger.sendsMail else {
             throw TenancyRefusal.conflict("this portal sends no mail: an administrator can make a link and pass it on")
         }
-        try linkMailing.senders.use(sender, at: .now)
-        try linkMailing.recipients.use("\(target) \(email)", at: .now)
+        try linkMailing.senders.use(sender, at: clock.instant)
+        try linkMailing.recipients.use("\(target) \(email)", at: clock.instant)
     }
 
     private func mail(_ link: FreshLink, _ target: LinkTarget, subject: String, lead: String, remark: String)

@@ -13,23 +13,24 @@ internal import WireProtocol
 
 extension Job {
     /// Computes the adoption after each round of `Job.recentUsage`, which follows the reports and the rows.
-    package static let adoption = Job { worker in
+    package static let adoption = Job("adoption", seconds: 1) { worker, _ in
         var watch = AdoptionWatch(service: worker.service)
-        await worker.repeating("adoption", seconds: 1) { try await watch.look() }
+        return { _ in try await watch.look() }
     }
 
     /// Asks the clusters about the topics that adoption judges, so that a slow cluster does not delay the report.
-    package static let adoptionSettings = Job.inEachEnvironment { worker, environment in
+    package static let adoptionSettings = Job("adoption's topics", seconds: 1, in: .eachEnvironment) {
+        worker, environment in
         var done: Int?
-        await worker.repeating("adoption's topics", seconds: 1) {
+        return { _ in
             guard let round = worker.service.usageRound, round.number != done, environment.health.answers else {
-                return
+                return .zero
             }
             let names = try await worker.store.read { try $0.judgedTopics(in: environment.name, round.usage) }
             let settings = try await environment.settings(ofTopics: names)
             worker.service.adoptionMemory.settings.withLock { $0[environment.name] = settings }
             done = round.number
-            try await PortalWorker.rest(afterHandling: names.count)
+            return Job.rest(afterHandling: names.count)
         }
     }
 }
@@ -38,37 +39,38 @@ private struct AdoptionWatch {
     let service: SelfService
     private var seen: (usageNumber: Int, settings: [String: [String: AdoptionFacts.TopicSettings]])?
     /// A portal stores a month when its own figures have changed. Two portals that disagree so do not take turns.
-    private var stored: (month: AdoptionMonth, at: ContinuousClock.Instant)?
+    private var stored: (month: AdoptionMonth, at: Duration)?
     /// How many more looks the first report waits for the settings of topics.
     private var patience = 30
 
     init(service: SelfService) { self.service = service }
 
-    mutating func look() async throws {
+    mutating func look() async throws -> Duration {
         let settings = service.adoptionMemory.settings.withLock { $0 }
         guard let usage = service.usageRound, usage.number != seen?.usageNumber || settings != seen?.settings else {
-            return
+            return .zero
         }
         // A report without the settings of a cluster that is about to tell them would show lower stages.
         if patience > 0, service.environments.contains(where: { settings[$0.name] == nil && $0.health.answers }) {
             patience -= 1
-            return
+            return .zero
         }
         let round = try await service.computeAdoption(from: usage)
         service.adoptionMemory.latest.withLock { $0 = round }
         seen = (usage.number, settings)
         try await keep(round.report)
-        try await PortalWorker.rest(afterHandling: round.size)
+        return Job.rest(afterHandling: round.size)
     }
 
     /// The curve begins with the first tenant that has traffic.
     private mutating func keep(_ report: AdoptionReport) async throws {
         let (month, leadTimes) = (report.runningMonth, Array(report.newLeadTimes.prefix(PortalWorker.batchCount)))
         guard month[.activeTeams] != 0 || report.months.count > 1 else { return }
-        let isDue = stored.map { month.differs(from: $0.month) || $0.at + .seconds(3_600) < .now } ?? true
+        let isDue =
+            stored.map { month.differs(from: $0.month) || $0.at + .seconds(3_600) < service.clock.uptime } ?? true
         guard isDue || !leadTimes.isEmpty else { return }
         try await service.store.change { try $0.note(month, leadTimes) }
-        stored = (month, .now)
+        stored = (month, service.clock.uptime)
     }
 }
 

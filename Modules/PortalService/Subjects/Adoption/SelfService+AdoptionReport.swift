@@ -34,7 +34,7 @@ extension SelfService {
         let goals = try await store.read { rows in
             try AdoptionFigure.allCases.compactMap { try rows.find(Goal.self, $0.rawValue) }
         }
-        return goals.map { GoalProgress($0, at: report[$0.figure].value, on: Day(.now)) }
+        return goals.map { GoalProgress($0, at: report[$0.figure].value, on: clock.today) }
     }
 
     package func setGoal(
@@ -45,7 +45,7 @@ extension SelfService {
         let goal = try await store.change {
             try $0.setGoal(for: figure, target: target, due: due, purpose: purpose, from: value, by: account)
         }
-        return GoalProgress(goal, at: value, on: Day(.now))
+        return GoalProgress(goal, at: value, on: clock.today)
     }
 
     package func deleteGoal(for figure: AdoptionFigure, by account: Account) async throws {
@@ -55,20 +55,20 @@ extension SelfService {
     func computeAdoption(from usage: UsageRound) async throws -> AdoptionMemory.Round {
         let settings = adoptionMemory.settings.withLock { $0 }
         let (facts, position) = try await store.read {
-            (try $0.adoptionFacts(usage, settings: settings, at: .now), try $0.rows.position())
+            (try $0.adoptionFacts(usage, settings: settings, at: clock.now), try $0.rows.position())
         }
         return AdoptionMemory.Round(report: AdoptionReport(facts), position: position, size: facts.count)
     }
 
     /// Waits some seconds for a portal that has just started.
     private func firstAdoptionRound() async throws -> AdoptionMemory.Round {
-        let deadline = ContinuousClock.now + .seconds(10)
+        let deadline = clock.end(of: .firstReport)
         while true {
             if let round = adoptionMemory.latest.withLock({ $0 }) { return round }
-            guard ContinuousClock.now < deadline else {
+            guard clock.uptime < deadline else {
                 throw UsageUnavailable(reason: "the portal is still adding up the last 30 days")
             }
-            try await Task.sleep(for: .milliseconds(100))
+            try await clock.sleep(for: .milliseconds(100))
         }
     }
 }

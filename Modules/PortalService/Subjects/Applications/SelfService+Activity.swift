@@ -22,7 +22,7 @@ package struct ApplicationActivity: Sendable {
 // The callers have read these applications for an account, and so have checked its rights.
 extension SelfService {
     package func activity(of application: ClientApplication) async throws -> ApplicationActivity {
-        let days = Day(.now).advanced(by: 1 - ApplicationActivity.dayCount)...Day(.now)
+        let days = clock.days(last: ApplicationActivity.dayCount)
         var daily = Array(repeating: Consumption(), count: days.count)
         if let environment = environments.first(where: { $0.name == application.environment }) {
             // Earlier days are those of a deleted application with the same name.
@@ -58,6 +58,6 @@ extension SelfService {
     package func connection(of application: ClientApplication) async throws -> [String: String] {
         let environment = try self.environment(application.environment)
         try environment.requireAnswers()
-        return try await environment.within(.seconds(2)) { try await environment.clientConfig(of: application.user) }
+        return try await environment.within(.pagePart) { try await environment.clientConfig(of: application.user) }
     }
 }

@@ -107,7 +107,7 @@ extension StoredRows {
         case .unanswered:
             conditions.append(.member("type", is: Post.Kind.question.rawValue))
             conditions.append(.not(.member("state", is: Post.State.answered.rawValue)))
-        case .upcoming: conditions.append(.number("startsAt", from: Timestamp.now.rawValue))
+        case .upcoming: conditions.append(.number("startsAt", from: now.rawValue))
         case .pinned: conditions.append(.number("pinnedAt", from: 0))
         case .hidden:
             guard account.isPlatformAdmin else { return [] }

@@ -67,7 +67,7 @@ extension SelfService {
 
     /// Administrators have no limit of rate, so that they can bring in the posts of an earlier forum.
     private func admit(_ body: String?, by account: Account) throws {
-        if !account.isPlatformAdmin { try postings.use(account.email, at: .now) }
+        if !account.isPlatformAdmin { try postings.use(account.email, at: clock.instant) }
         if let body { try check(body: body) }
     }
 

@@ -14,15 +14,17 @@ actor AuditMemory {
     private var manifests: [TopicID: (end: Offset, records: [LossRecord])] = [:]
 
     /// The evidence with its positions settled.
-    func settle(_ evidence: TopicEvidence, of topic: TopicID, reportedUntil: Timestamp) -> TopicEvidence {
+    func settle(
+        _ evidence: TopicEvidence, of topic: TopicID, reportedUntil: Timestamp, at now: Timestamp
+    ) -> TopicEvidence {
         var (evidence, watch) = (evidence, forget(topic) ?? CommitWatch())
-        watch.settle(&evidence, reportedUntil: reportedUntil, at: .now)
+        watch.settle(&evidence, reportedUntil: reportedUntil, at: now)
         while positionCount + watch.count > Self.positionCountMax,
             let oldest = watches.min(by: { $0.value.usedAt < $1.value.usedAt })
         {
             forget(oldest.key)
         }
-        if watch.count > 0 { watches[topic] = (watch, .now) }
+        if watch.count > 0 { watches[topic] = (watch, now) }
         positionCount += watch.count
         return evidence
     }

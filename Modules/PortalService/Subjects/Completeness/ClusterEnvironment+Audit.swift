@@ -31,9 +31,8 @@ extension ClusterEnvironment {
     private static let intervalMillisecondsMax: Int64 = 60_000
     /// How long a report may take from the end of its interval into `__usage`.
     private static let reportMilliseconds: Int64 = 3_000
-    /// The most offsets that one audit looks up in the log, and for how long.
+    /// The most offsets that one audit looks up in the log.
     private static let examinedCountMax: Int64 = 50_000
-    private static let examineSeconds = 3
 
     /// Audits the hours that overlap `times`.
     ///
@@ -46,9 +45,10 @@ extension ClusterEnvironment {
         guard let description = try await admin.describeTopics([topic]).first, description.error?.code != .notFound
         else { throw TenancyRefusal.notFound("topic", name: topic) }
         if let error = description.error { throw error }
-        let reportedUntil = Timestamp.now.advanced(byMilliseconds: -(await reportDelay(of: description)))
+        let reportedUntil = clock.now.advanced(byMilliseconds: -(await reportDelay(of: description)))
         var evidence = try await evidence(of: description, since: times.lowerBound)
-        evidence = await auditMemory.settle(evidence, of: description.topicID, reportedUntil: reportedUntil)
+        evidence = await auditMemory.settle(
+            evidence, of: description.topicID, reportedUntil: reportedUntil, at: clock.now)
         evidence.groups = try await shows(evidence.groups)
         var completeness = Completeness(of: evidence, in: times)
         // In a compacted log, an offset without a record need not be a marker.
@@ -59,7 +59,7 @@ extension ClusterEnvironment {
         }
         return TopicAudit(
             topic: topic, times: times, evidence: evidence, completeness: completeness,
-            freshness: Freshness(of: evidence, at: .now), impairment: health.impairment(of: topic))
+            freshness: Freshness(of: evidence, at: clock.now), impairment: health.impairment(of: topic))
     }
 
     /// The milliseconds within which the brokers of a topic report a read.
@@ -107,11 +107,11 @@ extension ClusterEnvironment {
             let log = evidence.partitions[index]?.log?.offsets ?? .zero..<Offset.zero
             return set.ranges.map { (index: index, offsets: $0.clamped(to: log)) }
         }
-        let deadline = ContinuousClock.now + .seconds(Self.examineSeconds)
+        let deadline = clock.end(of: .markerSearch)
         var room = Self.examinedCountMax
         for (index, offsets) in ranges.sorted(by: { $0.offsets.offsetCount < $1.offsets.offsetCount }) {
             room -= offsets.offsetCount
-            guard room >= 0, .now < deadline else { return }
+            guard room >= 0, clock.uptime < deadline else { return }
             var records: [Offset] = []
             let partition = TopicPartition(topic: topic, partition: index)
             guard
@@ -137,7 +137,7 @@ extension GroupEvidence {
         var positions: [PartitionIndex: GroupPosition] = [:]
         var lags: [Int64?] = []
         for partition in lag.partitions {
-            guard let committed = partition.committedOffset else { continue }
+            guard let committed = partition.committedOffset?.asPosition else { continue }
             // A share group's lag leaves out finished records beyond its start, so it does not locate the first unread.
             let unreadCount = partition.inFlightCount == nil ? partition.recordLag : nil
             positions[partition.partition] = GroupPosition(

@@ -43,7 +43,7 @@ extension ClusterEnvironment {
         }
         return try await auditMemory.losses(in: topic.topicID, endingAt: log.offsets.upperBound) {
             var latest: [String: LossRecord] = [:]
-            let reached = try await scan(log.offsets, of: Self.manifest, until: .now + .seconds(5)) { record in
+            let reached = try await scan(log.offsets, of: Self.manifest, until: clock.end(of: .question)) { record in
                 let value = Data(record.value?.array ?? [])
                 latest[record.keyText ?? ""] = try? JSONDecoder().decode(LossRecord.self, from: value)
             }
@@ -58,17 +58,17 @@ extension ClusterEnvironment {
     ///
     /// - Returns: The offset up to which it has read when it is done or the deadline has passed.
     func scan(
-        _ offsets: Range<Offset>, of partition: TopicPartition, until deadline: ContinuousClock.Instant,
+        _ offsets: Range<Offset>, of partition: TopicPartition, until deadline: Duration,
         visit: (ConsumerRecord) -> Void
     ) async throws -> Offset {
         guard !offsets.isEmpty else { return offsets.upperBound }
         var settings = ConsumerSettings()
         (settings.offsetReset, settings.isolationLevel) = (.none, .readUncommitted)
-        (settings.fetchWaitMilliseconds, settings.requestMilliseconds) = (200, 3_000)
+        (settings.fetchWaitMilliseconds, settings.requestMilliseconds) = (200, clock.milliseconds(of: .markerSearch))
         let (start, end) = (offsets.lowerBound, offsets.upperBound)
         return try await consuming([partition: start], upTo: [partition: end], settings) { consumer in
-            while await !consumer.hasReachedEnd, .now < deadline { try await consumer.poll().forEach(visit) }
-            return min(await consumer.position(of: partition) ?? start, end)
+            while await !consumer.hasReachedEnd, clock.uptime < deadline { try await consumer.poll().forEach(visit) }
+            return min(max(start, await consumer.position(of: partition) ?? start), end)
         }
     }
 }

@@ -5,34 +5,32 @@ internal import Tenancy
 internal import Usage
 
 extension Job {
-    package static let objectives = Job { await $0.watchObjectives() }
+    /// Measures each topic that has objectives once a minute.
+    package static let objectives = Job.repeating("objectives", seconds: 1) { try await $0.measureObjectives() }
 }
 
 extension PortalWorker {
     /// The samples of this many topics are stored in one change.
     private static let sampleCount = 50
 
-    /// Measures each topic that has objectives once a minute.
-    fileprivate func watchObjectives() async {
-        await repeating("objectives", seconds: 1) {
-            while !Task.isCancelled {
-                let due = try await store.read {
-                    try $0.all(
-                        TopicObjectives.self, where: "nextAttemptAt", upTo: Timestamp.now.rawValue,
-                        atMost: Self.sampleCount)
-                }
-                guard !due.isEmpty else { return }
-                try await measure(due)
+    fileprivate func measureObjectives() async throws {
+        while !Task.isCancelled {
+            let due = try await store.read {
+                try $0.all(
+                    TopicObjectives.self, where: "nextAttemptAt", upTo: clock.now.rawValue,
+                    atMost: Self.sampleCount)
             }
+            guard !due.isEmpty else { return }
+            try await measure(due)
         }
     }
 
     /// - Throws: The first error, after the other topics have been measured and stored.
     private func measure(_ due: [TopicObjectives]) async throws {
-        let deadline = ContinuousClock.now + .seconds(10)
+        let deadline = clock.uptime + .seconds(10)
         var samples: [(TopicObjectives, ObjectiveSample?)] = []
         var trouble: (any Error)?
-        for row in due where .now < deadline {
+        for row in due where clock.uptime < deadline {
             do {
                 samples.append((row, try await sample(row)))
             } catch {
@@ -47,7 +45,7 @@ extension PortalWorker {
     }
 
     private func sample(_ row: TopicObjectives) async throws -> ObjectiveSample {
-        let now = Timestamp.now
+        let now = clock.now
         // Records of earlier days are seldom missed, so those days are audited only every tenth minute.
         let isThorough = row.nextAttemptAt.rawValue / 60_000 % 10 == 0
         let first = isThorough ? now.advanced(byMilliseconds: -WriteWindow.keptMilliseconds) : Day(now).start

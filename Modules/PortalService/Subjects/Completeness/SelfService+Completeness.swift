@@ -26,7 +26,7 @@ extension SelfService {
         of topic: String, in environment: String? = nil, from: String? = nil, to: String? = nil, for account: Account
     ) async throws -> TopicAudit {
         let view = try await auditable(topic, in: environment, for: account)
-        return try await audit(view, in: try AuditPeriod.times(from: from, to: to, at: .now), for: account)
+        return try await audit(view, in: try AuditPeriod.times(from: from, to: to, at: clock.now), for: account)
     }
 
     /// Like `completeness`, for a page. It waits only briefly for a cluster that is not healthy.
@@ -34,7 +34,7 @@ extension SelfService {
         of topic: String, in environment: String?, from: String?, to: String?, for account: Account
     ) async throws -> TopicAudit {
         let cluster = try self.environment(environment)
-        return try await cluster.within(.seconds(cluster.health.state == .healthy ? 30 : 2)) {
+        return try await cluster.within(cluster.ifHealthy(.completeness)) {
             try await completeness(of: topic, in: environment, from: from, to: to, for: account)
         }
     }
@@ -50,7 +50,7 @@ extension SelfService {
                 field: "topics", "has to name 2 to \(Self.hopCountMax) different topics",
                 validValue: "payments.orders,payments.invoices")
         }
-        let times = try AuditPeriod.times(from: from, to: to, at: .now)
+        let times = try AuditPeriod.times(from: from, to: to, at: clock.now)
         var audits: [TopicAudit] = []
         for name in names {
             audits.append(try await audit(auditable(name, in: environment, for: account), in: times, for: account))

@@ -16,9 +16,13 @@ final class ErasureMemory: Sendable {
 extension Job {
     /// Follows the open orders and keeps their certificates. It also records the orders that operators and links have
     /// placed, and those whose portal died before it could.
-    package static let erasures = Job.inEachEnvironment { worker, environment in
+    package static let erasures = Job("erasures", seconds: 1, in: .eachEnvironment, needs: .account) {
+        worker, environment in
         var watch = ErasureWatch(worker: worker, environment: environment)
-        await worker.repeating("erasures", seconds: 1) { try await watch.round() }
+        return { _ in
+            try await watch.round()
+            return .zero
+        }
     }
 }
 
@@ -30,8 +34,8 @@ private struct ErasureWatch {
 
     let worker: PortalWorker
     let environment: ClusterEnvironment
-    private var nextList = ContinuousClock.now
-    private var missingSince: [String: ContinuousClock.Instant] = [:]
+    private var nextList = Duration.zero
+    private var missingSince: [String: Duration] = [:]
 
     init(worker: PortalWorker, environment: ClusterEnvironment) {
         self.worker = worker
@@ -39,8 +43,7 @@ private struct ErasureWatch {
     }
 
     mutating func round() async throws {
-        try await worker.awaitFirstAccount()
-        let (name, now) = (environment.name, ContinuousClock.now)
+        let (name, now) = (environment.name, worker.clock.uptime)
         let open = try await worker.store.read {
             try $0.all(Erasure.self, matching: ["environment": name, "state": "open"], atMost: .max)
         }

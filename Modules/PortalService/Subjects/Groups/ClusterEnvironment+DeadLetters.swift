@@ -22,7 +22,7 @@ extension ClusterEnvironment {
     func records(of topic: String, in ranges: [(partition: Int32, offsets: Range<Offset>)]) async throws
         -> [ConsumerRecord]
     {
-        try await within(.seconds(10)) {
+        try await within(.call) {
             var records: [ConsumerRecord] = []
             for (index, offsets) in ranges {
                 try await read(TopicPartition(topic: topic, partition: PartitionIndex(index)), offsets) {
@@ -52,7 +52,8 @@ extension ClusterEnvironment {
     /// - Returns: For each record, why it was not acknowledged; nil if it was.
     func send(_ records: [ProducerRecord]) async -> [ClientError?] {
         var settings = ProducerSettings()
-        (settings.deliveryMillisecondsMax, settings.requestMilliseconds) = (10_000, 5_000)
+        settings.deliveryMillisecondsMax = clock.milliseconds(of: .call)
+        settings.requestMilliseconds = clock.milliseconds(of: .question)
         let producer = Producer(client, settings: settings)
         var errors: [ClientError?] = []
         for record in records {

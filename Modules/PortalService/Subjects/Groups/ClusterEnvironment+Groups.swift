@@ -9,8 +9,6 @@ internal import WireProtocol
 extension ClusterEnvironment {
     /// The most groups in one call to the cluster.
     private static let groupBatchCount = 100
-    /// How long a page waits for a new reading before it shows the last one.
-    private static let groupPatience = Duration.seconds(2)
 
     /// Reads all groups into `groupMemory`.
     func readGroups() async throws {
@@ -31,7 +29,7 @@ extension ClusterEnvironment {
     /// Reads all groups again if the cluster answers and they fit into one call. More are left to the job.
     func readGroupsIfFew() async {
         guard health.answers, await groupMemory.count <= Self.groupBatchCount else { return }
-        try? await within(Self.groupPatience) { try await readGroups() }
+        try? await within(.pagePart) { try await readGroups() }
     }
 
     /// The group as it is now, or else as it was seen last; nil if there is no such group.
@@ -39,7 +37,7 @@ extension ClusterEnvironment {
         let known = await groupMemory.group(name)
         do {
             try requireAnswers()
-            try await within(Self.groupPatience) { if let error = try await read(groups: [name]) { throw error } }
+            try await within(.pagePart) { if let error = try await read(groups: [name]) { throw error } }
         } catch {
             guard known != nil else { throw error }
             await groupMemory.noteSilence(of: [name])
@@ -58,7 +56,7 @@ extension ClusterEnvironment {
     /// - Returns: Why a group could not be read; nil if each was read or does not exist.
     @discardableResult
     private func read(groups names: [String]) async throws -> RPCError? {
-        let now = Timestamp.now
+        let now = clock.now
         let descriptions = try await admin.describeGroups(names)
         var (readings, gone, silent): ([GroupStatus], [String], [String]) = ([], [], [])
         var trouble: RPCError?
@@ -99,10 +97,15 @@ extension GroupStatus {
     }
 }
 
+extension Offset {
+    /// A client may commit any number. A negative one counts as 0, so that the distance of two commits cannot overflow.
+    var asPosition: Offset { Swift.max(self, .zero) }
+}
+
 extension PartitionLag {
     fileprivate init(_ lag: Admin.PartitionLag) {
         self.init(
-            lag.partition.rawValue, committed: lag.committedOffset?.rawValue,
+            lag.partition.rawValue, committed: lag.committedOffset?.asPosition.rawValue,
             end: lag.error == nil ? lag.highWatermark.rawValue : nil, lag: lag.recordLag,
             lagMilliseconds: lag.timeLagMilliseconds)
         (start, inFlightCount) = (lag.logStartOffset.rawValue, lag.inFlightCount)

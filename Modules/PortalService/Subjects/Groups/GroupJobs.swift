@@ -6,17 +6,17 @@ internal import Transport
 
 extension Job {
     /// Samples the lag of all groups, and tells their tenants of those that have stalled.
-    package static let groups = Job.inEachEnvironment { worker, environment in
-        await worker.repeating("consumer groups", seconds: 5) {
+    package static let groups = Job("consumer groups", seconds: 5, in: .eachEnvironment) { worker, environment in
+        { _ in
             try await environment.readGroups()
             try await worker.noteStalls(in: environment)
             // Each hundred groups add a second, so that the cluster's work for the portal hardly grows with them.
-            try await Task.sleep(for: .seconds(min(await environment.groupMemory.count / 100, 50)))
+            return .seconds(min(await environment.groupMemory.count / 100, 50))
         }
     }
 
     package static let resendings = Job.repeating("resendings", seconds: 60) {
-        try await $0.store.expire(Resending.self, where: "expiresAt", upTo: .now)
+        try await $0.store.expire(Resending.self, where: "expiresAt", upTo: $0.clock.now)
     }
 }
 
@@ -24,7 +24,7 @@ extension PortalWorker {
     fileprivate func noteStalls(in environment: ClusterEnvironment) async throws {
         let name = environment.name
         let query = service.pageQuery(for: environment)
-        let told = try await store.read { try $0.groupsToldStalled(in: name, at: .now) }
+        let told = try await store.read { try $0.groupsToldStalled(in: name, at: clock.now) }
         let gone = try await environment.missing(among: told)
         let groups = await environment.groupMemory.all.filter { !$0.isStale }
         let ended = gone + groups.filter { told.contains($0.name) && $0.isMoving }.map(\.name)

@@ -13,8 +13,9 @@ package struct SeenLetter: Sendable {
     package var obstacle: TenancyRefusal?
     /// Whether it failed before the topic was made that has its original topic's name now.
     package var predatesOrigin: Bool
+    let seenAt: Timestamp
 
-    package var canBeSent: Bool { obstacle == nil && resending?.isAbandoned(at: .now) ?? true }
+    package var canBeSent: Bool { obstacle == nil && resending?.isAbandoned(at: seenAt) ?? true }
 }
 
 extension SelfService {
@@ -49,7 +50,8 @@ extension SelfService {
                     resending: try rows.find(
                         Resending.self, Resending.id(topic, partition: record.partition, offset: record.offset)),
                     obstacle: obstacle ?? refusals[record.deadLetter?.topic ?? ""],
-                    predatesOrigin: origin.map { !$0.createdBy.isEmpty && record.timestamp < $0.createdAt } ?? false)
+                    predatesOrigin: origin.map { !$0.createdBy.isEmpty && record.timestamp < $0.createdAt } ?? false,
+                    seenAt: rows.now)
             }
         }
         return (letters, found.next)

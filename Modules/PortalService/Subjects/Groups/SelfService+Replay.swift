@@ -26,8 +26,8 @@ package struct Replay: Sendable {
     package var moves: [Move]
 
     /// The offsets that the group reads once more, and those that it never reads.
-    package var repeatedCount: Int64 { moves.reduce(0) { $0 + max(0, -$1.distance) } }
-    package var skippedCount: Int64 { moves.reduce(0) { $0 + max(0, $1.distance) } }
+    package var repeatedCount: Int64 { moves.clampedSum { max(0, -$0.distance) } }
+    package var skippedCount: Int64 { moves.clampedSum { max(0, $0.distance) } }
 }
 
 extension SelfService {
@@ -47,7 +47,7 @@ extension SelfService {
             throw TenancyRefusal.invalid(
                 field: "topic", "has to be a topic that the group reads", validValue: group.topics.first?.name ?? "")
         }
-        let (goal, word) = try Admin.OffsetTarget.parse(target)
+        let (goal, word) = try Admin.OffsetTarget.parse(target, at: clock.now)
         let selection = topic.map { name in [Admin.TopicPartitions.with { $0.topic = name }] } ?? []
         let environment = try self.environment(environment)
         var resets: [Admin.OffsetReset] = []
@@ -71,7 +71,8 @@ extension SelfService {
                     reset.partition.rawValue, reset.previousOffset?.rawValue, reset.newOffset.rawValue
                 )
                 let origin =
-                    from ?? group.topics.first { $0.name == reset.topic }?.partitions.first { $0.index == index }?.start
+                    reset.previousOffset?.asPosition.rawValue
+                    ?? group.topics.first { $0.name == reset.topic }?.partitions.first { $0.index == index }?.start
                 return Replay.Move(
                     topic: reset.topic, partition: index, from: from, to: to, distance: to - (origin ?? to))
             })
@@ -115,14 +116,14 @@ extension ClusterEnvironment {
 }
 
 extension Admin.OffsetTarget {
-    fileprivate static func parse(_ text: String) throws -> (target: Self, word: String) {
+    fileprivate static func parse(_ text: String, at now: Timestamp) throws -> (target: Self, word: String) {
         let word = text.lowercased().filter { !$0.isWhitespace }
         if word == "earliest" || word == "latest" {
             return (.with { $0.kind = word == "earliest" ? .earliest : .latest }, word)
         }
         // Shorter numbers are seconds or offsets, which would both replay everything.
         let time = word.count == 13 ? Int64(word).map { Timestamp($0) } : nil
-        guard let time = time ?? TypedTime.parse(text, at: .now), time.rawValue >= 0 else {
+        guard let time = time ?? TypedTime.parse(text, at: now), time.rawValue >= 0 else {
             throw TenancyRefusal.invalid(
                 field: "to",
                 "has to be earliest, latest, yesterday, an age such as 2h, or a time such as 2027-12-31T18:00",

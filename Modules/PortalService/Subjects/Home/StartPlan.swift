@@ -26,7 +26,7 @@ package struct StartPlan: Sendable {
 
     /// Simulates creating the team, the topic and the application, in that order, and stores nothing.
     fileprivate func outlook(in rows: StoredRows, environment: String, for account: Account) throws -> Outlook {
-        var draft = Draft(rows, at: .now)
+        var draft = Draft(rows, at: rows.now)
         var outlook = Outlook()
         outlook.makesTeam = try rows.find(Tenant.self, team) == nil || rows.role(of: account, in: team) == nil
         var owner = team

@@ -8,52 +8,49 @@ internal import Usage
 internal import UsageStore
 
 extension Job {
-    package static let bookkeeping = Job { await $0.keepBooks() }
-}
-
-extension PortalWorker {
-    private static let bookSeconds = 2
-    /// After each round the worker rests this many times as long as the round took, and at most `restSecondsMax`. A
-    /// small portal therefore reacts within seconds, and a large one spends a fiftieth of a processor.
+    /// After each round of `budgets` the worker rests this many times as long as the round took, and at most `restMax`.
+    /// A small portal therefore reacts within seconds, and a large one spends a fiftieth of a processor.
     private static let restFactor = 50
-    private static let restSecondsMax = 300
-    private static let payerCountMax = 200
+    private static let restMax = Duration.seconds(300)
 
-    /// Keeps the payers current, watches the budgets, and closes each month once its usage is final.
-    fileprivate func keepBooks() async {
-        await withDiscardingTaskGroup { group in
-            group.addTask {
-                var noted: Int64?
-                await repeating("payers", seconds: Self.bookSeconds) {
-                    let position = try await store.read { try $0.rows.position(of: [Tenant.kind, Payer.kind]) }
-                    if position != noted { try await notePayers() }
-                    noted = position
-                }
-            }
-            group.addTask {
-                var usage = RunningUsage()
-                await repeating("budgets", seconds: Self.bookSeconds) {
-                    guard try await isUsageKnown() else { return }
-                    let took = try await ContinuousClock().measure { try await watchBudgets(&usage) }
-                    try await Task.sleep(for: min(took * Self.restFactor, .seconds(Self.restSecondsMax)))
-                }
-            }
-            group.addTask {
-                let closer = MonthCloser(service: service)
-                await repeating("closing", seconds: Self.bookSeconds) {
-                    if try await isUsageKnown() { try await closer.closeWhatIsFinal() }
-                }
-            }
+    /// Keeps the payers current.
+    package static let payers = Job("payers", seconds: 2) { worker, _ in
+        var noted: Int64?
+        return { _ in
+            let position = try await worker.store.read { try $0.rows.position(of: [Tenant.kind, Payer.kind]) }
+            if position != noted { try await worker.notePayers() }
+            noted = position
+            return .zero
         }
     }
 
-    /// The tasks that follow the usage log why it cannot be read.
-    private func isUsageKnown() async throws -> Bool {
-        try await awaitFirstAccount()
-        return (try? await service.usageSources.coverage()) != nil
+    package static let budgets = Job("budgets", seconds: 2, needs: .account) { worker, _ in
+        var usage = RunningUsage()
+        return { _ in
+            guard await worker.isUsageKnown() else { return .zero }
+            let start = worker.clock.uptime
+            try await worker.watchBudgets(&usage)
+            return min((worker.clock.uptime - start) * restFactor, restMax)
+        }
     }
 
-    private func notePayers() async throws {
+    /// Closes each month once its usage is final.
+    package static let closing = Job("closing", seconds: 2, needs: .account) { worker, _ in
+        let closer = MonthCloser(service: worker.service)
+        return { _ in
+            if await worker.isUsageKnown() { try await closer.closeWhatIsFinal() }
+            return .zero
+        }
+    }
+}
+
+extension PortalWorker {
+    private static let payerCountMax = 200
+
+    /// The jobs that follow the usage log why it cannot be read.
+    fileprivate func isUsageKnown() async -> Bool { (try? await service.usageSources.coverage()) != nil }
+
+    fileprivate func notePayers() async throws {
         var outdated = try await store.read { rows in
             Payer.outdated(try rows.page(Payer.self, atMost: .max), of: try rows.page(Tenant.self, atMost: .max))
         }[...]
@@ -64,7 +61,7 @@ extension PortalWorker {
         }
     }
 
-    private func watchBudgets(_ usage: inout RunningUsage) async throws {
+    fileprivate func watchBudgets(_ usage: inout RunningUsage) async throws {
         let costs = try await service.renewOutlook(&usage).costs
         service.costMetrics.replace(with: costs)
         for (bill, budget) in costs where budget?.needsReview(after: bill) == true {

@@ -4,6 +4,7 @@ internal import AdminClient
 internal import AdminProtocol
 internal import Ledger
 internal import PortalAPI
+internal import Primitives
 package import Tenancy
 package import Text
 internal import Usage
@@ -28,7 +29,7 @@ extension SelfService {
         let contacts = try await environment.usage.read { usage in
             try usage.contacts(of: tenant.map { .principals(prefix: "\($0).") } ?? .all)
         }
-        let start = Day(.now).advanced(by: 1 - dayCount).start
+        let start = clock.days(last: dayCount).lowerBound.start
         let edges = (contacts.edges(.read) + contacts.edges(.write)).filter {
             $0.isOneApplication && $0.lastSeen >= start
         }
@@ -71,7 +72,7 @@ private struct OpenLineageJob {
                 })
         }
         return [
-            "eventTime": .string(Moment(edges.map(\.lastSeen).max() ?? .now).text), "producer": Self.producer,
+            "eventTime": .string(Moment(edges.map(\.lastSeen).max() ?? .none).text), "producer": Self.producer,
             "schemaURL": .string("\(Self.specification)/2-0-2/OpenLineage.json#/$defs/JobEvent"),
             "job": ["namespace": .string("myelin-\(environment)"), "name": .string(name), "facets": facets],
             "inputs": datasets(.read), "outputs": datasets(.write),

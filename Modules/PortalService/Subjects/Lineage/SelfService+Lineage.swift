@@ -72,7 +72,7 @@ extension SelfService {
         let showsConsumer: @Sendable (String) -> Bool = { view.role != nil || tenants.contains($0.tenantPrefix) }
         let graph = try await self.graph(
             around: name, in: environment, upstream: depth, downstream: depth, showsConsumer: showsConsumer)
-        let days = Day(.now).advanced(by: 1 - dayCount)...Day(.now)
+        let days = clock.days(last: dayCount)
         let links = try await seen(graph, of: name, over: days, in: environment, for: account)
         let first = Set(graph.firstLinks(besides: name))
         return TopicLineage(
@@ -94,7 +94,7 @@ extension SelfService {
         }
         let graph = try await self.graph(around: name, in: environment, upstream: 0, downstream: Self.linkCountMax)
         let sources = try await self.graph(around: name, in: environment, upstream: 1, downstream: 0)
-        let days = Day(.now).advanced(by: 1 - dayCount)...Day(.now)
+        let days = clock.days(last: dayCount)
         let first = Set(graph.firstLinks(besides: name))
         let reached = try await seen(graph, of: name, over: days, in: environment, for: account)
             .filter { first.contains($0.link) }

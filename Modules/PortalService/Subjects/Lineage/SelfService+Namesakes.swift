@@ -17,7 +17,7 @@ extension SelfService {
         guard let start = try await starts(ofTopics: [topic.name], in: environment)[topic.name] else { return false }
         let contacts = try await environment.usage.read { try $0.contacts(of: .topic(topic.name)) }
         let times = contacts.flatMap { [$0.writtenAt, $0.readAt] }.compactMap(\.self)
-        return times.contains { $0 < start && Day($0).month == Day(.now).month }
+        return times.contains { $0 < start && Day($0).month == clock.today.month }
     }
 
     /// From when the use of each name is that of the topic which has it now. Names without a topic are left out.

@@ -8,50 +8,49 @@ internal import Tenancy
 
 extension Job {
     /// Webhooks take a quarter of the transfers that a process may have under way.
-    package static let webhooks = Job { worker in
-        await worker.deliver(WebhookMessage.self, "webhooks", receiverCountMax: 64, by: worker.attempt)
+    package static let webhooks = Job("webhooks", seconds: 1) { worker, _ in
+        worker.deliveries(of: WebhookMessage.self, "webhooks", receiverCountMax: 64, by: worker.attempt)
     }
 
     /// Mail servers allow a client few connections at once.
-    package static let mail = Job { worker in
-        guard worker.messenger.sendsMail else { return }
-        await worker.deliver(PendingMail.self, "mail", receiverCountMax: 3, by: worker.attempt)
+    package static let mail = Job("mail", seconds: 1) { worker, _ in
+        guard worker.messenger.sendsMail else { return { _ in .seconds(3_600) } }
+        return worker.deliveries(of: PendingMail.self, "mail", receiverCountMax: 3, by: worker.attempt)
     }
 }
 
 extension PortalWorker {
     /// Sends what is due. Each receiver has a task of its own, so that a slow one delays only its own deliveries.
-    fileprivate func deliver<D: Delivery>(
-        _ type: D.Type, _ work: String, receiverCountMax: Int, by attempt: @escaping @Sendable (D) async throws -> Void
-    ) async {
-        await withTaskGroup(of: Void.self) { group in
-            let busy = BusyReceivers()
-            var taskCount = 0
-            await repeating(work, seconds: 1) {
-                // The deliveries of busy receivers cannot fill a batch of this size.
-                let count = (busy.count + 1) * D.waitingCountMax
-                let due = try await store.read {
-                    try $0.all(D.self, where: "nextAttemptAt", upTo: Timestamp.now.rawValue, atMost: count)
-                }
-                let queues = Dictionary(grouping: due, by: \.receiver)
-                var seen: Set<String> = []
-                for receiver in due.map(\.receiver) where seen.insert(receiver).inserted && busy.insert(receiver) {
-                    if taskCount == receiverCountMax { await group.next() } else { taskCount += 1 }
-                    let ids = queues[receiver, default: []].map(\.id)
-                    group.addTask {
-                        await send(ids, work, by: attempt)
-                        busy.remove(receiver)
-                    }
+    fileprivate func deliveries<D: Delivery>(
+        of type: D.Type, _ work: String, receiverCountMax: Int, by attempt: @escaping @Sendable (D) async throws -> Void
+    ) -> Job.Round {
+        let busy = BusyReceivers()
+        var taskCount = 0
+        return { group in
+            // The deliveries of busy receivers cannot fill a batch of this size.
+            let count = (busy.count + 1) * D.waitingCountMax
+            let due = try await store.read {
+                try $0.all(D.self, where: "nextAttemptAt", upTo: clock.now.rawValue, atMost: count)
+            }
+            let queues = Dictionary(grouping: due, by: \.receiver)
+            var seen: Set<String> = []
+            for receiver in due.map(\.receiver) where seen.insert(receiver).inserted && busy.insert(receiver) {
+                if taskCount == receiverCountMax { await group.next() } else { taskCount += 1 }
+                let ids = queues[receiver, default: []].map(\.id)
+                group.addTask {
+                    await send(ids, work, by: attempt)
+                    busy.remove(receiver)
                 }
             }
+            return .zero
         }
     }
 
     /// Leaves the rest to a later round after a while, so that slow receivers cannot keep all tasks to themselves.
     private func send<D: Delivery>(_ ids: [String], _ work: String, by attempt: (D) async throws -> Void) async {
-        let end = ContinuousClock.now + .seconds(5)
+        let end = clock.uptime + .seconds(5)
         do {
-            for id in ids where .now < end {
+            for id in ids where clock.uptime < end {
                 if let delivery = try await store.change({ try $0.claim(D.self, id) }) { try await attempt(delivery) }
             }
         } catch {

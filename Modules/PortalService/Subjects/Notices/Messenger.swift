@@ -17,12 +17,13 @@ package final class Messenger: Sendable {
     /// Hosts of webhooks that may have an address of a private network; others need one of the open internet.
     let webhookHosts: [String]
     private let mailSettings: MailSettings?
+    let clock: PortalClock
     private let address = Mutex("")
     /// Limits the test buttons of each account, so that they cannot flood a receiver.
     let tests = UseLimit(perSecond: 0.2, burst: 20)
 
-    package init(webhookHosts: [String] = [], mail: MailSettings? = nil) {
-        (self.webhookHosts, mailSettings) = (webhookHosts, mail)
+    package init(webhookHosts: [String] = [], mail: MailSettings? = nil, clock: PortalClock) {
+        (self.webhookHosts, mailSettings, self.clock) = (webhookHosts, mail, clock)
     }
 
     /// Where people reach the portal, without a slash at the end. It is set once the portal listens, and never comes
@@ -46,7 +47,7 @@ package final class Messenger: Sendable {
         try await mailSettings.client.send(
             Mail(
                 from: mailSettings.sender, to: recipient, subject: subject, text: text,
-                id: String(Secret.hash(id).prefix(32)), date: .now))
+                id: String(Secret.hash(id).prefix(32)), date: clock.now))
     }
 }
 

@@ -18,7 +18,7 @@ extension Job {
     /// An open request lacks its notice if an earlier release has stored it, or if the notice has expired.
     package static let requestNotices = Job.repeating("request notices", seconds: 600) { worker in
         let unnoticed = try await worker.store.read { rows in
-            let keys = try rows.conditionKeys(of: .requestOpened, at: .now)
+            let keys = try rows.conditionKeys(of: .requestOpened, at: rows.now)
             return try rows.all(ApprovalRequest.self, where: "state", is: "open").filter {
                 !keys.contains($0.noticeKey)
             }
@@ -27,7 +27,7 @@ extension Job {
     }
 
     package static let noticeExpiry = Job.repeating("notice expiry", seconds: 10) {
-        try await $0.store.expire(Notice.self, where: "expiresAt", upTo: .now)
+        try await $0.store.expire(Notice.self, where: "expiresAt", upTo: $0.clock.now)
     }
 }
 
@@ -55,7 +55,7 @@ extension PortalWorker {
 
     /// Empty while the usage is not known, which its own job logs. The tenants with access must not wait for it.
     private func observedUsers(of topic: Notice.Topic) async -> Set<String> {
-        let today = Day(.now)
+        let today = clock.today
         guard let environment = try? service.environment(topic.environment),
             let flows = try? await service.flows(
                 of: .topic(topic.name), in: today.advanced(by: 1 - Self.useDayCount)...today, of: environment)

@@ -14,7 +14,7 @@ package struct MailStatus: Sendable {
 extension SelfService {
     /// The account's conditions and then its news, each with the newest first.
     package func notices(for account: Account) async throws -> [Notice] {
-        let stored = try await store.read { try $0.notices(for: account, at: .now) }
+        let stored = try await store.read { try $0.notices(for: account, at: clock.now) }
         guard account.isPlatformAdmin else { return stored }
         // The stored notice of a cluster serves only its delivery: it cannot change while the first cluster is down.
         return health.compactMap(\.unstoredNotice) + stored.filter { $0.type != .clusterUnhealthy }
@@ -36,7 +36,7 @@ extension SelfService {
         let status = try await mailStatus(of: account)
         guard status.hasServer else { throw TenancyRefusal.conflict("\(Undeliverable.noMailServer)") }
         guard status.isProved else { throw TenancyRefusal.conflict("the address gets mail only once it is confirmed") }
-        try messenger.tests.use(account.email, at: .now)
+        try messenger.tests.use(account.email, at: clock.instant)
         var trouble: String?
         do {
             let notice = Notice.test(to: .account(account.email), about: account.email, path: "/notices", by: account)

@@ -27,7 +27,7 @@ extension SelfService {
         let files = try PatternFiles(of: name, texts)
         let (pattern, topics) = try await store.read { rows in
             try rows.requireRoom(forPattern: name)
-            var draft = Draft(rows, at: .now)
+            var draft = Draft(rows, at: rows.now)
             try draft.requireChangeable(pattern: name)
             let pattern = try draft.putPattern(files, by: account)
             return (pattern, try draft.trialTopics(of: pattern, by: account))

@@ -12,9 +12,6 @@ internal import Text
 // MARK: Making a project
 
 extension SelfService {
-    /// Longer than pages wait, which can do without the registry's answer. A project cannot.
-    private static let registryPatience = Duration.seconds(20)
-
     /// What the use of a pattern would create. Changes nothing, and throws what `create` would be refused for.
     package func plan(
         _ name: String, of tenant: String, from pattern: String, in environment: String?, by account: Account
@@ -29,7 +26,7 @@ extension SelfService {
             try await lookAgain(at: topic.name, in: environment)
         }
         let (parts, new) = try await store.read { rows in
-            var draft = Draft(rows, at: .now)
+            var draft = Draft(rows, at: rows.now)
             let parts = try draft.createProject(project, topics: project.topics, by: account)
             for topic in parts.topics { try rows.checkDeadLetterTopic(in: topic.settings, of: topic) }
             return (parts, Set(draft.changes.keys))
@@ -86,7 +83,7 @@ extension SelfService {
         -> Bool
     {
         let subject = schema.part.subject(of: schema.topic)
-        return try await environment.askRegistry(until: .now + Self.registryPatience) {
+        return try await environment.within(.projectSchemas) {
             guard try await !environment.registry.versionNumbers(of: subject).isEmpty else { return true }
             guard isTopicNew else { return false }
             guard try await environment.registry.check(schema.definition, in: subject).isCompatible else {
@@ -140,7 +137,7 @@ extension SelfService {
         var texts = try await pattern(project.pattern.name).files.texts.mapValues(project.filled)
         texts[PatternFiles.declaration] = nil
         let config = try await environment.clientConfig(of: project.resource(project.pattern.applications[0].name))
-        let registryURL = try await environment.askRegistry(until: .now + Self.registryPatience) {
+        let registryURL = try await environment.within(.projectSchemas) {
             try await environment.registry.url()
         }
         let client: JSONValue = [

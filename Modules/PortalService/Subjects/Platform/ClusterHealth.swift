@@ -37,7 +37,7 @@ package struct ClusterHealth: Sendable {
 
 extension ClusterHealth {
     /// Judges a cluster that has answered.
-    mutating func note(_ info: Admin.ClusterInfoResponse, checks: [Admin.HealthCheck]) {
+    mutating func note(_ info: Admin.ClusterInfoResponse, checks: [Admin.HealthCheck], at now: Timestamp) {
         var sentences = info.silence.map { [$0.prefix(1).uppercased() + $0.dropFirst() + "."] } ?? []
         if info.controllerID == .none { sentences.append("No controller is active, so topics cannot be changed.") }
         let topics = impairedTopics.values
@@ -57,17 +57,19 @@ extension ClusterHealth {
             sentences.append("These checks fail: \(failed.joined(separator: ", ")).")
         }
         (self.info, answers, summary) = (info, true, sentences.joined(separator: " "))
-        enter(info.silentBrokers.count * 2 > info.brokers.count ? .down : sentences.isEmpty ? .healthy : .degraded)
+        enter(
+            info.silentBrokers.count * 2 > info.brokers.count ? .down : sentences.isEmpty ? .healthy : .degraded,
+            at: now)
     }
 
-    mutating func noteNoAnswer() {
+    mutating func noteNoAnswer(at now: Timestamp) {
         (answers, summary, impairedTopics) = (false, "None of its brokers answers.", [:])
-        enter(.down)
+        enter(.down, at: now)
     }
 
-    private mutating func enter(_ next: HealthState) {
-        if state != next { (state, since) = (next, .now) }
-        checkedAt = .now
+    private mutating func enter(_ next: HealthState, at now: Timestamp) {
+        if state != next { (state, since) = (next, now) }
+        checkedAt = now
     }
 }
 

@@ -10,34 +10,32 @@ internal import WireProtocol
 extension Job {
     /// Keeps each cluster's health in memory, and tells the portal's clients which brokers there are, so that they can
     /// do without those of the settings.
-    package static let health = Job.inEachEnvironment { _, environment in
+    package static let health = Job("health", seconds: 0, in: .eachEnvironment, needs: .nothing) { _, environment in
         var watch = HealthWatch(environment)
-        while !Task.isCancelled {
-            let start = ContinuousClock.now
+        return { _ in
+            let start = environment.clock.uptime
             await watch.look()
             // Requests wait for an unwell cluster to recover, so it is asked more often, unless it is large.
-            let rest = min(max(start.duration(to: .now) * 10, .milliseconds(500)), .seconds(2))
-            try? await Task.sleep(for: environment.health.state == .healthy ? .seconds(2) : rest)
+            let rest = min(max((environment.clock.uptime - start) * 10, .milliseconds(500)), .seconds(2))
+            return environment.health.state == .healthy ? .seconds(2) : rest
         }
     }
 }
 
 private struct HealthWatch {
-    /// A broker waits 2 s for its peers and 2 s for the controllers before it answers without them.
-    private static let answerMilliseconds: Int64 = 5_000
     /// The checks make every broker list its partitions, so a healthy cluster runs them only this often.
     private static let checkInterval = Duration.seconds(30)
 
     private let environment: ClusterEnvironment
-    private var nextCheck = ContinuousClock.now
+    private var nextCheck = Duration.zero
 
     init(_ environment: ClusterEnvironment) { self.environment = environment }
 
     mutating func look() async {
-        let (admin, monitor) = (environment.admin, environment.monitor)
+        let (admin, monitor, clock) = (environment.admin, environment.monitor, environment.clock)
         var health = monitor.health
-        guard let info = try? await admin.learnBrokers(withinMilliseconds: Self.answerMilliseconds) else {
-            health.noteNoAnswer()
+        guard let info = try? await admin.learnBrokers(withinMilliseconds: clock.milliseconds(of: .health)) else {
+            health.noteNoAnswer(at: clock.now)
             (monitor.health, monitor.writeObstacle) = (health, "none of its brokers answers")
             return
         }
@@ -45,17 +43,17 @@ private struct HealthWatch {
         // If one of the further calls fails, the next look finds out why. Until then the broad facts have to do.
         monitor.writeObstacle = try? await writeObstacle(info)
         if info.silence != nil {
-            health.note(info, checks: [])
+            health.note(info, checks: [], at: clock.now)
             monitor.health = health
         }
         let isWhole = info.silence == nil && info.underReplicatedPartitionCount + info.offlinePartitionCount == 0
         health.impairedTopics = isWhole ? [:] : (try? await impairedTopics(info)) ?? health.impairedTopics
         var checks: [Admin.HealthCheck] = []
-        if info.silence == nil, health.impairedTopics.isEmpty, health.state != .healthy || nextCheck <= .now {
+        if info.silence == nil, health.impairedTopics.isEmpty, health.state != .healthy || nextCheck <= clock.uptime {
             checks = (try? await admin.health().checks) ?? []
-            nextCheck = .now + Self.checkInterval
+            nextCheck = clock.uptime + Self.checkInterval
         }
-        health.note(info, checks: checks)
+        health.note(info, checks: checks, at: clock.now)
         monitor.health = health
     }
 

@@ -7,8 +7,8 @@ internal import Transport
 
 extension Job {
     /// Tells the platform's administrators of a cluster that is not healthy.
-    package static let healthNotices = Job.inEachEnvironment { worker, environment in
-        await worker.repeating("health", seconds: 2) { try await worker.tellHealth(of: environment) }
+    package static let healthNotices = Job.inEachEnvironment("health", seconds: 2, needs: .account) {
+        try await $0.tellHealth(of: $1)
     }
 }
 
@@ -17,7 +17,6 @@ extension PortalWorker {
     private static let settleMilliseconds: Int64 = 5_000
 
     fileprivate func tellHealth(of environment: ClusterEnvironment) async throws {
-        try await awaitFirstAccount()
         let (health, key) = (environment.health, "cluster/\(environment.name)")
         // While the portal's own cluster stores nothing, pages and the API show the notice from memory.
         guard service.environments[0].monitor.writeObstacle == nil, let checkedAt = health.checkedAt,

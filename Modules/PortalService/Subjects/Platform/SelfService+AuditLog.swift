@@ -56,7 +56,7 @@ extension SelfService {
         try account.checkIsPlatformAdmin()
         let (environment, filter) = (try environment(name), try query.filter())
         guard try await environment.ask({ try await $0.id(of: .audit) }) != nil else { return nil }
-        let found = try await environment.within(.seconds(5)) {
+        let found = try await environment.within(.question) {
             try await environment.searchAudit(filter, before: end.map { Offset(Int64($0)) }, atMost: count)
         }
         let items = try await store.read { rows in
@@ -68,7 +68,6 @@ extension SelfService {
 
 extension ClusterEnvironment {
     private static let auditChunkCount: Int64 = 500
-    private static let auditSearchTime = Duration.milliseconds(70)
 
     fileprivate func searchAudit(
         _ filter: AuditFilter, before cursor: Offset?, atMost count: Int
@@ -83,8 +82,8 @@ extension ClusterEnvironment {
         var position = min(cursor ?? last, last)
         if let until = filter.writtenUntil { position = min(position, try await offset(at: until)) }
         var found: [(offset: Offset, entry: AuditEntry)] = []
-        let (decoder, deadline) = (JSONDecoder(), ContinuousClock.now + Self.auditSearchTime)
-        while position > first, found.count < count, .now < deadline {
+        let (decoder, deadline) = (JSONDecoder(), clock.end(of: .auditSearch))
+        while position > first, found.count < count, clock.uptime < deadline {
             let start = max(first, Offset(position.rawValue - Self.auditChunkCount))
             var records: [ConsumerRecord] = []
             try await read(partition, start..<position) { records += $0 }

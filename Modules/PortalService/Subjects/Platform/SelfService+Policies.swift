@@ -41,7 +41,7 @@ extension SelfService {
             }
         }
         do {
-            return try await self.environment(environment).ask(within: Self.changeTimeout) { admin in
+            return try await self.environment(environment).ask(within: .call) { admin in
                 try await admin.alterPolicies(setting: [policy], validateOnly: isDryRun)
                 let violations = try await admin.testPolicies([policy]).violations
                 return Set(violations.filter { $0.policy == name }.map(\.topic)).sorted()
@@ -56,13 +56,10 @@ extension SelfService {
         guard try await policies(in: environment).contains(where: { $0.name == name }) else {
             throw TenancyRefusal.notFound("policy", name: name)
         }
-        try await self.environment(environment).ask(within: Self.changeTimeout) {
+        try await self.environment(environment).ask(within: .call) {
             try await $0.alterPolicies(removing: [name])
         }
     }
-
-    /// As long as any call of the cluster may take, because a change that is given up may still be stored.
-    private static let changeTimeout = Duration.seconds(10)
 }
 
 extension PolicyView {

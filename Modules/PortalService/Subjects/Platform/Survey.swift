@@ -35,7 +35,8 @@ extension ClusterEnvironment {
     func survey<Value>(
         _ survey: KeyPath<Surveys, Survey<Value>>, _ work: @escaping @Sendable () async throws -> Value
     ) async throws -> Surveyed<Value>? {
-        try await surveys[keyPath: survey].latest(within: isLarge ? .zero : .milliseconds(70), work)
+        try await surveys[keyPath: survey].latest(
+            within: isLarge ? .zero : clock.duration(of: .freshSurvey), by: clock, work)
     }
 }
 
@@ -44,24 +45,22 @@ extension ClusterEnvironment {
 /// A request begins the work anew. In a small cluster it waits a moment and so gets the present state; in a large one
 /// it gets the previous result.
 actor Survey<Value: Sendable> {
-    /// How long a request waits if there is no recent result to fall back on.
-    private static var patience: Duration { .seconds(2) }
     private static var recentMilliseconds: Int64 { 60_000 }
 
     private var last: Result<Surveyed<Value>, any Error>?
     private var running: Task<Void, Never>?
-    private var restsUntil = ContinuousClock.now
+    private var restsUntil = Duration.zero
 
     /// - Parameter moment: How long to wait if there is a recent result.
     /// - Throws: The error of the last run.
-    func latest(within moment: Duration, _ work: @escaping @Sendable () async throws -> Value) async throws -> Surveyed<
-        Value
-    >? {
-        if running == nil, restsUntil <= .now { running = Task { await run(work) } }
+    func latest(
+        within moment: Duration, by clock: PortalClock, _ work: @escaping @Sendable () async throws -> Value
+    ) async throws -> Surveyed<Value>? {
+        if running == nil, restsUntil <= clock.uptime { running = Task { await run(work, by: clock) } }
         if let running {
-            let age = (try? last?.get()).map { Timestamp.now.rawValue - $0.at.rawValue } ?? .max
-            let wait = age < Self.recentMilliseconds ? moment : Self.patience
-            try await firstToEnd({ await running.value }, { try await Task.sleep(for: wait) })
+            let age = (try? last?.get()).map { clock.now.rawValue - $0.at.rawValue } ?? .max
+            let wait = age < Self.recentMilliseconds ? moment : clock.duration(of: .pagePart)
+            try await firstToEnd({ await running.value }, { try await clock.sleep(for: wait) })
         }
         return try last?.get()
     }
@@ -71,11 +70,11 @@ actor Survey<Value: Sendable> {
         await running?.value
     }
 
-    private func run(_ work: @Sendable () async throws -> Value) async {
-        let start = ContinuousClock.now
-        do { last = .success(Surveyed(value: try await work(), at: .now)) } catch { last = .failure(error) }
+    private func run(_ work: @Sendable () async throws -> Value, by clock: PortalClock) async {
+        let start = clock.uptime
+        do { last = .success(Surveyed(value: try await work(), at: clock.now)) } catch { last = .failure(error) }
         // Pages that refresh themselves must not keep a large cluster busy.
-        restsUntil = .now + min(start.duration(to: .now) * 5, .seconds(20))
+        restsUntil = clock.uptime + min((clock.uptime - start) * 5, .seconds(20))
         running = nil
     }
 }

@@ -22,12 +22,9 @@ struct TopicTraffic: Sendable {
 }
 
 extension ClusterEnvironment {
-    /// A busy cluster gets its time, and one that is known to be unwell does not hold a page up.
-    private var patience: Duration { .seconds(health.state == .healthy ? 15 : 2) }
-
     /// Nil while the usage cannot be read, which the job that follows it logs.
     func traffic(of topics: [OwnedTopic], at now: Timestamp) async -> TopicTraffic? {
-        try? await within(patience) {
+        try? await within(ifHealthy(.topicFacts)) {
             try await usage.read { rows in
                 var traffic = TopicTraffic(
                     start: now.advanced(byMilliseconds: -ProductFacts.dayCount * Day.milliseconds))
@@ -51,7 +48,7 @@ extension ClusterEnvironment {
     func facts(of topics: [OwnedTopic]) async throws -> [String: ProductFacts.Topic] {
         guard !topics.isEmpty else { return [:] }
         try requireAnswers()
-        return try await within(patience) {
+        return try await within(ifHealthy(.topicFacts)) {
             async let hasRegistry = hasRegistry()
             let described = try await admin.describeTopics(topics.map(\.name)).filter { $0.error?.code != .notFound }
             return try await withThrowingTaskGroup(of: ProductFacts.Topic.self) {

@@ -74,11 +74,11 @@ extension SelfService {
     /// From memory; nil until the usage has been read.
     package func cost(of details: ProductDetails, for account: Account) async throws -> ProductCost? {
         guard let usage = recentUsage else { return nil }
-        let (product, tariff) = (details.product, try await tariff(of: Day(.now).month))
+        let (product, tariff) = (details.product, try await tariff(of: clock.today.month))
         let written = product.topics.flatMap { usage.entries(ofTopic: $0, in: product.environment) }
             .filter { $0.owner == product.tenant }.reduce(0) { $0 + $1.written.byteCount }
         let rate = tariff.prices.plans.first?.rates.first { $0.meter == .bytesOut }
-        let total = product.topics.reduce(0) { $0 + usage.cost(ofTopic: $1, in: product.environment) }
+        let total = product.topics.clampedSum { usage.cost(ofTopic: $0, in: product.environment) }
         return ProductCost(
             currency: tariff.currency, writtenByteCount: written,
             ofReading: rate?.amount(of: Int128(written), in: tariff.month, tariff.currency) ?? 0,

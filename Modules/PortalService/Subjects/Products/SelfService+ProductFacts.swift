@@ -21,7 +21,7 @@ extension SelfService {
     ///
     /// - Parameter account: The facts name fields only of the schemas that it may read. Nil names none.
     func look(at product: Product, for account: Account?) async throws -> ProductSighting {
-        let now = Timestamp.now
+        let now = clock.now
         let (topics, successorTopics) = try await store.read { rows in
             (try rows.topics(of: product), try rows.successor(of: product).map(rows.topics) ?? [])
         }
@@ -67,7 +67,7 @@ extension SelfService {
         }
         // Mostly nothing has changed, which a read finds out without waiting for the turn to write.
         var isDone = try await store.read { rows in
-            var draft = Draft(rows, at: .now)
+            var draft = Draft(rows, at: rows.now)
             return try decide(&draft) && draft.changes.isEmpty
         }
         while !isDone { isDone = try await provisioner.store.change(decide) }

@@ -9,9 +9,10 @@ internal import WireProtocol
 
 extension Job {
     /// Keeps each cluster's mirrors and their lag in memory, records them as rows, and tells of those that stop.
-    package static let copies = Job.inEachEnvironment { worker, environment in
+    package static let copies = Job("copies", seconds: 2, in: .eachEnvironment, needs: .account) {
+        worker, environment in
         var watch = CopyWatch(worker: worker, environment: environment)
-        await worker.repeating("copies", seconds: 2) { try await watch.round() }
+        return { _ in try await watch.round() }
     }
 }
 
@@ -32,9 +33,9 @@ private struct CopyWatch {
     /// The inputs that were last found to agree.
     private var agreed: Inputs?
     /// When this portal first saw each stopped mirror so.
-    private var stoppedSince: [String: ContinuousClock.Instant] = [:]
+    private var stoppedSince: [String: Duration] = [:]
     /// When this portal began to watch without a gap.
-    private var watchedSince = ContinuousClock.now
+    private var watchedSince: Duration?
     /// The copies that the last round did not find. One broker may lag, so one round proves nothing.
     private var missing: Set<RegionCopy> = []
 
@@ -43,33 +44,33 @@ private struct CopyWatch {
         self.environment = environment
     }
 
-    mutating func round() async throws {
-        try await worker.awaitFirstAccount()
-        guard let sighting = try await look() else {
-            watchedSince = .now
-            return
+    mutating func round() async throws -> Duration {
+        let (found, rest) = try await look()
+        guard let sighting = found else {
+            watchedSince = nil
+            return rest
         }
         try await noteMirrors(of: sighting)
         try await releaseCopies(missingIn: sighting)
         try await tellStops(in: sighting)
-        try await PortalWorker.rest(afterHandling: sighting.mirrors.count / 5)
+        return Job.rest(afterHandling: sighting.mirrors.count / 5)
     }
 
-    /// Nil if the cluster does not answer, which the job that watches its health reports, or knows no links.
-    private func look() async throws -> LinkSighting? {
+    /// No sighting if the cluster does not answer, which the job that watches its health reports, or knows no links.
+    private func look() async throws -> (sighting: LinkSighting?, rest: Duration) {
         let memory = environment.linkMemory
         do throws(RPCError) {
             if environment.health.answers {
                 memory.sighting = LinkSighting(try await environment.admin.linkStatus())
-                return memory.sighting
+                return (memory.sighting, .zero)
             }
         } catch {
             memory.sighting.isCurrent = false
             guard [.notSupported, .unavailable, .deadlineExceeded].contains(error.code) else { throw error }
-            if error.code == .notSupported { try await Task.sleep(for: Self.unsupportedRest) }
+            if error.code == .notSupported { return (nil, Self.unsupportedRest) }
         }
         memory.sighting.isCurrent = false
-        return nil
+        return (nil, .zero)
     }
 
     private mutating func noteMirrors(of sighting: LinkSighting) async throws {
@@ -104,7 +105,9 @@ private struct CopyWatch {
     }
 
     private mutating func tellStops(in sighting: LinkSighting) async throws {
-        let (now, earlier, name) = (ContinuousClock.now, stoppedSince, environment.name)
+        let (now, earlier, name) = (worker.clock.uptime, stoppedSince, environment.name)
+        let watchedSince = watchedSince ?? now
+        self.watchedSince = watchedSince
         var stopped: [StoppedMirror] = []
         stoppedSince = [:]
         for (topic, mirror) in sighting.mirrors {

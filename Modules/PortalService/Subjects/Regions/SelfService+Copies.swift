@@ -126,7 +126,7 @@ extension SelfService {
                 by: account)
         }
         let planned = try await store.read { rows in
-            var draft = Draft(rows, at: .now)
+            var draft = Draft(rows, at: rows.now)
             return try decide(&draft)
         }
         if let copy = planned.copy { try await check(copy) }

@@ -8,7 +8,7 @@ extension Job {
     package static let accessExpiry = Job.repeating("expiry", seconds: 1) { worker in
         let accesses = try await worker.store.read {
             try $0.all(
-                TopicAccess.self, where: "expiresAt", upTo: Timestamp.now.rawValue, atMost: PortalWorker.batchCount)
+                TopicAccess.self, where: "expiresAt", upTo: $0.now.rawValue, atMost: PortalWorker.batchCount)
         }
         for access in accesses where access.state != .removing {
             let ended = try await worker.store.change { draft in

@@ -10,7 +10,7 @@ struct ArchiveManifest: Codable, Sendable {
 
     var version = currentVersion
     var topic: String
-    var archivedAt = Timestamp.now
+    var archivedAt: Timestamp
     var partitionCount: Int
     var replicationFactor: Int16
     var recordCount: Int64
@@ -21,8 +21,8 @@ struct ArchiveManifest: Codable, Sendable {
     /// The topic's subjects in the format of `myelin schema export`; nil if it had none.
     var schemas: String?
 
-    init(_ description: Admin.TopicDescription, schemas: String?, recordCount: Int64) {
-        (topic, partitionCount) = (description.name, description.partitions.count)
+    init(_ description: Admin.TopicDescription, schemas: String?, recordCount: Int64, at now: Timestamp) {
+        (topic, partitionCount, archivedAt) = (description.name, description.partitions.count, now)
         (replicationFactor, self.schemas, self.recordCount) = (description.replicationFactor, schemas, recordCount)
         for config in description.configs {
             if config.origin == .topic { settings[config.name] = config.value }
@@ -33,7 +33,7 @@ struct ArchiveManifest: Codable, Sendable {
     /// The settings for a topic that is restored at `now`. Records keep their timestamps, so the retention grows by the
     /// whole days that they spent in the archive. Otherwise they could expire as soon as they are back.
     func settings(at now: Timestamp) -> [String: String] {
-        let extra = (now.rawValue - archivedAt.rawValue) / Day.milliseconds * Day.milliseconds
+        let extra = (now.rawValue - max(0, archivedAt.rawValue)) / Day.milliseconds * Day.milliseconds
         guard extra > 0, (0...(.max - extra)).contains(retentionMilliseconds) else { return settings }
         return settings.merging(["retention.ms": "\(retentionMilliseconds + extra)"]) { $1 }
     }

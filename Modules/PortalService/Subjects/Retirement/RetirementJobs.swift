@@ -5,27 +5,24 @@ internal import Primitives
 internal import Tenancy
 
 extension Job {
-    package static let retirement = Job { await $0.advanceRetirements() }
-}
-
-extension PortalWorker {
-    /// Copying has its own task, so that a large archive does not delay the return of a hidden topic.
-    fileprivate func advanceRetirements() async {
-        await withDiscardingTaskGroup { group in
-            for environment in provisioner.environments {
-                group.addTask {
-                    var watch = RetirementWatch(service: service, environment: environment)
-                    await repeating("retirement", seconds: 1) { try await watch.review() }
-                }
-                group.addTask { await repeating("retirement", seconds: 1) { try await settle(in: environment) } }
-                group.addTask { await repeating("archive", seconds: 1) { try await copyRecords(in: environment) } }
-            }
+    package static let retirementWatch = Job("retirement", seconds: 1, in: .eachEnvironment) { worker, environment in
+        var watch = RetirementWatch(service: worker.service, environment: environment)
+        return { _ in
+            try await watch.review()
+            return .zero
         }
     }
 
     /// Finishes what a crashed portal or an unreachable cluster left undone, and removes archives whose time is up.
-    private func settle(in environment: ClusterEnvironment) async throws {
-        let now = Timestamp.now
+    package static let retirementSteps = Job.inEachEnvironment("retirement", seconds: 1) { try await $0.settle(in: $1) }
+
+    /// Copying is a job of its own, so that a large archive does not delay the return of a hidden topic.
+    package static let archiving = Job.inEachEnvironment("archive", seconds: 1) { try await $0.copyRecords(in: $1) }
+}
+
+extension PortalWorker {
+    fileprivate func settle(in environment: ClusterEnvironment) async throws {
+        let now = clock.now
         let (pending, expired) = try await store.read { rows in
             let unsettled = try [ProvisioningState.requested, .removing].flatMap {
                 try rows.all(Retirement.self, where: "state", is: $0.rawValue)
@@ -40,11 +37,11 @@ extension PortalWorker {
         }
     }
 
-    private func copyRecords(in environment: ClusterEnvironment) async throws {
+    fileprivate func copyRecords(in environment: ClusterEnvironment) async throws {
         let retirements = try await store.read {
             try $0.retirements(at: [.archiving, .restoring], in: environment.name)
         }
-        for retirement in retirements where retirement.state == .ready && retirement.mayBeTried(at: .now) {
+        for retirement in retirements where retirement.state == .ready && retirement.mayBeTried(at: clock.now) {
             do {
                 try await copyRecords(of: retirement, in: environment)
             } catch {

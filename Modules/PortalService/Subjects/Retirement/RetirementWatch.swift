@@ -33,7 +33,7 @@ struct RetirementWatch {
         let name = environment.name
         let retirements = try await service.store.read { try $0.watchedRetirements(in: name) }
         guard !retirements.isEmpty else { return }
-        let now = Timestamp.now
+        let now = service.clock.now
         unused = Dictionary(retirements.map { ($0.topic, $0) }) { $1 }
         // Refusals come first, because a client is waiting to be let in.
         try await findRefusals()
@@ -63,7 +63,7 @@ struct RetirementWatch {
             }
         }
         for (topic, reason) in reasons { try await keep(topic, because: reason) }
-        auditOffsets = Dictionary(uniqueKeysWithValues: unused.values.map { ($0.id, end) })
+        auditOffsets = Dictionary(unused.values.map { ($0.id, end) }) { $1 }
     }
 
     private mutating func findTraffic(until now: Timestamp) async throws {

@@ -53,7 +53,7 @@ extension SelfService {
         let environment = try self.environment(environment)
         let tenants = try await store.read { try $0.tenantNames(of: account, only: tenant) }
         try await environment.probeIfSilent()
-        guard let watched = try await environment.usage.read({ try $0.watchedTime() }) else { return [] }
+        guard let watched = try await environment.usage.read({ try $0.watchedTime(at: clock.now) }) else { return [] }
         let look: @Sendable () async throws -> [IdleThing] = {
             try await unusedThings(of: tenants, in: environment, watched: watched)
         }
@@ -194,7 +194,7 @@ extension ClusterEnvironment {
 
 extension UsageRows {
     /// Nil before the first report.
-    func watchedTime(at now: Timestamp = .now) throws -> WatchedTime? {
+    func watchedTime(at now: Timestamp) throws -> WatchedTime? {
         try span().map { WatchedTime(reports: $0, missingBefore: try missingBefore(), now: now) }
     }
 }

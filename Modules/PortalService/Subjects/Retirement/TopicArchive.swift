@@ -74,7 +74,8 @@ struct TopicArchive: Sendable {
         guard try await environment.end(of: archived(partitionCount)) == .zero else { return recordCount }
         let manifest = ArchiveManifest(
             try await environment.admin.describeTopic(retirement.topic),
-            schemas: try await environment.schemas(of: retirement.topic), recordCount: recordCount)
+            schemas: try await environment.schemas(of: retirement.topic), recordCount: recordCount,
+            at: environment.clock.now)
         let record = ProducerRecord(topic: retirement.archive, value: SharedBytes(Array(try manifest.json())))
         try await producing { _ = try await $0.append([record], to: archived(partitionCount), ifEndsAt: .zero) }
         return recordCount
@@ -203,12 +204,15 @@ struct TopicArchive: Sendable {
 }
 
 extension ArraySlice<ConsumerRecord> {
-    /// Removes at least one record, and more while they stay below the size.
+    /// Removes at least one record, and more while they fit into one batch of the size.
     fileprivate mutating func removeBatch(ofByteCount byteCountMax: Int) -> Self {
         // Covers a record's lengths and deltas, and the added header.
         let overhead = 64
+        let base = first?.timestamp.rawValue ?? 0
         var byteCount = 0
         let fitting = prefix { record in
+            // A batch stores each timestamp as its distance from the first, and producers may send any.
+            guard !record.timestamp.rawValue.subtractingReportingOverflow(base).overflow else { return false }
             let headers = record.headers.reduce(0) { $0 + $1.key.count + ($1.value?.count ?? 0) }
             byteCount += overhead + (record.key?.count ?? 0) + (record.value?.count ?? 0) + headers
             return byteCount <= byteCountMax

@@ -12,12 +12,8 @@ internal import WireProtocol
 
 extension Job {
     /// Tells the users of a topic about a schema that breaks them, wherever it was registered.
-    package static let schemaWatch = Job.inEachEnvironment { worker, environment in
-        let watch = SchemaWatch(service: worker.service, environment: environment)
-        await worker.repeating("schemas", seconds: 3) {
-            try await worker.awaitFirstAccount()
-            try await watch.review()
-        }
+    package static let schemaWatch = Job.inEachEnvironment("schemas", seconds: 3, needs: .account) {
+        try await SchemaWatch(service: $0.service, environment: $1).review()
     }
 }
 
@@ -77,7 +73,7 @@ private struct SchemaWatch {
     /// - Returns: The notices to announce, and the ids of the authors whose versions were deleted, with the times.
     private func changes(in offsets: Range<Offset>) async throws -> ([Notice], [(String, Timestamp)]) {
         var (notices, removed) = ([String: [Notice]](), [(String, Timestamp)]())
-        let newsBegin = Timestamp.now.advanced(byMilliseconds: -Self.newsMilliseconds)
+        let newsBegin = service.clock.now.advanced(byMilliseconds: -Self.newsMilliseconds)
         try await environment.read(partition, offsets) { records in
             for record in records {
                 // The registry reports the records that it cannot read.

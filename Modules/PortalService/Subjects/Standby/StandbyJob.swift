@@ -9,9 +9,12 @@ internal import WireProtocol
 
 extension Job {
     /// The only job that works on the rows while the portal stands by. It reports to the link, and ends the wait.
-    package static let standby = Job { worker in
+    package static let standby = Job("standby", seconds: 1, needs: .nothing) { worker, _ in
         var watch = StandbyWatch(service: worker.service)
-        await worker.repeating("standby", seconds: 1, waitsForTakeover: false) { try await watch.look() }
+        return { _ in
+            try await watch.look()
+            return .zero
+        }
     }
 }
 
@@ -21,7 +24,7 @@ private struct StandbyWatch {
     private static let sampleCount = 20
 
     let service: SelfService
-    private var nextReport = ContinuousClock.now
+    private var nextReport = Duration.zero
     private var wasHeld = false
 
     init(service: SelfService) { self.service = service }
@@ -37,8 +40,8 @@ private struct StandbyWatch {
             wasHeld = false
             return service.logger.notice("this cluster has taken over: the portal serves its rows")
         }
-        guard hold.mirror.state == .mirroring, nextReport <= .now else { return }
-        nextReport = .now + Self.reportInterval
+        guard hold.mirror.state == .mirroring, nextReport <= service.clock.uptime else { return }
+        nextReport = service.clock.uptime + Self.reportInterval
         var report = Admin.PortalReportRequest.with { $0.link = hold.mirror.link }
         do {
             if let name = try await sourceEnvironment(of: report.link), name != home.name {

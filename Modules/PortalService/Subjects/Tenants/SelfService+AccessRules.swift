@@ -39,7 +39,8 @@ extension SelfService {
         let (name, provisioner) = (environment.name, provisioner)
         let (settled, removed) = try await provisioner.settleAccess(
             AccessScope(environment: name, user: user), in: environment)
-        let added = try await store.read { rows in try settled.filter { try !rows.isFirstRule($0, in: name, at: .now) }
+        let added = try await store.read { rows in
+            try settled.filter { try !rows.isFirstRule($0, in: name, at: clock.now) }
         }
         guard !added.isEmpty || !removed.isEmpty else { return }
         let repair = try await provisioner.store.change {

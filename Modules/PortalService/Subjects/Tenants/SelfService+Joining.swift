@@ -25,7 +25,7 @@ extension SelfService {
 
     package func askToJoin(_ tenant: String, note: String, by account: Account) async throws -> JoinRequest {
         // Each new request can cause mail to the tenant's administrators.
-        try linkMailing.senders.use(account.email, at: .now)
+        try linkMailing.senders.use(account.email, at: clock.instant)
         return try await store.change { try $0.askToJoin(tenant, note: note, by: account) }
     }
 

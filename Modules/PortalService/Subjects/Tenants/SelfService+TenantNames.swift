@@ -7,9 +7,6 @@ internal import UsageStore
 
 // A tenant gets everything that bears its name, so the name must not be in use when the tenant takes it.
 extension SelfService {
-    /// How long a new tenant waits for each cluster. One that is slower is checked when the tenant first uses it.
-    private static let checkTimeout = Duration.seconds(5)
-
     /// Creates a tenant, or brings the account's deleted tenant back.
     package func createTenant(
         _ name: String, costCentre: String = "", contact: String = "", by account: Account
@@ -32,7 +29,7 @@ extension SelfService {
         _ name: String, costCentre: String, contact: String, by account: Account
     ) async throws -> Tenant {
         var (tenant, isNew) = try await store.read { rows in
-            var draft = Draft(rows, at: .now)
+            var draft = Draft(rows, at: rows.now)
             let tenant = try draft.createTenant(name, costCentre: costCentre, contact: contact, by: account)
             return (tenant, try rows.find(DeletedTenant.self, name) == nil)
         }
@@ -91,7 +88,7 @@ extension SelfService {
             for environment in environments {
                 group.addTask {
                     do {
-                        try await environment.within(Self.checkTimeout) { try await ask(environment) }
+                        try await environment.within(.question) { try await ask(environment) }
                         return environment.name
                     } catch let refusal as TenancyRefusal {
                         throw refusal

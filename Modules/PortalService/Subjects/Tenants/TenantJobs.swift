@@ -4,9 +4,12 @@ internal import Tables
 internal import Tenancy
 
 extension Job {
-    package static let quotas = Job.inEachEnvironment { worker, environment in
+    package static let quotas = Job("quotas", seconds: 1, in: .eachEnvironment) { worker, environment in
         var watch = QuotaWatch(worker.provisioner, environment: environment.name)
-        await worker.repeating("quotas", seconds: 1) { try await watch.requestOutdated() }
+        return { _ in
+            try await watch.requestOutdated()
+            return .zero
+        }
     }
 }
 
@@ -41,12 +44,9 @@ private struct QuotaWatch {
 extension StoredRows {
     /// The tenants whose `ClusterQuota` does not say what their effective quota says, sorted.
     fileprivate func outdatedQuotas(in environment: String) throws -> [String] {
-        let wanted = Dictionary(
-            uniqueKeysWithValues: try page(Tenant.self, atMost: .max).map { ($0.name, $0.effectiveQuota) })
-        let requested = Dictionary(
-            uniqueKeysWithValues: try all(ClusterQuota.self, where: "environment", is: environment).map {
-                ($0.tenant, $0.limits)
-            })
+        let wanted = Dictionary(try page(Tenant.self, atMost: .max).map { ($0.name, $0.effectiveQuota) }) { $1 }
+        let quotas = try all(ClusterQuota.self, where: "environment", is: environment)
+        let requested = Dictionary(quotas.map { ($0.tenant, $0.limits) }) { $1 }
         return Set(wanted.keys).union(requested.keys)
             .filter { wanted[$0, default: TenantQuota()] != requested[$0, default: TenantQuota()] }.sorted()
     }

@@ -52,7 +52,7 @@ extension SelfService {
         let (row, folder) = (chosen.row, chosen.remains.folderID)
         let settings = Dictionary(chosen.remains.configs.map { ($0.name, $0.value) }) { $1 }
         let planned = try await store.read {
-            var draft = Draft($0, at: .now)
+            var draft = Draft($0, at: $0.now)
             return try draft.undeleteTopic(row, from: folder, with: settings, by: account)
         }
         do throws(RPCError) {
@@ -96,14 +96,14 @@ extension SelfService {
         guard let topic, let environment = environments.first(where: { $0.name == place }) else { return (false, nil) }
         do {
             try environment.requireAnswers()
-            let live = try await environment.within(.seconds(3)) { try await environment.topic(name, readers: false) }
+            let live = try await environment.within(.topicNews) { try await environment.topic(name, readers: false) }
             guard live.tier != nil else { return (false, nil) }
         } catch {
             // The deletion is noted for later, as for any topic whose cluster is away.
             return (true, nil)
         }
         // Only what is in the store comes back. A store that fails must not prevent the deletion, and the page says so.
-        _ = try? await environment.within(.seconds(8)) { try await environment.admin.flushTier(of: name) }
+        _ = try? await environment.within(.tierFlush) { try await environment.admin.flushTier(of: name) }
         // A restore finds the row by the topic's id, which the row of a new topic may still lack.
         if topic.topicID == nil { try await lookAgain(at: name, in: environment) }
         return (true, try await environment.schemas(of: name))
@@ -112,8 +112,8 @@ extension SelfService {
 
 extension Job {
     /// Deletes the rows of deleted topics that the object store does not have, or no longer.
-    package static let deletedTopics = Job.inEachEnvironment { worker, environment in
-        await worker.repeating("deleted topics", seconds: 60) { try await worker.forgetTopics(in: environment) }
+    package static let deletedTopics = Job.inEachEnvironment("deleted topics", seconds: 60) {
+        try await $0.forgetTopics(in: $1)
     }
 }
 
@@ -122,7 +122,7 @@ extension PortalWorker {
     private static let settleMilliseconds: Int64 = 600_000
 
     fileprivate func forgetTopics(in environment: ClusterEnvironment) async throws {
-        let limit = Timestamp.now.advanced(byMilliseconds: -Self.settleMilliseconds)
+        let limit = clock.now.advanced(byMilliseconds: -Self.settleMilliseconds)
         let settled = try await store.read { rows in
             try rows.all(DeletedTopic.self, where: "environment", is: environment.name).filter {
                 try $0.deletedAt < limit && rows.find(OwnedTopic.self, $0.entry.id)?.state != .removing

@@ -42,7 +42,7 @@ extension SelfService {
         if rate == nil, let id = live.id {
             let topic = MeteredTopic(view.topic.name, id)
             // While the usage cannot be read, the estimate says that its rate is an example.
-            let observed = try? await environment.usage.read { try $0.bytesPerDay(of: topic, at: .now) }
+            let observed = try? await environment.usage.read { try $0.bytesPerDay(of: topic, at: clock.now) }
             rate = observed.map { ($0, .observed) }
         }
         return try await storageCost(
@@ -62,7 +62,7 @@ extension SelfService {
             byteCount: byteCount, bytesPerDay: bytesPerDay, replicaCount: replicaCount,
             localMilliseconds: tiered["local.retention.ms"].flatMap { Int64($0) } ?? -1,
             localByteCountMax: tiered["local.retention.bytes"].flatMap { Int64($0) } ?? -1)
-        let tariff = try await tariff(of: .current)
+        let tariff = try await tariff(of: clock.today.month)
         let plan = try await store.read { try $0.plan(of: tenant, under: tariff) }
         let items = StorageOutlook.monthCounts.map {
             let outlook = StorageOutlook(growth, after: $0, on: plan, in: tariff.month, tariff.currency)

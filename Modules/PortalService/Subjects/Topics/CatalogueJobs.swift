@@ -39,15 +39,16 @@ extension Job {
         _ name: String, position: @escaping @Sendable (ClusterEnvironment) async throws -> Int64?,
         update: @escaping @Sendable (PortalWorker, ClusterEnvironment) async throws -> Void
     ) -> Job {
-        inEachEnvironment { worker, environment in
+        Job(name, seconds: 2, in: .eachEnvironment, needs: .account) { worker, environment in
             var done: Int64?
-            await worker.repeating(name, seconds: 2) {
-                try await worker.awaitFirstAccount()
-                guard environment.health.answers, let now = try await position(environment), now != done else { return }
-                let start = ContinuousClock.now
+            return { _ in
+                guard environment.health.answers, let now = try await position(environment), now != done else {
+                    return .zero
+                }
+                let start = worker.clock.uptime
                 try await update(worker, environment)
                 done = now
-                try await Task.sleep(for: min(start.duration(to: .now) * 20, .seconds(60)))
+                return min((worker.clock.uptime - start) * 20, .seconds(60))
             }
         }
     }
@@ -56,7 +57,7 @@ extension Job {
 extension ClusterEnvironment {
     fileprivate func measureActivity() async throws {
         let topics = try await admin.topics().filter { !TopicNamespace.isPlatform($0.name) }
-        let measured = try await usage.read { [name, now = Timestamp.now] rows in
+        let measured = try await usage.read { [name, now = clock.now] rows in
             var measured: [String: (id: TopicID, activity: TopicActivity)] = [:]
             for topic in topics {
                 var activity = try rows.activity(of: MeteredTopic(topic.name, topic.topicID), at: now)

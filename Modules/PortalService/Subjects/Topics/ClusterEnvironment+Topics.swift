@@ -79,7 +79,7 @@ extension TopicViolation {
 extension ClusterEnvironment {
     /// Like `requireAnswers`, but gives a cluster that has just come back a moment to show it.
     func probeIfSilent() async throws {
-        if !health.answers { try await within(.seconds(2)) { _ = try await admin.clusterInfo() } }
+        if !health.answers { try await within(.unwellCluster) { _ = try await admin.clusterInfo() } }
     }
 
     /// - Parameter readers: Whether to fetch the lag of the topic's consumer groups too.

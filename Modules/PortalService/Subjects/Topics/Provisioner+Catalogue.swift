@@ -27,7 +27,7 @@ extension Provisioner {
             }
             // Mostly nothing has changed, which a read finds out without waiting for the turn to write.
             let isCurrent = try await store.read { rows in
-                var draft = Draft(rows, at: .now)
+                var draft = Draft(rows, at: rows.now)
                 try note(&draft)
                 return draft.changes.isEmpty
             }

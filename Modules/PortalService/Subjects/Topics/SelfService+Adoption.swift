@@ -7,9 +7,6 @@ internal import WireProtocol
 // MARK: Topics that were made without the portal
 
 extension SelfService {
-    /// How long a change waits for news of a topic that the catalogue has.
-    private static let lookTimeout = Duration.seconds(3)
-
     /// Adds such a topic to the catalogue on first access. Otherwise the worker adds it within seconds.
     func catalog(_ name: String, in environment: ClusterEnvironment) async throws {
         // If the cluster does not answer, the caller finds no row and says so.
@@ -20,7 +17,7 @@ extension SelfService {
     /// caller goes on with the row as it is, which is safe because rules are bound to the topic's id.
     func lookAgain(at name: String, in environment: ClusterEnvironment) async throws {
         guard try await isCatalogued(name, in: environment) else { return try await catalog(name, in: environment) }
-        try? await environment.within(Self.lookTimeout) { try await provisioner.refresh([name], in: environment) }
+        try? await environment.within(.topicNews) { try await provisioner.refresh([name], in: environment) }
     }
 
     func isCatalogued(_ name: String, in environment: ClusterEnvironment) async throws -> Bool {
@@ -73,7 +70,7 @@ extension SelfService {
         let edit = try await addingResidency(to: edit, of: name, in: environment)
         do {
             try await store.read {
-                var draft = Draft($0, at: .now)
+                var draft = Draft($0, at: $0.now)
                 let topic = try draft.updateTopic(name, in: environment.name, edit, by: account)
                 try $0.checkDeadLetterTopic(in: edit.settings, of: topic)
             }

@@ -91,11 +91,11 @@ extension SelfService {
         of topic: OwnedTopic, hourCount: Int = 0
     ) async -> (activity: TopicActivity, hours: [(start: Timestamp, recordCount: Int64)])? {
         guard let id = topic.topicID, let environment = try? environment(topic.environment) else { return nil }
-        let (metered, now) = (MeteredTopic(topic.name, id), Timestamp.now)
+        let (metered, now) = (MeteredTopic(topic.name, id), clock.now)
         let starts = (0..<Int64(hourCount)).reversed().map {
             WriteWindow.hour(of: now).advanced(byMilliseconds: -$0 * WriteWindow.milliseconds)
         }
-        return try? await environment.within(.seconds(1)) {
+        return try? await environment.within(.activity) {
             try await environment.usage.read { rows in
                 var counts: [Timestamp: Int64] = [:]
                 for window in try starts.first.map({ try rows.windows(of: metered, in: $0...now) }) ?? [] {

@@ -156,6 +156,8 @@ extension SelfService {
 private struct ReferenceTranslator {
     private let origin, target: ClusterEnvironment
     private var numbers: [VersionKey: Int32] = [:]
+    /// Records that were written past the registry can refer to each other in a circle.
+    private var begun: Set<VersionKey> = []
 
     init(from origin: ClusterEnvironment, to target: ClusterEnvironment) {
         (self.origin, self.target) = (origin, target)
@@ -172,6 +174,10 @@ private struct ReferenceTranslator {
 
     private mutating func number(of key: VersionKey) async throws -> Int32 {
         if let number = numbers[key] { return number }
+        guard begun.insert(key).inserted else {
+            throw TenancyRefusal.invalid(
+                field: "references", "lead in a circle through '\(key.subject)'", validValue: "")
+        }
         let definition = try await translating(try await origin.registry.version(key, includingDeleted: true))
         guard let number = try await target.registry.version(of: definition, in: key.subject)?.number else {
             throw TenancyRefusal.invalid(

@@ -66,8 +66,8 @@ extension SelfService {
         var live: LiveTopic?
         do {
             try environment.requireAnswers()
-            let patience = Duration.seconds(environment.health.state == .healthy ? 15 : 2)
-            live = try await environment.within(patience) { [readers = readers && view.role != nil] in
+            live = try await environment.within(environment.ifHealthy(.topicFacts)) {
+                [readers = readers && view.role != nil] in
                 try await environment.topic(name, readers: readers)
             }
         } catch {
@@ -139,7 +139,7 @@ extension SelfService {
             try await lookAgain(at: name, in: environment)
         }
         return try await store.read {
-            var draft = Draft($0, at: .now)
+            var draft = Draft($0, at: $0.now)
             if try draft.find(Tenant.self, tenant) == nil { _ = try draft.createTenant(tenant, by: account) }
             let topic = try draft.plannedTopic(plan, of: tenant, in: environment.name, by: account)
             try $0.checkDeadLetterTopic(in: plan.settings, of: topic)

@@ -11,9 +11,10 @@ internal import Tenancy
 
 extension Job {
     /// Follows the topics that clients create and delete, and repairs the access rules that differ from the rows.
-    package static let reconciliation = Job.inEachEnvironment { worker, environment in
+    package static let reconciliation = Job("reconciliation", seconds: 2, in: .eachEnvironment, needs: .account) {
+        worker, environment in
         var reconciler = Reconciler(worker: worker, environment: environment)
-        await worker.repeating("reconciliation", seconds: 2) { try await reconciler.round() }
+        return { _ in try await reconciler.round() }
     }
 }
 
@@ -42,14 +43,13 @@ private struct Reconciler {
         self.environment = environment
     }
 
-    mutating func round() async throws {
-        try await worker.awaitFirstAccount()
-        let start = ContinuousClock.now
+    mutating func round() async throws -> Duration {
+        let start = worker.clock.uptime
         let drifted = try await compare()
-        let rest = min(start.duration(to: .now) * 10, Self.restMax)
-        if !drifted.isEmpty { try await Task.sleep(for: Self.grace) }
+        let rest = min((worker.clock.uptime - start) * 10, Self.restMax)
+        if !drifted.isEmpty { try await worker.clock.sleep(for: Self.grace) }
         for user in drifted.sorted() { try await worker.service.repairAccess(of: user, in: environment) }
-        try await Task.sleep(for: rest)
+        return rest
     }
 
     /// Updates the catalogue, and returns the users whose rules differ.

@@ -24,7 +24,7 @@ extension SelfService {
 
     /// Reads the index, for the topics and the applications of one tenant. The caller checks access.
     func recentUsage(ofTenant tenant: String) async throws -> RecentUsage {
-        let now = Timestamp.now
+        let now = clock.now
         var tally = RecentUsage.Tally()
         tally.add(try await flows(ofTenant: tenant, in: RecentUsage.days(upTo: Day(now))))
         return try await store.read { [tally] in try RecentUsage(tally, at: now, pricedBy: $0) }
@@ -32,22 +32,9 @@ extension SelfService {
 }
 
 extension Job {
-    package static let recentUsage = Job { worker in
+    package static let recentUsage = Job("recent usage", seconds: 1, needs: .account) { worker, _ in
         var watch = RecentUsageWatch(service: worker.service)
-        await worker.repeating("recent usage", seconds: 1) {
-            try await worker.awaitFirstAccount()
-            try await watch.look()
-        }
-    }
-}
-
-extension PortalWorker {
-    /// Rests a second for every 200 things that a round has handled, and at most five minutes.
-    ///
-    /// A round's work grows with that count too, so its share of a processor does not. Unlike a multiple of the
-    /// round's duration, the rest stays short in a small organisation on a busy machine.
-    static func rest(afterHandling count: Int) async throws {
-        try await Task.sleep(for: min(.milliseconds(5 * count), .seconds(300)))
+        return { _ in try await watch.look() }
     }
 }
 
@@ -58,19 +45,19 @@ private struct RecentUsageWatch {
     /// The day before which `past` ends.
     private var today: Day?
     /// Reading the past again brings in late reports.
-    private var pastExpiresAt = ContinuousClock.now
+    private var pastExpiresAt = Duration.zero
     /// The latest report and the position of the rows, which have the prices and the owners.
     private var seen: [Int64?] = []
 
     init(service: SelfService) { self.service = service }
 
-    mutating func look() async throws {
+    mutating func look() async throws -> Duration {
         // The job that follows the usage logs why it cannot be read.
-        guard let coverage = try? await service.usageSources.coverage() else { return }
-        let (now, reportedAt) = (Timestamp.now, coverage.span?.upperBound)
+        guard let coverage = try? await service.usageSources.coverage() else { return .zero }
+        let (now, reportedAt) = (service.clock.now, coverage.span?.upperBound)
         let position = try await service.store.read { try $0.rows.position() }
-        let isPastDue = today != Day(now) || pastExpiresAt <= .now
-        guard isPastDue || seen != [reportedAt?.rawValue, position] else { return }
+        let isPastDue = today != Day(now) || pastExpiresAt <= service.clock.uptime
+        guard isPastDue || seen != [reportedAt?.rawValue, position] else { return .zero }
         if isPastDue { try await readPast(before: Day(now), of: coverage) }
         var tally = past
         tally.add(try await service.summedFlows(in: Day(now)...Day(now)))
@@ -79,7 +66,7 @@ private struct RecentUsageWatch {
             $0 = UsageRound(usage: usage, reportedAt: reportedAt, number: ($0?.number ?? 0) + 1)
         }
         seen = [reportedAt?.rawValue, position]
-        try await PortalWorker.rest(afterHandling: usage.entries.count)
+        return Job.rest(afterHandling: usage.entries.count)
     }
 
     private mutating func readPast(before day: Day, of coverage: Coverage) async throws {
@@ -91,6 +78,6 @@ private struct RecentUsageWatch {
             count += flows.count
         }
         (past, today) = (tally, day)
-        pastExpiresAt = .now + min(.seconds(5) + .milliseconds(10 * count), .seconds(3 * 3_600))
+        pastExpiresAt = service.clock.uptime + min(.seconds(5) + .milliseconds(10 * count), .seconds(3 * 3_600))
     }
 }

@@ -9,52 +9,33 @@ internal import Usage
 internal import UsageStore
 
 extension Job {
-    package static let usage = Job.inEachEnvironment { await $0.followUsage(of: $1) }
-    package static let usageArchive = Job { await $0.archiveUsage() }
-}
-
-extension PortalWorker {
-    /// A gap is counted again when two checks in a row have seen it. By then a leader that has handed the partition
-    /// over has reported those offsets itself, which is better, because it knows the producers.
-    private static let gapSeconds = 4
     private static let gapCountMax = 10_000
-    private static let archiveSeconds = 2
 
-    /// Follows a cluster's usage, and has the brokers count what crashed leaders did not report.
-    fileprivate func followUsage(of environment: ClusterEnvironment) async {
-        await withDiscardingTaskGroup { group in
-            group.addTask {
-                await repeating("usage", seconds: 1) {
-                    try await awaitFirstAccount()
-                    try await service.usageSources.follow(environment.usage) { [store] days in
-                        try await store.read { try $0.handovers(in: environment.name, on: days) }
-                    }
-                }
-            }
-            group.addTask { await closeGaps(in: environment) }
+    /// Follows a cluster's usage. A round lasts until the reports have to be read anew.
+    package static let usage = Job.inEachEnvironment("usage", seconds: 1, needs: .account) { worker, environment in
+        try await worker.service.usageSources.follow(environment.usage) { days in
+            try await worker.store.read { try $0.handovers(in: environment.name, on: days) }
         }
-        try? await environment.usage.close()
     }
 
-    /// Follows the archive of usage by day, and adds to it what this portal has read.
-    fileprivate func archiveUsage() async {
-        await service.usageSources.start()
-        await repeating("usage archive", seconds: Self.archiveSeconds) {
-            try await awaitFirstAccount()
-            try await service.usageSources.archive(at: .now)
-        }
-        try? await service.usageSources.close()
+    /// Adds what this portal has read to the archive of usage by day.
+    package static let usageArchive = Job.repeating("usage archive", seconds: 2, needs: .account) {
+        try await $0.service.usageSources.archive(at: $0.clock.now)
     }
 
-    private func closeGaps(in environment: ClusterEnvironment) async {
+    /// Has the brokers count what crashed leaders did not report.
+    ///
+    /// A gap is counted again when two rounds in a row have seen it. By then a leader that has handed the partition
+    /// over has reported those offsets itself, which is better, because it knows the producers.
+    package static let recount = Job("recount", seconds: 4, in: .eachEnvironment, needs: .account) { _, environment in
         var seen: Set<UsageTally.Gap> = []
-        await repeating("recount", seconds: Self.gapSeconds) {
-            try await awaitFirstAccount()
-            // The task that follows the topic logs why it cannot be read.
-            guard let gaps = try? await environment.usage.read({ try $0.gaps() }) else { return }
-            let lasting = gaps.filter(seen.contains).suffix(Self.gapCountMax)
+        return { _ in
+            // The job that follows the topic logs why it cannot be read.
+            guard let gaps = try? await environment.usage.read({ try $0.gaps() }) else { return .zero }
+            let lasting = gaps.filter(seen.contains).suffix(gapCountMax)
             seen = Set(gaps).subtracting(lasting)
             if !lasting.isEmpty { try await environment.admin.recount(lasting.map(Admin.UsageGap.init)) }
+            return .zero
         }
     }
 }

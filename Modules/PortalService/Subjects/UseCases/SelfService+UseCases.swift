@@ -24,7 +24,7 @@ extension SelfService {
     }
 
     /// That of all open months, in which use cases state their value.
-    package func currency() async throws -> Currency { try await store.read { try $0.books(at: .now).currency } }
+    package func currency() async throws -> Currency { try await store.read { try $0.books(at: clock.now).currency } }
 
     package func useCase(_ name: String, editableBy account: Account) async throws -> UseCase {
         try await store.read { try $0.useCase(name, editableBy: account) }

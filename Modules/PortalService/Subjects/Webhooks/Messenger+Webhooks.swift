@@ -43,7 +43,7 @@ extension Messenger {
 
     private func post(_ body: [UInt8], id: String, to webhook: Webhook) async throws -> Int {
         guard let location = HTTPLocation(webhook.url) else { throw HTTPClientFault.forbiddenAddress }
-        let time = String(Timestamp.now.rawValue / 1_000)
+        let time = String(clock.now.rawValue / 1_000)
         let headers = [
             "content-type": "application/json", "webhook-id": id, "webhook-timestamp": time,
             "webhook-signature": Self.signature(of: body, id: id, time: time, secret: webhook.secret),

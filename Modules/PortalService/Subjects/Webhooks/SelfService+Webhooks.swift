@@ -39,10 +39,10 @@ extension SelfService {
     /// - Returns: Why it failed; nil if the receiver took it.
     package func testWebhook(_ id: String, by account: Account) async throws -> String? {
         let webhook = try await store.read { try $0.webhook(id, for: account) }
-        try messenger.tests.use(account.email, at: .now)
+        try messenger.tests.use(account.email, at: clock.instant)
         let team = webhook.tenant
         let notice = Notice.test(to: .team(team), about: team, path: "/teams/\(team)/webhooks", by: account)
-        let trouble = await messenger.post(WebhookMessage(notice, to: webhook, at: .now), about: nil, to: webhook)
+        let trouble = await messenger.post(WebhookMessage(notice, to: webhook, at: clock.now), about: nil, to: webhook)
         try await store.change { try $0.noteAttempt(atWebhook: id, trouble: trouble) }
         return trouble
     }

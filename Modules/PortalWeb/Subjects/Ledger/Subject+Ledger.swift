@@ -8,7 +8,7 @@ extension Subject {
         routes: \.ledgerRoutes,
         pages: \.ledgerPages,
         contents: [Links.self],
-        jobs: [.bookkeeping],
+        jobs: [.payers, .budgets, .closing],
         indexedMembers: ["endsOn", "month", "tenant"])
 }
 

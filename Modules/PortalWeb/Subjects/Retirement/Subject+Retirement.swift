@@ -9,7 +9,7 @@ extension Subject {
         pages: \.retirementPages,
         contents: [IdleView.self],
         templates: [Template("idle-item", PackageResources.idle_item_mustache)],
-        jobs: [.retirement],
+        jobs: [.retirementWatch, .retirementSteps, .archiving],
         indexedMembers: ["state", "tenant", "topic"])
 }
 

@@ -3,15 +3,12 @@
 internal import PortalService
 
 extension PortalPages {
-    /// How long a page waits for a part that it can be shown without.
-    private static let patience = Duration.seconds(2)
-
-    /// Nil if `load` fails or takes too long.
+    /// For a part that a page can be shown without. Nil if `load` fails or takes too long.
     func unlessSlow<Value: Sendable>(_ load: @escaping @Sendable () async throws -> Value) async -> Value? {
         await withTaskGroup(of: Value?.self) { group in
             group.addTask { try? await load() }
             group.addTask {
-                try? await Task.sleep(for: Self.patience)
+                try? await service.clock.sleep(for: service.clock.duration(of: .pagePart))
                 return nil
             }
             defer { group.cancelAll() }

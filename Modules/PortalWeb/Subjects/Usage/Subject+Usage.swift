@@ -7,7 +7,7 @@ extension Subject {
     static let usage = Subject(
         routes: \.usageRoutes,
         pages: \.costPages,
-        jobs: [.usage, .usageArchive, .recentUsage])
+        jobs: [.usage, .usageArchive, .recount, .recentUsage])
 }
 
 extension PagePath {

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// How long the portal waits or works before it fails a request, or answers with less.
+///
+/// These are all of them. `myelin.portal.deadline.factor` multiplies each, so only a `PortalClock` tells the length.
+/// - SeeAlso: docs/portal/platform.md
+package struct Deadline: Sendable {
+    let milliseconds: Int64
+
+    private init(milliseconds: Int64) { self.milliseconds = milliseconds }
+    private init(seconds: Int64) { self.init(milliseconds: seconds * 1_000) }
+
+    // MARK: Parts that a page can do without
+
+    /// A new survey of a small cluster, if there is a recent one to fall back on.
+    static let freshSurvey = Deadline(milliseconds: 70)
+    /// The chart of a topic's writes.
+    static let activity = Deadline(seconds: 1)
+    /// Any other such part: lag, schemas, costs, a first survey.
+    package static let pagePart = Deadline(seconds: 2)
+    /// News of a topic before a change, which can go on with the topic's row.
+    static let topicNews = Deadline(seconds: 3)
+    /// The upload of a topic's newest records before it is deleted.
+    static let tierFlush = Deadline(seconds: 8)
+
+    // MARK: What a request needs
+
+    /// Any question to a cluster that is known to be unwell.
+    static let unwellCluster = Deadline(seconds: 2)
+    /// A change while the cluster takes no writes. A broker that restarts is often back by then.
+    static let blockedWrite = Deadline(seconds: 3)
+    /// One question to a cluster.
+    static let question = Deadline(seconds: 5)
+    /// Any call of a cluster, and so a change, which may still be stored if it is given up earlier.
+    static let call = Deadline(seconds: 10)
+    /// The description of topics by a healthy cluster, which may be busy.
+    static let topicFacts = Deadline(seconds: 15)
+    /// The registry's answer about a project, which cannot do without it.
+    static let projectSchemas = Deadline(seconds: 20)
+    /// An audit of completeness in a healthy cluster.
+    static let completeness = Deadline(seconds: 30)
+    /// The next record of a range that has to be read to its end.
+    static let nextRecord = Deadline(seconds: 30)
+
+    // MARK: Searches, which answer with what they have found
+
+    static let auditSearch = Deadline(milliseconds: 70)
+    static let recordScan = Deadline(seconds: 2)
+    /// The search for transaction markers in an audit of completeness.
+    static let markerSearch = Deadline(seconds: 3)
+    static let download = Deadline(seconds: 10)
+
+    // MARK: Start and health
+
+    /// The cluster's rows at the start. After it the portal serves those that it had.
+    static let firstRows = Deadline(seconds: 2)
+    /// The first adoption report after the start.
+    static let firstReport = Deadline(seconds: 10)
+    /// A cluster counts as down after this. A broker waits 2 s for its peers and 2 s for the controllers before it
+    /// answers without them.
+    static let health = Deadline(seconds: 5)
+}
