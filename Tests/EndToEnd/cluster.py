@@ -17,7 +17,7 @@ import needs
 import ports
 import wire
 from confluent_kafka.admin import AdminClient, NewTopic
-from node import BINARIES, ROOT, clean_environment
+from node import BINARIES, DEADLINE_FACTOR, ROOT, clean_environment
 from waiting import PATIENCE, briefly, until
 
 TOOL = ROOT / "infra" / "local" / "cluster"
@@ -35,7 +35,8 @@ class Cluster:
     ):
         self.binaries, self.claims, self.environment = binaries, [], environment
         self.directory = Path(tempfile.mkdtemp(prefix="myelin-cluster-"))
-        self.settings = {**SETTINGS, **(settings or {})}
+        patient = {"myelin.portal.deadline.factor": DEADLINE_FACTOR} if portals else {}
+        self.settings = {**SETTINGS, **patient, **(settings or {})}
         self.flags = ["--brokers", str(brokers), "--controllers", str(controllers), "--portals", str(portals)]
         self.flags += ["--netns"] if namespaces else []
         self.flags += ["--disk-size", disk_size] if disk_size else []

@@ -17,6 +17,10 @@ ROOT = Path(__file__).resolve().parents[2]
 BINARIES = Path(os.environ.get("MYELIN_BINARIES", ROOT / ".build" / "release"))
 # With these a node never closes a connection for being slow, so a test that waits for a close sees the one it caused.
 PATIENT = {"myelin.connection.first.request.ms": 2 * PATIENCE_MS, "myelin.request.receive.timeout.ms": 2 * PATIENCE_MS}
+# A busy machine must not decide what a page shows, so the portals of tests have longer deadlines.
+DEADLINE_FACTOR = 5
+# For a test of an outage, which waits for those deadlines to pass.
+PROMPT_PORTAL = {"myelin.portal.deadline.factor": 1}
 
 
 def clean_environment(additions=None):
@@ -37,7 +41,8 @@ class Node:
         self.settings = dict(settings or {})
         self.arguments = list(arguments or [])
         self.wrapper = list(wrapper or [])
-        self.environment = clean_environment(environment)
+        # A flag overrides the variable, and an earlier release ignores it.
+        self.environment = clean_environment({"MYELIN_PORTAL_DEADLINE_FACTOR": str(DEADLINE_FACTOR), **(environment or {})})
         self.process = None
         self.output = []
         self.errors = []

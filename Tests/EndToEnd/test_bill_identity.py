@@ -7,7 +7,7 @@ import shutil
 from datetime import timedelta
 
 import pytest
-from node import Node
+from node import PROMPT_PORTAL, Node
 from portal import Portal
 from test_ledger import MONTH, NEXT_MONTH_START, RECORD_COUNT, Company, ok, produce, shift_clock
 from waiting import until
@@ -131,6 +131,7 @@ def test_usage_outlasts_a_cluster_the_brokers_reports_and_the_portals_folder(req
 
     dev.kill()
     home.stop()
+    home.settings |= PROMPT_PORTAL
     shutil.rmtree(home.data / "portal")
     home.start()
     down = statement(root, "pay")

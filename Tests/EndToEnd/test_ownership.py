@@ -7,7 +7,7 @@ import re
 import pytest
 from confluent_kafka import KafkaError, KafkaException, TopicCollection
 from confluent_kafka.admin import AdminClient, NewTopic
-from node import Node
+from node import PROMPT_PORTAL, Node
 from portal import Pages, Portal
 from tenant_clients import Team, answered, values
 from waiting import PATIENCE, until
@@ -193,7 +193,7 @@ def test_a_deleted_tenant_keeps_its_name_until_it_is_freed(portal, tmp_path):
 
 def test_an_environment_that_is_down_or_removed_stops_nobody_and_gives_nothing_away():
     dev = Node().start()
-    portal = Portal(**{"myelin.portal.environments": f"dev={dev.cluster}"})
+    portal = Portal(**PROMPT_PORTAL, **{"myelin.portal.environments": f"dev={dev.cluster}"})
     try:
         dev.myelin("topic", "create", "stock.items")
         dev.stop()

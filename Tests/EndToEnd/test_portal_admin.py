@@ -9,6 +9,7 @@ import time
 import pytest
 import requests
 from confluent_kafka.admin import AdminClient, NewTopic
+from node import PROMPT_PORTAL
 from portal import PASSWORD, Account, Pages, Portal
 from tenant_clients import Team, answered, values
 from visitor import Visitor
@@ -222,7 +223,7 @@ def test_the_administration_is_closed_to_other_accounts(portal):
 
 
 def test_an_outage_shows_on_every_page_and_refuses_changes_with_its_cause(own_cluster, window):
-    cluster = own_cluster(brokers=3, controllers=1, portals=1, settings={"myelin.portal.password.cost": 4})
+    cluster = own_cluster(brokers=3, controllers=1, portals=1, settings=PROMPT_PORTAL | {"myelin.portal.password.cost": 4})
     admin = Account(cluster.node("portal", 1)["portal"], "root@example.com")
     answered(admin.post("tenants", {"name": "shop"}), 201)
     cluster.create("shop.orders", partitions=3, **{"min.insync.replicas": 2})

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 from confluent_kafka import TopicPartition
+from node import PROMPT_PORTAL
 from portal import Portal
 from tenant_clients import Team, answered, values
 from visitor import Visitor
@@ -228,6 +229,7 @@ def test_every_page_is_for_everybody(company, browser):
 def test_a_topic_has_its_page_while_usage_is_unavailable(company, browser):
     node = company.portal.node
     node.stop()
+    node.settings |= PROMPT_PORTAL
     (index,) = node.data.rglob("usage-*.sqlite")
     with closing(sqlite3.connect(index)) as lock:
         lock.execute("BEGIN IMMEDIATE")

@@ -9,6 +9,7 @@ from datetime import UTC, datetime
 from urllib.parse import quote
 
 import pytest
+import wire
 from confluent_kafka import Consumer, TopicPartition
 from portal import Portal
 from tenant_clients import Team, answered, values
@@ -160,6 +161,21 @@ def test_a_reset_is_tried_first_and_waits_for_the_members_to_stop(company):
         assert account.call("DELETE", path).status_code == 409
     finally:
         consumer.close()
+
+
+def test_offsets_at_the_ends_of_their_range_are_followed_audited_and_reset(portal: Portal) -> None:
+    team = Team(portal, "odd")
+    topic = team.topic("orders", partitions=2)
+    group = commit(team.application("job"), "job", {topic: 0})
+    # The clients' libraries send no negative offset.
+    with wire.Connection(portal.node.kafka_port) as connection:
+        for offset, repeated in [(-2**63, 0), (2**63 - 1, 2**63 - 1), (-2**63, 0)]:
+            places = [wire.int32(partition) + wire.int64(offset) + wire.string("") for partition in range(2)]
+            body = wire.string(group) + wire.int32(-1) + wire.string("") + wire.int64(-1)
+            assert connection.ask(8, 2, body + wire.array([wire.string(topic) + wire.array(places)])).rest[-2:] == bytes(2)
+            trial = answered(team.account.post(f"groups/{group}/reset", {"to": "latest", "dryRun": True}))
+            assert (trial["repeated"], trial["skipped"]) == (repeated, 0)
+            until(lambda: team.account.get(f"topics/{topic}/completeness").ok)
 
 
 def test_records_in_partitions_without_a_commit_are_told(portal, browser):

@@ -7,7 +7,7 @@ import re
 import pytest
 import requests
 from cluster import Cluster
-from node import Node
+from node import PROMPT_PORTAL, Node
 from portal import PASSWORD, Account, Portal
 from waiting import until
 
@@ -176,7 +176,7 @@ def test_a_setting_that_the_portal_cannot_follow_is_refused(setting):
 
 
 def test_without_its_cluster_a_portal_is_not_ready_and_audits_later():
-    settings = {"myelin.portal.password.cost": 4, "myelin.audit.enable": "true"}
+    settings = PROMPT_PORTAL | {"myelin.portal.password.cost": 4, "myelin.audit.enable": "true"}
     cluster = Cluster(brokers=1, controllers=1, portals=1, settings=settings)
     try:
         node = cluster.start().node("portal", 1)

@@ -5,6 +5,7 @@ import json
 import time
 
 import pytest
+from node import PROMPT_PORTAL
 from portal_regions import OVERSEAS, LinkedPortal, copies, notices, reader_overseas, until_copied
 from tenant_clients import Team, answered, values
 from visitor import Visitor
@@ -157,6 +158,9 @@ def test_a_copy_outlives_its_link_and_a_silent_cluster_shows_no_error(portal):
     until_copied(shop, kept)
     assert "request" not in copies(shop, kept)[0]
 
+    portal.node.settings |= PROMPT_PORTAL
+    portal.node.restart()
+    until_copied(shop, orders)
     portal.overseas.stop()
     until(lambda: [one["state"] for one in copies(shop, orders)] == ["unknown"])
     portal.overseas.start()
