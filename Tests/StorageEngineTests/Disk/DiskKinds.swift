@@ -9,12 +9,16 @@ import Testing
 /// A disk of each kind, so that one test holds them all to the same promise.
 enum DiskKind: String, CaseIterable, CustomTestStringConvertible {
     case ring, threads, simulated
+    /// These file systems lack features of ext4 and XFS. The mechanism is the one that a node would choose.
+    case tmpfs, overlayfs
 
     var testDescription: String { rawValue }
 
-    /// Runs `body` on an empty disk and removes what it left. Where the system refuses io_uring its tests are skipped.
+    /// Runs `body` on an empty disk and removes what it left. What the system does not offer is skipped.
     func withDisk(_ body: (any Disk) throws -> Void) throws {
         guard self != .simulated else { return try body(SimulatedDisk(seed: 1)) }
+        if self == .tmpfs { return try withTmpfs { try body(FileDisk.open(at: $0)) } }
+        if self == .overlayfs { return try withOverlay { try body(FileDisk.open(at: $0)) } }
         try withDirectory { root in
             do {
                 try body(FileDisk.open(at: root, preferring: self == .ring ? .ring : .threads))
@@ -26,8 +30,10 @@ enum DiskKind: String, CaseIterable, CustomTestStringConvertible {
 }
 
 /// Lends a fresh directory of the system and removes it afterwards.
-func withDirectory<Result>(_ body: (String) throws -> Result) throws -> Result {
-    let root = FileManager.default.temporaryDirectory.appending(path: "myelin-disk-\(UUID().uuidString)").path
+func withDirectory<Result>(
+    below parent: URL = FileManager.default.temporaryDirectory, _ body: (String) throws -> Result
+) throws -> Result {
+    let root = parent.appending(path: "myelin-disk-\(UUID().uuidString)").path
     try FileManager.default.createDirectory(atPath: root, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(atPath: root) }
     return try body(root)

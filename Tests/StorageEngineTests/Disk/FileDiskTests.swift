@@ -42,7 +42,7 @@ struct FileDiskTests {
     @Test("fall back to threads, and say why, where a seccomp filter refuses io_uring")
     func fallsBack() async {
         await #expect(processExitsWith: .success) {
-            try refuseRingSetup(errno: EPERM)
+            try refuse(OptionalCall.ringSetup, errno: EPERM)
             try withDirectory { root in
                 let disk = try FileDisk.open(at: root)
                 try #require(disk.choice == .threadsBecauseRingRefused(errno: EPERM))

@@ -3,17 +3,31 @@
 import Foundation
 import Testing
 
-/// Makes io_uring_setup fail in this process from here on, as the default seccomp profile of containers does.
+/// The numbers of the system calls that a disk can do without.
+enum OptionalCall {
+    static let (ringSetup, cachestat): (UInt32, UInt32) = (425, 451)
+    #if arch(x86_64)
+        static let (preadv2, mincore, fallocate, sendfile, flock): (UInt32, UInt32, UInt32, UInt32, UInt32) = (
+            327, 27, 285, 40, 73
+        )
+    #else
+        static let (preadv2, mincore, fallocate, sendfile, flock): (UInt32, UInt32, UInt32, UInt32, UInt32) = (
+            286, 232, 47, 71, 32
+        )
+    #endif
+}
+
+/// Makes a system call fail in this thread from here on, as the seccomp profile of a container does.
 ///
 /// `prctl` is variadic and so hidden from Swift; called through its address with all five arguments as registers.
-func refuseRingSetup(errno number: Int32) throws {
+func refuse(_ call: UInt32, errno number: Int32) throws {
     typealias Prctl = @convention(c) (Int32, UInt, UInt, UInt, UInt) -> Int32
     let prctl = unsafeBitCast(try #require(dlsym(nil, "prctl")), to: Prctl.self)
     let (setNoNewPrivileges, setSeccomp, filterMode) = (Int32(38), Int32(22), UInt(2))
-    // Load the system call's number; io_uring_setup (425 everywhere) gets the errno, all others pass.
+    // Load the system call's number; `call` gets the errno, all others pass.
     var program: [Instruction] = [
         Instruction(code: 0x20, ifTrue: 0, ifFalse: 0, operand: 0),
-        Instruction(code: 0x15, ifTrue: 0, ifFalse: 1, operand: 425),
+        Instruction(code: 0x15, ifTrue: 0, ifFalse: 1, operand: call),
         Instruction(code: 0x06, ifTrue: 0, ifFalse: 0, operand: 0x0005_0000 | UInt32(number)),
         Instruction(code: 0x06, ifTrue: 0, ifFalse: 0, operand: 0x7fff_0000),
     ]
@@ -47,6 +61,32 @@ func withSmallFileSystem(_ body: (String) throws -> Void) throws {
         defer { _ = try? run("umount", ["-l", root]) }
         try body(root)
     }
+}
+
+/// Lends a fresh directory on tmpfs.
+func withTmpfs(_ body: (String) throws -> Void) throws {
+    guard FileManager.default.isWritableFile(atPath: "/dev/shm") else { try Test.cancel("there is no /dev/shm") }
+    try withDirectory(below: URL(filePath: "/dev/shm"), body)
+}
+
+/// Lends the root of an empty overlayfs. Cancels the test where mounting is not allowed.
+func withOverlay(_ body: (String) throws -> Void) throws {
+    // An overlay cannot be the upper layer of another, so in a container the layers are in memory.
+    for parent in [FileManager.default.temporaryDirectory.path, "/dev/shm"]
+    where FileManager.default.isWritableFile(atPath: parent) {
+        let wasMounted = try withDirectory(below: URL(filePath: parent)) { root in
+            for name in ["lower", "upper", "work", "merged"] { try #require(mkdir("\(root)/\(name)", 0o700) == 0) }
+            let options = "lowerdir=\(root)/lower,upperdir=\(root)/upper,workdir=\(root)/work"
+            guard try run("mount", ["-t", "overlay", "-o", options, "overlay", root + "/merged"]) == 0 else {
+                return false
+            }
+            defer { _ = try? run("umount", ["-l", root + "/merged"]) }
+            try body(root + "/merged")
+            return true
+        }
+        if wasMounted { return }
+    }
+    try Test.cancel("mounting an overlayfs is not allowed here")
 }
 
 private func run(_ command: String, _ arguments: [String]) throws -> Int32 {
