@@ -137,7 +137,7 @@ extension Doctor {
     func scrub() -> [Admin.Finding] {
         let age = facts.scrub.age(at: facts.view.wallClock)
         var findings: [Admin.Finding] = []
-        if age > 2 * facts.scrubIntervalMilliseconds {
+        if age / 2 > facts.scrubIntervalMilliseconds {
             findings.append(
                 finding(
                     .scrub, .warning, broker,

@@ -112,9 +112,10 @@ package final class Scrubber: @unchecked Sendable {
     private func beginWhenDue() {
         guard !isStopped else { return }
         let began = position.passStart != .none ? .none : position.lastPassStart
-        let wait = began == .none ? 0 : began.rawValue + intervalMilliseconds - loop.wallClock.rawValue
+        let now = loop.wallClock
+        let due = began == .none ? now : max(now, began.advanced(byMilliseconds: intervalMilliseconds))
         // A jump of the wall clock must not postpone the next pass indefinitely.
-        let pause = min(max(0, wait), intervalMilliseconds)
+        let pause = min(due.rawValue - now.rawValue, intervalMilliseconds)
         loop.schedule(afterMilliseconds: pause) { [self] in
             owners = [:]
             list(0, 0)
