@@ -74,7 +74,7 @@ struct Call: Sendable {
     func path(_ name: String) throws -> String {
         let text = try context.parameters.require(name)
         guard let decoded = text.percentDecoded else { throw Problem(.notFound, "there is no such \(name)") }
-        return decoded
+        return try decoded.checked(asStep: name)
     }
 
     func query(_ parameter: Parameter) -> String? {

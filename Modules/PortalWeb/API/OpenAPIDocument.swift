@@ -126,7 +126,7 @@ extension Route {
         if body != nil { problems += [.badRequest, .contentTooLarge, .unsupportedMediaType] }
         if access != .anybody || body != nil { problems += [.unauthorized, .forbidden] }
         if path.contains("{") || !query.isEmpty || body != nil { problems.append(.notFound) }
-        if method != .get { problems.append(.conflict) }
+        if method != .get || access != .anybody { problems.append(.conflict) }
         if isVersioned { problems.append(.preconditionFailed) }
         if method != .get || !query.isEmpty || path.contains("{month}") { problems.append(.unprocessableContent) }
         return problems + [.tooManyRequests, .serviceUnavailable]
@@ -142,7 +142,9 @@ extension ReplyKind {
     }
 
     private var schema: JSONValue {
-        body.map(JSONValue.reference) ?? ["type": mediaType == "application/json" ? "object" : "string"]
+        body.map(JSONValue.reference) ?? [
+            "type": ["application/json", "application/yaml"].contains(mediaType) ? "object" : "string"
+        ]
     }
 }
 

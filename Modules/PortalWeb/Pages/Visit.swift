@@ -41,7 +41,7 @@ struct Visit: Sendable {
         guard let found = zip(pattern.steps, path.steps).first(where: { $0.0 == ":\(name)" }) else {
             throw HTTPError(.badRequest, message: "the address names no \(name)")
         }
-        return String(found.1)
+        return try String(found.1).checked(asStep: name)
     }
 
     /// Refuses a form unless the user has typed `name` into its `FormField.confirmation`.
