@@ -92,7 +92,7 @@ extension Analysis {
                     kind: .useCase, name: $0.declared.name, note: $0.declared.value?.kind.rawValue ?? "",
                     quantity: Quantity($0.hope, .money))
             }
-            return FigureReading(portfolio.running.reduce(0) { $0 + $1.hope }, hopes)
+            return FigureReading(portfolio.running.clampedSum(\.hope), hopes)
         case .products:
             return FigureReading(
                 counting: facts.products.filter(\.isPublished).map { Evidence(kind: .product, name: $0.name) })

@@ -42,7 +42,8 @@ public struct GoalProgress: Hashable, Sendable {
         let start = goal.baseline ?? (goal.figure.isLowerBetter ? goal.target : 0)
         let dayCount = max(1, goal.setOn.distance(to: goal.due))
         let passedCount = min(dayCount, max(0, goal.setOn.distance(to: today)))
-        let expected = start + Int64(Int128(goal.target - start) * Int128(passedCount) / Int128(dayCount))
+        let way = Int128(goal.target) - Int128(start)
+        let expected = Int64(Int128(start) + way * Int128(passedCount) / Int128(dayCount))
         func meets(_ mark: Int64) -> Bool { value.map { goal.figure.isLowerBetter ? $0 <= mark : $0 >= mark } ?? false }
         (self.goal, self.value, self.expected) = (goal, value, expected)
         state =

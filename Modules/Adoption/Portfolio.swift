@@ -42,7 +42,7 @@ public struct ObservedUseCase: Hashable, Sendable {
         self.products = Set(read).sorted { $0.name < $1.name }
         lastUsedOn = used.flatMap { [$0.writtenOn?.upperBound, $0.readOn?.upperBound] }.compactMap(\.self).max()
         hasProductionTraffic = Set(used.map(\.environment)).contains(where: AdoptionFacts.isProduction)
-        cost = applications.reduce(0) { $0 + $1.cost }
+        cost = applications.clampedSum(\.cost)
     }
 }
 
@@ -94,5 +94,5 @@ public struct Portfolio: Sendable {
 
 extension Int64 {
     /// What an amount of 30 days comes to in a year.
-    public var perYear: Int64 { Int64(clamping: Int128(self) * 365 / Int128(RecentUsage.dayCount)) }
+    public var perYear: Int64 { Int64(clampingMagnitude: Int128(self) * 365 / Int128(RecentUsage.dayCount)) }
 }

@@ -2,6 +2,7 @@
 
 internal import Ledger
 internal import Metering
+internal import Usage
 
 /// Which tenant reads from which.
 public struct TeamNetwork: Sendable {
@@ -29,8 +30,8 @@ public struct TeamNetwork: Sendable {
         self.links = links.sorted { ($1.byteCount, $0.from, $0.to) < ($0.byteCount, $1.from, $1.to) }
         var volumes = Dictionary(uniqueKeysWithValues: teams.map { ($0, Int64(0)) })
         for link in links {
-            volumes[link.from, default: 0] += link.byteCount
-            volumes[link.to, default: 0] += link.byteCount
+            volumes[link.from, default: 0].addClamping(link.byteCount)
+            volumes[link.to, default: 0].addClamping(link.byteCount)
         }
         let largest = volumes.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.prefix(Self.ringCountMax).map(\.key)
         ring = Self.chain(largest, by: self.links)
@@ -38,7 +39,7 @@ public struct TeamNetwork: Sendable {
 
     /// - Parameter reads: Entries whose user has read another tenant's topic.
     init(reads: [RecentUsage.Entry], teams: [String]) {
-        let bytes = Dictionary(reads.map { ([$0.owner, $0.user], $0.read.byteCount) }, uniquingKeysWith: +)
+        let bytes = Dictionary(reads.map { ([$0.owner, $0.user], $0.read.byteCount) }) { $0.clampedPlus($1) }
         self.init(bytes.map { Link(from: $0.key[0], to: $0.key[1], byteCount: $0.value) }, teams: teams)
     }
 

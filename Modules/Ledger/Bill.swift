@@ -18,6 +18,11 @@ public struct Bill: Row, Hashable {
         public var pricingUnit: PricingUnit
         /// In minor units, as are all amounts.
         public var amount: Int64
+
+        /// Whether the quantity or the amount has reached its bound. Earlier releases bounded amounts by `Int64.max`.
+        var isCapped: Bool {
+            quantity >= Int128(Int64.max) || [Int64.chargeMax, .max].contains(Int64(clamping: amount.magnitude))
+        }
     }
 
     /// A tenant, or `TenantFlow.unallocated`.
@@ -38,8 +43,16 @@ public struct Bill: Row, Hashable {
 
     static func id(_ month: Month, _ tenant: String) -> String { "\(month)/\(tenant)" }
 
-    public var sum: Int64 { (charges.map(\.amount) + corrections.map(\.amount)).reduce(shortfall, +) }
+    public var sum: Int64 { (charges.map(\.amount) + corrections.map(\.amount) + [shortfall]).clampedSum() }
     public var isEmpty: Bool { charges.isEmpty && shortfall == 0 && corrections.isEmpty }
+
+    /// A sentence for each charge that is too large to be counted in full.
+    public var warnings: [String] {
+        charges.filter(\.isCapped).map {
+            "The amount for '\($0.meter.rawValue)' of '\(tenant)' in \(month) may be too small: its quantity or "
+                + "cost has reached the ledger's bound. Check the price, and post a correction for the rest."
+        }
+    }
 }
 
 /// What holds for all bills of one month.
@@ -87,7 +100,7 @@ extension Rows {
         return Bill(
             tenant: name, month: month, costCentre: payer?.costCentre ?? "", currency: tariff.currency,
             mode: tariff.mode, plan: plan.name, hasDefaultPrices: tariff.prices.isDefault, charges: charges,
-            shortfall: max(0, charges.filter { $0.meter != .reuse }.reduce(minimum) { $0 - $1.amount }),
+            shortfall: max(0, minimum.clampedMinus(charges.filter { $0.meter != .reuse }.clampedSum(\.amount))),
             corrections: try corrections(of: name, in: month))
     }
 

@@ -73,7 +73,7 @@ extension Rows {
         let past = Int128(max(Day.milliseconds, now.rawValue - start))
         let rest = Int128(max(0, days.upperBound.end.rawValue - now.rawValue))
         var readings = Readings()
-        for charge in bill.charges { readings[charge.meter] = charge.quantity * (past + rest) / past }
+        for charge in bill.charges { readings[charge.meter] = charge.quantity.priceable * (past + rest) / past }
         return try self.bill(of: bill.tenant, for: readings, under: try tariff(of: bill.month, at: now)).sum
     }
 }

@@ -6,7 +6,9 @@ extension Bill.Charge {
     /// The quantity in the unit of its price, with as many decimal places as a reader needs to arrive at the amount.
     public func decimalQuantity(at rate: Rate, in month: Month, _ currency: Currency) -> String {
         let size = pricingUnit.size(in: month)
-        func scaled(_ digitCount: Int) -> Int128 { (quantity * powerOfTen(digitCount)).divided(roundingBy: size) }
+        func scaled(_ digitCount: Int) -> Int128 {
+            (quantity.priceable * powerOfTen(digitCount)).divided(roundingBy: size)
+        }
         func isEnough(_ digitCount: Int) -> Bool {
             let checked = rate.amount(of: scaled(digitCount), unitSize: powerOfTen(digitCount), currency)
             // Three significant digits at least, so that a small quantity does not read as none.

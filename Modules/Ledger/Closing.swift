@@ -135,7 +135,7 @@ extension Draft {
         for bill in try storedBills(of: month) {
             for charge in bill.charges { billed[bill.tenant, default: Readings()][charge.meter] = charge.quantity }
         }
-        guard billed == metered else {
+        guard billed.mapValues(\.saturated) == metered.mapValues(\.saturated) else {
             throw TenancyRefusal.conflict("a topic changed its owner meanwhile, so the closing begins again")
         }
         (closing.closedAt, closing.warnings, closing.focusEdition) = (now, warnings, FocusEdition.second.rawValue)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Metering
 public import Usage
 
 /// A bill's charges by day and topic, for charts. The minimum and corrections belong to no day, and are left out.
@@ -35,7 +36,7 @@ public struct DailyCosts: Hashable, Sendable {
             let day = days.lowerBound.distance(to: min(max(flow.flow.day, days.lowerBound), days.upperBound))
             flow.forEachReading { payer, meter, quantity in
                 guard payer == bill.tenant, let charge = charges[meter] else { return }
-                quantities[meter, default: zeros][day] += quantity
+                quantities[meter, default: zeros][day].addClamping(quantity)
                 topics[[flow.environment, flow.flow.topic], default: zeros][day] += Int64(
                     (Int128(charge.amount) * Int128(quantity) * 1_000).divided(roundingBy: charge.quantity))
             }
@@ -59,7 +60,7 @@ public struct CostTrend: Hashable, Sendable {
         public var amount: Int64
         public var previousAmount: Int64
 
-        public var change: Int64 { amount - previousAmount }
+        public var change: Int64 { amount.clampedMinus(previousAmount) }
     }
 
     private static let moverCountMax = 10
@@ -71,7 +72,7 @@ public struct CostTrend: Hashable, Sendable {
     /// The largest changes, up or down, first.
     public let movers: [Mover]
 
-    public var sum: Int64 { amounts.reduce(0, +) }
+    public var sum: Int64 { amounts.clampedSum() }
 
     /// - Parameter months: A month of either period that is missing here counts as free.
     public init(_ days: ClosedRange<Day>, of months: [DailyCosts]) {
@@ -91,11 +92,12 @@ public struct CostTrend: Hashable, Sendable {
         }
         self.days = days
         self.amounts = days.map { amounts[$0] ?? 0 }
-        previousSum = previous.reduce(0) { $0 + (amounts[$1] ?? 0) }
+        previousSum = previous.clampedSum { amounts[$0] ?? 0 }
         let movers = topics.map { key, sums in
             Mover(
-                environment: key[0], topic: key[1], amount: Int64(sums.now.divided(roundingBy: 1_000)),
-                previousAmount: Int64(sums.before.divided(roundingBy: 1_000)))
+                environment: key[0], topic: key[1],
+                amount: Int64(clampingMagnitude: sums.now.divided(roundingBy: 1_000)),
+                previousAmount: Int64(clampingMagnitude: sums.before.divided(roundingBy: 1_000)))
         }
         self.movers = Array(
             movers.filter { $0.change != 0 }

@@ -18,8 +18,8 @@ public struct JournalEntry: Hashable, Sendable {
         self.id = id
         self.tenant = tenant
         self.description = description
-        postings =
-            [Posting(account, balance: credits.reduce(0) { $0 + $1.1 })] + credits.map { Posting($0, balance: -$1) }
+        let credited = credits.map { Posting($0, balance: $1.clampedTimes(-1)) }
+        postings = [Posting(account, balance: credits.clampedSum { $0.1 })] + credited
     }
 }
 
@@ -60,7 +60,7 @@ extension Bill {
 extension [JournalEntry] {
     /// The balance of each account, sorted by account. The debits add up to the credits.
     public var trialBalance: [Posting] {
-        Dictionary(flatMap(\.postings).map { ($0.account, $0.debit - $0.credit) }, uniquingKeysWith: +)
-            .sorted { $0.key < $1.key }.map { Posting($0.key, balance: $0.value) }
+        Dictionary(grouping: flatMap(\.postings), by: \.account).sorted { $0.key < $1.key }
+            .map { account, postings in Posting(account, balance: postings.clampedSum { $0.debit - $0.credit }) }
     }
 }

@@ -83,6 +83,9 @@ public struct Readings: Hashable, Sendable {
         set { quantities[meter] = newValue == 0 ? nil : newValue }
     }
 
+    /// Sums of the same flows have the same saturated readings, however the flows were grouped.
+    var saturated: [Meter: Int64] { quantities.mapValues { Int64(clampingMagnitude: $0) } }
+
     public static func += (total: inout Readings, more: Readings) {
         total.quantities.merge(more.quantities, uniquingKeysWith: +)
     }
@@ -101,7 +104,7 @@ extension TenantFlow {
         book(flow.isMirrored ? .linkTraffic : .bytesIn, use.written.byteCount, to: payer)
         book(.bytesOut, use.read.byteCount, to: payer)
         // The size of a link's requests is not the tenant's choice.
-        book(.requests, (flow.isMirrored ? 0 : use.written.requestCount) + use.read.requestCount, to: payer)
+        book(.requests, use.read.requestCount.clampedPlus(flow.isMirrored ? 0 : use.written.requestCount), to: payer)
         book(.replicatedBytes, use.replicatedByteCount, to: payer)
         book(.crossRackBytes, use.crossRackByteCount, to: payer)
         book(.storage, use.storedByteHours, to: payer)

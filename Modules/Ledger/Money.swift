@@ -63,6 +63,8 @@ public struct UnitPrice: Hashable, Sendable, TextCodable {
 extension Int64 {
     /// The largest minimum, budget or correction, in minor units. Sums of such amounts stay far inside `Int64`.
     public static let amountMax: Int64 = 1_000_000_000_000
+    /// The most that one meter is charged in a month, in minor units. A bill that reaches it has a warning.
+    public static let chargeMax: Int64 = 100_000_000_000_000
 
     /// Splits the amount in proportion to `weights`, so that the shares add up to it exactly.
     ///
@@ -90,6 +92,9 @@ extension Int64 {
 }
 
 extension Int128 {
+    /// A quantity whose product with any price, or with 10¹³, fits. The bound is 65,536 meters at `Int64.max`.
+    var priceable: Int128 { Swift.min(Swift.max(0, self), 1 << 79) }
+
     /// The nearest whole quotient; a half is rounded away from zero.
     func divided(roundingBy divisor: Int128) -> Int128 { (self + signum() * (divisor / 2)) / divisor }
 }

@@ -18,7 +18,7 @@ public struct DayUsage: Sendable {
     public init(_ flows: [TenantFlow]) {
         readings = flows.readings
         for flow in flows where !flow.owner.isEmpty && flow.payer != flow.owner && flow.flow.use.read.byteCount > 0 {
-            reuse[Link(owner: flow.owner, reader: flow.payer), default: 0] += flow.flow.use.read.byteCount
+            reuse[Link(owner: flow.owner, reader: flow.payer), default: 0].addClamping(flow.flow.use.read.byteCount)
         }
     }
 }
@@ -62,10 +62,10 @@ public struct Outlook: Sendable {
     /// The objectives whose error budget is not used up.
     public var metObjectiveCount = 0
 
-    public var forecast: Int64 { forecasts.reduce(0) { $0 + $1.amount } }
+    public var forecast: Int64 { forecasts.clampedSum(\.amount) }
     /// The ordered pairs of tenants of which the second has read from the first.
     public var linkCount: Int { suppliers.reduce(0) { $0 + $1.readerCount } }
-    public var reusedByteCount: Int64 { suppliers.reduce(0) { $0 + $1.byteCount } }
+    public var reusedByteCount: Int64 { suppliers.clampedSum(\.byteCount) }
 
     /// - Parameter bills: They price the sum of `usage`.
     public init(_ bills: [Bill], of usage: [Day: DayUsage], under tariff: Tariff, at now: Timestamp) {
@@ -77,14 +77,16 @@ public struct Outlook: Sendable {
             let readings = days.map { usage[$0]?.readings[bill.tenant] ?? Readings() }
             for charge in bill.charges {
                 let shares = charge.amount.spread(over: readings.map { Int64(clamping: $0[charge.meter]) })
-                amounts = zip(amounts, shares).map(+)
+                amounts = zip(amounts, shares).map { $0.clampedPlus($1) }
             }
         }
         self.amounts = amounts
 
-        let reuse = usage.values.reduce(into: [DayUsage.Link: Int64]()) { $0.merge($1.reuse, uniquingKeysWith: +) }
+        let reuse = usage.values.reduce(into: [DayUsage.Link: Int64]()) { sums, day in
+            sums.merge(day.reuse) { $0.clampedPlus($1) }
+        }
         suppliers = Dictionary(grouping: reuse, by: \.key.owner)
-            .map { Supplier(tenant: $0, readerCount: $1.count, byteCount: $1.reduce(0) { $0 + $1.value }) }
+            .map { Supplier(tenant: $0, readerCount: $1.count, byteCount: $1.clampedSum(\.value)) }
             .sorted { ($1.readerCount, $1.byteCount, $0.tenant) < ($0.readerCount, $0.byteCount, $1.tenant) }
         let reads = bills.flatMap(\.charges).filter { $0.meter == .bytesOut }
         readByteCount = Int64(clamping: reads.reduce(Int128(0)) { $0 + $1.quantity })
@@ -102,11 +104,12 @@ public struct Outlook: Sendable {
         var known = Dictionary(forecasts.map { ($0.tenant, $0) }) { $1 }
         for bill in bills {
             let old = known[bill.tenant]
-            let rest = old.map { $0.amount - $0.spent } ?? 0
-            known[bill.tenant] = Forecast(bill, amount: bill.sum + rest, budget: old?.budget)
+            let rest = old.map { $0.amount.clampedMinus($0.spent) } ?? 0
+            known[bill.tenant] = Forecast(bill, amount: bill.sum.clampedPlus(rest), budget: old?.budget)
         }
         forecasts = known.values.sorted { $0.tenant < $1.tenant }
-        amounts[amounts.count - 1] += bills.flatMap(\.charges).reduce(0) { $0 + $1.amount } - amounts.reduce(0, +)
+        let billed = bills.flatMap(\.charges).clampedSum(\.amount)
+        amounts[amounts.count - 1] = billed.clampedMinus(amounts.dropLast().clampedSum())
     }
 
     public mutating func count(_ objectives: TopicObjectives) {

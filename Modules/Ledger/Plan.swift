@@ -77,22 +77,22 @@ public struct Rate: Codable, Hashable, Sendable {
         self.init(meter, tiers: [Tier(from: 0, price: UnitPrice(billionths: billionths))])
     }
 
-    /// What a month's quantity costs, in minor units; negative for a credit. This is the ledger's only rounding of a
-    /// price: all other amounts are shares or sums of these.
+    /// What a month's quantity costs, in minor units; negative for a credit, and at most `chargeMax`. This is the
+    /// ledger's only rounding of a price: all other amounts are shares or sums of these.
     package func amount(of quantity: Int128, in month: Month, _ currency: Currency) -> Int64 {
         amount(of: quantity, unitSize: unit.size(in: month), currency)
     }
 
     /// - Parameter size: How much of `quantity` makes one pricing unit.
     func amount(of quantity: Int128, unitSize size: Int128, _ currency: Currency) -> Int64 {
-        var (rest, cost) = (quantity, Int128(0))
+        var (rest, cost) = (quantity.priceable, Int128(0))
         for tier in tiers.reversed() {
-            let inside = max(0, rest - Int128(tier.from) * size)
+            let inside = max(0, rest - Int128(max(0, tier.from)) * size)
             cost += inside * Int128(tier.price.billionths)
             rest -= inside
         }
-        let amount = Int64(
-            clamping: cost.divided(roundingBy: size * powerOfTen(UnitPrice.digitCount - currency.digitCount)))
+        let exact = cost.divided(roundingBy: size * powerOfTen(UnitPrice.digitCount - currency.digitCount))
+        let amount = min(Int64(clamping: exact), .chargeMax)
         return meter == .reuse ? -amount : amount
     }
 }

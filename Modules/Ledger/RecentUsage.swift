@@ -85,11 +85,11 @@ public struct RecentUsage: Sendable {
         }
         for (payer, items) in try rows.chargedItems(of: entries.map(\.sum), under: tariff) {
             for item in items {
-                cost += item.amount
-                topicCosts[OwnedTopic.id(item.environment, item.topic), default: 0] += item.amount
+                cost.addClamping(item.amount)
+                topicCosts[OwnedTopic.id(item.environment, item.topic), default: 0].addClamping(item.amount)
                 // An earlier tenant of the name may have had an application of the same name.
                 if item.application.tenantPrefix == payer {
-                    applicationCosts[item.application, default: 0] += item.amount
+                    applicationCosts[item.application, default: 0].addClamping(item.amount)
                 }
             }
         }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Metering
 internal import Usage
 
 /// A bill, broken down by topic and application. The lines add up to the bill's sum exactly, and so does any grouping.
@@ -26,11 +27,14 @@ public struct Statement: Hashable, Sendable {
         public var item: Item?
         public var correction: Correction?
         public var amount: Int64
+        /// Whether the line is a share of a charge that the bill warns of.
+        var isCapped = false
 
         /// The meter's name, `minimum` or `correction`.
         public var meter: String { item?.meter.rawValue ?? kind.rawValue }
         public var description: String {
-            correction?.description ?? item?.meter.title ?? "Top-up to the monthly minimum"
+            let title = correction?.description ?? item?.meter.title ?? "Top-up to the monthly minimum"
+            return isCapped ? "\(title) (capped)" : title
         }
     }
 
@@ -69,7 +73,7 @@ public struct Statement: Hashable, Sendable {
                 let key = Item(
                     environment: flow.environment, topic: flow.flow.topic, application: flow.application, meter: meter,
                     quantity: 0, amount: 0)
-                quantities[key, default: 0] += quantity
+                quantities[key, default: 0].addClamping(quantity)
             }
         }
         var items: [Item] = []
@@ -93,7 +97,13 @@ public struct Statement: Hashable, Sendable {
     }
 
     public var lines: [Line] {
-        items.map { Line(kind: $0.meter == .reuse ? .credit : .usage, item: $0, amount: $0.amount) }
+        let capped = bill.charges.filter(\.isCapped).map(\.meter)
+        let metered = items.map {
+            Line(
+                kind: $0.meter == .reuse ? .credit : .usage, item: $0, amount: $0.amount,
+                isCapped: capped.contains($0.meter))
+        }
+        return metered
             + (bill.shortfall > 0 ? [Line(kind: .minimum, amount: bill.shortfall)] : [])
             + bill.corrections.map { Line(kind: .correction, correction: $0, amount: $0.amount) }
     }
@@ -125,7 +135,7 @@ public struct Share: Hashable, Sendable {
 extension Sequence {
     /// The sum of the amounts for each name, the largest first.
     public func shares(_ amount: (Element) -> Int64, by name: (Element) -> String) -> [Share] {
-        Dictionary(map { (name($0), amount($0)) }, uniquingKeysWith: +).map(Share.init)
+        Dictionary(grouping: self, by: name).map { Share(name: $0.key, amount: $0.value.clampedSum(amount)) }
             .sorted { ($1.amount, $0.name) < ($0.amount, $1.name) }
     }
 }

@@ -7,10 +7,11 @@ extension TableRows {
     public func counts(_ kind: String, by member: String, where condition: RowCondition) throws -> [(String, Int)] {
         let value = Self.expression(of: member)
         // The plus sign keeps SQLite from reducing the whole clause to false, which it would then find no index for.
+        // GRDB traps on a number where it expects a text, and a client of the topic can store either.
         let query: SQL = """
-            SELECT \(sql: value), count(*) FROM rows INDEXED BY rows_\(sql: member)
+            SELECT CAST(\(sql: value) AS TEXT), count(*) FROM rows INDEXED BY rows_\(sql: member)
             WHERE kind = \(kind) AND \(sql: value) IS NOT NULL AND +(\(literal: condition.sql(for: kind)))
-            GROUP BY 1 ORDER BY 1
+            GROUP BY \(sql: value) ORDER BY \(sql: value)
             """
         return try SQLRequest<Row>(literal: query).fetchAll(database).map { ($0[0], $0[1]) }
     }

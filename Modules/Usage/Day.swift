@@ -12,7 +12,8 @@ public struct Day: Hashable, Strideable, Sendable {
 
     public init(number: Int) { self.number = number }
 
-    public init(_ time: Timestamp) { number = Int(max(0, time.rawValue) / Self.milliseconds) }
+    /// A time before 1970 or after 9999 gives the first or the last day that can be stored and read back.
+    public init(_ time: Timestamp) { number = Int(time.withinCalendar.rawValue / Self.milliseconds) }
 
     public var start: Timestamp { Timestamp(Int64(number) * Self.milliseconds) }
     /// The start of the next day.
@@ -25,6 +26,14 @@ public struct Day: Hashable, Strideable, Sendable {
 
     public func advanced(by count: Int) -> Day { Day(number: number + count) }
     public func distance(to other: Day) -> Int { other.number - number }
+}
+
+extension Timestamp {
+    /// The last millisecond of the year 9999.
+    private static let calendarEnd: Int64 = 253_402_300_799_999
+
+    /// The nearest time from 1970 to 9999.
+    public var withinCalendar: Timestamp { Timestamp(min(max(0, rawValue), Self.calendarEnd)) }
 }
 
 /// A calendar month in UTC.

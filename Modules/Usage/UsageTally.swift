@@ -59,10 +59,11 @@ public struct UsageTally: Sendable {
     /// - Parameter storedAt: The timestamp of the report's record.
     public mutating func add(_ report: UsageReport, storedAt: Timestamp) {
         guard report.sequence > runs[report.run]?.sequence ?? 0 else { return }
+        let storedAt = storedAt.withinCalendar
         let run = Run(sequence: report.sequence, time: storedAt)
         (runs[report.run], changedRuns[report.run]) = (run, run)
         let isTimely = (storedAt.advanced(byMilliseconds: -Self.delayMillisecondsMax)...storedAt).contains(report.time)
-        let time = isTimely ? report.time : storedAt
+        let time = isTimely ? report.time.withinCalendar : storedAt
         let occasion = TopicTally.Occasion(
             time: time, isPastUnknown: storedAt < pastIsUnknownUntil,
             isArchived: storedAt <= archivedUntil[Day(time)] ?? .none, handovers: handovers)

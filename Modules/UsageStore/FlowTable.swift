@@ -22,9 +22,11 @@ struct FlowTable: Sendable {
 
     private init(key: String) {
         self.key = key
+        // SQLite turns a sum that overflows into a floating-point number.
+        let sums = Self.columns.map { "\($0) = min(\($0) + excluded.\($0), \(Int64.max))" }
         insertion = """
             INSERT INTO flows VALUES (?, ?, ?, ?\(String(repeating: ", ?", count: Self.columns.count)))
-            ON CONFLICT DO UPDATE SET \(Self.columns.map { "\($0) = \($0) + excluded.\($0)" }.joined(separator: ", "))
+            ON CONFLICT DO UPDATE SET \(sums.joined(separator: ", "))
             """
     }
 

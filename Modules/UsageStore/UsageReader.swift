@@ -40,6 +40,7 @@ package struct UsageReader: Sendable {
 
     /// - Throws: If the value is not a report. The position moves on all the same.
     package mutating func add(_ value: SharedBytes, at offset: Offset, storedAt time: Timestamp) throws(DecodeError) {
+        let time = time.withinCalendar
         if isAfterHole { resume(at: time) }
         progress.position = offset.next
         progress.span = min(progress.span?.lowerBound ?? time, time)...max(progress.span?.upperBound ?? time, time)

@@ -46,7 +46,7 @@ public struct UsageRows {
         guard let progress = try progress(), let span = progress.span else { return [] }
         let last = Day(span.upperBound)
         // The first reports can be late ones of the day before, and a broker's clock can jump.
-        let first = max(Day(span.lowerBound).advanced(by: -1), last.advanced(by: -Stretch.keptDayCount))
+        let first = max(Day(span.lowerBound).advanced(by: -1), last.advanced(by: -Stretch.keptDayCount), Day(number: 0))
         return (first...last).compactMap { day in
             let archived = progress.archivedUntil?[day]
             let start = archived?.advanced(byMilliseconds: 1) ?? max(day.start, span.lowerBound)

@@ -99,7 +99,7 @@ extension AdoptionView {
             goals: goals.map(GoalView.init), months: months, currency: report.currency,
             minorDigits: report.currency.digitCount, warnings: warnings)
         guard onlooker.seesAllCosts else { return }
-        (cost, useCaseCost) = (report.runningMonth.cost, report.portfolio.running.reduce(0) { $0 + $1.cost })
+        (cost, useCaseCost) = (report.runningMonth.cost, report.portfolio.running.clampedSum(\.cost))
     }
 
     package static let example = AdoptionView(

@@ -16,7 +16,7 @@ struct TimeText: Sendable {
         moment = Moment(time).text
         let clock = moment.dropFirst(11).prefix(5)
         exact = "\(Words.date(time)), \(clock) UTC"
-        let milliseconds = now.rawValue - time.rawValue
+        let milliseconds = now.rawValue.clampedMinus(time.rawValue)
         ago =
             switch milliseconds {
             case ..<5_000: "just now"
@@ -40,9 +40,7 @@ package enum Words {
     }
 
     /// `24 Dec`
-    static func day(_ day: Day) -> String {
-        "\(day.month.days.lowerBound.distance(to: day) + 1) \(months[day.month.number % 12].prefix(3))"
-    }
+    static func day(_ day: Day) -> String { Self.day(day.start) }
 
     /// `24 Dec`
     static func day(_ time: Timestamp) -> String {
@@ -51,7 +49,10 @@ package enum Words {
     }
 
     /// `December 2026`
-    static func month(_ month: Month) -> String { "\(months[month.number % 12]) \(1970 + month.number / 12)" }
+    static func month(_ month: Month) -> String {
+        let date = CivilDate(monthNumber: month.number)
+        return "\(months[date.month - 1]) \(date.year)"
+    }
 
     /// For example `3 hours`. Uses the largest unit that fits at least twice or exactly once, rounded down.
     package static func duration(milliseconds: Int64) -> String {
@@ -103,12 +104,12 @@ package enum Words {
 
     /// `1.2 GB`
     package static func size(_ byteCount: Int64) -> String {
-        var (value, unit) = (Double(byteCount), 0)
+        var (value, unit) = (Double(byteCount.magnitude), 0)
         let units = ["B", "kB", "MB", "GB", "TB", "PB"]
         while value >= 1_000, unit + 1 < units.count { (value, unit) = (value / 1_000, unit + 1) }
         let tenths = Int64((value * 10).rounded())
-        return tenths >= 100 || tenths % 10 == 0
-            ? "\((tenths + 5) / 10) \(units[unit])" : "\(tenths / 10).\(tenths % 10) \(units[unit])"
+        let number = tenths >= 100 || tenths % 10 == 0 ? "\((tenths + 5) / 10)" : "\(tenths / 10).\(tenths % 10)"
+        return "\(byteCount < 0 ? "−" : "")\(number) \(units[unit])"
     }
 
     static func capitalized(_ text: String) -> String { text.prefix(1).uppercased() + text.dropFirst() }

@@ -44,8 +44,8 @@ package struct DayChart: Sendable {
         precondition(series.allSatisfy { $0.values.count == days.count }, "a series lacks values for \(days)")
         let columns = (0..<days.count).map { index in series.map { $0.values[index] } }
         let marks = Self.marks(
-            from: columns.map { $0.reduce(0) { $0 + min(0, $1) } }.min() ?? 0,
-            to: columns.map { $0.reduce(0) { $0 + max(0, $1) } }.max() ?? 0)
+            from: columns.map { $0.clampedSum { min(0, $0) } }.min() ?? 0,
+            to: columns.map { $0.clampedSum { max(0, $0) } }.max() ?? 0)
         let (bottom, top) = (Double(marks[0]), Double(marks[marks.count - 1]))
         let (scale, slot) = (Self.plotHeight / (top - bottom), 100 / Double(days.count))
 
@@ -72,21 +72,22 @@ package struct DayChart: Sendable {
 
     /// Two to six round values in equal steps, ascending, that include zero and enclose both arguments.
     static func marks(from lowest: Int64, to highest: Int64) -> [Int64] {
-        var (step, factors): (Int64, [(times: Int64, over: Int64)]) = (1, [(2, 1), (5, 2), (2, 1)])
+        let (lowest, highest) = (Int128(lowest), Int128(highest))
+        var (step, factors): (Int128, [(times: Int128, over: Int128)]) = (1, [(2, 1), (5, 2), (2, 1)])
         // The steps are 1, 2, 5, 10, 20 and so on.
         while 4 * step < highest - lowest {
             step = step * factors[0].times / factors[0].over
             factors.append(factors.removeFirst())
         }
         let (first, last) = ((lowest - step + 1) / step, (highest + step - 1) / step)
-        return (first...max(last, first + 1)).map { $0 * step }
+        return (first...max(last, first + 1)).map { Int64(clampingMagnitude: $0 * step) }
     }
 }
 
 extension DayChart.Series {
     fileprivate func summary(over days: ClosedRange<Day>, words: (Int64) -> String) -> String {
         let period = "\(name) from \(Words.day(days.lowerBound)) to \(Words.day(days.upperBound))"
-        let sum = "\(period): \(words(values.reduce(0, +)))"
+        let sum = "\(period): \(words(values.clampedSum()))"
         guard let (day, most) = zip(days, values).max(by: { $0.1 < $1.1 }), most > 0 else { return "\(sum)." }
         return "\(sum), most on \(Words.day(day)) with \(words(most))."
     }
@@ -106,6 +107,6 @@ extension Panel {
             title: title, chart: DayChart(days, series, words: words),
             table: TableView(
                 ["Day (UTC)"] + series.map(\.name), rows: rows,
-                sum: ["Sum"] + series.map { words($0.values.reduce(0, +)) }), isFolded: true)
+                sum: ["Sum"] + series.map { words($0.values.clampedSum()) }), isFolded: true)
     }
 }

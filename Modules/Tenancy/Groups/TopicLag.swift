@@ -13,7 +13,7 @@ package struct TopicLag: Sendable {
 
     package init(_ name: String, _ partitions: [PartitionLag]) { (self.name, self.partitions) = (name, partitions) }
 
-    package var lag: Int64 { partitions.reduce(0) { $0 + ($1.lag ?? 0) } }
+    package var lag: Int64 { Int64(clamping: partitions.reduce(Int128(0)) { $0 + Int128($1.lag ?? 0) }) }
     package var lagMilliseconds: Int64 { partitions.compactMap(\.lagMilliseconds).max() ?? 0 }
 
     mutating func begin(at now: Timestamp) {
@@ -90,11 +90,12 @@ package struct PartitionLag: Sendable {
     fileprivate mutating func follow(_ earlier: PartitionLag, from start: Timestamp, to now: Timestamp) -> Bool {
         let isWaiting = committed == earlier.committed && lag != 0 && earlier.lag != 0 && committed != nil
         (movedAt, hasMoved) = isWaiting ? (earlier.movedAt, earlier.hasMoved) : (now, true)
-        // A replay moves an offset back, and so does a topic that is made again.
+        // A replay moves an offset back, and so does a topic that is made again. A client can commit any number.
         func advance(_ old: Int64?, _ new: Int64?) -> Float {
-            old.flatMap { old in new.map { Float(max(0, $0 - old)) } } ?? 0
+            old.flatMap { old in new.map { $0 > old ? Float(UInt64(bitPattern: $0 &- old)) : 0 } } ?? 0
         }
-        let (read, elapsed) = (advance(earlier.committed, committed), Float(now.rawValue - start.rawValue) / 1_000)
+        // The clock can be set back.
+        let (read, elapsed) = (advance(earlier.committed, committed), advance(start.rawValue, now.rawValue) / 1_000)
         let weight = max(0, 1 - elapsed / Self.memorySeconds)
         readCount = earlier.readCount * weight + read
         writtenCount = earlier.writtenCount * weight + advance(earlier.end, end)

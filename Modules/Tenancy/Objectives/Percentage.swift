@@ -8,7 +8,8 @@ public struct Percentage: Hashable, Codable, Sendable {
 
     /// The share of `part` in `total`, rounded down; 100 % of nothing.
     public init(_ part: Int64, of total: Int64) {
-        partsPerMillion = total == 0 ? Self.whole : Int64(Int128(part) * Int128(Self.whole) / Int128(total))
+        partsPerMillion =
+            total <= 0 ? Self.whole : Int64(Int128(min(max(0, part), total)) * Int128(Self.whole) / Int128(total))
     }
 
     /// What this share leaves of `total`, rounded down.

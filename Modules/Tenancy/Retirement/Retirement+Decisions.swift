@@ -150,7 +150,8 @@ extension Draft {
             retirement.entry = topic
             _ = try remove(topic, by: try find(Account.self, retirement.createdBy))
             return try move(retirement, to: .deleted)
-        case .restoring: preconditionFailure("retirement \(retirement.id) is due while it restores")
+        // Only the job that restores the topic ends this step.
+        case .restoring: return retirement
         case .deleted, .restored, .kept:
             retirement.ask(for: .removing)
             put(retirement)

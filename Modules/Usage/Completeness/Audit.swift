@@ -6,7 +6,9 @@ public import Primitives
 extension Completeness {
     /// Audits the hours that overlap `times`.
     public init(of evidence: TopicEvidence, in times: ClosedRange<Timestamp>) {
-        var audit = Audit(evidence, hours: WriteWindow.hour(of: times.lowerBound)...times.upperBound)
+        // Before 1970, the hour of a time is after it.
+        var audit = Audit(
+            evidence, hours: min(WriteWindow.hour(of: times.lowerBound), times.lowerBound)...times.upperBound)
         for (index, partition) in evidence.partitions.sorted(by: { $0.key < $1.key }) {
             audit.addWindows(of: partition, index)
             audit.addManifests(of: partition, index)
@@ -80,8 +82,8 @@ private struct Audit {
             let counted = partition.count.losses.filter { $0.epochs.contains(manifest.leaderEpoch) }.map(\.offsets)
             for range in OffsetSet(counted).holes(in: manifest.offsets) {
                 let count = share(of: manifest.recordCount, range.offsetCount, in: manifest.offsets.offsetCount)
-                figures[hour, default: Completeness.Figures()].written += count
-                figures[hour, default: Completeness.Figures()].lost += count
+                figures[hour, default: Completeness.Figures()].written.addClamping(count)
+                figures[hour, default: Completeness.Figures()].lost.addClamping(count)
                 note(Gap(kind: .lost, partition: index, offsets: range, recordCount: count))
             }
         }
@@ -91,9 +93,9 @@ private struct Audit {
     mutating func addUncounted(of partition: PartitionEvidence, _ index: PartitionIndex) {
         for range in partition.count.gaps {
             note(Gap(kind: .uncounted, partition: index, offsets: range, recordCount: range.offsetCount))
-            found.uncountedOffsetCount += range.offsetCount
+            found.uncountedOffsetCount.addClamping(range.offsetCount)
         }
-        found.uncountedOffsetCount += partition.unreportedOffsetCount
+        found.uncountedOffsetCount.addClamping(partition.unreportedOffsetCount)
     }
 
     // MARK: Reads
@@ -176,7 +178,7 @@ extension [Completeness.Gap] {
                 last.offsets.upperBound == gap.offsets.lowerBound
             else { return gaps.append(gap) }
             gaps[gaps.count - 1].offsets = last.offsets.lowerBound..<gap.offsets.upperBound
-            gaps[gaps.count - 1].recordCount += gap.recordCount
+            gaps[gaps.count - 1].recordCount.addClamping(gap.recordCount)
         }
     }
 }

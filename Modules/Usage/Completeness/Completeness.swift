@@ -103,15 +103,15 @@ public struct Completeness: Hashable, Sendable {
 
 extension Completeness.Figures {
     static func += (total: inout Self, more: Self) {
-        total.written += more.written
-        total.lost += more.lost
+        total.written.addClamping(more.written)
+        total.lost.addClamping(more.lost)
         total.readings.merge(more.readings) { known, more in
             var sum = known
-            sum.read += more.read
-            sum.pending += more.pending
-            sum.missed += more.missed
-            sum.unverified += more.unverified
-            sum.beforeStart += more.beforeStart
+            sum.read.addClamping(more.read)
+            sum.pending.addClamping(more.pending)
+            sum.missed.addClamping(more.missed)
+            sum.unverified.addClamping(more.unverified)
+            sum.beforeStart.addClamping(more.beforeStart)
             return sum
         }
     }

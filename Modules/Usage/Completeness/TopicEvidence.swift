@@ -32,11 +32,10 @@ public struct PartitionEvidence: Sendable {
 
     public init() {}
 
-    /// Notes which of `offsets` the log has records for.
+    /// Notes which of `offsets` the log has records for. Offsets that were examined before keep their result.
     public mutating func examine(_ offsets: Range<Offset>, finding records: [Offset]) {
-        precondition(!examined.overlaps(offsets), "offsets \(offsets) are examined twice")
+        self.records = (self.records + records.filter { !examined.overlaps($0..<$0.next) }).sorted()
         examined.insert(offsets)
-        self.records = (self.records + records).sorted()
     }
 
     /// Nil unless all of `offsets` were examined.

@@ -31,17 +31,17 @@ struct MonthCloser: Sendable {
     /// Opens the books if necessary, and closes the oldest open month if it is due.
     func closeWhatIsFinal() async throws {
         let known = try await service.usageSources.coverage()
-        let first = Day(known.span?.lowerBound ?? .now).month
+        let first = Day(known.span?.lowerBound ?? service.clock.now).month
         let (opensBooks, due) = try await store.read { rows in
-            var draft = Draft(rows, at: .now)
+            var draft = Draft(rows, at: rows.now)
             try draft.openBooks(from: first)
-            return (!draft.changes.isEmpty, try rows.monthToClose(at: .now))
+            return (!draft.changes.isEmpty, try rows.monthToClose(at: service.clock.now))
         }
         if opensBooks { return try await store.change { try $0.openBooks(from: first) } }
         guard let month = due, try await brokersConfirm(month.finalAt, known) else { return }
         let flaws = try await service.usageSources.coverageAfterCatchingUp().flaws(in: month.days)
         let waitEnd = month.finalAt.advanced(byMilliseconds: Self.incompleteWaitMilliseconds)
-        if let (environment, flaw) = flaws.first(where: \.flaw.mayPass), .now < waitEnd {
+        if let (environment, flaw) = flaws.first(where: \.flaw.mayPass), service.clock.now < waitEnd {
             let warning = flaw.warning(about: environment)
             throw Delay(month: month, reason: "this portal waits for missing usage until \(Day(waitEnd)). \(warning)")
         }

@@ -51,7 +51,7 @@ extension SelfService {
             known.tariff.month == month, known.value.count > Self.freshBillCountMax,
             try await billingPosition() == position
         else { return try await bills(in: month, for: account) }
-        known.warnings = try await warnings(about: month.days)
+        known.warnings = try await warnings(about: month.days) + known.value.flatMap(\.warnings)
         return known
     }
 

@@ -11,7 +11,7 @@ internal import UsageStore
 package struct Monthly<Value: Sendable>: Sendable {
     package var value: Value
     package var tariff: Tariff
-    /// Sentences that say which usage is missing or estimated.
+    /// Sentences that say which usage is missing or estimated, and which charges are capped.
     package var warnings: [String]
     /// Nil unless the figures come from memory.
     package var computedAt: Timestamp?
@@ -29,9 +29,9 @@ package struct TopicCost: Sendable {
     package var items: [(payer: String, item: Statement.Item)]
 
     /// The charges, without the owner's credit.
-    package var sum: Int64 { items.filter { $0.item.meter != .reuse }.reduce(0) { $0 + $1.item.amount } }
+    package var sum: Int64 { items.filter { $0.item.meter != .reuse }.clampedSum(\.item.amount) }
     /// The owner's credit for what other tenants have read; zero or negative.
-    package var credit: Int64 { items.reduce(0) { $0 + $1.item.amount } - sum }
+    package var credit: Int64 { items.filter { $0.item.meter == .reuse }.clampedSum(\.item.amount) }
 
     /// The charges by application, the largest first.
     package var users: [User] {
@@ -40,7 +40,7 @@ package struct TopicCost: Sendable {
                 func quantity(of meter: Meter) -> Int64 { items.first { $0.item.meter == meter }?.item.quantity ?? 0 }
                 return User(
                     application: key[0], payer: key[1], writtenByteCount: quantity(of: .bytesIn),
-                    readByteCount: quantity(of: .bytesOut), amount: items.reduce(0) { $0 + $1.item.amount })
+                    readByteCount: quantity(of: .bytesOut), amount: items.clampedSum(\.item.amount))
             }
             .sorted { ($1.amount, $0.application, $0.payer) < ($0.amount, $1.application, $1.payer) }
     }
@@ -68,7 +68,7 @@ extension SelfService {
         guard month >= first || statement.bill.isEmpty else {
             throw TenancyRefusal.notFound("statement", name: "\(month)")
         }
-        return try await monthly(statement, under: tariff)
+        return try await monthly(statement, of: [statement.bill], under: tariff)
     }
 
     /// The tenant's bills, the newest first: one for each open month, and those of closed months that are not empty.
@@ -84,7 +84,7 @@ extension SelfService {
             let tariff = try await tariff(of: month)
             let bill =
                 tariff.isClosed ? stored.first { $0.month == month } : try await rate(tenant, under: tariff).bill
-            if let bill { bills.append(try await monthly(bill, under: tariff)) }
+            if let bill { bills.append(try await monthly(bill, of: [bill], under: tariff)) }
         }
         return bills
     }
@@ -131,13 +131,15 @@ extension SelfService {
         let visible = account.seesAllCosts ? all : all.filter { $0.owner == owner }
         let payers = visible.flatMap { [$0.payer, $0.owner] } + [owner]
         let tariff = try await tariff(of: month)
-        var cost = TopicCost(items: [])
+        var (cost, bills) = (TopicCost(items: []), [Bill]())
         for payer in Set(payers.map { $0.isEmpty ? TenantFlow.unallocated : $0 }).sorted() where isVisible {
             let statement = try await statement(of: payer, under: tariff)
-            cost.items += (visible.count == all.count ? statement.items : statement.items(causedBy: visible))
-                .filter { $0.topic == name && $0.environment == environment.name }.map { (payer, $0) }
+            let items = (visible.count == all.count ? statement.items : statement.items(causedBy: visible))
+                .filter { $0.topic == name && $0.environment == environment.name }
+            cost.items += items.map { (payer, $0) }
+            if !items.isEmpty { bills.append(statement.bill) }
         }
-        return try await monthly(cost, under: tariff)
+        return try await monthly(cost, of: bills, under: tariff)
     }
 
     func tariff(of month: Month) async throws -> Tariff { try await store.read { try $0.tariff(of: month, at: .now) } }
@@ -156,9 +158,10 @@ extension SelfService {
         return try await rate(payer, under: tariff).statement
     }
 
-    private func monthly<Value>(_ value: Value, under tariff: Tariff) async throws -> Monthly<Value> {
+    /// - Parameter bills: Those that `value` is made of.
+    private func monthly<Value>(_ value: Value, of bills: [Bill], under tariff: Tariff) async throws -> Monthly<Value> {
         let warnings = tariff.isClosed ? tariff.warnings : try await self.warnings(about: tariff.month.days)
-        return Monthly(value: value, tariff: tariff, warnings: warnings)
+        return Monthly(value: value, tariff: tariff, warnings: warnings + bills.flatMap(\.warnings))
     }
 }
 
@@ -173,7 +176,7 @@ extension SelfService {
             tariff.isClosed
             ? try await store.read { try $0.storedBills(of: month) }
             : try await bills(for: try await summedFlows(in: month.days).readings, under: tariff)
-        return try await monthly(bills, under: tariff)
+        return try await monthly(bills, of: bills, under: tariff)
     }
 
     /// The statements of all payers as one CSV file. For accounts that see all costs.

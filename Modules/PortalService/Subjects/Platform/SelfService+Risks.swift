@@ -81,7 +81,7 @@ extension SelfService {
         var costs: [String: Int64] = [:]
         let items = try await store.read { try $0.chargedItems(of: flows, under: tariff) }
         for item in items.values.joined() where item.environment == environment {
-            costs[item.topic, default: 0] += item.amount
+            costs[item.topic, default: 0].addClamping(item.amount)
         }
         let byTopic = Dictionary(grouping: flows.filter { $0.environment == environment }, by: \.flow.topic)
         return try await store.read { [costs] rows in
@@ -120,8 +120,8 @@ extension ImportantTopic {
         self.init(
             topic: topic.name, tenant: topic.tenant, readerCount: Set(reads.map(\.flow.principal)).count,
             readingTenantCount: Set(reads.map(\.user)).subtracting(["", topic.tenant]).count,
-            writtenBytes: flows.reduce(0) { $0 + $1.flow.use.written.byteCount },
-            readBytes: reads.reduce(0) { $0 + $1.flow.use.read.byteCount }, cost: cost, costText: currency.text(cost))
+            writtenBytes: flows.clampedSum(\.flow.use.written.byteCount),
+            readBytes: reads.clampedSum(\.flow.use.read.byteCount), cost: cost, costText: currency.text(cost))
     }
 
     /// Ties go by traffic and then by name, because sorting keeps the order of equal elements.
@@ -136,7 +136,7 @@ extension ImportantTopic {
     private func weight(_ order: Order) -> Int64 {
         switch order {
         case .readers: Int64(readerCount)
-        case .traffic: writtenBytes + readBytes
+        case .traffic: writtenBytes.clampedPlus(readBytes)
         case .cost: cost
         }
     }

@@ -72,11 +72,11 @@ private struct AdoptionPage {
                 meaning: "of \(Words.count(Int64(running.count), "running use case"))", detailsHref: .figure(.value))
         ]
         if onlooker.seesAllCosts || !priced.isEmpty {
-            let hope = money(priced.reduce(0) { $0 + $1.hope })
+            let hope = money(priced.clampedSum(\.hope))
             facts.append(
                 Fact(
                     fact: onlooker.seesAllCosts ? "Their cost a year" : "Cost a year of your teams’ use cases",
-                    figure: money(priced.reduce(0) { $0 + $1.cost }.perYear),
+                    figure: money(priced.clampedSum(\.cost).perYear),
                     meaning: onlooker.seesAllCosts ? "at the pace of the last 30 days" : "which hope for \(hope)",
                     detailsHref: .useCases))
         }
@@ -89,7 +89,7 @@ private struct AdoptionPage {
         let silent = running.filter { !$0.hasTraffic }
         facts.append(
             Fact(
-                fact: "Hope without traffic", figure: money(silent.reduce(0) { $0 + $1.hope }),
+                fact: "Hope without traffic", figure: money(silent.clampedSum(\.hope)),
                 meaning: "in \(Words.count(Int64(silent.count), "running use case"))", isWarning: !silent.isEmpty,
                 detailsHref: .check("live-use-cases")))
         guard !running.isEmpty else {

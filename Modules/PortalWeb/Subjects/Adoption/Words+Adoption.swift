@@ -12,7 +12,7 @@ extension Quantity {
         case .count: Words.grouped(number)
         case .percent: "\(number) %"
         case .stage: AdoptionStage(rawValue: Int(number))?.words ?? "\(number)"
-        case .seconds: Words.duration(milliseconds: number * 1_000)
+        case .seconds: Words.duration(milliseconds: number.clampedTimes(1_000))
         case .bytes: Words.size(number)
         case .money: currency.roundWords(number)
         }
@@ -35,7 +35,7 @@ extension Currency {
     func roundWords(_ amount: Int64) -> String {
         let unit = (0..<digitCount).reduce(Int64(1)) { unit, _ in unit * 10 }
         guard amount >= 100 * unit || amount % unit == 0 else { return words(amount) }
-        return "\(Words.grouped((amount + unit / 2) / unit)) \(self)"
+        return "\(Words.grouped(amount.clampedPlus(unit / 2) / unit)) \(self)"
     }
 }
 

@@ -73,7 +73,7 @@ extension ApplicationActivity {
 
     /// Nil without traffic.
     var chart: Panel? {
-        guard total.written.byteCount + total.read.byteCount > 0 else { return nil }
+        guard total.written.byteCount > 0 || total.read.byteCount > 0 else { return nil }
         let series = [
             DayChart.Series("Written", daily.map(\.written.byteCount)),
             DayChart.Series("Read", daily.map(\.read.byteCount)),

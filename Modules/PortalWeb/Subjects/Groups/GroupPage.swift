@@ -3,6 +3,7 @@
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Usage
 
 // One consumer group: whether it keeps up, and why not.
 extension PortalPages {
@@ -128,7 +129,8 @@ extension PortalPages {
 extension GroupStatus {
     fileprivate var facts: [Fact] {
         func rate(_ value: Double) -> String {
-            let tenths = Int64((value * 10).rounded())
+            // A client can commit any offset, so a group can seem to read at any rate.
+            let tenths = Int64(min(1e18, value * 10).rounded())
             return tenths < 100 && tenths % 10 != 0 ? "\(tenths / 10).\(tenths % 10)" : Words.grouped((tenths + 5) / 10)
         }
         let inFlight = kind == .share ? ", \(Words.grouped(inFlightCount)) in flight" : ""
@@ -160,7 +162,7 @@ extension GroupStatus {
         let counts = partitions.map(\.uncommittedCount).filter { $0 > 0 }
         guard !counts.isEmpty else { return nil }
         let (records, places) = (
-            Words.count(counts.reduce(0, +), "record"), Words.count(Int64(counts.count), "partition")
+            Words.count(counts.clampedSum(), "record"), Words.count(Int64(counts.count), "partition")
         )
         return Callout("The lag leaves out \(records) in \(places) where the group has committed nothing.", .neutral)
     }

@@ -71,7 +71,9 @@ extension PortalPages {
             + (effects.isEmpty ? "neither repeats nor skips a record." : "\(effects.joined(separator: " and ")).")
         let rows = replay.moves.map { move -> [TableView.Cell] in
             let distance = move.distance
-            let change = distance == 0 ? "–" : "\(Words.grouped(abs(distance))) \(distance < 0 ? "again" : "skipped")"
+            let change =
+                distance == 0
+                ? "–" : "\(Words.grouped(Int64(clamping: distance.magnitude))) \(distance < 0 ? "again" : "skipped")"
             return [
                 .init(move.topic), .init("\(move.partition)"), .init(move.from.map { "\($0)" } ?? "nothing"),
                 .init("\(move.to)"), .init(change, isWarning: distance > 0),

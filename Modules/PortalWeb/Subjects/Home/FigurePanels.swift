@@ -4,6 +4,7 @@ internal import Ledger
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Usage
 
 // The parts of the home page that show what an account's teams own and spend.
 extension PortalPages {
@@ -20,16 +21,16 @@ extension PortalPages {
         let groupCount = Words.count(Int64(figures.groups.count), "consumer group")
         let isTroubled = figures.groups.contains(where: \.status.cause.needsAttention)
         let lag = Fact(
-            fact: "Lag", figure: Words.grouped(figures.groups.reduce(0) { $0 + $1.status.lag }),
+            fact: "Lag", figure: Words.grouped(figures.groups.clampedSum(\.status.lag)),
             meaning: "records to read in \(groupCount)",
             isWarning: isTroubled, detailsHref: .groups)
 
         var cost = Fact(fact: "Cost this month", figure: "–", meaning: "not known yet", detailsHref: .costs)
         if let money = figures.currency?.words, let time = figures.costsComputedAt {
             cost = Fact(
-                fact: cost.fact, figure: money(figures.forecasts.reduce(0) { $0 + $1.spent }),
+                fact: cost.fact, figure: money(figures.forecasts.clampedSum(\.spent)),
                 meaning:
-                    "as of \(TimeText(time).ago); forecast \(money(figures.forecasts.reduce(0) { $0 + $1.amount }))",
+                    "as of \(TimeText(time).ago); forecast \(money(figures.forecasts.clampedSum(\.amount)))",
                 isWarning: figures.forecasts.contains(where: \.isNearBudget), detailsHref: .costs)
         }
         return Tiles([traffic, lag, cost])

@@ -5,6 +5,7 @@ internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Usage
 
 // The home page. It opens with what the account's role is there for: the clusters, the costs, or its teams' work.
 extension PortalPages {
@@ -129,7 +130,7 @@ extension PortalPages {
         let overCount = Int64(outlook.forecasts.count { $0.amount > $0.budget?.amount ?? .max })
         var panel = Panel(title, outlook.days, [.init("Cost", outlook.amounts)], words: money)
         panel.text =
-            "\(money(outlook.forecasts.reduce(0) { $0 + $1.spent })) so far this month, and "
+            "\(money(outlook.forecasts.clampedSum(\.spent))) so far this month, and "
             + "\(money(outlook.forecast)) by its end if it goes on like this."
             + (overCount > 0 ? " That takes \(Words.count(overCount, "team")) over budget." : "")
         panel.link = link

@@ -17,7 +17,7 @@ struct AllCosts {
     init(_ monthly: Monthly<[Bill]>, _ outlook: Outlook?) {
         (bills, tariff, self.outlook) = (monthly.value.withUnifiedCostCentres, monthly.tariff, outlook)
         forecasts = Dictionary((outlook?.forecasts ?? []).map { ($0.tenant, $0) }) { $1 }
-        sum = bills.reduce(0) { $0 + $1.sum }
+        sum = bills.clampedSum(\.sum)
     }
 
     var tiles: Tiles {
@@ -36,7 +36,7 @@ struct AllCosts {
                     isWarning: overCount > 0),
             ]
         }
-        let assigned = bills.filter { !$0.costCentre.isEmpty }.reduce(0) { $0 + $1.sum }
+        let assigned = bills.filter { !$0.costCentre.isEmpty }.clampedSum(\.sum)
         facts.append(Fact(fact: "Allocated", figure: Words.share(assigned, of: sum), meaning: "has a cost centre"))
         return Tiles(facts)
     }

@@ -28,7 +28,7 @@ extension PortalPages {
         let monthly = try await service.recentBills(in: try visit.month(), for: visit.account)
         let (accounts, money) = (monthly.value.flatMap(\.entries).trialBalance, monthly.tariff.currency.words)
         let rows = accounts.map { [TableView.Cell($0.account), .init(money($0.debit)), .init(money($0.credit))] }
-        let sums = [accounts.reduce(0) { $0 + $1.debit }, accounts.reduce(0) { $0 + $1.credit }]
+        let sums = [accounts.clampedSum(\.debit), accounts.clampedSum(\.credit)]
         let panel = Panel(
             title: "Balance of each account",
             text: rows.isEmpty ? "Nothing was booked in this month." : "Each statement is booked by double entry.",

@@ -3,6 +3,7 @@
 internal import Ledger
 internal import PortalAPI
 internal import PortalService
+internal import Usage
 
 extension MonthState {
     init(_ tariff: Tariff) { self = tariff.isClosed ? .closed : .open }
@@ -43,7 +44,7 @@ extension AllStatements {
         let tariff = bills.tariff
         self.init(
             month: tariff.month, state: MonthState(tariff), mode: tariff.mode, currency: tariff.currency,
-            minorDigits: tariff.currency.digitCount, sum: bills.value.reduce(0) { $0 + $1.sum },
+            minorDigits: tariff.currency.digitCount, sum: bills.value.clampedSum(\.sum),
             tenants: bills.value.map { BillView($0, under: tariff) },
             costCentres: bills.value.withUnifiedCostCentres.shares(\.sum, by: \.costCentre).map(ShareView.init),
             warnings: bills.warnings)
@@ -76,8 +77,8 @@ extension TrialBalance {
         let (tariff, accounts) = (bills.tariff, bills.value.flatMap(\.entries).trialBalance)
         self.init(
             month: tariff.month, state: MonthState(tariff), currency: tariff.currency,
-            minorDigits: tariff.currency.digitCount, debit: accounts.reduce(0) { $0 + $1.debit },
-            credit: accounts.reduce(0) { $0 + $1.credit }, accounts: accounts.map(PostingView.init),
+            minorDigits: tariff.currency.digitCount, debit: accounts.clampedSum(\.debit),
+            credit: accounts.clampedSum(\.credit), accounts: accounts.map(PostingView.init),
             warnings: bills.warnings)
     }
 }

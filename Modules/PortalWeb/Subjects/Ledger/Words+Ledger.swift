@@ -7,7 +7,7 @@ package import Ledger
 extension Currency {
     /// `1,240.50 EUR`
     package func words(_ amount: Int64) -> String {
-        let parts = decimal(abs(amount)).split(separator: ".")
+        let parts = decimal(amount).trimmingPrefix("-").split(separator: ".")
         let number = ([Words.grouped(Int64(parts[0]) ?? 0)] + parts.dropFirst().map { String($0) })
         return "\(amount < 0 ? "−" : "")\(number.joined(separator: ".")) \(self)"
     }
@@ -58,8 +58,8 @@ extension Rate {
 
 extension Words {
     /// `42 %`; a dash if there is no whole.
-    static func share(_ part: Int64, of whole: Int64) -> String {
-        whole > 0 ? "\(Int((100 * Double(part) / Double(whole)).rounded())) %" : "–"
+    package static func share(_ part: Int64, of whole: Int64) -> String {
+        whole > 0 ? "\(Int128((100 * Double(part) / Double(whole)).rounded())) %" : "–"
     }
 }
 

@@ -113,7 +113,7 @@ struct LineageWalk: Sendable {
     }
 
     private var centre: LineagePicture.Node {
-        let written = lineage.producers.reduce(0) { $0 + ($1.traffic?.recordCount ?? 0) }
+        let written = lineage.producers.clampedSum { $0.traffic?.recordCount ?? 0 }
         var node = LineagePicture.Node(
             lineage.topic.name, ["\(Words.count(written, "record")) in \(lineage.days.count) days"])
         node.kind = .subject

@@ -2,6 +2,7 @@
 
 internal import PortalAPI
 internal import PortalService
+internal import Usage
 
 extension PortalPages {
     private typealias Cell = TableView.Cell
@@ -57,7 +58,8 @@ extension PortalPages {
                 Cell(topic.topic, href: PagePath.topic(topic.topic).inEnvironment(of: visit)),
                 Cell("\(topic.readerCount)", note: others),
                 Cell(
-                    Words.size(topic.writtenBytes + topic.readBytes), note: "\(Words.size(topic.writtenBytes)) written"),
+                    Words.size(topic.writtenBytes.clampedPlus(topic.readBytes)),
+                    note: "\(Words.size(topic.writtenBytes)) written"),
                 Cell(topic.costText),
             ]
         }

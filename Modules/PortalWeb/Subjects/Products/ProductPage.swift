@@ -6,6 +6,7 @@ internal import PortalService
 internal import Primitives
 internal import SchemaRegistry
 internal import Tenancy
+internal import Usage
 
 /// One topic of a product, with the fields of its values.
 struct ProductTopicView: PageContent {
@@ -53,7 +54,7 @@ extension PortalPages {
     private func signsOfLife(_ details: ProductDetails, _ cost: ProductCost?) -> [Fact] {
         let activities = details.topics.compactMap(\.activity)
         var sum = activities.first
-        sum?.recordsPerHour = activities.reduce(0) { $0 + $1.recordsPerHour }
+        sum?.recordsPerHour = activities.clampedSum(\.recordsPerHour)
         sum?.writtenAt = activities.compactMap(\.writtenAt).max()
         let otherCount = details.readingTenants.count { $0 != details.product.tenant }
         let readers = Fact(

@@ -154,7 +154,7 @@ private struct RecordSearchLinks {
         let label = isSearch ? "Search further" : query.isNewestFirst ? "Older records" : "Newer records"
         scan.more = PageLink(
             label, keepingConditions(path).with("cursor", next).with("scanned", scanned).with("found", count))
-        if isSearch { scan.percent = "\(Int(100 * Double(scanned) / Double(scanned + found.remainingCount)))" }
+        if isSearch { scan.percent = "\(Int(100 * Double(scanned) / Double(max(1, scanned + found.remainingCount))))" }
         scan.goesOn = count < query.count
         return scan
     }

@@ -188,7 +188,7 @@ extension TopicActivity {
     var rate: String {
         let (seconds, unit): (Int64, String) =
             recordsPerHour >= 36_000 ? (1, "s") : recordsPerHour >= 600 ? (60, "min") : (3_600, "h")
-        return "\(Words.grouped((recordsPerHour * seconds + 1_800) / 3_600)) /\(unit)"
+        return "\(Words.grouped((recordsPerHour * seconds).clampedPlus(1_800) / 3_600)) /\(unit)"
     }
 }
 

@@ -150,7 +150,7 @@ extension BudgetStatus {
         let money = bill.currency.words
         var budget = Fact(fact: "Budget", figure: "None", meaning: "a budget warns the team in time")
         if let terms {
-            let rest = terms.amount - bill.sum
+            let rest = terms.amount.clampedMinus(bill.sum)
             budget = Fact(
                 fact: "Budget", figure: money(terms.amount),
                 meaning: rest < 0 ? "exceeded by \(money(-rest))" : "\(money(rest)) are left",

@@ -4,6 +4,7 @@ internal import Adoption
 internal import Ledger
 internal import PortalService
 internal import Tenancy
+internal import Usage
 
 extension PortalPages {
     var portfolioPages: [PageRoute] {
@@ -62,10 +63,10 @@ private struct PortfolioPage {
 
     private var tiles: Tiles {
         let money = portfolio.currency.roundWords
-        func hope(_ tab: Tab) -> String { money(useCases(tab).reduce(0) { $0 + $1.hope }) }
+        func hope(_ tab: Tab) -> String { money(useCases(tab).clampedSum(\.hope)) }
         let priced = portfolio.running.filter { onlooker.seesCosts(of: $0.declared.tenant) }
         let cost = Fact(
-            fact: "Cost a year", figure: money(priced.reduce(0) { $0 + $1.cost }.perYear),
+            fact: "Cost a year", figure: money(priced.clampedSum(\.cost).perYear),
             meaning: priced.count == portfolio.running.count ? "at the pace of the last 30 days" : "for your own teams"
         )
         return Tiles(
