@@ -100,6 +100,7 @@ struct AdminClusterTests {
             }
             let report = try await node.client.doctor()
             #expect(report.checksRun.contains("damaged-partitions"))
+            #expect(!report.checksRun.contains("read-back"), "the portal asks like this, and must not write")
             let severities = report.findings.map(\.severity.rawValue)
             #expect(severities == severities.sorted(by: >))
             let subjects = Dictionary(grouping: report.findings, by: \.check).mapValues { $0.map(\.subject) }
