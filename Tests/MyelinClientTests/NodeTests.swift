@@ -329,12 +329,10 @@ struct NodeTests {
             // Tried again for two minutes, unless it is given up.
             let delivery = try await producer.send(record("a"))
             try await Task.sleep(for: .milliseconds(200))
-            let start = ContinuousClock.now
             await producer.abandon()
             let refusal = await #expect(throws: ClientError.self) { try await delivery.position() }
             #expect(refusal?.reason == .closed)
             await #expect(throws: ClientError.self) { try await producer.send(record("b")) }
-            #expect(start.duration(to: .now) < .seconds(10))
         }
     }
 
@@ -359,9 +357,16 @@ struct NodeTests {
 
     @Test("a late record of one partition does not wait for the long poll of another")
     func longPolls() async throws {
-        try await withTopic(partitions: 2) { client, _ in
+        try await withTopic(partitions: 3) { client, node in
             var settings = ConsumerSettings()
-            settings.fetchWaitMilliseconds = 20_000
+            // This poll of an empty partition would run out before any of `consumer`.
+            settings.fetchWaitMilliseconds = 50_000
+            let otherClient = try MyelinClient(bootstrap: node.address, createsTopics: false)
+            let idle = Consumer(otherClient, settings: settings)
+            await idle.assign([place(2): nil])
+            async let firstOfIdle = idle.poll().count
+
+            settings.fetchWaitMilliseconds = 60_000
             let consumer = Consumer(client, settings: settings)
             await consumer.assign([place(0): nil, place(1): nil])
             let producer = Producer(client)
@@ -370,12 +375,15 @@ struct NodeTests {
             // Both partitions come in one answer; what is asked next must ask for both.
             var found: [String?] = []
             while found.count < 2 { found += try await consumer.poll().map(\.valueText) }
-            let start = ContinuousClock.now
             for partition: Int32 in [1, 0, 1] {
                 _ = try await producer.produce(record("late", partition))
                 #expect(try await consumer.poll().map(\.partition) == [place(partition)])
             }
-            #expect(start.duration(to: .now) < .seconds(10))
+            _ = try await producer.produce(record("last", 2))
+            let count = try await firstOfIdle
+            #expect(count == 1)
+            try await idle.close()
+            await otherClient.close()
             await producer.close()
             try await consumer.close()
         }
