@@ -171,3 +171,23 @@ struct ContractTermsTests {
         #expect(refusal { try TopicChanges(from: present, to: wanted) }.contains("never falls"))
     }
 }
+
+@Suite("the budget of a contract")
+struct ContractBudgetTests {
+    @Test("the default element is read once, however many service levels use it")
+    func defaultElement() throws {
+        let levels = JSONValue.array(Array(repeating: ["property": "re", "value": "1d"], count: 200))
+        let element = (0..<1_000).map { "q\($0)" }.joined(separator: ",")
+        let budget = WorkBudget()
+        _ = try ODCSReader(
+            FileNode(file(levels: levels).adding(["slaDefaultElement": .string(element)])), budget: budget)
+        #expect(budget.stepCount < 200 * 100 + 1_000 * 25)
+    }
+
+    @Test("a long name above many properties is refused, since each of their paths repeats it")
+    func longPaths() {
+        let inner = JSONValue.array((0..<100).map { ["name": .string("p\($0)")] })
+        let outer: JSONValue = [["name": .string(String(repeating: "x", count: 100_000)), "properties": inner]]
+        #expect(refusal { try topic(in: file(properties: outer)) }.contains("too much work"))
+    }
+}

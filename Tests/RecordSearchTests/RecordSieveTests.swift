@@ -129,3 +129,61 @@ struct RecordFilterTests {
         #expect(ScanPosition("\(position)") == position && ScanPosition("50") == nil)
     }
 }
+
+@Suite("The budget of a search")
+struct SearchBudgetTests {
+    private func sift(
+        _ values: [String], _ filter: RecordFilter, _ budget: WorkBudget, isMasked: Bool = false, countMax: Int = .max
+    ) -> RecordSieve.Progress {
+        var builder = BatchBuilder()
+        for value in values { builder.append(Record(timestamp: Timestamp(1), key: nil, value: SharedBytes(value))) }
+        var sieve = RecordSieve(filter: filter, period: Timestamp(.min)...Timestamp(.max), isBackward: false)
+        sieve.mayBeMasked = { _ in isMasked }
+        var (progress, count) = (RecordSieve.Progress(rest: Offset(0)..<Offset(Int64(values.count))), 0)
+        sieve.sift([builder.build(using: Compressor(), baseOffset: .zero)], &progress, budget: budget) { _ in
+            true
+        } isEnough: { _ in
+            count += 1
+            return count >= countMax
+        }
+        return progress
+    }
+
+    @Test("the longest text that almost matches everywhere takes two looks at each byte")
+    func linear() {
+        let (zeros, budget) = (String(repeating: "0", count: 160_000), WorkBudget(.record))
+        let filter = RecordFilter(text: zeros.prefix(999) + "1")
+        #expect(!filter.matches(key: nil, value: zeros, headers: [], budget: budget))
+        #expect((10_000...20_010).contains(budget.stepCount))
+        #expect(filter.matches(key: nil, value: zeros + "1", headers: []))
+        #expect(RecordFilter(text: "abAC").matches(key: nil, value: "ababac", headers: []))
+    }
+
+    @Test("a record beyond the budget is reported, and the next one has the whole budget")
+    func tooLarge() {
+        let dense = #"{"v":[\#(String(repeating: "0,", count: 5_000))1]}"#
+        let budget = WorkBudget(WorkLimits(stepCountMax: .max, byteCountMax: 100_000))
+        let progress = sift([dense, #"{"v":1}"#, dense], RecordFilter(field: "v=1"), budget)
+        #expect(progress.tooLarge == [Offset(0), Offset(2)] && progress.hits.map(\.offset) == [Offset(1)])
+        #expect(progress.rest.isEmpty && budget.refusal == nil)
+    }
+
+    @Test("a large record with masks is reported whether or not it has the text")
+    func masked() {
+        let large = String(repeating: "x", count: RecordSieve.maskedByteCountMax)
+        for text in ["x", "y"] {
+            #expect(
+                sift([large], RecordFilter(text: text), WorkBudget(.record), isMasked: true).tooLarge == [Offset(0)])
+        }
+    }
+
+    @Test("a scan can end after each large record, and an interruption leaves the record for the next scan")
+    func ending() {
+        let (values, filter) = (
+            Array(repeating: String(repeating: "0", count: 20_000), count: 3), RecordFilter(text: "1")
+        )
+        #expect(sift(values, filter, WorkBudget(.record), countMax: 1).rest == Offset(1)..<Offset(3))
+        let progress = sift(values, filter, WorkBudget(.record) { .cancelled })
+        #expect(progress.rest == Offset(0)..<Offset(3) && progress.tooLarge.isEmpty)
+    }
+}

@@ -102,3 +102,20 @@ struct FieldMaskTests {
         #expect(mask.unmatched(among: fields) == ["emial", "shop.phone"])
     }
 }
+
+@Suite("masks within a budget")
+struct MaskBudgetTests {
+    @Test("no masked value is shown, at whichever step the budget runs out")
+    func exhausted() {
+        let value = Array(#"{"a":[1,"{\"card\":4711}"],"card":4711,"z":"end"}"#.utf8)
+        var refusalCount = 0
+        for count in 0..<100 {
+            let budget = WorkBudget(WorkLimits(stepCountMax: count, byteCountMax: .max))
+            let texts = FieldMask(["card"]).showing(
+                key: .undecoded(Array("order-4711".utf8)), value: .undecoded(value), budget: budget)
+            #expect(texts.key?.contains("4711") == false && texts.value?.contains("4711") == false)
+            if budget.refusal != nil { refusalCount += 1 }
+        }
+        #expect((10..<100).contains(refusalCount))
+    }
+}
