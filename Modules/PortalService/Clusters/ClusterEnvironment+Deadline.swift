@@ -7,16 +7,6 @@ extension ClusterEnvironment {
     /// A healthy cluster gets `deadline`, and one that is known to be unwell does not hold a page up.
     func ifHealthy(_ deadline: Deadline) -> Deadline { health.state == .healthy ? deadline : .unwellCluster }
 
-    @discardableResult
-    func within<Value: Sendable>(_ timeout: Duration, _ ask: @escaping @Sendable () async throws -> Value) async throws
-        -> Value
-    {
-        try await firstToEnd(ask) {
-            try await clock.sleep(for: timeout)
-            throw ClusterTrouble.unable(environment: name, because: "it does not answer")
-        }
-    }
-
     /// Runs `ask`, and cancels it at the deadline. For work that can go on without the cluster's answer.
     @discardableResult
     func within<Value: Sendable>(

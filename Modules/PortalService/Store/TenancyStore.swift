@@ -5,7 +5,7 @@ internal import Ledger
 package import Logging
 internal import OrderedCollections
 internal import PortalAPI
-package import Primitives
+internal import Primitives
 package import Tables
 package import Tenancy
 
@@ -114,10 +114,6 @@ extension SelfService {
 extension Job {
     /// A portal that is not ready gets no requests, so it has to find out by itself that it can store changes again.
     package static let storeProbe = Job.repeating("probe", seconds: 1) { try await $0.store.probe() }
-}
-
-extension Timestamp {
-    package static var now: Timestamp { Timestamp(Int64(Date().timeIntervalSince1970 * 1_000)) }
 }
 
 /// Rows of a table as values.

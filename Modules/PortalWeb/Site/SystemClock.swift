@@ -2,7 +2,8 @@
 
 internal import FoundationEssentials
 package import PortalService
-internal import Primitives
+package import Primitives
+internal import Usage
 
 extension PortalClock {
     package static let system: PortalClock = {
@@ -11,6 +12,15 @@ extension PortalClock {
             now: { Timestamp(Int64(Date().timeIntervalSince1970 * 1_000)) }, uptime: { start.duration(to: .now) },
             sleep: { try await Task.sleep(for: $0) })
     }()
+}
+
+// What pages and routes show as the present.
+extension Timestamp {
+    package static var now: Timestamp { PortalClock.system.now }
+}
+
+extension Month {
+    static var current: Month { Day(.now).month }
 }
 
 extension Instant {

@@ -54,7 +54,7 @@ extension ContractPlanner {
     /// Asks the portal's rules and the cluster's policies.
     private func check(_ steps: [ContractPlan.Step]) async throws {
         try await service.store.read { [plan, account] rows in
-            var draft = Draft(rows, at: .now)
+            var draft = Draft(rows, at: rows.now)
             for step in steps { try draft.rehearse(step, of: plan, by: account) }
         }
         var violations: [TopicViolation] = []

@@ -123,7 +123,7 @@ struct ContractPlanner {
     /// Decides on rows that have the topics as they will be, and stores nothing.
     private func rehearse(_ edit: ProductEdit) async throws {
         try await service.store.read { [plan, account] rows in
-            var draft = Draft(rows, at: .now)
+            var draft = Draft(rows, at: rows.now)
             for (step, _) in plan.steps { try draft.rehearse(step, of: plan, by: account) }
             try draft.rehearse(plan.state == nil ? .createProduct(edit) : .editProduct(edit), of: plan, by: account)
         }
@@ -159,7 +159,7 @@ struct ContractPlanner {
 
     /// Nil if the product has this end and this successor already.
     private mutating func deprecation() async throws -> (end: Timestamp, successor: String?)? {
-        guard let end = file.contract.end.flatMap({ Moment($0) }), end.timestamp > .now else {
+        guard let end = file.contract.end.flatMap({ Moment($0) }), end.timestamp > service.clock.now else {
             throw ContractRefusal(
                 "a deprecated product needs the service level 'endOfLife', with a date to come such as 2099-12-31",
                 at: file.lines["status"])

@@ -100,7 +100,7 @@ extension StoredRows {
         contract.contact = try find(Tenant.self, product.tenant)?.contact
         contract.end = (product.retiredAt ?? product.endsAt).map { Moment($0).text }
         contract.successor = try successor(of: product)?.name
-        let tariff = try tariff(of: .current, at: .now)
+        let tariff = try tariff(of: Day(now).month, at: now)
         let rate = tariff.prices.plans.first?.rates.first { $0.meter == .bytesOut }
         contract.price = DataContract.Price(
             amount: rate?.tiers.first?.price.description ?? "0", currency: "\(tariff.currency)", unit: "GiB read")

@@ -37,7 +37,7 @@ extension SelfService {
     /// From memory, and so up to five minutes old on a large platform.
     package func outlook(for account: Account) async throws -> Outlook {
         try account.checkSeesAllCosts()
-        if let known = costMetrics.outlook.withLock({ $0 }), known.month == .current { return known }
+        if let known = costMetrics.outlook.withLock({ $0 }), known.month == clock.today.month { return known }
         // The worker has not finished its first round of this month.
         var usage = RunningUsage()
         return try await renewOutlook(&usage).outlook
@@ -47,7 +47,7 @@ extension SelfService {
     /// lags: after a change of a price, a payer or a correction they are computed anew.
     package func recentBills(in month: Month, for account: Account) async throws -> Monthly<[Bill]> {
         try account.checkSeesAllCosts()
-        guard month == .current, case (var known, let position)? = costMetrics.bills.withLock({ $0 }),
+        guard month == clock.today.month, case (var known, let position)? = costMetrics.bills.withLock({ $0 }),
             known.tariff.month == month, known.value.count > Self.freshBillCountMax,
             try await billingPosition() == position
         else { return try await bills(in: month, for: account) }
@@ -62,7 +62,7 @@ extension SelfService {
 
     /// - Returns: Also the bill and the budget of each tenant, and the bill of the unallocated usage.
     func renewOutlook(_ usage: inout RunningUsage) async throws -> (outlook: Outlook, costs: [(Bill, Budget?)]) {
-        let (now, position) = (Timestamp.now, try await billingPosition())
+        let (now, position) = (clock.now, try await billingPosition())
         try await usage.update(on: Day(now)) { DayUsage(try await summedFlows(in: $0...$0)) }
         let (tariff, days, readings) = (try await tariff(of: Day(now).month), usage.days, usage.readings)
         let (outlook, bills, costs) = try await store.read { rows in

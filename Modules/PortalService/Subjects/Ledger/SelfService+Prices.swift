@@ -32,10 +32,10 @@ extension SelfService {
     /// Every account may see the prices.
     package func priceBook() async throws -> PriceBook {
         try await store.read { rows in
-            let books = try rows.books(at: .now)
+            let books = try rows.books(at: clock.now)
             return PriceBook(
                 books: books, versions: try rows.priceVersions(of: books),
-                current: try rows.prices(in: .current, of: books))
+                current: try rows.prices(in: clock.today.month, of: books))
         }
     }
 
@@ -55,7 +55,7 @@ extension SelfService {
     package func setPlan(_ plan: Plan, isNew: Bool, from month: Month, by account: Account) async throws {
         try await store.change { draft in
             try draft.check(isName: plan.name, field: "name", example: "premium")
-            var plans = try draft.prices(in: month, of: try draft.books(at: .now)).plans
+            var plans = try draft.prices(in: month, of: try draft.books(at: clock.now)).plans
             if let index = plans.firstIndex(where: { $0.name == plan.name }) {
                 guard !isNew else { throw TenancyRefusal.alreadyExists("plan", name: plan.name) }
                 plans[index] = plan
@@ -68,7 +68,7 @@ extension SelfService {
 
     package func removePlan(_ name: String, from month: Month, by account: Account) async throws {
         try await store.change { draft in
-            let plans = try draft.prices(in: month, of: try draft.books(at: .now)).plans
+            let plans = try draft.prices(in: month, of: try draft.books(at: clock.now)).plans
             guard plans.contains(where: { $0.name == name }) else { throw TenancyRefusal.notFound("plan", name: name) }
             try draft.setPrices(plans.filter { $0.name != name }, from: month, by: account)
         }
@@ -116,7 +116,8 @@ extension SelfService {
         let bill = try await runningBill(of: tenant)
         return try await store.read { rows in
             BudgetStatus(
-                bill: bill, forecast: try rows.forecast(of: bill, at: .now), terms: try rows.budget(of: tenant)?.terms,
+                bill: bill, forecast: try rows.forecast(of: bill, at: clock.now),
+                terms: try rows.budget(of: tenant)?.terms,
                 slowedTo: owner.slowedTo)
         }
     }
@@ -134,6 +135,6 @@ extension SelfService {
     }
 
     func runningBill(of tenant: String) async throws -> Bill {
-        try await rate(tenant, under: try await tariff(of: .current)).bill
+        try await rate(tenant, under: try await tariff(of: clock.today.month)).bill
     }
 }

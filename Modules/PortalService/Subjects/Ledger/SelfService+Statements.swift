@@ -46,10 +46,6 @@ package struct TopicCost: Sendable {
     }
 }
 
-extension Month {
-    package static var current: Month { Day(.now).month }
-}
-
 // MARK: One tenant
 
 extension SelfService {
@@ -75,12 +71,12 @@ extension SelfService {
     package func bills(of tenant: String, for account: Account) async throws -> [Monthly<Bill>] {
         let (first, books, stored) = try await store.read { rows in
             (
-                try rows.firstMonth(of: tenant, visibleTo: account), try rows.books(at: .now),
+                try rows.firstMonth(of: tenant, visibleTo: account), try rows.books(at: clock.now),
                 try rows.all(Bill.self, where: "tenant", is: tenant)
             )
         }
         var bills: [Monthly<Bill>] = []
-        for month in stride(from: Month.current, through: max(first, books.firstMonth), by: -1) {
+        for month in stride(from: clock.today.month, through: max(first, books.firstMonth), by: -1) {
             let tariff = try await tariff(of: month)
             let bill =
                 tariff.isClosed ? stored.first { $0.month == month } : try await rate(tenant, under: tariff).bill
@@ -98,11 +94,11 @@ extension SelfService {
                 field: "from", "is more than a year before 'to'", validValue: "\(days.upperBound.month)-01")
         }
         let (first, books) = try await store.read {
-            (try $0.firstMonth(of: tenant, visibleTo: account), try $0.books(at: .now))
+            (try $0.firstMonth(of: tenant, visibleTo: account), try $0.books(at: clock.now))
         }
         let start = max(first.days.lowerBound, books.firstMonth.days.lowerBound, days.previous.lowerBound).month
         var months: [DailyCosts] = []
-        for month in stride(from: start, through: min(days.upperBound.month, .current), by: 1) {
+        for month in stride(from: start, through: min(days.upperBound.month, clock.today.month), by: 1) {
             let tariff = try await tariff(of: month)
             guard tariff.currency == books.currency else { continue }
             if tariff.isClosed {
@@ -142,7 +138,9 @@ extension SelfService {
         return try await monthly(cost, of: bills, under: tariff)
     }
 
-    func tariff(of month: Month) async throws -> Tariff { try await store.read { try $0.tariff(of: month, at: .now) } }
+    func tariff(of month: Month) async throws -> Tariff {
+        try await store.read { try $0.tariff(of: month, at: clock.now) }
+    }
 
     /// Prices a payer's usage of an open month. The caller checks access.
     func rate(_ payer: String, under tariff: Tariff) async throws -> PricedUsage {

@@ -83,7 +83,7 @@ extension SelfService {
         -> Bool
     {
         let subject = schema.part.subject(of: schema.topic)
-        return try await environment.within(.projectSchemas) {
+        return try await environment.askRegistry(within: .projectSchemas) {
             guard try await !environment.registry.versionNumbers(of: subject).isEmpty else { return true }
             guard isTopicNew else { return false }
             guard try await environment.registry.check(schema.definition, in: subject).isCompatible else {
@@ -137,7 +137,7 @@ extension SelfService {
         var texts = try await pattern(project.pattern.name).files.texts.mapValues(project.filled)
         texts[PatternFiles.declaration] = nil
         let config = try await environment.clientConfig(of: project.resource(project.pattern.applications[0].name))
-        let registryURL = try await environment.within(.projectSchemas) {
+        let registryURL = try await environment.askRegistry(within: .projectSchemas) {
             try await environment.registry.url()
         }
         let client: JSONValue = [

@@ -53,7 +53,7 @@ extension SelfService {
         }
         var subjects: Set<SubjectName>?
         do {
-            subjects = try await environment.within(.seconds(5)) {
+            subjects = try await environment.within(.question) {
                 try await environment.hasRegistry() ? Set(environment.registry.subjects()) : []
             }
         } catch {
@@ -75,7 +75,7 @@ extension SelfService {
     }
 
     private func useOfTopics(in environment: String) async throws -> [ImportantTopic] {
-        let tariff = try await tariff(of: Day(.now).month)
+        let tariff = try await tariff(of: clock.today.month)
         let flows = try await summedFlows(in: tariff.month.days)
         // What a team is credited when others read its topic is no cost of that topic.
         var costs: [String: Int64] = [:]

@@ -43,29 +43,29 @@ struct PartitionScan: Sendable {
         var byteCount = 0
     }
 
-    mutating func fetchStep(with client: MyelinClient) async throws -> Step {
+    mutating func fetchStep(in environment: ClusterEnvironment) async throws -> Step {
         defer { stepByteCount = min(2 * stepByteCount, Self.stepByteCounts.upperBound) }
         do {
-            return try await isBackward ? fetchLast(with: client) : fetchFirst(with: client)
+            return try await isBackward ? fetchLast(in: environment) : fetchFirst(in: environment)
         } catch let error as ClientError where error.reason == .refused("OFFSET_OUT_OF_RANGE") {
             // Retention has deleted records since the scan began.
-            let starts = try await client.offsets(
-                of: [partition], at: .earliest, withinMilliseconds: RecordScan.callMilliseconds)
+            let starts = try await environment.client.offsets(
+                of: [partition], at: .earliest, withinMilliseconds: environment.clock.milliseconds(of: .question))
             guard let start = starts[partition], start > rest.lowerBound else { throw error }
             rest = min(start, rest.upperBound)..<rest.upperBound
             return Step(offsets: isBackward ? rest.upperBound..<rest.upperBound : rest.lowerBound..<rest.lowerBound)
         }
     }
 
-    private func fetchFirst(with client: MyelinClient) async throws -> Step {
-        let fetched = try await fetch(from: rest.lowerBound, byteCountMax: stepByteCount, with: client)
+    private func fetchFirst(in environment: ClusterEnvironment) async throws -> Step {
+        let fetched = try await fetch(from: rest.lowerBound, byteCountMax: stepByteCount, in: environment)
         return Step(
             offsets: rest.lowerBound..<min(fetched.nextOffset, rest.upperBound), batches: fetched.batches,
             byteCount: fetched.byteCount)
     }
 
     /// A log can only be read forward, so this guesses how many offsets make a step, from the step before.
-    private mutating func fetchLast(with client: MyelinClient) async throws -> Step {
+    private mutating func fetchLast(in environment: ClusterEnvironment) async throws -> Step {
         let end = rest.upperBound
         var step = Step(offsets: max(rest.lowerBound, Offset(end.rawValue - stepOffsetCount))..<end)
         var position = step.offsets.lowerBound
@@ -76,7 +76,8 @@ struct PartitionScan: Sendable {
                 position = max(position, Offset(end.rawValue - stepOffsetCount))
                 step = Step(offsets: position..<end)
             }
-            let fetched = try await fetch(from: position, byteCountMax: max(64 << 10, stepByteCount / 4), with: client)
+            let fetched = try await fetch(
+                from: position, byteCountMax: max(64 << 10, stepByteCount / 4), in: environment)
             step.batches += fetched.batches.filter { $0.header.baseOffset < end }
             step.byteCount += fetched.byteCount
             position = fetched.nextOffset
@@ -90,11 +91,12 @@ struct PartitionScan: Sendable {
         return step
     }
 
-    private func fetch(from offset: Offset, byteCountMax: Int, with client: MyelinClient) async throws
+    private func fetch(from offset: Offset, byteCountMax: Int, in environment: ClusterEnvironment) async throws
         -> CommittedBatches
     {
-        try await client.committedBatches(
-            of: partition, from: offset, byteCountMax: byteCountMax, withinMilliseconds: RecordScan.callMilliseconds)
+        try await environment.client.committedBatches(
+            of: partition, from: offset, byteCountMax: byteCountMax,
+            withinMilliseconds: environment.clock.milliseconds(of: .question))
     }
 }
 

@@ -11,10 +11,7 @@ internal import Text
 /// One bounded look through the partitions of a topic. It always goes on in the partition that is furthest behind in
 /// time, so the records come in the order of their timestamps, and those of one partition in that of their offsets.
 struct RecordScan {
-    /// How long the scan waits for one answer of the cluster.
-    static let callMilliseconds: Int64 = 5_000
-    private static let durationMax = Duration.seconds(2)
-    /// A scan that has looked at less than this may take `callMilliseconds` longer, so that a slow moment does not cut
+    /// A scan that has looked at less than this may wait for one more answer, so that a slow moment does not cut
     /// the first page short.
     private static let expandedByteCountMin = 1 << 20
     private static let fetchedByteCountMax = 1 << 30
@@ -28,7 +25,8 @@ struct RecordScan {
     private let query: RecordQuery
     private let registry: VisibleRegistry
     private let worker: ScanWorker
-    private let deadline = ContinuousClock.now + Self.durationMax
+    private let clock: PortalClock
+    private let deadline: Duration
     private var masks: RecordMasks
     private var sieve: RecordSieve
     private var partitions: [PartitionScan] = []
@@ -42,6 +40,7 @@ struct RecordScan {
 
     init(of topic: OwnedTopic, _ query: RecordQuery, registry: VisibleRegistry) {
         (self.topic, self.query, self.registry, masks) = (topic, query, registry, RecordMasks(of: topic))
+        (clock, deadline) = (registry.environment.clock, registry.environment.clock.end(of: .recordScan))
         worker = query.conditions.isEmpty && !query.isWhole ? .browsing : .searching
         let period = (query.from ?? Timestamp(.min))...(query.to ?? Timestamp(.max))
         sieve = RecordSieve(filter: query.filter, period: period, isBackward: query.isNewestFirst)
@@ -54,9 +53,9 @@ struct RecordScan {
     }
 
     private mutating func find() async throws -> FoundRecords {
-        let bounds = try await registry.environment.within(.milliseconds(Self.callMilliseconds)) {
+        let bounds = try await registry.environment.within(.question) {
             [topic, query, registry] in
-            try await ScanBounds(of: topic.name, query, client: registry.environment.client)
+            try await ScanBounds(of: topic.name, query, in: registry.environment)
         }
         warnings = bounds.warnings
         partitions = bounds.ranges.map {
@@ -86,8 +85,8 @@ struct RecordScan {
 
     /// A scan always makes one step, so that `next` moves on.
     private var isSpent: Bool {
-        let grace = Duration.milliseconds(expandedByteCount < Self.expandedByteCountMin ? Self.callMilliseconds : 0)
-        return fetchedByteCount > 0 && .now > deadline + grace || fetchedByteCount > Self.fetchedByteCountMax
+        let grace = expandedByteCount < Self.expandedByteCountMin ? clock.duration(of: .question) : .zero
+        return fetchedByteCount > 0 && clock.uptime > deadline + grace || fetchedByteCount > Self.fetchedByteCountMax
             || hitByteCount > Self.hitByteCountMax || Task.isCancelled
     }
 
@@ -103,10 +102,10 @@ struct RecordScan {
 
     private mutating func advance(_ index: Int) async throws {
         var scan = partitions[index]
-        let step = try await scan.fetchStep(with: registry.environment.client)
+        let step = try await scan.fetchStep(in: registry.environment)
         var progress = try await sift(step.batches, of: scan.partition, RecordSieve.Progress(rest: step.offsets))
         // Each record may name another schema.
-        while let missing = progress.missing, progress.rest == step.offsets || .now < deadline {
+        while let missing = progress.missing, progress.rest == step.offsets || clock.uptime < deadline {
             await lookUp(missing)
             progress = try await sift(step.batches, of: scan.partition, progress)
         }
@@ -130,10 +129,10 @@ struct RecordScan {
     ) async throws -> RecordSieve.Progress {
         let (display, filter) = (display, query.filter)
         let (countMax, byteCountMax) = (query.count - taken.count, Self.hitByteCountMax / 2 / partitions.count)
-        return try await worker.run { [sieve] budget in
+        return try await worker.run { [sieve, clock] budget in
             var progress = progress
             // The turn begins after the first batch is decompressed, or a large one would leave no time for its records.
-            var turnEnd: ContinuousClock.Instant?
+            var turnEnd: Duration?
             var needsOrigins = false
             sieve.sift(batches, &progress, budget: budget) { record in
                 guard !filter.isEmpty else { return true }
@@ -141,9 +140,10 @@ struct RecordScan {
                 needsOrigins = isHit && budget.refusal == nil && !display.masks.knowsOrigins(of: record)
                 return isHit
             } isEnough: {
-                let end = turnEnd ?? ContinuousClock.now + Self.turnDuration
+                let end = turnEnd ?? clock.uptime + Self.turnDuration
                 turnEnd = end
-                return $0.hits.count >= countMax || $0.hitByteCount >= byteCountMax || needsOrigins || .now > end
+                return $0.hits.count >= countMax || $0.hitByteCount >= byteCountMax || needsOrigins
+                    || clock.uptime > end
             }
             return progress
         }
@@ -152,7 +152,7 @@ struct RecordScan {
     private mutating func lookUp(_ missing: RecordSchemas.Missing) async {
         do {
             let schema = try await registry.environment.askRegistry(
-                until: deadline + .milliseconds(Self.callMilliseconds)
+                until: deadline + clock.duration(of: .question)
             ) {
                 [registry, topic] in
                 try await registry.knownSchema(missing.tag, in: topic.name)
@@ -190,11 +190,13 @@ struct RecordScan {
     /// As many of the records that were taken as time and memory allow, and at least one. The others go back to their
     /// partitions, for the next scan.
     private mutating func shown() async throws -> [SeenRecord] {
-        let records = try await worker.run { [taken, query, display, names = partitions.map(\.partition)] budget in
+        let records = try await worker.run {
+            [taken, query, display, clock, names = partitions.map(\.partition)] budget in
             var (records, byteCount) = ([SeenRecord](), 0)
-            let end = ContinuousClock.now + Self.durationMax
+            let end = clock.end(of: .recordScan)
             for (record, index) in taken {
-                guard records.isEmpty || byteCount < Self.hitByteCountMax && .now < end && budget.refusal == nil else {
+                guard records.isEmpty || byteCount < Self.hitByteCountMax && clock.uptime < end && budget.refusal == nil
+                else {
                     break
                 }
                 let whole = display.seen(record, in: names[index], budget)

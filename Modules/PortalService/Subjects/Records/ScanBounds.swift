@@ -19,9 +19,10 @@ struct ScanBounds: Sendable {
     let partitionCount: Int
     private(set) var warnings: [String] = []
 
-    init(of topic: String, _ query: RecordQuery, client: MyelinClient) async throws {
+    init(of topic: String, _ query: RecordQuery, in environment: ClusterEnvironment) async throws {
+        let (client, patience) = (environment.client, environment.clock.milliseconds(of: .question))
         let (cursor, after) = (try Self.position(query.cursor, "cursor"), try Self.position(query.after, "after"))
-        let all = try await client.partitions(of: topic, withinMilliseconds: RecordScan.callMilliseconds)
+        let all = try await client.partitions(of: topic, withinMilliseconds: patience)
         let partitions = try Self.partitions(of: query, among: all)
         partitionCount = all.count
         if query.partition == nil, partitions.count < all.count {
@@ -31,7 +32,7 @@ struct ScanBounds: Sendable {
             guard let place else { return [:] }
             return try await client.offsets(
                 of: partitions, at: place, isolationLevel: .readCommitted,
-                withinMilliseconds: RecordScan.callMilliseconds)
+                withinMilliseconds: patience)
         }
         let (starts, ends) = (try await offsets(at: .earliest), try await offsets(at: .latest))
         let firsts = try await offsets(at: query.from.map { .at(max($0, Timestamp(0))) })

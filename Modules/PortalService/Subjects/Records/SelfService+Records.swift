@@ -42,7 +42,7 @@ extension SelfService {
         of name: String, in environment: String?, matching query: RecordQuery, for account: Account, from host: String
     ) async throws -> FoundRecords {
         var (query, all, byteCount) = (query, FoundRecords(), 0)
-        let deadline = ContinuousClock.now + .seconds(10)
+        let deadline = clock.end(of: .download)
         query.isWhole = true
         repeat {
             query.count = min(1_000, Self.downloadCountMax - all.records.count)
@@ -51,7 +51,8 @@ extension SelfService {
             all.warnings += found.warnings
             byteCount += found.records.reduce(0) { $0 + max($1.byteCount, $1.textByteCount) }
             (all.next, query.cursor) = (found.next, found.next)
-        } while all.next != nil && all.records.count < Self.downloadCountMax && byteCount < 16 << 20 && .now < deadline
+        } while all.next != nil && all.records.count < Self.downloadCountMax && byteCount < 16 << 20
+            && clock.uptime < deadline
         return all
     }
 
@@ -77,7 +78,7 @@ extension SelfService {
     func currentEntry(of name: String, in environment: String?, for account: Account) async throws -> TopicView {
         let cluster = try self.environment(environment)
         try cluster.requireAnswers()
-        try await cluster.within(.milliseconds(RecordScan.callMilliseconds)) {
+        try await cluster.within(.question) {
             try await provisioner.refresh([name], in: cluster)
         }
         return try await entry(of: name, in: cluster.name, for: account)

@@ -14,8 +14,9 @@ internal import WireProtocol
 package struct WritingSchema: Sendable {
     package let version: SchemaVersion
     package let schema: ParsedSchema
+    fileprivate let readAt: Timestamp
 
-    package var example: JSONValue { schema.example(at: .now) }
+    package var example: JSONValue { schema.example(at: readAt) }
 
     /// The bytes of a value that is written as JSON, as Confluent's serializers make them.
     func encoded(_ text: String, as part: RecordPart, _ budget: WorkBudget) throws(TenancyRefusal) -> SharedBytes {
@@ -49,14 +50,15 @@ extension SelfService {
     package func writingSchemas(of topic: OwnedTopic, for account: Account) async throws -> [RecordPart: WritingSchema]
     {
         let registry = try registry(of: topic, for: account)
-        return try await registry.environment.askRegistry(until: .now + .milliseconds(RecordScan.callMilliseconds)) {
+        return try await registry.environment.askRegistry(within: .question) {
             var schemas: [RecordPart: WritingSchema] = [:]
             guard try await registry.environment.hasRegistry() else { return schemas }
             for part in RecordPart.allCases {
                 guard let version = try await registry.subject(part, of: topic.name, recent: 1).recent.first else {
                     continue
                 }
-                schemas[part] = WritingSchema(version: version, schema: try await registry.parseOwn(version))
+                schemas[part] = WritingSchema(
+                    version: version, schema: try await registry.parseOwn(version), readAt: clock.now)
             }
             return schemas
         }
@@ -116,9 +118,11 @@ extension SelfService {
 extension ClusterEnvironment {
     fileprivate func produce(_ record: ProducerRecord) async throws -> RecordPosition {
         var settings = ProducerSettings()
-        (settings.deliveryMillisecondsMax, settings.requestMilliseconds) = (10_000, 5_000)
+        settings.deliveryMillisecondsMax = clock.milliseconds(of: .call)
+        settings.requestMilliseconds = clock.milliseconds(of: .question)
         // The key's partition depends on how many the topic has now.
-        let count = try await client.partitions(of: record.topic, withinMilliseconds: RecordScan.callMilliseconds).count
+        let count = try await client.partitions(of: record.topic, withinMilliseconds: settings.requestMilliseconds)
+            .count
         if let partition = record.partition, !(0..<count).contains(Int(partition.rawValue)) {
             throw TenancyRefusal.invalid(
                 field: "partition", "has to be a number from 0 to \(count - 1)", validValue: "0")

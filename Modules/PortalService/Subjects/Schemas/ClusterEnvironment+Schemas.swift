@@ -9,20 +9,23 @@ internal import Text
 internal import WireProtocol
 
 extension ClusterEnvironment {
-    /// How long a page waits for the registry if it can be shown without the answer.
-    static let registryTimeout = Duration.seconds(2)
-
     /// Has all rights. Requests on behalf of a user read through `VisibleRegistry`.
     var registry: RegistryClient { RegistryClient(admin) }
 
     /// Runs `ask`, and cancels it at the deadline.
     package func askRegistry<Answer: Sendable>(
-        until deadline: ContinuousClock.Instant = .now + registryTimeout,
-        _ ask: @escaping @Sendable () async throws -> Answer
+        within deadline: Deadline = .pagePart, _ ask: @escaping @Sendable () async throws -> Answer
+    ) async throws -> Answer {
+        try await askRegistry(until: clock.end(of: deadline), ask)
+    }
+
+    /// - Parameter end: An uptime.
+    func askRegistry<Answer: Sendable>(
+        until end: Duration, _ ask: @escaping @Sendable () async throws -> Answer
     ) async throws -> Answer {
         try requireAnswers()
         return try await firstToEnd(ask) {
-            try await Task.sleep(until: deadline)
+            try await clock.sleep(for: end - clock.uptime)
             throw ClusterTrouble.unable(environment: name, because: "its schema registry does not answer")
         }
     }

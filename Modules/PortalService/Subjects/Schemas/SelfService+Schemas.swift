@@ -195,7 +195,7 @@ extension SelfService {
     private func observedUsers(of topic: OwnedTopic, in environment: ClusterEnvironment) async -> (
         readers: Set<String>, writers: Set<String>, groupUsers: [String: [String]]
     ) {
-        let today = Day(.now)
+        let today = clock.today
         let flows = try? await flows(of: .topic(topic.name), in: today.advanced(by: -29)...today, of: environment)
         let contacts = try? await environment.usage.read { try $0.contacts(of: .topic(topic.name)) }
         func users(_ traffic: (Consumption) -> Traffic) -> Set<String> {
