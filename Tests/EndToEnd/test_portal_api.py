@@ -3,35 +3,40 @@
 
 import itertools
 import json
+import os
+import random
 import re
 import subprocess
 import sys
 import time
+from collections.abc import Iterator
+from contextlib import closing
 from pathlib import Path
+from typing import Any, NamedTuple
+from urllib.parse import quote
 
 import pytest
 import requests
 from confluent_kafka import KafkaException
 from confluent_kafka.admin import AdminClient
 from openapi_spec_validator import validate
+from extremes import EXTREME_NUMBERS, EXTREME_TEXTS
 from portal import PASSWORD, Account, Portal
+from receivers import HookServer, MailServer
 from waiting import PATIENCE, briefly, until
 
 numbers = itertools.count()
+
+# The requests that are generated for each operation. `make torture` asks for more, with a new seed each time.
+IS_LONG_FUZZ = "API_FUZZ_EXAMPLES" in os.environ
+FUZZ_EXAMPLES = int(os.environ.get("API_FUZZ_EXAMPLES", "2"))
+FUZZ_SEED = int(os.environ.get("API_FUZZ_SEED", random.randrange(1 << 31) if IS_LONG_FUZZ else 1))
+FINAL_STEPS = ("/approve", "/reject", "/revoke", "/owner", "/retirement", "/retire", "/deprecate")
 
 
 @pytest.fixture(scope="module")
 def portal():
     portal = Portal(**{"myelin.audit.enable": "true"})
-    yield portal
-    assert portal.node.process.poll() is None, "the portal died:\n" + "".join(portal.node.errors[-30:])
-    portal.close()
-
-
-@pytest.fixture
-def own_portal():
-    """For a test that leaves nothing as it was."""
-    portal = Portal()
     yield portal
     assert portal.node.process.poll() is None, "the portal died:\n" + "".join(portal.node.errors[-30:])
     portal.close()
@@ -305,6 +310,8 @@ def test_every_route_is_for_those_whom_it_names(walk):
             is_let_in = True
         if is_let_in != world.may(actor, role, method, path) or answer.status_code >= 500:
             wrong.append(f"{actor}: {method} {answer.url} ({role}): {answer.status_code} {answer.text}")
+        if str(answer.status_code) not in operation["responses"]:
+            wrong.append(f"{actor}: {method} {answer.url}: the document does not name {answer.status_code}")
         if actor == "anonymous" and role != "anybody":
             assert answer.status_code == 401 and answer.headers["www-authenticate"] == "Bearer"
     assert not wrong, "\n".join(wrong)
@@ -358,36 +365,108 @@ def test_the_document_is_openapi(portal):
     validate(portal.administrator.get("openapi.json").json())
 
 
-def test_nothing_is_answered_that_the_document_does_not_say(own_portal, tmp_path):
-    """Schemathesis: what nobody thought of. By hand for longer: `--phases coverage,fuzzing --max-examples 100`."""
-    account = own_portal.account()
-    tenant = tenant_of(account)
+class Target(NamedTuple):
+    """An operation of the document, with things that exist for its path, and an administrator who may call it."""
+
+    method: str
+    path: str
+    operation: dict[str, Any]
+    names: dict[str, str]
+    body: dict[str, Any] | None
+    account: Account
+
+
+def targets_in(portal: Portal) -> list[Target]:
+    world, targets = World(portal), []
+    document = world.admin.get("openapi.json").json()
     # So that nobody makes 10,000 partitions.
-    own_portal.node.myelin("policy", "set", "sizes", "partitions=1..4")
-    topic = account.post(f"tenants/{tenant}/topics", {"name": "orders"}).json()["name"]
-    account.post(f"topics/{topic}/schemas/value/versions", {"schema": '"long"'})
-    (tmp_path / "schemathesis.toml").write_text(f"""
-        headers = {{ Authorization = "{account.session.headers['authorization']}" }}
-        warnings = false
-        [parameters]
-        "path.tenant" = "{tenant}"
-        "path.topic" = "{topic}"
-        "path.version" = "latest"
-        "path.month" = "{time.strftime('%Y-%m', time.gmtime())}"
-        "path.application" = "{new_key(account, tenant)['name']}"
-        # What is wrong is their answer.
-        [[operations]]
-        include-path-regex = "/check$"
-        checks.negative_data_rejection.enabled = false
-        """)
+    portal.node.myelin("policy", "set", "sizes", "partitions=1..4")
+    for path, operations in document["paths"].items():
+        for method, operation in operations.items():
+            role = operation["x-myelin-role"]
+            actor = "admin" if world.may("admin", role, method.upper(), path) else "platform administrator"
+            # What ends or hands over a thing gets one of its own, which the other operations do not miss.
+            is_final = method == "delete" or (method != "get" and path.endswith(FINAL_STEPS))
+            shared, world.known = world.known, {} if is_final else world.known
+            names = {name: str(world.thing(name, path, actor)) for name in re.findall(r"\{(\w+)\}", path)}
+            if path.startswith("/accounts/{account}"):
+                names["account"] = portal.account().email
+            body = body_of(document, operation, world)
+            world.known = shared
+            targets.append(Target(method.upper(), path, operation, names, body, world.actors[actor]))
+    return targets
+
+
+@pytest.fixture(scope="module")
+def fuzzed() -> Iterator[tuple[list[Target], HookServer]]:
+    """A portal of its own. All its mail goes to one server on loopback, and its webhooks may name only another."""
+    with MailServer() as mail, HookServer() as hooks:
+        with closing(Portal(**mail.settings | {"myelin.portal.webhook.hosts": "127.0.0.1"})) as portal:
+            yield targets_in(portal), hooks
+            assert portal.node.process.poll() is None, "the portal died:\n" + "".join(portal.node.errors[-30:])
+
+
+def variants(value: Any) -> Iterator[Any]:
+    """The value with one of its parts replaced by an extreme of the same type, in every way."""
+    if isinstance(value, dict):
+        # The portal calls the `url` of a webhook.
+        yield from (value | {name: other} for name in value if name != "url" for other in variants(value[name]))
+    elif isinstance(value, list):
+        yield from ([], value * 2)
+        yield from ([other, *value[1:]] for first in value[:1] for other in variants(first))
+    elif isinstance(value, str):
+        yield from EXTREME_TEXTS
+    elif not isinstance(value, bool):
+        yield from EXTREME_NUMBERS
+
+
+def test_no_extreme_value_is_a_fault_of_the_portal(fuzzed: tuple[list[Target], HookServer]) -> None:
+    """Generated requests seldom get past the first check. These are valid but for one value."""
+    chance, wrong = random.Random(FUZZ_SEED), []
+    for method, path, operation, names, body, account in fuzzed[0]:
+        queries = [each["name"] for each in operation.get("parameters", []) if each["in"] == "query"]
+        calls = [(names, {}, other) for other in variants(body or {})]
+        calls += [(names, {name: text}, body) for name in queries for text in EXTREME_TEXTS]
+        calls += [(other, {}, body) for other in variants(names) if all(other.values())]
+        for steps, query, content in chance.sample(calls, min(len(calls), 2 * FUZZ_EXAMPLES)):
+            real = path.lstrip("/").format_map({name: quote(step, safe="") for name, step in steps.items()})
+            if content and "name" in content and content["name"] == body["name"]:
+                content = content | {"name": f"new{next(numbers)}"}
+            answer = account.call(method, real, content, params=query)
+            if answer.status_code >= 500 or str(answer.status_code) not in operation["responses"]:
+                wrong.append(f"{method} {answer.url} {content}: {answer.status_code} {answer.text}")
+    assert not wrong, f"seed {FUZZ_SEED}:\n" + "\n".join(wrong)
+
+
+def test_nothing_is_answered_that_the_document_does_not_say(fuzzed: tuple[list[Target], HookServer], tmp_path: Path) -> None:
+    """Schemathesis: what nobody thought of."""
+    targets, hooks = fuzzed
+    # A generated If-Match is refused with 412 before the body is judged.
+    refusals = [400, 401, 403, 404, 405, 406, 409, 412, 415, 422, 428, 429, 503]
+    lines = ["warnings = false", f"checks.negative_data_rejection.expected-statuses = {refusals}"]
+    for method, path, operation, names, _, account in targets:
+        steps = ", ".join(f'"path.{name}" = {json.dumps(step)}' for name, step in names.items())
+        lines += [
+            "[[operations]]", f'include-operation-id = "{operation["operationId"]}"', f"parameters = {{ {steps} }}",
+            f'headers = {{ Authorization = "{account.session.headers["authorization"]}" }}']
+        if method == "POST" and path.endswith("/check"):
+            # What is wrong is their answer.
+            lines.append("checks.negative_data_rejection.enabled = false")
+        if path == "/erasures/check":
+            # Its Allow is right to name GET, which reads an erasure with the id `check`.
+            lines.append("checks.allow_header_conformance.enabled = false")
+    (tmp_path / "schemathesis.toml").write_text("\n".join(lines))
+    environment = {"SCHEMATHESIS_HOOKS": str(Path(__file__).with_name("api_fuzz_hooks.py")), "WEBHOOK_RECEIVER": hooks.url}
     result = subprocess.run(
-        [str(Path(sys.executable).parent / "schemathesis"), "run", f"{account.url}/openapi.json", "--no-color",
-         "--phases", "examples,fuzzing", "--max-examples", "2", "--seed", "1",
-         "--exclude-checks", "positive_data_acceptance",
-         # Addresses that it thinks of would be sent messages.
-         "--exclude-path-regex", "webhooks$"],
-        capture_output=True, text=True, cwd=tmp_path, timeout=PATIENCE)
+        [str(Path(sys.executable).parent / "schemathesis"), "run", f"{targets[0].account.url}/openapi.json", "--no-color",
+         "--phases", "examples,coverage,fuzzing" if IS_LONG_FUZZ else "examples,fuzzing",
+         "--max-examples", str(FUZZ_EXAMPLES), "--seed", str(FUZZ_SEED), "--exclude-checks", "positive_data_acceptance"],
+        capture_output=True, text=True, cwd=tmp_path, env=os.environ | environment, timeout=PATIENCE * FUZZ_EXAMPLES)
     assert result.returncode == 0, result.stdout[-12_000:] + result.stderr[-2_000:]
+    assert f"Tested: {len(targets)}\n" in result.stdout, result.stdout[-2_000:]
+    listing = next(each for each in targets if each.method == "GET" and each.path.endswith("/webhooks"))
+    stored = listing.account.get(listing.path.lstrip("/").format_map(listing.names)).json()["items"]
+    assert all(each["url"].startswith((f"{hooks.url}/", f"{listing.account.address}/")) for each in stored), stored
 
 
 # Pages, API and tool offer the same operations
