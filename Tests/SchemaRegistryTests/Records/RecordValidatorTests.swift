@@ -186,6 +186,18 @@ struct RecordValidatorTests {
         #expect(!accepted.contains(.key, SharedBytes(tag(3) + [2, 2])))
     }
 
+    @Test("a JSON record whose tree would take too much memory is invalid, and a plain one of its size is not")
+    func denseJSON() {
+        var topic = Topic()
+        topic.requirements.level = .payload
+        topic.register(json, as: 1, under: "orders-value")
+        let zeros = String(repeating: "0,", count: 2_100_000)
+        let violation = topic.violation(tag(1) + Array("[\(zeros)0]".utf8))
+        #expect(violation?.kind == .invalidPayload)
+        #expect(violation?.message.contains("too many values to check in 128 MiB") == true)
+        #expect(topic.violation(tag(1) + Array("[\"\(zeros)\"]".utf8)) == nil)
+    }
+
     @Test("the cache of parsed schemas and the length of a reason are bounded")
     func bounds() {
         var topic = Topic(schemas: SchemaCache(byteCountMax: 8 << 10))
