@@ -45,6 +45,9 @@ struct FactorTests {
         expect(.understandable, .schema, "2 fields of pay.refunds are not documented: id and card.bank.") {
             $0.topics[1].undocumentedFields = ["id", "card.bank"]
         }
+        expect(.understandable, .schema, "A schema of pay.refunds is faulty or too large to read.") {
+            $0.topics[1].hasUnreadableSchema = true
+        }
         expect(.composable, .schema, "pay.refunds has no schema for its values.") {
             ($0.topics[1].hasValueSchema, $0.topics[1].staysCompatible) = (false, false)
         }

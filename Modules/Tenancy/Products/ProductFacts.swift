@@ -13,6 +13,8 @@ public struct ProductFacts: Hashable, Sendable {
         public var staysCompatible = false
         /// The paths of the fields without documentation in its latest schemas.
         public var undocumentedFields: [String] = []
+        /// Whether one of those schemas is faulty or too large to read, so that its fields are unknown.
+        public var hasUnreadableSchema = false
         /// Whether a gap may name those fields. The schemas of a confidential topic are not for everybody.
         public var showsFields = false
         /// The rules of policies that it breaks without an approved exception.
@@ -72,6 +74,7 @@ extension ProductFacts.Topic {
         case .understandable:
             unless(isDescribed, "\(name) has no description.", .settings)
                 + unless(undocumentedFields.isEmpty, undocumentedText, .schema)
+                + unless(!hasUnreadableSchema, "A schema of \(name) is faulty or too large to read.", .schema)
         case .composable:
             unless(hasValueSchema, "\(name) has no schema for its values.", .schema)
                 + unless(staysCompatible || !hasValueSchema, "The compatibility of \(name) is NONE.", .validation)

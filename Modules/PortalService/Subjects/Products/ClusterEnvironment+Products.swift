@@ -75,7 +75,8 @@ extension ClusterEnvironment {
             async let keys = undocumentedFields(of: RecordPart.key.subject(of: live.name))
             async let level = registry.config(of: subject).level
             let values = try await undocumentedFields(of: subject)
-            facts.hasValueSchema = values != nil
+            facts.hasValueSchema = values?.paths != nil
+            facts.hasUnreadableSchema = try await [values, keys].contains { $0 != nil && $0?.paths == nil }
             facts.undocumentedFields =
                 try await (values?.paths ?? []) + (keys?.paths ?? []).map { "\($0) (in the key)" }
             // A schema may refer to one that not all of its own readers may see.
@@ -96,17 +97,22 @@ extension ClusterEnvironment {
         ).map(\.message)
     }
 
-    /// Nil if the subject has no version that can be read.
-    private func undocumentedFields(of subject: SubjectName) async throws -> (paths: [String], hasReferences: Bool)? {
+    /// Nil if the subject has no version. The paths are nil if its latest one is faulty or too large to read.
+    private func undocumentedFields(of subject: SubjectName) async throws -> (paths: [String]?, hasReferences: Bool)? {
         do {
             let latest = try await registry.version(VersionKey(subject, SchemaVersion.latest))
-            let schema = try await registry.parse(latest.definition, in: latest.subject.context)
-            return (FieldTree(of: schema).undocumented, !latest.definition.references.isEmpty)
+            let paths: [String] = try await registry.parse(latest.definition, in: latest.subject.context) {
+                schema, budget in
+                let tree = FieldTree(of: schema, budget: budget)
+                guard tree.pay(from: budget) else { return [] }
+                // The paths outlive the budget, and a gap shows only their beginnings.
+                return tree.undocumented.map { String($0.unicodeScalars.prefix(100)) }
+            }
+            return (paths, !latest.definition.references.isEmpty)
         } catch let refusal as RegistryRefusal where refusal.status == 404 {
             return nil
         } catch is ParseError {
-            // An import can store such a schema. Its page says what is wrong with it.
-            return nil
+            return (nil, false)
         }
     }
 }

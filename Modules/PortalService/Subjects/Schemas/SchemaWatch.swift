@@ -121,13 +121,16 @@ private struct SchemaWatch {
             let earlier = try await registry.version(VersionKey(version.subject, number))
             let old = try await registry.parse(earlier.definition, in: context)
             let new = try await registry.parse(version.definition, in: context)
-            if !old.incompatibilities(readingDataOf: new).isEmpty {
+            if try await !old.reasons(againstReading: new).isEmpty {
                 return "breaks readers: version \(number) cannot read its records. Update them before any writer."
             }
-            guard !new.incompatibilities(readingDataOf: old).isEmpty else { return nil }
+            guard try await !new.reasons(againstReading: old).isEmpty else { return nil }
             return "cannot read the records of version \(number). Update the writers before any reader."
         } catch let refusal as RegistryRefusal where refusal.status < 500 {
             // A version has been deleted since.
+            return nil
+        } catch let refusal as WorkRefusal where refusal.isPermanent {
+            // The next try would end the same way, and hold up the notices of all later versions.
             return nil
         } catch is ParseError {
             return nil

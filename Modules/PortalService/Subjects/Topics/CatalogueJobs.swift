@@ -85,15 +85,17 @@ extension ClusterEnvironment {
 
     /// The names that a schema has in its own text. Those of its references may be hidden from its readers.
     fileprivate func fieldNames(of version: SchemaVersion) async throws -> [String] {
-        let schema: ParsedSchema
         do {
-            schema = try await registry.parse(version.definition, in: version.subject.context)
+            return try await registry.parse(version.definition, in: version.subject.context) { schema, budget in
+                let (names, definition) = (Set((SchemaOutline(of: schema).paths ?? []).joined()), version.definition)
+                guard !definition.references.isEmpty else { return Array(names) }
+                let stepCount = 1 + definition.text.utf8.count / 16
+                return Array(names).filter { budget.spend(steps: stepCount) && definition.text.contains($0) }
+            }
         } catch is ParseError {
             // An import can store such a schema. Its page says what is wrong with it.
             return []
         }
-        let names = Set((SchemaOutline(of: schema).paths ?? []).joined())
-        return names.filter { version.definition.references.isEmpty || version.definition.text.contains($0) }
     }
 }
 

@@ -6,6 +6,7 @@ internal import PortalService
 internal import Primitives
 internal import SchemaRegistry
 internal import Tenancy
+internal import Text
 internal import Usage
 
 /// One topic of a product, with the fields of its values.
@@ -79,15 +80,17 @@ extension PortalPages {
             let latest = try await registry.environment.askRegistry {
                 try await registry.subject(.value, of: topic.name, recent: 1).recent.first
             }
-            view.schema = latest.map {
-                SchemaTextView(
-                    $0.definition, masking: FieldMask(topic.maskedFields), fieldCountMax: Self.productFieldCountMax)
+            if let latest {
+                view.schema = try await SchemaTextView.of(
+                    latest.definition, masking: FieldMask(topic.maskedFields), fieldCountMax: Self.productFieldCountMax)
             }
             if view.schema?.fields.isEmpty ?? true {
                 view.noFields = latest == nil ? "Its values have no schema." : "The topic’s page has its schema."
             }
         } catch TenancyRefusal.forbidden {
             view.noFields = "You see its fields once an application of yours has access."
+        } catch is WorkRefusal {
+            view.noFields = "The topic’s page has its schema."
         } catch {
             view.noFields = "The schema registry does not answer now."
         }
