@@ -13,6 +13,8 @@ package struct RecordFilter: Sendable {
     private let text: Needle?
     private let header: HeaderCondition?
     private let field: FieldCondition?
+    /// Whether a condition has a `•`, which would match what stands in place of a masked value.
+    package let hasBullet: Bool
 
     /// - Parameters:
     ///   - key: The whole key.
@@ -24,6 +26,7 @@ package struct RecordFilter: Sendable {
         self.text = text.map(Needle.init)
         self.header = header.map(HeaderCondition.init)
         self.field = field.map(FieldCondition.init)
+        hasBullet = [key, text, header, field].contains { $0?.unicodeScalars.contains("•") == true }
     }
 
     /// Whether every record matches.

@@ -9,6 +9,7 @@ package import Text
 ///
 /// It allocates nothing for a record that it rejects by its bytes. A record that matches as it is stored is only a
 /// candidate: the caller confirms that it also matches as the person sees it, so that a masked value is never found.
+/// A record with masks that could cause a warning is a candidate whatever its bytes, or the warning would betray them.
 package struct RecordSieve: Sendable {
     /// How far the sieve has come.
     package struct Progress: Sendable {
@@ -33,9 +34,10 @@ package struct RecordSieve: Sendable {
 
     /// Each header of a hit takes several allocations.
     package static let headerCountMax = 10_000
-    /// A larger record with masks is reported without a look at it. Otherwise the report would tell that it matches as
-    /// it is stored, perhaps in a masked field.
+    /// A larger record with masks is reported without a look at it, since every search would have to mask it.
     package static let maskedByteCountMax = 4 << 20
+    /// Up to this size, a record without a schema cannot use up its budget.
+    private static let cheapByteCountMax = 4_096
 
     private let filter: RecordFilter
     private let period: ClosedRange<Timestamp>
@@ -114,7 +116,7 @@ package struct RecordSieve: Sendable {
                 progress.hits.append(hit)
                 progress.hitByteCount += hit.contentByteCount + 128 * hit.headers.count
             }
-            let wasCostly = record.byteCount > 4_096 || budget.stepCount > 256
+            let wasCostly = record.byteCount > Self.cheapByteCountMax || budget.stepCount > 256
             if isCandidate || wasCostly || index % 64 == 63, isEnough(progress) { return false }
         }
         return true
@@ -127,7 +129,28 @@ package struct RecordSieve: Sendable {
 
     /// - Parameter missing: Set if a schema is needed to decide, or to show the record.
     private func matches(_ record: RecordSlices, missing: inout RecordSchemas.Missing?, _ budget: WorkBudget) -> Bool {
-        let matches = filter.matches(headers: record.headers, budget) { part in
+        guard isAlwaysCandidate(record) || matchesAsStored(record, missing: &missing, budget) else { return false }
+        for part in RecordPart.allCases where missing == nil {
+            missing = RecordSchemas.tag(of: part, record[part], headers: record.headers).flatMap {
+                schemas.missing($0, for: part)
+            }
+        }
+        return true
+    }
+
+    /// Whether the record may have masks, and may prove too large or name an unknown schema.
+    private func isAlwaysCandidate(_ record: RecordSlices) -> Bool {
+        func hasTag(_ part: RecordPart) -> Bool {
+            RecordSchemas.tag(of: part, record[part], headers: record.headers) != nil
+        }
+        return !filter.isEmpty && (record.byteCount > Self.cheapByteCountMax || hasTag(.value) || hasTag(.key))
+            && mayBeMasked(Array(record.headers))
+    }
+
+    private func matchesAsStored(_ record: RecordSlices, missing: inout RecordSchemas.Missing?, _ budget: WorkBudget)
+        -> Bool
+    {
+        filter.matches(headers: record.headers, budget) { part in
             guard let tag = RecordSchemas.tag(of: part, record[part], headers: record.headers) else {
                 return record[part]
             }
@@ -135,13 +158,6 @@ package struct RecordSieve: Sendable {
             let decoded = schemas.decoded(part, record[part], headers: record.headers, budget)
             return decoded?.value.text(within: budget).map { SharedBytes($0) } ?? record[part]
         }
-        guard matches else { return false }
-        for part in RecordPart.allCases where missing == nil {
-            missing = RecordSchemas.tag(of: part, record[part], headers: record.headers).flatMap {
-                schemas.missing($0, for: part)
-            }
-        }
-        return true
     }
 
     /// Takes an offset, and all that the scan meets before it, out of the rest.

@@ -177,6 +177,29 @@ struct SearchBudgetTests {
         }
     }
 
+    @Test("a record that is too dense to mask is reported whether or not its masked value matches")
+    func denseAndMasked() {
+        let dense = #"{"card":"4711","v":[\#(String(repeating: "0,", count: 5_000))1]}"#
+        var builder = BatchBuilder()
+        builder.append(Record(timestamp: Timestamp(1), key: SharedBytes("4711"), value: SharedBytes(dense)))
+        let batch = builder.build(using: Compressor(), baseOffset: .zero)
+        for guess in ["4711", "4712"] {
+            for filter in [RecordFilter(text: guess), RecordFilter(key: guess), RecordFilter(field: "card=\(guess)")] {
+                var sieve = RecordSieve(filter: filter, period: Timestamp(.min)...Timestamp(.max), isBackward: false)
+                sieve.mayBeMasked = { _ in true }
+                var progress = RecordSieve.Progress(rest: Offset(0)..<Offset(1))
+                let budget = WorkBudget(WorkLimits(stepCountMax: .max, byteCountMax: 100_000))
+                sieve.sift([batch], &progress, budget: budget) { _ in
+                    // Masking begins by reading the value.
+                    (try? JSONValue(parsing: dense, budget: budget)) != nil
+                } isEnough: { _ in
+                    false
+                }
+                #expect(progress.tooLarge == [Offset(0)] && progress.hits.isEmpty, "\(guess)")
+            }
+        }
+    }
+
     @Test("a scan can end after each large record, and an interruption leaves the record for the next scan")
     func ending() {
         let (values, filter) = (

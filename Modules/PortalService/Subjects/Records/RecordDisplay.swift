@@ -88,6 +88,7 @@ struct RecordDisplay: Sendable {
 
     /// Whether a record matches as the person sees it. The answer means nothing if the budget has run out.
     func matches(_ record: Record, in partition: TopicPartition, _ filter: RecordFilter, _ budget: WorkBudget) -> Bool {
+        guard !filter.hasBullet || masks.mask(of: record).isEmpty else { return false }
         // The sieve has freed what it took to find the record.
         budget.renew()
         let seen = budget.releasing { self.seen(record, in: partition, budget) }

@@ -13,9 +13,6 @@ struct RecordMasks: Sendable {
 
     init(of topic: OwnedTopic) { (self.topic, own) = (topic, FieldMask(topic.maskedFields)) }
 
-    /// Whether any record has needed more than the topic's own masks.
-    var hasMaskedOrigins: Bool { originFields.values.contains { !$0.isEmpty } }
-
     /// Complete only for a record whose origins have been looked up.
     func mask(of record: Record) -> FieldMask {
         let more = Set(Self.origins(in: record.headers)).sorted().flatMap { originFields[$0] ?? [] }

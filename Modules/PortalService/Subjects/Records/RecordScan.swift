@@ -131,14 +131,13 @@ struct RecordScan {
         let (countMax, byteCountMax) = (query.count - taken.count, Self.hitByteCountMax / 2 / partitions.count)
         return try await worker.run { [sieve, clock] budget in
             var progress = progress
-            // The turn begins after the first batch is decompressed, or a large one would leave no time for its records.
+            // The turn begins once the first batch is decompressed, or a large one would use it up.
             var turnEnd: Duration?
             var needsOrigins = false
             sieve.sift(batches, &progress, budget: budget) { record in
                 guard !filter.isEmpty else { return true }
-                let isHit = display.matches(record, in: partition, filter, budget)
-                needsOrigins = isHit && budget.refusal == nil && !display.masks.knowsOrigins(of: record)
-                return isHit
+                needsOrigins = !display.masks.knowsOrigins(of: record)
+                return needsOrigins || display.matches(record, in: partition, filter, budget)
             } isEnough: {
                 let end = turnEnd ?? clock.uptime + Self.turnDuration
                 turnEnd = end
@@ -172,12 +171,12 @@ struct RecordScan {
 
     private var display: RecordDisplay { RecordDisplay(masks: masks, schemas: sieve.schemas) }
 
-    /// Leaves out a dead letter that matches only in what its original topics mask. The sieve stops at the first hit
-    /// whose origins are unknown, so that is the last one.
+    /// Decides on a dead letter whose origins were unknown, now with their masks too. The sieve counts such a candidate
+    /// as a hit and stops, so it is the last one.
     private mutating func confirmed(_ hits: [Record], of partition: TopicPartition) async throws -> [Record] {
         let wasKnown = hits.last.map(masks.knowsOrigins) ?? true
         try await masks.lookUpOrigins(of: hits, in: registry.store)
-        guard !wasKnown, masks.hasMaskedOrigins, !query.conditions.isEmpty, let last = hits.last else { return hits }
+        guard !wasKnown, !query.filter.isEmpty, let last = hits.last else { return hits }
         let isHit = try await worker.run { [display, filter = query.filter] budget -> Bool? in
             defer { budget.renew() }
             let isHit = display.matches(last, in: partition, filter, budget)
