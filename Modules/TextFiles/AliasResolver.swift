@@ -19,6 +19,7 @@ struct AliasResolver {
     private static let asterisk: Unicode.Scalar = "\u{10fffd}"
 
     static let tooDeep = "values are nested more than \(depthMax) deep"
+    static let keyIsNoText = "a key has to be a text"
 
     private struct Value {
         var node: Node
@@ -42,6 +43,8 @@ struct AliasResolver {
     /// By anchor, with the entries of a mapping or of a list of mappings, for a later merge.
     private var anchors: [String: (value: Value, entries: [Entry]?)] = [:]
     private var repeatedByteCount = 0
+    /// Nested anchors each keep a copy of the entries below them, also without any alias.
+    private var anchoredEntryCount = 0
 
     init(file: String, repeatedByteCountMax: Int) {
         (self.file, self.repeatedByteCountMax) = (file, repeatedByteCountMax)
@@ -91,7 +94,12 @@ struct AliasResolver {
             (value.node, entries) = (.mapping(.init(pairs, mapping.tag, mapping.style, mapping.mark)), merged)
         case .alias: preconditionFailure("the parser makes no alias nodes")
         }
-        if let anchor = node.anchor { anchors[anchor.rawValue] = (value, entries) }
+        if let anchor = node.anchor {
+            anchoredEntryCount += entries?.count ?? 0
+            let countMax = repeatedByteCountMax / (2 * Self.valueByteCount)
+            guard anchoredEntryCount <= countMax else { throw fault("anchors hold over \(countMax) keys", at: node) }
+            anchors[anchor.rawValue] = (value, entries)
+        }
         return (value, entries)
     }
 
@@ -117,7 +125,7 @@ struct AliasResolver {
         for pair in mapping {
             let key = try resolve(pair.key, depth: depth).value
             let (value, entries) = try resolve(pair.value, depth: depth)
-            guard let name = key.node.scalar?.string else { throw fault("a key has to be a text", at: pair.key) }
+            guard let name = key.node.scalar?.string else { throw fault(Self.keyIsNoText, at: pair.key) }
             guard names.insert(name).inserted else { throw fault("'\(name)' stands here twice", at: pair.key) }
             if name == "<<", key.node.scalar?.style == .plain {
                 guard let entries else { throw fault("'<<' takes a mapping, or a list of mappings", at: pair.key) }

@@ -10,9 +10,11 @@ extension TextFile {
         var resolver = AliasResolver(
             file: name, repeatedByteCountMax: repeatedByteCountMax ?? AliasResolver.usualRepeatedByteCountMax)
         var documents: [Node] = []
+        let source = AliasResolver.hidingAliases(in: text)
+        try YAMLShape.check(source, in: name)
         do {
             // No tags are needed, and the default resolver tries several regular expressions on every key.
-            let parser = try Parser(yaml: AliasResolver.hidingAliases(in: text), resolver: .basic)
+            let parser = try Parser(yaml: source, resolver: .basic)
             // Nodes refer weakly to their anchors, which the parser holds.
             try withExtendedLifetime(parser) {
                 while let root = try parser.nextRoot() { documents.append(try resolver.resolve(root)) }

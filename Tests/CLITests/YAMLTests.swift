@@ -45,6 +45,27 @@ struct YAMLTests {
         #expect(try read(Self.chain(60, first: "{x: 1}") { "{<<: [\($0), \($0)]}" }).hasSuffix("a60: {x: 1}}"))
     }
 
+    @Test("what would cost the parser far more than its size is refused, and its harmless relatives are read")
+    func costly() throws {
+        func refusal(_ text: String) throws -> String {
+            try #require(throws: InputError.self) { try read(text) }.message
+        }
+        // Sorting these repeated keys would take 2^60 comparisons.
+        let nest = String(repeating: "[", count: 60) + String(repeating: "]", count: 60)
+        let keys: [String] = [1, 1, 2, 2].map { (number: Int) in "[\(nest), \(number)]" }
+        #expect(try refusal("{\(keys.joined(separator: ", "))}") == "a key has to be a text")
+        #expect(try refusal(keys.map { "? \($0)\n" }.joined()) == "a key has to be a text")
+        #expect(try read("a: '{[b]: 1}'\nc: [[d], {e: [f]}]") == "{a: {[b]: 1}, c: [[d], {e: [f]}]}")
+
+        let prefix = String(repeating: "x", count: 257)
+        #expect(try refusal("%TAG !t! \(prefix)\n---\na: !t!b c").contains("%TAG has more than 256 bytes"))
+        #expect(try read("%TAG !t! \(prefix.dropLast())\n---\na: !t!b c") == "{a: c}")
+
+        let anchors = (1...90).map { "&a\($0) [" }.joined()
+        let entries = String(repeating: "{k: 1},", count: 12_000)
+        #expect(try refusal(anchors + entries + String(repeating: "]", count: 90)).hasPrefix("anchors hold over"))
+    }
+
     @Test(
         "what is too large, too deep or wrong is refused with its line",
         arguments: [
