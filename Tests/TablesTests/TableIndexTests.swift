@@ -40,6 +40,26 @@ struct TableIndexTests {
         return index
     }
 
+    @Test("a member that is not a text is counted as one, and any text can be searched for")
+    func strangeValues() async throws {
+        try await inFolder { settings in
+            let index = try await filled(settings)
+            let rows = [Self.row("d", #"{"name":[1],"owner":7}"#, at: 3), Self.row("e", #"{"owner":1.5}"#, at: 4)]
+            try await index.apply(rows, upTo: Offset(5), isComplete: true, at: Timestamp(Self.hour))
+            let owners = try await index.read { try $0.counts("thing", by: "owner", where: .always).map(\.0) }
+            #expect(owners == ["1.5", "7", "ann", "bob"])
+            var entropy = Entropy(seed: 1)
+            let pieces = ["\"", "*", "(", "NEAR", " OR ", "\0", "\u{301}", "\u{600}", "ä", "title:", "^", "½", "-"]
+            for _ in 0..<100 {
+                let text = (0..<4).map { _ in pieces[entropy.index(below: pieces.count)] }.joined()
+                _ = try await index.read {
+                    try $0.bestIDs("thing", containing: text, inTitle: false, where: .always, atMost: 5)
+                }
+            }
+            try index.close()
+        }
+    }
+
     @Test("nothing is read before everything is there that the topic had")
     func completeness() async throws {
         try await inFolder { settings in

@@ -33,6 +33,27 @@ import Testing
         return status
     }
 
+    @Test("any committed offsets, lags and clock give finite rates and a cause", arguments: 0..<30 as Range<UInt64>)
+    func extremes(seed: UInt64) {
+        var entropy = Entropy(seed: seed)
+        func any(of values: Int64...) -> Int64 { values[entropy.index(below: values.count)] }
+        let status = Self.watched(for: 100) { seconds in
+            let partitions = (Int32(0)..<4).map {
+                PartitionLag(
+                    $0, committed: any(of: .min, -2, 0, .max), end: any(of: 0, 7, .max), lag: any(of: 0, 7, .max),
+                    lagMilliseconds: any(of: 0, .max))
+            }
+            return GroupStatus(
+                "pay.bill", in: "production", state: "Stable",
+                members: [GroupStatus.Member(id: "m", clientID: "c", host: "h", assignment: [:])],
+                topics: [TopicLag("orders", partitions), TopicLag("refunds", partitions)],
+                at: Timestamp(seconds * 1_000 + any(of: 0, 0, 1 << 40)))
+        }
+        #expect(status.lag >= 0 && !status.explanation.isEmpty)
+        #expect(status.rates.map { $0.read.isFinite && $0.written.isFinite } != false)
+        #expect(status.topics[0].hour.samples.allSatisfy { $0.lag >= 0 })
+    }
+
     @Test("one reading tells a group that is up to date, stopped or rebalancing")
     func firstReading() {
         #expect(Self.reading(at: 0, [(5, 5)], members: 0).cause == .upToDate)

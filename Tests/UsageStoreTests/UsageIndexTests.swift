@@ -67,6 +67,36 @@ extension UsageIndex {
     }
 }
 
+@Suite("the index with extreme values")
+struct ExtremeIndexTests {
+    @Test(
+        "sums stop at the largest number, and the days of any clock can be archived",
+        arguments: [Int64.min, -1, 0, 1, firstDay.start.rawValue, .max])
+    func extremes(time: Int64) async throws {
+        try await withIndex { index in
+            var reader = try await UsageReader(index, of: "one", holding: .zero..<Offset(3))
+            for hour in Int64(0)..<3 {
+                var report = report(ofHour: hour)
+                report.topics[0].writes[0].storedByteHours = .max - 1
+                try reader.add(report.encoded(), at: Offset(hour), storedAt: Timestamp(time))
+                try await reader.store()
+            }
+            let (flows, records) = try await index.read { rows in
+                _ = try rows.gaps()
+                _ = try rows.windows(of: orders, in: Timestamp(.min)...Timestamp(.max))
+                return (
+                    try rows.flows(of: .all, in: Day(Timestamp(.min))...Day(Timestamp(.max))),
+                    try rows.stretches(of: "dev").flatMap {
+                        ArchiveRecord.storing($0, flows: try rows.flows(of: .all, in: $0.day...$0.day))
+                    }
+                )
+            }
+            #expect(flows.map(\.use.storedByteHours).max() == Int64.max)
+            #expect(!records.isEmpty)
+        }
+    }
+}
+
 @Suite("the index of usage")
 struct UsageIndexTests {
     @Test("days, contacts and windows add up across restarts, and are found by topic and by user")
