@@ -176,3 +176,11 @@ def test_every_query_of_a_page_takes_extreme_values(addresses: dict[str, str], g
                 if (answer := guest.open(f"{path}?{urlencode(values)}")).status_code >= 500:
                     wrong.append(answer.url)
     assert len(seen) > 20 and not wrong
+
+
+def test_the_largest_usage_is_shown_with_a_warning(demo: Demo, addresses: dict[str, str], guests: dict[str, Guest]) -> None:
+    add_usage(demo, 1, (1 << 63) - 1)
+    statement = answered(demo.administrator.get(f"tenants/tills/statements/{demo.first_day:%Y-%m}"))
+    assert any("'storage' of 'tills'" in warning for warning in statement["warnings"])
+    for role in ("platform administrator", "team administrator"):
+        assert not [address for address in addresses.values() if guests[role].open(address).status_code >= 500]

@@ -76,7 +76,7 @@ extension SelfService {
         guard let usage = recentUsage else { return nil }
         let (product, tariff) = (details.product, try await tariff(of: clock.today.month))
         let written = product.topics.flatMap { usage.entries(ofTopic: $0, in: product.environment) }
-            .filter { $0.owner == product.tenant }.reduce(0) { $0 + $1.written.byteCount }
+            .filter { $0.owner == product.tenant }.clampedSum(\.written.byteCount)
         let rate = tariff.prices.plans.first?.rates.first { $0.meter == .bytesOut }
         let total = product.topics.clampedSum { usage.cost(ofTopic: $0, in: product.environment) }
         return ProductCost(

@@ -36,7 +36,7 @@ package struct UsageSummary: Sendable {
     package var warnings: [String]
 
     package var total: Consumption { items.reduce(into: Consumption()) { $0 += $1.use } }
-    package var linkByteCount: Int64 { items.reduce(0) { $0 + $1.linkByteCount } }
+    package var linkByteCount: Int64 { items.clampedSum(\.linkByteCount) }
 }
 
 extension SelfService {
@@ -94,7 +94,7 @@ extension UsageSummary.Item {
     fileprivate mutating func add(_ flow: Flow, readAs names: [String]) {
         var more = flow.use
         if flow.isMirrored {
-            linkByteCount += more.written.byteCount
+            linkByteCount.addClamping(more.written.byteCount)
             more.written = Traffic()
         }
         use += more
