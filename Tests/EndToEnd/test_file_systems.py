@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import cluster_wire
+import needs
 import pytest
 import wire
 from cluster import Cluster, total
@@ -53,7 +54,7 @@ KAFKA_STORAGE_ERROR = 56
 def stubborn_kernel(tmp_path_factory: pytest.TempPathFactory) -> Path:
     compiler = shutil.which("cc") or shutil.which("clang")
     if not compiler:
-        pytest.skip("there is no C compiler")
+        raise needs.Missing("there is no C compiler")
     library = tmp_path_factory.mktemp("kernel") / "stubborn.so"
     subprocess.run(
         [compiler, "-shared", "-fPIC", f'-DFAILING="{library.with_name("failing")}"', "-o", library, "-x", "c", "-"],
@@ -62,8 +63,8 @@ def stubborn_kernel(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 def folder_in_memory(ending: ExitStack) -> Path:
-    if not os.access("/dev/shm", os.W_OK) or shutil.disk_usage("/dev/shm").free < 60 << 20:
-        pytest.skip("/dev/shm is missing or too small")
+    has_room = os.access("/dev/shm", os.W_OK) and shutil.disk_usage("/dev/shm").free >= 60 << 20
+    needs.need(has_room, "/dev/shm is missing or too small")
     return Path(ending.enter_context(tempfile.TemporaryDirectory(prefix="myelin-test-", dir="/dev/shm")))
 
 
@@ -71,13 +72,13 @@ def folder_on_overlay(ending: ExitStack) -> Path:
     root = Path(ending.enter_context(tempfile.TemporaryDirectory(prefix="myelin-test-")))
     if subprocess.check_output(["stat", "-f", "-c", "%T", root], text=True).strip() == "overlayfs":
         return root
+    needs.mounts()
     for name in ("lower", "upper", "work", "merged"):
         (root / name).mkdir()
     layers = f"lowerdir={root}/lower,upperdir={root}/upper,workdir={root}/work"
     mounted = subprocess.run(
         ["mount", "-t", "overlay", "-o", layers, "overlay", root / "merged"], capture_output=True, text=True, check=False)
-    if mounted.returncode != 0:
-        pytest.skip(f"mounting an overlayfs is not allowed here: {mounted.stderr.strip()}")
+    needs.need(mounted.returncode == 0, f"this machine cannot mount an overlayfs: {mounted.stderr.strip()}")
     ending.callback(subprocess.run, ["umount", "-l", root / "merged"], check=True)
     return root / "merged"
 

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The same promises where the system refuses io_uring, as most containers do, and threads do the work instead."""
 
+import needs
 import pytest
 import test_clients
 import test_durability
@@ -60,19 +61,17 @@ def test_kill_in_the_middle_of_produce(own_node, topic):
     test_durability.test_kill_in_the_middle_of_produce(own_node, topic, 2, max(1, test_durability.KILLS // 10))
 
 
-def test_a_folder_goes_from_one_mechanism_to_the_other_and_back(own_node, topic):
+@pytest.mark.parametrize("other", ["io_uring", "auto"])
+def test_a_folder_goes_from_one_mechanism_to_the_other_and_back(own_node, topic, other):
+    if other == "io_uring":
+        needs.io_uring()
     node = own_node()
     create(node, topic)
     written = []
-    for mechanism in ("io_uring", "threads", "auto"):
+    for mechanism in (other, "threads", other):
         node.stop()
         node.settings["myelin.disk.mechanism"] = mechanism
-        try:
-            node.start()
-        except AssertionError as failure:
-            if mechanism == "io_uring" and "io_uring" in str(failure):
-                continue  # refused by this system, and said so
-            raise
+        node.start()
         assert produce(node, topic, [mechanism]) == [len(written)]
         written.append((len(written), mechanism.encode()))
         assert read_all(node, topic) == written

@@ -15,15 +15,14 @@ from pathlib import Path
 from typing import Any, NamedTuple
 from urllib.parse import quote
 
+import logins
 import pytest
 import requests
-from confluent_kafka import KafkaException
-from confluent_kafka.admin import AdminClient
 from openapi_spec_validator import validate
 from extremes import EXTREME_NUMBERS, EXTREME_TEXTS
 from portal import PASSWORD, Account, Portal
 from receivers import HookServer, MailServer
-from waiting import PATIENCE, briefly, until
+from waiting import PATIENCE, until
 
 numbers = itertools.count()
 
@@ -66,10 +65,8 @@ def problem(answer, status):
 
 def logs_in(config):
     settings = {name: value for name, value in config.items() if name != "ssl.ca.pem"}
-    try:
-        return AdminClient(settings | {"log_level": 0}).list_topics(timeout=briefly(3)).topics.keys() | {True}
-    except KafkaException:
-        return set()
+    login = logins.Librdkafka(settings)
+    return login.client.list_topics(timeout=PATIENCE).topics.keys() | {True} if login.asks() else set()
 
 
 # Who may do what
