@@ -18,11 +18,9 @@ private struct Answer: Decodable {
     var values: [Value]
 }
 
-private let file = ProcessInfo.processInfo.environment["AVRO_ANSWERS"]
-
-@Test("other libraries judge schemas alike and write the same bytes", .enabled(if: file != nil))
+@Test("other libraries judge schemas alike and write the same bytes")
 func avroOracle() throws {
-    for line in try String(contentsOfFile: try #require(file), encoding: .utf8).split(separator: "\n") {
+    for line in try oracleAnswers("avro") {
         let answer = try JSONDecoder().decode(Answer.self, from: Data(line.utf8))
         let old = try AvroSchema(SchemaSource(answer.old))
         let stored = try AvroSchema(SchemaSource(old.canonicalText))

@@ -107,11 +107,9 @@ struct CELTests {
     }
 
     /// The file has a line `{"expression": …, "outcome": "holds" | "isFalse" | "fails"}` for each case.
-    private static let answers = ProcessInfo.processInfo.environment["CEL_ANSWERS"]
-
-    @Test("another implementation gives the same results", .enabled(if: answers != nil))
+    @Test("another implementation gives the same results")
     func oracle() throws {
-        for line in try String(contentsOfFile: try #require(Self.answers), encoding: .utf8).split(separator: "\n") {
+        for line in try oracleAnswers("cel") {
             let answer = try JSONDecoder().decode([String: String].self, from: Data(line.utf8))
             let outcome = (try? sample.outcome(of: try #require(answer["expression"])))?.rawValue ?? "syntax"
             if outcome != answer["outcome"] { Issue.record("\(outcome): \(line)") }

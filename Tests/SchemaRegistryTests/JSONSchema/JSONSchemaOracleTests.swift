@@ -16,11 +16,9 @@ private struct Answer: Decodable {
     var values: [Value]
 }
 
-private let file = ProcessInfo.processInfo.environment["JSON_ANSWERS"]
-
-@Test("another library takes the same values", .enabled(if: file != nil))
+@Test("another library takes the same values")
 func jsonOracle() throws {
-    for line in try String(contentsOfFile: try #require(file), encoding: .utf8).split(separator: "\n") {
+    for line in try oracleAnswers("json") {
         let answer = try JSONDecoder().decode(Answer.self, from: Data(line.utf8))
         let schema = try JSONSchema(SchemaSource(answer.schema))
         for value in answer.values {

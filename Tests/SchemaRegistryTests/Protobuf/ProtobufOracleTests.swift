@@ -17,11 +17,9 @@ private struct Answer: Decodable {
     var values: [Value]?
 }
 
-private let file = ProcessInfo.processInfo.environment["PROTOBUF_ANSWERS"]
-
-@Test("protobuf's own library takes the same files and writes the same bytes", .enabled(if: file != nil))
+@Test("protobuf's own library takes the same files and writes the same bytes")
 func protobufOracle() throws {
-    for line in try String(contentsOfFile: try #require(file), encoding: .utf8).split(separator: "\n") {
+    for line in try oracleAnswers("protobuf") {
         let answer = try JSONDecoder().decode(Answer.self, from: Data(line.utf8))
         guard let values = answer.values else {
             #expect(throws: ParseError.self, "\(answer.schema)") { try ProtobufSchema(SchemaSource(answer.schema)) }
