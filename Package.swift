@@ -97,6 +97,7 @@ let modules: [Target] = [
     // Base.
     module("Primitives", .on, ["CShims"]),
     module("Text", .on, ["Primitives"]),
+    module("PersistentCollections", .off, ["HashTreeCollections"]),
     module("Cryptography", .on, ["COpenSSL"]),
     module("Certificates", .off, ["COpenSSL", "Primitives", "Cryptography"]),
 
@@ -109,7 +110,7 @@ let modules: [Target] = [
 
     // Cores.
     module("StorageEngine", .on, ["CShims", "Primitives", "RecordBatch"]),
-    module("ClusterSecurity", .on, ["Primitives", "Text", "Cryptography", "HashTreeCollections"]),
+    module("ClusterSecurity", .on, ["Primitives", "Text", "PersistentCollections", "Cryptography"]),
     module("Governance", .on, ["Primitives"]),
     module(
         "Tenancy", .off, ["Primitives", "Text", "Cryptography", "ClusterSecurity", "Governance", "OrderedCollections"]),
@@ -119,16 +120,21 @@ let modules: [Target] = [
     module("Adoption", .off, ["Primitives", "Tenancy", "Metering", "Usage", "Ledger"]),
     module("Consensus", .off, ["Primitives"]),
     module("Settings", .off, ["Primitives", "Text", "ClusterSecurity"]),
-    module("Metadata", .on, ["Primitives", "ClusterSecurity", "Governance", "Settings", "HashTreeCollections"]),
+    module(
+        "Metadata", .on,
+        ["Primitives", "PersistentCollections", "ClusterSecurity", "Governance", "Settings", "HashTreeCollections"]),
     module(
         "ClusterControl", .on,
-        ["Primitives", "ClusterSecurity", "Governance", "Consensus", "Settings", "Metadata", "HashTreeCollections"]),
+        [
+            "Primitives", "PersistentCollections", "ClusterSecurity", "Governance", "Consensus", "Settings", "Metadata",
+            "HashTreeCollections",
+        ]),
     module("Replication", .on, ["Primitives", "RecordBatch"]),
     module("Groups", .on, ["Primitives", "Text"]),
     module("ShareGroups", .on, ["Primitives"]),
     module("Tiering", .on, ["Primitives", "RecordBatch", "StorageEngine", "DequeModule"]),
     module("Transactions", .on, ["Primitives"]),
-    module("SchemaRegistry", .on, ["Primitives", "Text", "Cryptography", "HashTreeCollections"]),
+    module("SchemaRegistry", .on, ["Primitives", "Text", "PersistentCollections", "Cryptography"]),
     module("DataContracts", .off, ["Primitives", "Text", "Cryptography", "Tenancy", "SchemaRegistry"]),
     module("RecordSearch", .on, ["Primitives", "Text", "RecordBatch", "SchemaRegistry"]),
 

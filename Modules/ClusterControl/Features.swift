@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ClusterSecurity
-internal import Governance
-internal import HashTreeCollections
 public import Consensus
+internal import Governance
 public import Metadata
+internal import PersistentCollections
 public import Primitives
 internal import Settings
 

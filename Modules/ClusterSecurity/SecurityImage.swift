@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HashTreeCollections
+internal import PersistentCollections
 public import Primitives
 
 /// Access rules, roles and credentials as of one offset of the metadata log.
@@ -8,15 +8,16 @@ public import Primitives
 /// Like `MetadataImage`, it is a persistent value: a copy costs a few pointers. Only `replay` changes it.
 public struct SecurityImage: Equatable, Sendable {
     /// The rules indexed by principal, for fast authorization. `subjects` indexes the same rules by resource.
-    var rights: TreeDictionary<Principal, PatternTable<AccessRights>> = [:]
-    private var subjects = PatternTable<TreeDictionary<Principal, AccessRights>>(empty: [:])
+    var rights: PersistentDictionary<Principal, PatternTable<AccessRights>> = [:]
+    private var subjects = PatternTable<PersistentDictionary<Principal, AccessRights>>(empty: [:])
     /// The topic of each bound rule.
-    private var bindings: TreeDictionary<AccessControlEntry, TopicID> = [:]
+    private var bindings: PersistentDictionary<AccessControlEntry, TopicID> = [:]
     /// One or two for each user and mechanism, oldest first.
-    private var credentials: TreeDictionary<Principal, TreeDictionary<SaslMechanism, [ScramCredential]>> = [:]
+    private var credentials: PersistentDictionary<Principal, PersistentDictionary<SaslMechanism, [ScramCredential]>> =
+        [:]
     private(set) var shapes = ScramShapes()
     /// The sorted roles of each member.
-    private var roles: TreeDictionary<Principal, [Principal]> = [:]
+    private var roles: PersistentDictionary<Principal, [Principal]> = [:]
     public private(set) var entryCount = 0
     /// Random bytes, the same on all brokers; empty while no user has a credential.
     public private(set) var decoySecret: [UInt8] = []

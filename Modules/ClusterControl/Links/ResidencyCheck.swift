@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HashTreeCollections
 internal import Metadata
+internal import PersistentCollections
 internal import Primitives
 internal import Settings
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HashTreeCollections
+internal import PersistentCollections
 
 /// The cluster's authorization settings.
 public struct AccessPolicy: Hashable, Sendable {

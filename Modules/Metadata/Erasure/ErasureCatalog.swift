@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HashTreeCollections
+internal import PersistentCollections
 public import Primitives
 
 /// An order with its progress.
@@ -21,7 +21,7 @@ public enum ErasureRecord: Hashable, Sendable {
 
 /// The erasures of an image.
 struct ErasureCatalog: Equatable, Sendable {
-    private(set) var byID: TreeDictionary<String, Erasure> = [:]
+    private(set) var byID: PersistentDictionary<String, Erasure> = [:]
     /// The orders that are not certified, sorted. It is derived from the stages.
     private(set) var openIDs: [String] = []
 

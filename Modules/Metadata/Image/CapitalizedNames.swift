@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HashTreeCollections
+internal import PersistentCollections
 
 /// The topic names that have a capital letter, by their lowercase form. Most names have none, so the index is small.
 struct CapitalizedNames: Equatable, Sendable {
     /// Each list is sorted, and none is empty.
-    private var names: TreeDictionary<String, [String]> = [:]
+    private var names: PersistentDictionary<String, [String]> = [:]
 
     /// The names that equal `name` if letter case is ignored.
     func spellings(of name: String) -> [String] { names[name.lowercased()] ?? [] }

@@ -3,6 +3,7 @@
 internal import ClusterSecurity
 internal import Governance
 internal import HashTreeCollections
+internal import PersistentCollections
 public import Primitives
 
 /// A record that contradicts the image it is replayed on: the log is not the one this image comes from.

@@ -2,7 +2,8 @@
 
 public import ClusterSecurity
 public import Governance
-package import HashTreeCollections
+internal import HashTreeCollections
+package import PersistentCollections
 public import Primitives
 
 /// A topic and all its partitions.
@@ -69,21 +70,21 @@ public struct TopicCatalog: Equatable, Sendable {
 /// - SeeAlso: docs/formats/metadata.md
 public struct MetadataImage: Equatable, Sendable {
     public internal(set) var catalog = TopicCatalog()
-    package var configs: TreeDictionary<ConfigResource, TreeDictionary<String, String>> = [:]
-    var brokersByID: TreeDictionary<NodeID, BrokerRecord> = [:]
-    var featureLevels: TreeDictionary<String, Int16> = [:]
+    package var configs: PersistentDictionary<ConfigResource, PersistentDictionary<String, String>> = [:]
+    var brokersByID: PersistentDictionary<NodeID, BrokerRecord> = [:]
+    var featureLevels: PersistentDictionary<String, Int16> = [:]
     /// Names with `.` or `_`, by `TopicName.collisionKey`.
-    var namesByCollisionKey: TreeDictionary<String, String> = [:]
+    var namesByCollisionKey: PersistentDictionary<String, String> = [:]
     var capitalizedNames = CapitalizedNames()
     /// An index of each broker's replicas, derived from the topics.
     var holdings: TreeDictionary<NodeID, BrokerHoldings> = [:]
     /// Partitions with a running reassignment, derived from the topics.
     var reassigning: TreeSet<PartitionID> = []
     /// In the order they were recorded.
-    var lossesByTopic: TreeDictionary<TopicID, [LossManifest]> = [:]
-    var quotasByEntity: TreeDictionary<QuotaEntity, TreeDictionary<QuotaKey, Double>> = [:]
+    var lossesByTopic: PersistentDictionary<TopicID, [LossManifest]> = [:]
+    var quotasByEntity: PersistentDictionary<QuotaEntity, PersistentDictionary<QuotaKey, Double>> = [:]
     /// Partitions by `TopicNamespace.tenant(of:)`, derived from the topics.
-    var partitionCountsByTenant: TreeDictionary<String, Int> = [:]
+    var partitionCountsByTenant: PersistentDictionary<String, Int> = [:]
     var tierCatalog = TierCatalog()
     var linkCatalog = LinkCatalog()
     var erasureCatalog = ErasureCatalog()
@@ -126,7 +127,11 @@ public struct MetadataImage: Equatable, Sendable {
     /// All topics, sorted by name.
     ///
     /// - Complexity: O(n log n).
-    public func topicsByName() -> [TopicImage] { catalog.topics.values.sorted { $0.name < $1.name } }
+    public func topicsByName() -> [TopicImage] {
+        var topics = Array(catalog.topics.values)
+        topics.sort { $0.name < $1.name }
+        return topics
+    }
 
     /// - Complexity: O(1).
     public func broker(_ id: NodeID) -> BrokerRecord? { brokersByID[id] }

@@ -2,6 +2,7 @@
 
 internal import ClusterSecurity
 internal import HashTreeCollections
+internal import PersistentCollections
 public import Primitives
 
 /// An image with its position in the log, and its encoding as bytes.

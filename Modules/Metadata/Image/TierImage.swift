@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HashTreeCollections
+internal import PersistentCollections
 public import Primitives
 public import Settings
 
@@ -102,7 +102,7 @@ public enum TierState: Hashable, Sendable {
 public struct TierImage: Equatable, Sendable {
     public let folder: TierFolder
     public internal(set) var state: TierState
-    var pointersByIndex: TreeDictionary<PartitionIndex, TierPointer> = [:]
+    var pointersByIndex: PersistentDictionary<PartitionIndex, TierPointer> = [:]
 
     /// The topic that writes the folder; nil if it is retired.
     public var topic: TopicID? { if case .live(let topic) = state { topic } else { nil } }
@@ -120,9 +120,9 @@ public struct TierImage: Equatable, Sendable {
 
 /// The folders of an image.
 struct TierCatalog: Equatable, Sendable {
-    var byFolder: TreeDictionary<TopicID, TierImage> = [:]
+    var byFolder: PersistentDictionary<TopicID, TierImage> = [:]
     /// The folder of each tiered topic, derived from the states.
-    var folderByTopic: TreeDictionary<TopicID, TopicID> = [:]
+    var folderByTopic: PersistentDictionary<TopicID, TopicID> = [:]
 
     mutating func set(_ state: TierState, of folder: TierFolder) {
         var tier = byFolder[folder.id] ?? TierImage(folder: folder, state: state)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import HashTreeCollections
+internal import PersistentCollections
 public import Primitives
 
 /// One durable fact about links.
@@ -20,14 +21,15 @@ public enum LinkRecord: Hashable, Sendable {
 
 /// The links, mirrors and copies of an image.
 struct LinkCatalog: Equatable, Sendable {
-    private(set) var links: TreeDictionary<String, Link> = [:]
-    private(set) var mirrors: TreeDictionary<TopicID, Mirror> = [:]
+    private(set) var links: PersistentDictionary<String, Link> = [:]
+    private(set) var mirrors: PersistentDictionary<TopicID, Mirror> = [:]
     /// Only the partitions that have a state.
-    private(set) var partitions: TreeDictionary<TopicID, TreeDictionary<PartitionIndex, MirrorPartition>> = [:]
+    private(set) var partitions: PersistentDictionary<TopicID, PersistentDictionary<PartitionIndex, MirrorPartition>> =
+        [:]
     /// Sorted by cluster and link, and never empty.
-    private(set) var copies: TreeDictionary<TopicID, [TopicCopy]> = [:]
+    private(set) var copies: PersistentDictionary<TopicID, [TopicCopy]> = [:]
     /// What each link has written, by its name. No set and no inner dictionary is empty.
-    private(set) var items: TreeDictionary<String, [Link.Part: TreeSet<CopiedItem>]> = [:]
+    private(set) var items: PersistentDictionary<String, [Link.Part: TreeSet<CopiedItem>]> = [:]
 
     mutating func replay(_ record: LinkRecord) {
         switch record {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HashTreeCollections
+internal import PersistentCollections
 public import Primitives
 
 /// All that the registry knows: what replaying `_schemas` gives. Made of persistent trees, so a copy is a snapshot.
@@ -14,16 +14,16 @@ public struct RegistryImage: Sendable {
     public var position = Offset.zero
 
     /// By number, soft-deleted ones included; never empty. The other three trees of versions are indexes of this one.
-    private var versionsBySubject: TreeDictionary<SubjectName, [SchemaVersion]> = [:]
-    private var versionsByID: TreeDictionary<QualifiedID, [SchemaVersion]> = [:]
-    private var versionsByGUID: TreeDictionary<SchemaGUID, [SchemaVersion]> = [:]
-    private var referrersByKey: TreeDictionary<VersionKey, [SchemaVersion]> = [:]
-    private var configs: TreeDictionary<SubjectName, SubjectConfig> = [:]
-    private var modes: TreeDictionary<SubjectName, SubjectMode> = [:]
-    private var associationsByTopic: TreeDictionary<String, [Association]> = [:]
-    private var associationsBySubject: TreeDictionary<SubjectName, [Association]> = [:]
-    private var lastIDs: TreeDictionary<ContextName, SchemaID> = [:]
-    private var namedContexts: TreeSet<ContextName> = []
+    private var versionsBySubject: PersistentDictionary<SubjectName, [SchemaVersion]> = [:]
+    private var versionsByID: PersistentDictionary<QualifiedID, [SchemaVersion]> = [:]
+    private var versionsByGUID: PersistentDictionary<SchemaGUID, [SchemaVersion]> = [:]
+    private var referrersByKey: PersistentDictionary<VersionKey, [SchemaVersion]> = [:]
+    private var configs: PersistentDictionary<SubjectName, SubjectConfig> = [:]
+    private var modes: PersistentDictionary<SubjectName, SubjectMode> = [:]
+    private var associationsByTopic: PersistentDictionary<String, [Association]> = [:]
+    private var associationsBySubject: PersistentDictionary<SubjectName, [Association]> = [:]
+    private var lastIDs: PersistentDictionary<ContextName, SchemaID> = [:]
+    private var namedContexts: Set<ContextName> = []
 
     public init() {}
 
@@ -59,9 +59,8 @@ public struct RegistryImage: Sendable {
     private mutating func put(_ version: SchemaVersion) {
         remove(version.key)
         let context = version.subject.context
-        versionsBySubject.updateValue(forKey: version.subject, default: []) {
-            $0.insert(version, at: $0.firstIndex(notBelow: version.number))
-        }
+        let place = versionsBySubject[version.subject]?.firstIndex(notBelow: version.number) ?? 0
+        versionsBySubject[version.subject, default: []].insert(version, at: place)
         versionsByID[QualifiedID(context: context, id: version.id), default: []].append(version)
         versionsByGUID[version.guid, default: []].append(version)
         for key in Set(version.referencedKeys) { referrersByKey[key, default: []].append(version) }
@@ -177,11 +176,9 @@ extension [SchemaVersion] {
     }
 }
 
-extension TreeDictionary where Value == [SchemaVersion] {
+extension PersistentDictionary where Value == [SchemaVersion] {
     fileprivate mutating func remove(_ version: SchemaVersion, under key: Key) {
-        updateValue(forKey: key) { versions in
-            versions?.removeAll { $0 === version }
-            if versions?.isEmpty == true { versions = nil }
-        }
+        self[key]?.removeAll { $0 === version }
+        if self[key]?.isEmpty == true { self[key] = nil }
     }
 }
