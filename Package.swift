@@ -123,11 +123,12 @@ let modules: [Target] = [
     module(
         "Metadata", .on,
         ["Primitives", "PersistentCollections", "ClusterSecurity", "Governance", "Settings", "HashTreeCollections"]),
+    module("PartitionControl", .on, ["Primitives", "Settings", "Metadata", "HashTreeCollections"]),
     module(
-        "ClusterControl", .on,
+        "ClusterControl", .off,
         [
             "Primitives", "PersistentCollections", "ClusterSecurity", "Governance", "Consensus", "Settings", "Metadata",
-            "HashTreeCollections",
+            "PartitionControl",
         ]),
     module("Replication", .on, ["Primitives", "RecordBatch"]),
     module("Groups", .on, ["Primitives", "Text"]),

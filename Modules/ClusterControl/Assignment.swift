@@ -50,17 +50,6 @@ extension MetadataImage {
         guard element.brokers.contains(where: isActive) else { throw .noLiveBroker(element.partition) }
     }
 
-    /// Whether the broker may lead and be in sync.
-    func isActive(_ broker: NodeID) -> Bool { self.broker(broker)?.isActive ?? false }
-
-    /// Brokers that may be given replicas, sorted by id.
-    func placementCandidates() -> [PlacementCandidate] {
-        brokers().filter { $0.isActive && !$0.isDraining }.map {
-            PlacementCandidate(
-                id: $0.id, rack: $0.rack, replicaCount: replicaCount(on: $0.id), leaderCount: leaderCount(on: $0.id))
-        }
-    }
-
     /// Records for new partitions, numbered from `first`. The active replicas are in sync, and the first of them leads.
     func newPartitions(of topic: TopicID, from first: Int, _ replicas: [[NodeID]], in epoch: LeaderEpoch = .zero)
         -> [MetadataRecord]

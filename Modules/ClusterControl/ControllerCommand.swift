@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import Metadata
+@_exported public import PartitionControl
 public import Primitives
 public import Settings
 
@@ -44,6 +45,10 @@ public struct ControllerState: Sendable {
         state.image = image
         return state
     }
+}
+
+extension Draft {
+    init(_ state: ControllerState) { self.init(on: state.image, settings: state.settings) }
 }
 
 /// The result of a command: the records to write, in order, and the outcome to return once they are durable.

@@ -3,17 +3,6 @@
 public import Metadata
 public import Primitives
 
-/// A partition identified by topic name and index.
-public struct PartitionReference: Hashable, Sendable, Codable {
-    public var topic: String
-    public var index: PartitionIndex
-
-    public init(topic: String, index: PartitionIndex) {
-        self.topic = topic
-        self.index = index
-    }
-}
-
 public enum ElectLeaderRefusal: Error, Hashable, Sendable, Codable {
     case unknownPartition
     /// The preferred replica already leads or, for an unclean election, the partition has a leader.
@@ -155,20 +144,5 @@ extension LossManifest {
             partition: id, leaderEpoch: new.leaderEpoch, electedLeader: new.leader,
             lastKnownLeader: old.lastKnownLeader, inSyncReplicas: old.inSyncReplicas,
             eligibleLeaderReplicas: old.eligibleLeaderReplicas, time: time)
-    }
-}
-
-extension MetadataImage {
-    /// - Complexity: O(1).
-    public func partitionID(_ reference: PartitionReference) -> PartitionID? {
-        guard let id = topic(named: reference.topic)?.id else { return nil }
-        let partition = PartitionID(topic: id, index: reference.index)
-        return self.partition(partition).map { _ in partition }
-    }
-
-    /// The topic name and index of a partition, which must exist.
-    func reference(to id: PartitionID) -> PartitionReference {
-        guard let topic = topic(id.topic) else { preconditionFailure("no topic \(id.topic)") }
-        return PartitionReference(topic: topic.name, index: id.index)
     }
 }

@@ -70,32 +70,10 @@ public struct RaiseInternalReplication: ControllerCommand {
     }
 }
 
-extension Draft {
-    /// Raises `min.insync.replicas` of a growing topic if the partition has just got its third replica.
-    ///
-    /// Any earlier, one failed broker could block writes. Any later, the controller could not tell the 1 of a small
-    /// cluster from a 1 that an operator has set.
-    mutating func endGrowth(of id: PartitionID, from before: PartitionImage) {
-        guard let topic = image.topic(id.topic).flatMap({ InternalTopic(rawValue: $0.name) }), image.isGrowing(topic),
-            let after = image.partition(id)
-        else { return }
-        let old = InternalTopic.serviceInSyncMin(replicaCount: before.settledReplicas.count)
-        let new = InternalTopic.serviceInSyncMin(replicaCount: after.settledReplicas.count)
-        guard new > old, after.inSyncReplicas.count >= new else { return }
-        add(.configSet(.topic(topic.name), name: "min.insync.replicas", value: "\(new)"))
-    }
-}
-
 extension MetadataImage {
     /// How many replicas an internal topic should have on the brokers that can take one now.
     package func replicaCountWanted(of topic: InternalTopic, _ settings: BrokerSettings) -> Int {
         topic.replicaCount(settings, brokerCount: placementCandidates().count)
-    }
-
-    /// Whether a service's topic has `min.insync.replicas=1` of its own, as it gets when it is created on a small
-    /// cluster.
-    package func isGrowing(_ topic: InternalTopic) -> Bool {
-        topic.writer == .service && configValue("min.insync.replicas", of: .topic(topic.name)) == "1"
     }
 
     /// `replicas`, led by the one that is the preferred leader of the fewest other partitions of the topic.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-public import Metadata
+internal import Metadata
 public import Primitives
 
 /// The requested replicas of one partition.
@@ -102,33 +102,6 @@ public struct AlterPartitionReassignments: ControllerCommand {
         guard allowsReplicationFactorChange || replicas.count == current else {
             throw .replicationFactor(current: current, asked: replicas.count)
         }
-    }
-}
-
-extension PartitionChange {
-    /// Starts a reassignment, or changes the target of a running one.
-    mutating func reassign(to target: [NodeID]) {
-        let present = before.settledReplicas
-        adding = target.filter { !present.contains($0) }
-        removing = present.filter { !target.contains($0) }
-        replicas = target + removing
-        inSync = inSync.filter(replicas.contains)
-    }
-
-    mutating func cancelReassignment() {
-        replicas = before.settledReplicas
-        adding = []
-        removing = []
-        inSync = inSync.filter(replicas.contains)
-    }
-}
-
-extension PartitionImage {
-    /// Replicas without those that a reassignment brings.
-    public var settledReplicas: [NodeID] { replicas.filter { !addingReplicas.contains($0) } }
-    /// Replicas as they will be when the reassignment is complete.
-    public var targetReplicas: [NodeID] {
-        removingReplicas.isEmpty ? replicas : replicas.filter { !removingReplicas.contains($0) }
     }
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Metadata
 public import Primitives
 
 /// A broker that may be given replicas.
@@ -7,9 +8,9 @@ public struct PlacementCandidate: Hashable, Sendable {
     public let id: NodeID
     public let rack: String?
     /// How many replicas the broker has. Brokers with fewer are chosen first.
-    public internal(set) var replicaCount: Int
+    public package(set) var replicaCount: Int
     /// How many partitions the broker leads. This breaks ties, so that leaders are balanced without later moves.
-    public internal(set) var leaderCount: Int
+    public package(set) var leaderCount: Int
 
     public init(id: NodeID, rack: String?, replicaCount: Int = 0, leaderCount: Int = 0) {
         self.id = id
@@ -104,5 +105,18 @@ extension [PlacementCandidate] {
             }
         }
         return chunks
+    }
+}
+
+extension MetadataImage {
+    /// Whether the broker may lead and be in sync.
+    package func isActive(_ broker: NodeID) -> Bool { self.broker(broker)?.isActive ?? false }
+
+    /// Brokers that may be given replicas, sorted by id.
+    package func placementCandidates() -> [PlacementCandidate] {
+        brokers().filter { $0.isActive && !$0.isDraining }.map {
+            PlacementCandidate(
+                id: $0.id, rack: $0.rack, replicaCount: replicaCount(on: $0.id), leaderCount: leaderCount(on: $0.id))
+        }
     }
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Metadata
-internal import Primitives
+public import Metadata
+public import Primitives
 
 /// How the leader of a partition is chosen.
-enum Election {
+package enum Election {
     /// Keeps the current leader as long as it is in sync and active.
     case ifNeeded
     /// Elects the first replica if it is in sync and active.
@@ -18,22 +18,22 @@ enum Election {
 /// The leader is chosen from the in-sync replicas, or else from the eligible ones; only an unclean election picks
 /// another. Nothing is acknowledged while fewer than `min.insync.replicas` are in sync, so the replicas that left since
 /// then have every acknowledged record and are eligible.
-struct PartitionChange {
+package struct PartitionChange {
     let id: PartitionID
-    let before: PartitionImage
-    var replicas: [NodeID]
-    var inSync: [NodeID]
-    var adding: [NodeID]
-    var removing: [NodeID]
-    var election = Election.ifNeeded
+    package let before: PartitionImage
+    package var replicas: [NodeID]
+    package var inSync: [NodeID]
+    package var adding: [NodeID]
+    package var removing: [NodeID]
+    package var election = Election.ifNeeded
     /// The leader itself proposes this in-sync set.
-    var isConfirmed = false
+    package var isConfirmed = false
     /// Replicas that may lack acknowledged records, and so are not eligible.
     private var untrusted: [NodeID] = []
     /// Replicas that have lost all their data.
     private var emptied: [NodeID] = []
 
-    init(id: PartitionID, before: PartitionImage) {
+    package init(id: PartitionID, before: PartitionImage) {
         self.id = id
         self.before = before
         replicas = before.replicas
@@ -45,7 +45,7 @@ struct PartitionChange {
     /// Removes a broker from the in-sync set, and from the eligible replicas if it may lack acknowledged records.
     ///
     /// After a crash the last remaining replica stays eligible, because no other replica has more.
-    mutating func remove(_ broker: NodeID, because departure: Departure) {
+    package mutating func remove(_ broker: NodeID, because departure: Departure) {
         inSync.removeAll { $0 == broker }
         let hasOthers = (inSync + before.eligibleLeaderReplicas).contains { $0 != broker && !untrusted.contains($0) }
         switch departure {
@@ -150,5 +150,32 @@ extension PartitionChangeRecord {
             lastKnownLeader: changed(old.lastKnownLeader, new.lastKnownLeader),
             addingReplicas: changed(old.addingReplicas, new.addingReplicas),
             removingReplicas: changed(old.removingReplicas, new.removingReplicas))
+    }
+}
+
+extension PartitionChange {
+    /// Starts a reassignment, or changes the target of a running one.
+    package mutating func reassign(to target: [NodeID]) {
+        let present = before.settledReplicas
+        adding = target.filter { !present.contains($0) }
+        removing = present.filter { !target.contains($0) }
+        replicas = target + removing
+        inSync = inSync.filter(replicas.contains)
+    }
+
+    package mutating func cancelReassignment() {
+        replicas = before.settledReplicas
+        adding = []
+        removing = []
+        inSync = inSync.filter(replicas.contains)
+    }
+}
+
+extension PartitionImage {
+    /// Replicas without those that a reassignment brings.
+    public var settledReplicas: [NodeID] { replicas.filter { !addingReplicas.contains($0) } }
+    /// Replicas as they will be when the reassignment is complete.
+    public var targetReplicas: [NodeID] {
+        removingReplicas.isEmpty ? replicas : replicas.filter { !removingReplicas.contains($0) }
     }
 }

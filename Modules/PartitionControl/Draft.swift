@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Metadata
-internal import Primitives
-internal import Settings
+package import Metadata
+package import Primitives
+package import Settings
 
 /// Why a broker's replicas leave the in-sync sets.
-enum Departure {
+package enum Departure {
     /// The broker was fenced or shut down cleanly, so its log has everything that it acknowledged.
     case clean
     /// The broker crashed. If it acknowledged writes before they were durable, the end of its log may be gone.
@@ -15,21 +15,21 @@ enum Departure {
 }
 
 /// Records decided so far and the image they lead to, for decisions that build upon themselves.
-struct Draft {
-    private(set) var image: MetadataImage
-    private(set) var records: [MetadataRecord] = []
+package struct Draft {
+    package private(set) var image: MetadataImage
+    package private(set) var records: [MetadataRecord] = []
     private let inSyncReplicasMin: Int
     private let cachesWrites: Bool
     /// Caches `min.insync.replicas` of the last topic, because decisions proceed topic by topic.
     private var lastInSyncMin: (topic: TopicID, value: Int)?
 
-    init(_ state: ControllerState) {
-        image = state.image
-        inSyncReplicasMin = state.settings[.inSyncReplicasMinDefault]
-        cachesWrites = state.settings[.writeCachingDefault]
+    package init(on image: MetadataImage, settings: BrokerSettings) {
+        self.image = image
+        inSyncReplicasMin = settings[.inSyncReplicasMinDefault]
+        cachesWrites = settings[.writeCachingDefault]
     }
 
-    mutating func add(_ record: MetadataRecord) {
+    package mutating func add(_ record: MetadataRecord) {
         do throws(ReplayError) {
             try image.replay(record)
         } catch {
@@ -44,7 +44,7 @@ struct Draft {
     ///
     /// - Returns: Whether there was anything to change.
     @discardableResult
-    mutating func change(_ id: PartitionID, _ body: (inout PartitionChange) -> Void = { _ in }) -> Bool {
+    package mutating func change(_ id: PartitionID, _ body: (inout PartitionChange) -> Void = { _ in }) -> Bool {
         guard let before = image.partition(id) else { preconditionFailure("no partition \(id)") }
         var change = PartitionChange(id: id, before: before)
         body(&change)
@@ -58,7 +58,7 @@ struct Draft {
     /// Removes brokers from all in-sync sets, and so from leadership.
     ///
     /// - Parameter departure: `.unclean` counts as `.clean` for topics whose acknowledgements wait for the disk.
-    mutating func relieve(_ brokers: [NodeID], because departure: Departure) {
+    package mutating func relieve(_ brokers: [NodeID], because departure: Departure) {
         let cachesByDefault = departure == .unclean && image.mayCacheWrites(byDefault: cachesWrites)
         let leaving = Set(brokers)
         for id in image.partitions(on: brokers) {
@@ -74,13 +74,13 @@ struct Draft {
     }
 
     /// Elects leaders for the leaderless partitions of a broker that is active again.
-    mutating func revive(_ broker: NodeID) {
+    package mutating func revive(_ broker: NodeID) {
         for id in image.partitions(on: broker) where image.partition(id)?.leader == NodeID.none { change(id) }
     }
 
     /// Recomputes the eligible leaders after `min.insync.replicas` has changed. With a lower minimum, records can be
     /// acknowledged that the eligible replicas lack.
-    mutating func reviewEligibleLeaders() {
+    package mutating func reviewEligibleLeaders() {
         let isConcerned = records.contains { record in
             switch record {
             case .configSet(_, let name, _), .configRemoved(_, let name): name == "min.insync.replicas"
@@ -102,7 +102,7 @@ struct Draft {
 
 extension MetadataImage {
     /// Partitions with a replica on any of the brokers, in order of their ids.
-    func partitions(on brokers: [NodeID]) -> [PartitionID] {
+    package func partitions(on brokers: [NodeID]) -> [PartitionID] {
         guard brokers.count > 1 else { return brokers.first.map { partitions(on: $0) } ?? [] }
         return Set(brokers.flatMap { partitions(on: $0) }).sorted()
     }
@@ -119,7 +119,7 @@ extension MetadataImage {
     }
 
     /// `min.insync.replicas` as set on the topic or cluster-wide; nil if it is set on neither.
-    func inSyncReplicasMin(of topic: String) -> Int? {
+    package func inSyncReplicasMin(of topic: String) -> Int? {
         let name = "min.insync.replicas"
         return (configValue(name, of: .topic(topic)) ?? configValue(name, of: .brokerDefaults)).flatMap { Int($0) }
     }

@@ -165,12 +165,12 @@ public struct BrokerSessions: Sendable, Equatable {
 
     /// The offset that every other broker must have replayed before this one may stop; nil if it is not shutting down,
     /// or this controller does not know yet.
-    func departureOffset(of broker: NodeID, _ epoch: BrokerEpoch) -> Offset? {
+    package func departureOffset(of broker: NodeID, _ epoch: BrokerEpoch) -> Offset? {
         sessions[broker].flatMap { $0.epoch == epoch ? $0.departureOffset : nil }
     }
 
     /// Whether every active broker except `leaving` has replayed the log up to `offset`.
-    func haveReplayed(_ offset: Offset, on image: MetadataImage, besides leaving: NodeID) -> Bool {
+    package func haveReplayed(_ offset: Offset, on image: MetadataImage, besides leaving: NodeID) -> Bool {
         image.brokers().allSatisfy { broker in
             guard broker.isActive, broker.id != leaving else { return true }
             guard let session = sessions[broker.id], session.epoch == broker.epoch else { return false }
@@ -179,7 +179,7 @@ public struct BrokerSessions: Sendable, Equatable {
     }
 
     /// Whether this broker epoch has reported its load since this controller became active.
-    func knowsLoads(of broker: NodeID, _ epoch: BrokerEpoch) -> Bool {
+    package func knowsLoads(of broker: NodeID, _ epoch: BrokerEpoch) -> Bool {
         sessions[broker].map { $0.epoch == epoch && $0.hasToldLoads } ?? false
     }
 
@@ -189,10 +189,10 @@ public struct BrokerSessions: Sendable, Equatable {
     }
 
     /// How many replicas the broker's limit of open files allows; `.max` if it has not reported that.
-    func replicaCountMax(of broker: NodeID) -> Int { sessions[broker]?.replicaCountMax ?? .max }
+    package func replicaCountMax(of broker: NodeID) -> Int { sessions[broker]?.replicaCountMax ?? .max }
 
     /// The last reported load of a partition.
-    func load(of partition: PartitionID) -> PartitionLoad? { loads[partition] }
+    package func load(of partition: PartitionID) -> PartitionLoad? { loads[partition] }
 
     /// The reported loads, sorted by partition.
     ///

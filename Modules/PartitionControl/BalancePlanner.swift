@@ -43,7 +43,7 @@ public struct BalancePlanner {
         self.init(image: image, full: full) { loads[$0] }
     }
 
-    init(image: MetadataImage, full: Set<NodeID>, loadOf: @escaping (PartitionID) -> PartitionLoad?) {
+    package init(image: MetadataImage, full: Set<NodeID>, loadOf: @escaping (PartitionID) -> PartitionLoad?) {
         self.image = image
         self.full = full
         self.loadOf = { loadOf($0)?.bounded }
