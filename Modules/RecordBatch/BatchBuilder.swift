@@ -59,7 +59,8 @@ public struct BatchBuilder: Sendable {
         maxTimestamp = max(maxTimestamp, timestamp)
         fields.reset()
         fields.writeInt8(0)
-        fields.writeVarint64(timestamp.rawValue - baseTimestamp.rawValue)
+        // If the difference overflows, the validator refuses the batch.
+        fields.writeVarint64(timestamp.rawValue &- baseTimestamp.rawValue)
         fields.writeVarint32(recordCount)
         fields.writeNullable(key)
         fields.writeNullable(value)

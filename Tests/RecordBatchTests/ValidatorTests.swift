@@ -168,6 +168,15 @@ struct ValidatorTests {
         #expect(refusal(records: records) == .malformedRecord(.timestampOverflow, index: 0, position: 0))
     }
 
+    @Test("times that are too far apart for one batch are refused, and do not trap its builder")
+    func timesTooFarApart() {
+        var builder = BatchBuilder()
+        builder.append(timestamp: Timestamp(.max), value: "late")
+        builder.append(timestamp: Timestamp(-2), value: "early")
+        let refused = refusal(builder.build(using: Compressor()).bytes)
+        #expect(refused == .malformedRecord(.timestampOverflow, index: 1, position: 11))
+    }
+
     @Test(
         "a record whose fields contradict its length or place is refused",
         arguments: [
