@@ -53,8 +53,8 @@ extension PortalWorker {
         let audit = try await service.environment(row.environment).audit(row.topic, in: start...now)
         let days = Dictionary(grouping: audit.completeness.windows) { Day($0.start) }.map { day, windows in
             ErrorBudget.Sum(
-                at: day.start, total: windows.reduce(0) { $0 + $1.figures.written },
-                bad: windows.reduce(0) { $0 + $1.figures.failureCount(of: row.completeness?.target.group) })
+                at: day.start, total: windows.clampedSum(\.figures.written),
+                bad: windows.clampedSum { $0.figures.failureCount(of: row.completeness?.target.group) })
         }
         return ObjectiveSample(
             days: days, lagMilliseconds: Dictionary(audit.evidence.groups.map { ($0.name, $0.lagMilliseconds) }) { $1 },

@@ -5,6 +5,7 @@ internal import AdminProtocol
 internal import PortalAPI
 package import Primitives
 package import Tenancy
+internal import Usage
 internal import WireProtocol
 
 /// What a reset of a group's offsets has changed, or would change.

@@ -4,6 +4,7 @@ package import Ledger
 package import Primitives
 internal import Synchronization
 package import Tenancy
+internal import Usage
 
 /// What an account's tenants own and spend. It comes from rows and from memory, so it is there while a cluster is down.
 package struct TeamFigures: Sendable {
@@ -23,7 +24,7 @@ package struct TeamFigures: Sendable {
 
     /// The rate of all `topics` together.
     package var traffic: TopicActivity {
-        TopicActivity(recordsPerHour: topics.reduce(0) { $0 + $1.activity.recordsPerHour })
+        TopicActivity(recordsPerHour: topics.clampedSum(\.activity.recordsPerHour))
     }
 }
 

@@ -89,7 +89,7 @@ extension UsageRows {
         guard let firstReport = try count(of: topic)?.seen.lowerBound else { return nil }
         let start = min(now, max(firstReport, now.advanced(byMilliseconds: -WriteWindow.keptMilliseconds)))
         let written = try windows(of: topic, in: WriteWindow.hour(of: start)...now)
-            .reduce(0) { $0 + $1.traffic.byteCount }
+            .clampedSum(\.traffic.byteCount)
         let elapsed = now.rawValue - start.rawValue
         guard written > 0 || elapsed >= Day.milliseconds else { return nil }
         // The first minutes of a topic are often a burst, so they stand for a whole hour.

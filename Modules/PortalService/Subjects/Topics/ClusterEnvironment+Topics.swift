@@ -5,6 +5,7 @@ internal import AdminProtocol
 package import PortalAPI
 internal import Primitives
 package import Tenancy
+internal import Usage
 internal import WireProtocol
 
 /// A topic as its cluster has it.
@@ -113,7 +114,7 @@ extension TopicReader {
         guard !partitions.isEmpty else { return nil }
         let records = partitions.compactMap(\.recordLag)
         self.init(
-            group: lag.groupID, state: lag.state, recordLag: records.isEmpty ? nil : records.reduce(0, +),
+            group: lag.groupID, state: lag.state, recordLag: records.isEmpty ? nil : records.clampedSum(),
             timeLagMilliseconds: partitions.compactMap(\.timeLagMilliseconds).max())
     }
 }

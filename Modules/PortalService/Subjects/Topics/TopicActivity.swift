@@ -41,10 +41,11 @@ extension UsageRows {
         activity.readerCount = Set(contacts.filter { $0.readAt ?? .none >= readSince }.map(\.principal)).count
         let start = WriteWindow.hour(of: now).advanced(byMilliseconds: -WriteWindow.milliseconds)
         guard activity.writtenAt ?? .none >= start else { return activity }
-        let written = try windows(of: topic, in: start...now).reduce(0) { $0 + $1.traffic.recordCount }
+        let written = try windows(of: topic, in: start...now).clampedSum(\.traffic.recordCount)
         // The first report covers up to a minute before its time.
         let milliseconds = max(60_000, now.rawValue - max(start, firstReport).rawValue)
-        activity.recordsPerHour = Int64((Double(written) * 3_600_000 / Double(milliseconds)).rounded(.up))
+        activity.recordsPerHour = Int64(
+            clamping: Int128((Double(written) * 3_600_000 / Double(milliseconds)).rounded(.up)))
         return activity
     }
 }
