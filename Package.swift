@@ -365,7 +365,7 @@ let unitTests: [Target] = [
     tests("RecordBatch", ["Primitives", "RecordBatch"]),
     tests("KafkaProtocol", ["Primitives", "KafkaProtocol", "KafkaAdminProtocol"]),
     tests("WireProtocol", ["Primitives", "WireProtocol", "AdminProtocol"]),
-    tests("StorageEngine", ["Primitives", "RecordBatch", "StorageEngine", "Simulation"]),
+    tests("StorageEngine", ["CShims", "Primitives", "RecordBatch", "StorageEngine", "Simulation"]),
     tests("ClusterSecurity", ["Primitives", "ClusterSecurity"]),
     tests("Governance", ["Primitives", "Governance"]),
     tests("Tenancy", ["Primitives", "Text", "ClusterSecurity", "Tenancy", "OrderedCollections"]),
@@ -389,7 +389,8 @@ let unitTests: [Target] = [
     tests(
         "Transport",
         [
-            "CShims", "COpenSSL", "Primitives", "Certificates", "WireProtocol", "AdminProtocol", "ClusterSecurity",
+            "CShims", "COpenSSL", "Primitives", "Text", "Certificates", "WireProtocol", "AdminProtocol",
+            "ClusterSecurity",
             "Transport",
         ]),
     tests("HTTPRouting", ["Transport", "HTTPRouting", "NIOCore", "NIOPosix"]),
