@@ -71,7 +71,12 @@ final class ReadBack {
         do throws(OpenFault) {
             log = try PartitionLog(
                 opening: folder, of: id, configuration: settings.log, at: shard.wallClock, on: shard.blockingDisk)
-        } catch { return finish(.failed("a log cannot be created: \(error)"), removing: folder) }
+        } catch {
+            if case .disk(let fault) = error, fault.isOutOfSpace {
+                return finish(.unknown("the disk is full"), removing: folder)
+            }
+            return finish(.failed("a log cannot be created: \(error)"), removing: folder)
+        }
         let node = shard.node.id
         let partition = Partition(id: id, topic: folder, node: node, log: log, settings: settings)
         let alone = Assignment(partitionEpoch: PartitionEpoch(0), replicas: [node], inSync: [node], inSyncCountMin: 1)
