@@ -16,6 +16,12 @@ def checking(*words: Word) -> Callable[[StageRun], None]:
     return work
 
 
+def build(run: StageRun) -> None:
+    """The executables as they are released, and the program that writes their manual pages."""
+    if run.check(SWIFT, "build", "-c", "release"):
+        run.check(SWIFT, "build", "-c", "release", "--product", "generate-manual")
+
+
 def torture(run: StageRun) -> None:
     """The checker against planted anomalies, then real clients on clusters under faults."""
     run.suite(*PYTEST, "Tests/Torture", report_option="--junitxml")
@@ -53,7 +59,7 @@ def deployment(run: StageRun) -> None:
             run.skipped.append(f"{script}: {reason.strip()}")
 
 
-BUILD = Stage("build", checking(SWIFT, "build", "-c", "release"), budget=1500)
+BUILD = Stage("build", build, budget=1500)
 BUILD_TESTS = Stage(
     "build-tests", checking(SWIFT, "build", "-c", "release", "--build-tests"), budget=500, gives_way=True, needs="build")
 
