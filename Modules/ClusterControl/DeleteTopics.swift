@@ -2,6 +2,7 @@
 
 public import Metadata
 public import Primitives
+internal import Settings
 
 /// How a request names a topic.
 public enum TopicReference: Hashable, Sendable, Codable {
@@ -13,7 +14,7 @@ public enum DeleteTopicRefusal: Error, Hashable, Sendable, Codable {
     case unknown(TopicReference)
     /// The request names the topic more than once.
     case duplicate(TopicReference)
-    /// Only brokers write the topic. Without it, the audit log, bills, offsets or transactions would be lost.
+    /// Without the topic, the audit log, bills, offsets, transactions, accounts or schemas would be lost.
     case isInternal
 
     /// Earlier releases refused only the audit topic, and understand the refusal by that name.
@@ -44,7 +45,7 @@ public struct DeleteTopics: ControllerCommand {
                 decision.outcome.append(.failure(.unknown(reference)))
                 continue
             }
-            guard !InternalTopic.isInternal(topic.name) else {
+            guard state.mayDelete(topic.name) else {
                 decision.outcome.append(.failure(.isInternal))
                 continue
             }
@@ -63,6 +64,16 @@ public struct DeleteTopics: ControllerCommand {
             decision.outcome.append(.success(DeletedTopic(name: topic.name, id: topic.id)))
         }
         return decision
+    }
+}
+
+extension ControllerState {
+    fileprivate func mayDelete(_ name: String) -> Bool {
+        guard let topic = InternalTopic(rawValue: name) else { return true }
+        guard topic.writer == .service else { return false }
+        // A standby has to drop its own rows before its link can mirror those of the source's portal.
+        return settings[.deletesServiceTopics]
+            || topic != .schemas && image.links().contains { $0.parts.contains(.portal) }
     }
 }
 

@@ -111,6 +111,10 @@ private let accessSettings: [SettingDefinition] = [
     SettingDefinition(
         "myelin.audit.retention.min.ms", .long, default: "31536000000", .between(0, 31_536_000_000), .milliseconds,
         effect: .onControllers, meaning: "Lowest retention.ms that a client may give the topic __audit."),
+    SettingDefinition(
+        "myelin.delete.service.topics.enable", .boolean, default: "false", effect: .onControllers,
+        meaning: "Whether a client may delete the topics _portal, _portal_usage and _schemas, and with them all "
+            + "accounts, statements or schemas."),
 ]
 
 /// Kafka's class names are accepted so that its configuration files work unchanged. No code is loaded by them.
@@ -185,6 +189,7 @@ extension BrokerKey where Value == Int {
 }
 
 extension BrokerKey where Value == Bool {
+    public static var deletesServiceTopics: Self { Self("myelin.delete.service.topics.enable") }
     public static var adminEncrypted: Self { Self("myelin.admin.tls") }
     fileprivate static var allowsWithoutAccessEntries: Self { Self("allow.everyone.if.no.acl.found") }
     fileprivate static var rehearsesAccess: Self { Self("myelin.authorizer.rehearsal") }

@@ -115,6 +115,9 @@ def test_neither_port_destroys_the_audit_log_the_usage_or_the_offsets(own_node: 
         assert refusal(admin.incremental_alter_configs([resource])) == KafkaError.INVALID_CONFIG
         assert is_refused("alter", topic, "--set", f"{name}={value}")
     node.myelin("topic", "alter", "__audit", "--set", "retention.ms=30d")
+    # Without its rows, the portal would make the next visitor who registers its administrator.
+    assert refusal(admin.delete_topics(["_portal"])) == KafkaError.POLICY_VIOLATION
+    assert is_refused("delete", "_portal", "--yes")
 
     # An erasure also covers the topics that take dead letters.
     node.myelin("topic", "alter", "__audit", "--set", "errors.deadletterqueue.group.enable=true")

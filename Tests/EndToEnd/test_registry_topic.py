@@ -218,7 +218,7 @@ def test_a_subject_that_came_back_survives_compaction(own_node):
 
 
 def test_the_registry_follows_its_topic_when_that_is_deleted_and_restored(own_node):
-    node = own_node()
+    node = own_node(settings={"myelin.delete.service.topics.enable": "true"})
     registry = Registry(node.registry)
     make_history(registry)
     backup = read_topic(node.bootstrap)

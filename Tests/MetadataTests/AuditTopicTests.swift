@@ -19,9 +19,7 @@ struct AuditTopicTests {
         #expect(deciding.image.configValue("retention.ms", of: .topic(topic.name)) == "31536000000")
     }
 
-    @Test(
-        "nobody deletes it or another topic that brokers write, by name or by id",
-        arguments: InternalTopic.allCases.filter { $0.writer == .brokers })
+    @Test("nobody deletes it or another internal topic, by name or by id", arguments: InternalTopic.allCases)
     func deletion(topic: InternalTopic) throws {
         var deciding = try Deciding()
         let id = try deciding.run(EnsureInternalTopic(topic)).get()

@@ -110,7 +110,7 @@ struct TableTests {
 
     @Test("a topic that was deleted and made anew by another process is read anew")
     func newTopic() async throws {
-        try await AdminNode.with { node in
+        try await AdminNode.with(["myelin.delete.service.topics.enable": "true"]) { node in
             let first = try await Process("a", on: node)
             for name in ["x", "y"] { try await first.count(name) }
             _ = try await node.client.deleteTopics(["_portal"])

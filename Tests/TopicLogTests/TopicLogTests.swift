@@ -55,7 +55,7 @@ struct TopicLogTests {
 
         /// - Parameter watchMilliseconds: By default longer than a test, so that only the test looks the topic up.
         static func with(watchMilliseconds: Int64 = 600_000, _ body: (Process) async throws -> Void) async throws {
-            try await AdminNode.with { node in
+            try await AdminNode.with(["myelin.delete.service.topics.enable": "true"]) { node in
                 let client = try MyelinClient(bootstrap: node.address, createsTopics: false)
                 var settings = FollowerSettings()
                 (settings.requestMilliseconds, settings.watchMilliseconds) = (60_000, watchMilliseconds)
