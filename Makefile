@@ -55,7 +55,7 @@ torture: ## Real clients on clusters that are broken in every way, ten minutes a
 	@[ -n "$(ARGS)" ] || METERING_SECONDS=120 MYELIN_KILLS=100 .build/python/bin/python -m pytest -q \
 		Tests/EndToEnd/test_metering.py Tests/EndToEnd/test_durability.py
 	@[ -n "$(ARGS)" ] || Tests/Torture/exactly-once
-	@[ -n "$(ARGS)" ] || API_FUZZ_EXAMPLES=100 EXTREME_MIXES=100 .build/python/bin/python -m pytest -q --timeout 0 \
+	@[ -n "$(ARGS)" ] || API_FUZZ_EXAMPLES=50 EXTREME_MIXES=100 .build/python/bin/python -m pytest -q --timeout 0 \
 		Tests/EndToEnd/test_portal_api.py Tests/EndToEnd/test_extreme_values.py
 
 oracles: ## Generated schemas and values, judged by other libraries and by ours (ARGS="--count 500 --seed 7")

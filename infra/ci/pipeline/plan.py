@@ -61,29 +61,30 @@ def deployment(run: StageRun) -> None:
 
 BUILD = Stage("build", build, budget=1500)
 BUILD_TESTS = Stage(
-    "build-tests", checking(SWIFT, "build", "-c", "release", "--build-tests"), budget=500, gives_way=True, needs="build")
+    "build-tests", checking(SWIFT, "build", "-c", "release", "--build-tests"), budget=600, gives_way=True, needs="build")
 
 # A run has phases. The lanes of a phase run side by side, and the stages of a lane one after another. SwiftPM runs one
 # command at a time, so the stages that call it share a lane.
 Phase = list[list[Stage]]
 LINTING: Phase = [[stage] for stage in LINTERS]
 TESTING: Phase = [
-    [Stage("end-to-end", end_to_end, budget=700, needs="build")],
+    [Stage("end-to-end", end_to_end, budget=1300, needs="build")],
     [
-        Stage("torture", torture, budget=200, needs="build"),
-        Stage("exactly-once", exactly_once, budget=100, needs="build"),
+        Stage("torture", torture, budget=160, needs="build"),
+        Stage("exactly-once", exactly_once, budget=60, needs="build"),
         Stage("deployment", deployment, budget=100, needs="build"),
         Stage("fuzzers", checking("Tests/Fuzz/run", "--replay"), budget=10, needs="build"),
     ],
-    [BUILD_TESTS, UNITS, Stage("docs", checking("infra/ci/docs"), budget=30, gives_way=True, needs="build")],
+    [BUILD_TESTS, Stage("docs", checking("infra/ci/docs"), budget=40, gives_way=True, needs="build")],
     [Stage("simulation", simulation, budget=200, gives_way=True, needs="build")],
 ]
-EVERYTHING: list[Phase] = [LINTING, [[BUILD]], TESTING, [[TIMED_UNITS]]]
+UNIT_TESTING: Phase = [[stage] for stage in [UNITS, *TIMED_UNITS]]
+EVERYTHING: list[Phase] = [LINTING, [[BUILD]], TESTING, UNIT_TESTING]
 # These run only by name.
 EXTRAS: Phase = [[*SANITIZERS, Stage("mutants", checking("Tests/simulator/mutants"))]]
 
 STAGES = {stage.name: stage for phase in [*EVERYTHING, EXTRAS] for lane in phase for stage in lane}
-GROUPS = {"check": LINTERS, "sanitizers": SANITIZERS}
+GROUPS = {"check": LINTERS, "timed-units": TIMED_UNITS, "sanitizers": SANITIZERS}
 
 
 def phases(words: list[str]) -> list[Phase]:

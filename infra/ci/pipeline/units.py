@@ -9,34 +9,35 @@ from pathlib import Path
 from pipeline.stage import PYTHON, ROOT, SWIFT, Stage, StageRun
 
 SANITIZED = ROOT / ".build" / "sanitized"
-RUNNER = [".build/release/myelinPackageTests.xctest", "--testing-library", "swift-testing"]
+# Otherwise all tests begin at once, and each waits for a thread while its clock runs.
+RUNNER = [".build/release/myelinPackageTests.xctest", "--testing-library", "swift-testing", "--no-parallel"]
+# Tests with deadlines wait most of their time, so this many processes share their modules.
+TIMED_SHARE_COUNT = 3
 
 
-def with_deadlines() -> str:
-    """The pattern of the test modules that start nodes or use sockets."""
-    modules = {
+def with_deadlines() -> list[str]:
+    """The test modules that start nodes or use sockets."""
+    return sorted({
         path.relative_to(ROOT / "Tests").parts[0] for path in (ROOT / "Tests").glob("*Tests/**/*.swift")
-        if re.search(r"^(\w+ )?import (TestNode|Transport)$", path.read_text(), re.MULTILINE)}
-    return rf"^({'|'.join(sorted(modules))})\."
+        if re.search(r"^(\w+ )?import (TestNode|Transport)$", path.read_text(), re.MULTILINE)})
 
 
-def at_a_time(count: int) -> list[str]:
-    """Without a bound all tests begin at once, and each waits for a thread while its clock runs."""
-    return ["env", f"SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH={count}"]
+def pattern(modules: list[str]) -> str:
+    return rf"^({'|'.join(modules)})\."
 
 
 def cores(run: StageRun) -> None:
-    run.suite(*at_a_time(2), *RUNNER, "--skip", with_deadlines(), report_option="--xunit-output")
+    run.suite(*RUNNER, "--skip", pattern(with_deadlines()), report_option="--xunit-output")
 
 
-def beside_object_store(run: StageRun, pattern: str) -> None:
-    run.suite(
-        PYTHON, "Tests/EndToEnd/object_store.py", *at_a_time(8), *RUNNER, "--filter", pattern,
-        report_option="--xunit-output")
+def beside_object_store(run: StageRun, modules: list[str]) -> None:
+    run.suite(PYTHON, "Tests/EndToEnd/object_store.py", *RUNNER, "--filter", pattern(modules), report_option="--xunit-output")
 
 
-def timed(run: StageRun) -> None:
-    beside_object_store(run, with_deadlines())
+def timed(share: int) -> Stage:
+    def work(run: StageRun) -> None:
+        beside_object_store(run, with_deadlines()[share::TIMED_SHARE_COUNT])
+    return Stage(f"timed-units-{share + 1}", work, budget=50, needs="build-tests")
 
 
 def sanitized(run: StageRun, sanitizer: str, *options: str) -> None:
@@ -83,6 +84,6 @@ def show_coverage() -> None:
         print(f"  {module:16} {covered:7,} of {count:7,} lines  {covered / count:4.0%}", flush=True)
 
 
-UNITS = Stage("units", cores, budget=150, gives_way=True, needs="build-tests")
-TIMED_UNITS = Stage("timed-units", timed, budget=100, needs="build-tests")
+UNITS = Stage("units", cores, budget=90, gives_way=True, needs="build-tests")
+TIMED_UNITS = [timed(share) for share in range(TIMED_SHARE_COUNT)]
 SANITIZERS = [Stage("thread-sanitizer", thread_sanitizer), Stage("address-sanitizer", address_sanitizer)]
