@@ -137,7 +137,10 @@ public struct MetadataImage: Equatable, Sendable {
     public func broker(_ id: NodeID) -> BrokerRecord? { brokersByID[id] }
 
     /// All registered brokers, fenced ones too, sorted by id.
-    public func brokers() -> [BrokerRecord] { brokersByID.values.sorted { $0.id < $1.id } }
+    public func brokers() -> [BrokerRecord] {
+        // The controller asks several times for each heartbeat, and ids are much cheaper to sort than records.
+        brokersByID.keys.sorted().compactMap { brokersByID[$0] }
+    }
 
     /// Partitions that have a replica on the broker, in sync or not, in order of their ids.
     ///
