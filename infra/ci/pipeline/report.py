@@ -13,7 +13,7 @@ def show_stage(run: StageRun) -> None:
         f"{run.seconds:.0f} s, {run.processor_seconds:.0f} processor seconds{budget}"]
     if run.failed:
         lines += run.log.read_text(errors="replace").splitlines()[-60:]
-    print("\n".join(lines), flush=True)
+    print("\n".join(lines) + "\n", end="", flush=True)
 
 
 def show_summary(runs: list[StageRun], not_run: list[str]) -> bool:
