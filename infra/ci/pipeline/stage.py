@@ -19,6 +19,14 @@ SWIFT = ROOT / "infra" / "local" / "swift"
 Word = str | Path
 
 
+def prepare() -> None:
+    """Makes the folder of the logs, and sets the environment that all stages inherit."""
+    LOGS.mkdir(parents=True, exist_ok=True)
+    os.environ["BUILD_FUZZERS"] = "1"
+    # The tests start Python hundreds of times, and it should compile each module once.
+    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
+
+
 @dataclass(frozen=True)
 class Stage:
     name: str
