@@ -9,6 +9,7 @@ from cluster import Cluster
 from links import Site
 from node import PATIENT, Node
 from object_store import Bucket, S3Server
+from registry import Registry, delete_topic
 
 pytest_plugins = ["costs"]
 
@@ -46,6 +47,21 @@ def own_node():
     yield make
     for one in nodes:
         one.close()
+
+
+@pytest.fixture(scope="module")
+def shared_registry_node():
+    with closing(Node(settings={"myelin.delete.service.topics.enable": "true"})) as node:
+        yield node.start()
+
+
+@pytest.fixture
+def node_without_schemas(shared_registry_node):
+    """A node that the tests of a file share. Each finds the registry empty and `_schemas` missing."""
+    delete_topic(shared_registry_node.bootstrap)
+    # A list makes the registry look its topic up; a read by id could still be answered from memory.
+    assert Registry(shared_registry_node.registry).get("/subjects?deleted=true&subjectPrefix=:*:") == []
+    return shared_registry_node
 
 
 @pytest.fixture(scope="module")

@@ -94,6 +94,15 @@ def create_topic(bootstrap, replicas=1, config=None):
         assert error.args[0].code() == KafkaError.TOPIC_ALREADY_EXISTS, error
 
 
+def delete_topic(bootstrap):
+    """Deletes `_schemas` if it exists, which empties the registry. The node needs `myelin.delete.service.topics.enable`."""
+    admin = AdminClient({"bootstrap.servers": bootstrap})
+    try:
+        admin.delete_topics([TOPIC])[TOPIC].result(PATIENCE)
+    except KafkaException as error:
+        assert error.args[0].code() == KafkaError.UNKNOWN_TOPIC_OR_PART, error
+
+
 def write_topic(bootstrap, records):
     """Appends pairs of key and value to `_schemas`; each part is bytes, None, or a value that is written as JSON."""
     def encoded(part):

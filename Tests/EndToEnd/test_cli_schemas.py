@@ -233,8 +233,8 @@ def source():
 
 
 @pytest.mark.parametrize("form", ["url", "json", "yaml", "console", "records", "list"])
-def test_an_import_keeps_all_that_its_source_has(source, own_node, tmp_path, form):
-    target, expected, path = own_node(), schema(source, "export"), tmp_path / "dump"
+def test_an_import_keeps_all_that_its_source_has(source, node_without_schemas, tmp_path, form):
+    target, expected, path = node_without_schemas, schema(source, "export"), tmp_path / "dump"
     texts = {
         "json": lambda: json.dumps(expected, indent=2),
         "yaml": lambda: source.myelin("schema", "export", "-o", "yaml").stdout,
@@ -251,8 +251,8 @@ def test_an_import_keeps_all_that_its_source_has(source, own_node, tmp_path, for
     assert {name for name, count in again.items() if count} == {"presentVersionCount", "imported"}
 
 
-def test_conflicts_are_named_before_anything_changes(source, own_node):
-    target = own_node()
+def test_conflicts_are_named_before_anything_changes(source, node_without_schemas):
+    target = node_without_schemas
     register(target, "orders", record(ID, name="Other"))
     register(target, "mine", record(ID, name="Mine"))
     before = schema(target, "export")
@@ -261,16 +261,16 @@ def test_conflicts_are_named_before_anything_changes(source, own_node):
     assert schema(target, "export") == before
 
 
-def test_a_mirrored_topic_brings_the_registry_along(source, own_node):
-    target = own_node()
+def test_a_mirrored_topic_brings_the_registry_along(source, node_without_schemas):
+    target = node_without_schemas
     target.myelin("topic", "create", "_schemas", "--partitions", "1", "--set", "cleanup.policy=compact")
     lines = source.myelin("topic", "consume", "_schemas", "--format", "%k\\t%v\\n").stdout
     target.myelin("topic", "produce", "_schemas", "--key-separator", "\\t", "--empty-as-null", input=lines)
     assert schema(target, "export") == schema(source, "export")
 
 
-def test_subjects_are_read_in_pages(own_node):
-    node, names = own_node(), [f"s{number:04}" for number in range(1, 1002)]
+def test_subjects_are_read_in_pages(node_without_schemas):
+    node, names = node_without_schemas, [f"s{number:04}" for number in range(1, 1002)]
     create(node, "_schemas")
     keys = [{"keytype": "SCHEMA", "subject": name, "version": 1} for name in names]
     lines = [json.dumps(key) + "\t" + json.dumps(key | {"id": 1, "schema": '"int"'}) for key in keys]
@@ -311,8 +311,8 @@ def in_front_of(node, interfere):
 
 
 @pytest.mark.parametrize("stays_away", [False, True])
-def test_an_import_that_fails_is_finished_by_the_same_command(source, own_node, stays_away):
-    target, posts = own_node(), []
+def test_an_import_that_fails_is_finished_by_the_same_command(source, node_without_schemas, stays_away):
+    target, posts = node_without_schemas, []
 
     def interfere(request):
         if request.command == "POST":

@@ -80,8 +80,8 @@ STORIES = stories()
 
 
 @pytest.mark.parametrize("story", STORIES)
-def test_story(own_node, story):
-    registry = Registry(own_node().registry)
+def test_story(node_without_schemas, story):
+    registry = Registry(node_without_schemas.registry)
     differences = []
     for case in STORIES[story]:
         answer = registry.send(case.method, case.path, case.body and case.body.encode())

@@ -132,8 +132,8 @@ def make_history(registry):
     registry.call("DELETE", "/mode/parcels")
 
 
-def test_the_registry_writes_what_confluents_registry_reads(own_node):
-    node = own_node()
+def test_the_registry_writes_what_confluents_registry_reads(node_without_schemas):
+    node = node_without_schemas
     make_history(Registry(node.registry))
     # Compaction compares keys byte by byte, so they have to be exactly the ones that Confluent's registry writes.
     last = {key.decode(): value and json.loads(value) for key, value in read_topic(node.bootstrap)}
@@ -159,10 +159,10 @@ def test_the_registry_writes_what_confluents_registry_reads(own_node):
     }
 
 
-def test_the_records_of_the_first_release_are_still_read(own_node):
+def test_the_records_of_the_first_release_are_still_read(own_node, node_without_schemas):
     """The file holds what `make_history` left in `_schemas` when the registry was first released. It never changes."""
     lines = (Path(__file__).parent / "released" / "schemas-1.jsonl").read_text().splitlines()
-    old, new = own_node(), own_node()
+    old, new = own_node(), node_without_schemas
     create_topic(old.bootstrap)
     write_topic(old.bootstrap, map(json.loads, lines))
     make_history(Registry(new.registry))
@@ -201,9 +201,9 @@ def test_an_id_is_not_given_again_after_compaction_has_removed_its_last_record(o
     assert [registry.register("new", STRING), registry.register(":.test:new", STRING)] == [3, 2]
 
 
-def test_a_subject_that_came_back_survives_compaction(own_node):
+def test_a_subject_that_came_back_survives_compaction(own_node, node_without_schemas):
     """The record of a soft delete must not hit the versions that are registered after a permanent delete."""
-    node = own_node()
+    node = node_without_schemas
     registry = Registry(node.registry)
     registry.register("orders", INT)
     registry.call("DELETE", "/subjects/orders")
