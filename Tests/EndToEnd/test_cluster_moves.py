@@ -96,7 +96,9 @@ def test_a_move_ends_though_more_is_written_than_the_least_rate(own_cluster, top
     fill(cluster, topic, 0, 4)
     with producing(cluster, topic, 10_000, 0.01, **{"linger.ms": 0}):
         begin_move(cluster, topic, 3)
-        until(lambda: not moves(cluster), "it is level and has moved")
+        # Each look at the moves starts the tool, so the long wait is for the metadata.
+        until(lambda: 1 not in cluster.partitions(topic)[0].replicas, "it is level and has moved")
+        until(lambda: not moves(cluster), "it ends")
         assert cluster.partitions(topic)[0].replicas == [3]
     assert rate(cluster, 1) == least
 

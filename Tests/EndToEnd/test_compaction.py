@@ -4,9 +4,8 @@
 import random
 import time
 
-import pytest
 from confluent_kafka import Consumer, Producer, TopicPartition
-from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, OffsetSpec
+from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic, OffsetSpec
 from waiting import PATIENCE, briefly, until
 
 # A pass every moment, small segments, and tombstones that stay until a test is over.
@@ -85,29 +84,30 @@ def until_small(bootstrap, topic, count):
         lambda: len(read(bootstrap, topic)))[0]
 
 
-@pytest.mark.parametrize("codec", ["none", "gzip", "snappy", "lz4", "zstd"])
-def test_last_values_stay_at_their_offsets(own_node, topic, codec):
+def test_last_values_stay_at_their_offsets_with_every_codec(own_node):
     node = own_node(settings=SETTINGS)
-    settings = [f"--set={name}={value}" for name, value in TOPIC.items()]
-    node.myelin("topic", "create", topic, *settings)
-    records = random_records(1, 2000, 50)
-    produce(node.bootstrap, topic, records, codec)
-    before = read(node.bootstrap, topic)
-    close_segment(node.bootstrap, topic)
-    found = until_small(node.bootstrap, topic, 60)
-    assert [record for record in found if record[1] != "end"] == sorted(
-        {key: (offset, key, value) for offset, key, value in before}.values())
-    # From inside what was compacted away, at a time, and to the end.
-    assert read(node.bootstrap, topic, start=7)[0] == found[0]
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
-    partition = TopicPartition(topic, 0)
-    earliest = admin.list_offsets({partition: OffsetSpec.earliest()})[partition].result(PATIENCE)
-    latest = admin.list_offsets({partition: OffsetSpec.latest()})[partition].result(PATIENCE)
-    assert (earliest.offset, latest.offset) == (0, len(records) + 1)
-    node.restart()
-    assert read(node.bootstrap, topic) == found
-    node.restart(kill=True)
-    assert read(node.bootstrap, topic) == found
+    # Each topic is named after its codec.
+    topics = ["none", "gzip", "snappy", "lz4", "zstd"]
+    for future in admin.create_topics([NewTopic(topic, 1, config=TOPIC) for topic in topics]).values():
+        future.result(PATIENCE)
+    records, compacted = random_records(1, 2000, 50), {}
+    for topic in topics:
+        produce(node.bootstrap, topic, records, codec=topic)
+        before = read(node.bootstrap, topic)
+        close_segment(node.bootstrap, topic)
+        found = compacted[topic] = until_small(node.bootstrap, topic, 60)
+        assert [record for record in found if record[1] != "end"] == sorted(
+            {key: (offset, key, value) for offset, key, value in before}.values()), topic
+        # From inside what was compacted away, at a time, and to the end.
+        assert read(node.bootstrap, topic, start=7)[0] == found[0], topic
+        partition = TopicPartition(topic, 0)
+        earliest = admin.list_offsets({partition: OffsetSpec.earliest()})[partition].result(PATIENCE)
+        latest = admin.list_offsets({partition: OffsetSpec.latest()})[partition].result(PATIENCE)
+        assert (earliest.offset, latest.offset) == (0, len(records) + 1), topic
+    for kill in (False, True):
+        node.restart(kill=kill)
+        assert {topic: read(node.bootstrap, topic) for topic in topics} == compacted
 
 
 def test_last_values_survive_kill_9_in_the_middle_of_compaction(own_node, topic):

@@ -146,9 +146,8 @@ def test_the_log_of_a_first_start_tells_of_one_registration(own_node):
     assert not any("registered again" in line for line in node.errors)
 
 
-def test_the_tool_is_told_when_it_takes_the_port_of_kafka_clients(own_node):
-    node = own_node()
-    node.rpc_port = node.kafka_port
+def test_the_tool_is_told_when_it_takes_the_port_of_kafka_clients(node, monkeypatch):
+    monkeypatch.setattr(node, "rpc_port", node.kafka_port)
     refused = node.myelin("topic", "list", check=False)
     assert refused.returncode != 0
     assert f"{node.cluster} is the port of Kafka clients" in refused.stderr
@@ -197,8 +196,7 @@ def test_partitions_beyond_the_limit_of_open_files_are_refused(own_node):
 
 # MARK: Refusals
 
-def test_a_second_process_on_the_same_data_is_refused(own_node, topic):
-    node = own_node()
+def test_a_second_process_on_the_same_data_is_refused(node, topic):
     assert_refused(run("--data", node.data, *ports()), "data folder")
     # The first one is not troubled.
     create(node, topic)
@@ -350,16 +348,14 @@ def test_logs_can_be_json(own_node):
     assert lines and all(isinstance(line, dict) for line in lines)
 
 
-def test_health_and_metrics_answer(own_node):
-    node = own_node()
+def test_health_and_metrics_answer(node):
     for path in ("/healthz", "/readyz", "/metrics"):
         with urllib.request.urlopen(f"http://127.0.0.1:{node.admin_port}{path}", timeout=PATIENCE) as answer:
             assert answer.status == 200, path
             assert answer.read(), path
 
 
-def test_pages_are_read_by_every_method_that_reads(own_node):
-    node = own_node()
+def test_pages_are_read_by_every_method_that_reads(node):
     for path in ("/healthz", "/readyz", "/metrics"):
         for method, status, allow in (
             ("HEAD", 200, None), ("OPTIONS", 200, "GET, HEAD, OPTIONS"), ("POST", 405, "GET, HEAD, OPTIONS"),
