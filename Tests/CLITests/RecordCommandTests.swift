@@ -92,6 +92,29 @@ struct RecordCommandTests {
         }
     }
 
+    @Test("a file gives the same records however it was saved")
+    func savedFiles() async throws {
+        let text = "ann,1\nMüller,2\n"
+        let windows = text.replacing("\n", with: "\r\n")
+        let forms: [(text: String, encoding: String.Encoding)] = [
+            (windows, .utf8), (text.replacing("\n", with: "\r"), .utf8), ("\u{feff}\(text)", .utf8),
+            ("\u{feff}\(text)", .utf16LittleEndian), ("\u{feff}\(windows)", .utf16BigEndian),
+            (text.replacing("\n", with: "\n\n") + "   \n", .utf8), (String(text.dropLast()), .utf8),
+        ]
+        let file = FileManager.default.temporaryDirectory.appending(path: "myelin-\(UUID().uuidString).csv")
+        defer { try? FileManager.default.removeItem(at: file) }
+        try await AdminNode.with { node in
+            _ = try await node.client.createTopic("orders", partitions: 1)
+            for (index, form) in forms.enumerated() {
+                try #require(form.text.data(using: form.encoding)).write(to: file)
+                let run = await topic("produce", ["--key-separator", ",", "--file", file.path], of: node)
+                #expect(run.status == .success && run.errors.isEmpty, "\(form): \(run.errors)")
+                let read = await topic("consume", ["--from", "\(2 * index)", "--format", "<%k|%v>"], of: node)
+                #expect(read.output == "<ann|1><Müller|2>", "\(form)")
+            }
+        }
+    }
+
     @Test("what is odd about lines is said with the number of the first one")
     func oddLines() async throws {
         try await AdminNode.with { node in
@@ -118,6 +141,7 @@ struct RecordCommandTests {
             let run = await topic("produce", ["--file", path, "-o", "json"], of: node)
             #expect(run.status == .failure)
             #expect(run.errors.contains("line 2 is not UTF-8"), "\(run.errors)")
+            #expect(run.errors.contains("iconv -f WINDOWS-1252 -t UTF-8"), "\(run.errors)")
             #expect(run.errors.contains("Nothing was sent."), "\(run.errors)")
             #expect(run.json?["recordCount"] as? Int == 0)
             #expect(await topic("consume", of: node).output.isEmpty)
@@ -182,6 +206,27 @@ struct RecordCommandTests {
                 #expect(run.output.replacing("\n", with: "") == expected, "\(run.errors)")
             }
             #expect(await topic("consume", ["--until", "-2"], of: node).output == "1\n2\n3\n")
+            #expect(await topic("consume", ["--from", "-1", "--read-committed"], of: node).output == "5\n")
+        }
+    }
+
+    @Test("records older than a time are trimmed")
+    func trimByTime() async throws {
+        try await AdminNode.with { node in
+            _ = try await node.client.createTopic("orders", partitions: 1)
+            let client = try MyelinClient(bootstrap: node.address)
+            let (producer, now) = (Producer(client), node.now)
+            for (value, time) in [("old", now.advanced(byMilliseconds: -1_000)), ("new", now)] {
+                _ = try await producer.produce(
+                    ProducerRecord(topic: "orders", value: SharedBytes(value), timestamp: time))
+            }
+            await producer.close()
+            await client.close()
+            for (time, told) in [("1h", "deleted 0 records"), ("@\(now.rawValue - 500)", "deleted 1 record ")] {
+                let run = await topic("trim", ["--before", time, "--yes"], of: node)
+                #expect(run.status == .success && run.output.contains(told), "\(run.output)\(run.errors)")
+            }
+            #expect(await topic("consume", of: node).output == "new\n")
         }
     }
 

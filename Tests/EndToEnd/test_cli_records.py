@@ -5,47 +5,24 @@ import json
 import os
 import pty
 import subprocess
-import time
 
 import pytest
 from node import BINARIES, clean_environment
 from test_clients import create
 from waiting import PATIENCE, turns_until
 
-TEXT = "ann,1\nMüller,2\n"
-FORMS = {
-    "crlf": TEXT.replace("\n", "\r\n").encode(),
-    "old-mac": TEXT.replace("\n", "\r").encode(),
-    "byte-order-mark": TEXT.encode("utf-8-sig"),
-    "utf-16-little": b"\xff\xfe" + TEXT.encode("utf-16-le"),
-    "utf-16-big": b"\xfe\xff" + TEXT.replace("\n", "\r\n").encode("utf-16-be"),
-    "blank-lines": TEXT.replace("\n", "\n\n").encode() + b"   \n",
-    "no-final-newline": TEXT.rstrip().encode(),
-}
-
 
 def values(node, topic):
     return node.myelin("topic", "consume", topic, "--format", "<%k|%v>").stdout
 
 
-@pytest.mark.parametrize("form", FORMS)
-def test_a_file_gives_the_same_records_however_it_was_saved(node, topic, tmp_path, form):
+def test_a_file_as_windows_saves_it_gives_its_records(node, topic, tmp_path):
     create(node, topic)
     path = tmp_path / "people.csv"
-    path.write_bytes(FORMS[form])
+    path.write_text("ann,1\r\nMüller,2\r\n", encoding="utf-16")
     told = node.myelin("topic", "produce", topic, "--key-separator", ",", "--file", str(path))
     assert told.stderr == ""
     assert values(node, topic) == "<ann|1><Müller|2>"
-
-
-def test_a_file_in_an_old_encoding_is_refused_with_the_line_and_the_way_out(node, topic, tmp_path):
-    create(node, topic)
-    path = tmp_path / "people.csv"
-    path.write_bytes(TEXT.encode("cp1252"))
-    told = node.myelin("topic", "produce", topic, "--file", str(path), check=False)
-    assert told.returncode == 1
-    assert "line 2 is not UTF-8" in told.stderr and "iconv -f WINDOWS-1252 -t UTF-8" in told.stderr
-    assert values(node, topic) == ""
 
 
 def test_the_lines_that_are_not_stored_are_named_and_the_rest_can_be_sent(node, topic):
@@ -78,25 +55,6 @@ def test_following_reads_partitions_that_are_added(node, topic):
         assert follower.wait(PATIENCE) == 0
     finally:
         follower.kill()
-
-
-def test_the_last_records_are_counted_where_compaction_left_gaps(node, topic):
-    create(node, topic)
-    for number in range(3):
-        node.kcat("-P", "-t", topic, "-X", f"transactional.id={topic}", input=f"{number}\n")
-    assert node.myelin("topic", "consume", topic, "--from", "-2").stdout == "1\n2\n"
-    assert node.myelin("topic", "consume", topic, "--from", "-1", "--read-committed").stdout == "2\n"
-
-
-def test_records_older_than_a_time_are_trimmed(node, topic):
-    create(node, topic)
-    node.myelin("topic", "produce", topic, "--value", "old")
-    time.sleep(1.1)
-    between = time.time_ns() // 1_000_000
-    node.myelin("topic", "produce", topic, "--value", "new")
-    assert "deleted 0 records" in node.myelin("topic", "trim", topic, "--before", "1h", "--yes").stdout
-    assert "deleted 1 record " in node.myelin("topic", "trim", topic, "--before", f"@{between}", "--yes").stdout
-    assert values(node, topic) == "<|new>"
 
 
 def test_what_is_typed_at_a_terminal_is_answered(node, topic):
