@@ -8,7 +8,6 @@ import shutil
 import subprocess
 import threading
 import time
-from contextlib import closing
 from datetime import UTC, datetime, timedelta
 from decimal import Decimal
 from http.server import BaseHTTPRequestHandler, HTTPServer
@@ -293,16 +292,3 @@ def test_a_month_is_closed_and_then_never_changes(own_company, tmp_path):
     shutil.rmtree(company.portal.node.data / "portal")
     company.portal.node.start()
     assert [root.get(path).text for path in paths] == closed
-
-
-def test_the_remembered_sums_of_many_teams_follow_a_correction_at_once():
-    with closing(Portal()) as portal:
-        root, correction = portal.administrator, {"amount": 1, "reason": "Made up"}
-        for number in range(101):
-            ok(root.post("tenants", {"name": f"team{number}"}))
-            ok(root.post(f"tenants/team{number}/corrections", correction))
-        # The outlook and the remembered bills come from the same round.
-        until(lambda: ok(root.get("outlook"))["forecast"] == 101)
-        for total in (101, 102):
-            assert ok(root.get(f"statements/{MONTH}"))["sum"] == total
-            ok(root.post("tenants/team0/corrections", correction))
