@@ -8,8 +8,8 @@ package import Text
 /// Finds the records that match a filter in fetched batches.
 ///
 /// It allocates nothing for a record that it rejects by its bytes. A record that matches as it is stored is only a
-/// candidate: the caller confirms that it also matches as the person sees it, so that a masked value is never found.
-/// A record with masks that could cause a warning is a candidate whatever its bytes, or the warning would betray them.
+/// candidate: the caller confirms that it also matches as the person sees it. A record that may have masks is always a
+/// candidate and is never compared as it is stored, so that neither the result nor its time depends on a masked value.
 package struct RecordSieve: Sendable {
     /// How far the sieve has come.
     package struct Progress: Sendable {
@@ -36,15 +36,19 @@ package struct RecordSieve: Sendable {
     package static let headerCountMax = 10_000
     /// A larger record with masks is reported without a look at it, since every search would have to mask it.
     package static let maskedByteCountMax = 4 << 20
-    /// Up to this size, a record without a schema cannot use up its budget.
+    /// After a larger record, the caller gets a chance to end the scan.
     private static let cheapByteCountMax = 4_096
 
     private let filter: RecordFilter
     private let period: ClosedRange<Timestamp>
     private let isBackward: Bool
+    private let originSuffix = SharedBytes("topic")
     package var schemas = RecordSchemas()
-    /// Whether a record with these headers may have masks.
-    package var mayBeMasked: @Sendable ([RecordHeader]) -> Bool = { _ in false }
+    /// Whether the topic has masked fields.
+    package var hasMasks = false
+    /// Whether a record with these headers is a dead letter, which has the masks of its origin. The sieve asks only if
+    /// the name of a header ends in `topic`.
+    package var namesOrigin: @Sendable ([RecordHeader]) -> Bool = { _ in false }
 
     package init(filter: RecordFilter, period: ClosedRange<Timestamp>, isBackward: Bool) {
         (self.filter, self.period, self.isBackward) = (filter, period, isBackward)
@@ -124,12 +128,14 @@ package struct RecordSieve: Sendable {
 
     private func isTooLarge(_ record: RecordSlices) -> Bool {
         record.headerCount > Self.headerCountMax
-            || record.byteCount > Self.maskedByteCountMax && !filter.isEmpty && mayBeMasked(Array(record.headers))
+            || record.byteCount > Self.maskedByteCountMax && !filter.isEmpty && mayBeMasked(record)
     }
 
     /// - Parameter missing: Set if a schema is needed to decide, or to show the record.
     private func matches(_ record: RecordSlices, missing: inout RecordSchemas.Missing?, _ budget: WorkBudget) -> Bool {
-        guard isAlwaysCandidate(record) || matchesAsStored(record, missing: &missing, budget) else { return false }
+        guard filter.isEmpty || mayBeMasked(record) || matchesAsStored(record, missing: &missing, budget) else {
+            return false
+        }
         for part in RecordPart.allCases where missing == nil {
             missing = RecordSchemas.tag(of: part, record[part], headers: record.headers).flatMap {
                 schemas.missing($0, for: part)
@@ -138,13 +144,12 @@ package struct RecordSieve: Sendable {
         return true
     }
 
-    /// Whether the record may have masks, and may prove too large or name an unknown schema.
-    private func isAlwaysCandidate(_ record: RecordSlices) -> Bool {
-        func hasTag(_ part: RecordPart) -> Bool {
-            RecordSchemas.tag(of: part, record[part], headers: record.headers) != nil
+    private func mayBeMasked(_ record: RecordSlices) -> Bool {
+        func endsInTopic(_ name: SharedBytes) -> Bool {
+            let count = originSuffix.count
+            return name.count >= count && name.slice(from: name.count - count, count: count) == originSuffix
         }
-        return !filter.isEmpty && (record.byteCount > Self.cheapByteCountMax || hasTag(.value) || hasTag(.key))
-            && mayBeMasked(Array(record.headers))
+        return hasMasks || record.headers.contains { endsInTopic($0.key) } && namesOrigin(Array(record.headers))
     }
 
     private func matchesAsStored(_ record: RecordSlices, missing: inout RecordSchemas.Missing?, _ budget: WorkBudget)

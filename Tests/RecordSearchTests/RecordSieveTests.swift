@@ -138,7 +138,7 @@ struct SearchBudgetTests {
         var builder = BatchBuilder()
         for value in values { builder.append(Record(timestamp: Timestamp(1), key: nil, value: SharedBytes(value))) }
         var sieve = RecordSieve(filter: filter, period: Timestamp(.min)...Timestamp(.max), isBackward: false)
-        sieve.mayBeMasked = { _ in isMasked }
+        sieve.hasMasks = isMasked
         var (progress, count) = (RecordSieve.Progress(rest: Offset(0)..<Offset(Int64(values.count))), 0)
         sieve.sift([builder.build(using: Compressor(), baseOffset: .zero)], &progress, budget: budget) { _ in
             true
@@ -177,6 +177,33 @@ struct SearchBudgetTests {
         }
     }
 
+    @Test("a search costs the same whether or not it guesses a masked value", arguments: [false, true])
+    func guesses(isDeadLetter: Bool) {
+        var builder = BatchBuilder()
+        let origin = RecordHeader(key: SharedBytes("__dlq.errors.topic"), value: SharedBytes("orders"))
+        builder.append(
+            Record(
+                timestamp: Timestamp(1), key: nil, value: SharedBytes(#"{"card":"4711"}"#),
+                headers: isDeadLetter ? [origin] : []))
+        let batch = builder.build(using: Compressor(), baseOffset: .zero)
+        for guess in ["4711", "4712"] {
+            var sieve = RecordSieve(
+                filter: RecordFilter(field: "card=\(guess)"), period: Timestamp(0)...Timestamp(1), isBackward: false)
+            sieve.hasMasks = !isDeadLetter
+            sieve.namesOrigin = { !$0.isEmpty }
+            var progress = RecordSieve.Progress(rest: Offset(0)..<Offset(1))
+            let budget = WorkBudget(.record)
+            var stepsBeforeMasking: Int?
+            sieve.sift([batch], &progress, budget: budget) { _ in
+                stepsBeforeMasking = budget.stepCount
+                return false
+            } isEnough: { _ in
+                false
+            }
+            #expect(stepsBeforeMasking == 0 && progress.hits.isEmpty, "\(guess)")
+        }
+    }
+
     @Test("a record that is too dense to mask is reported whether or not its masked value matches")
     func denseAndMasked() {
         let dense = #"{"card":"4711","v":[\#(String(repeating: "0,", count: 5_000))1]}"#
@@ -186,7 +213,7 @@ struct SearchBudgetTests {
         for guess in ["4711", "4712"] {
             for filter in [RecordFilter(text: guess), RecordFilter(key: guess), RecordFilter(field: "card=\(guess)")] {
                 var sieve = RecordSieve(filter: filter, period: Timestamp(.min)...Timestamp(.max), isBackward: false)
-                sieve.mayBeMasked = { _ in true }
+                sieve.hasMasks = true
                 var progress = RecordSieve.Progress(rest: Offset(0)..<Offset(1))
                 let budget = WorkBudget(WorkLimits(stepCountMax: .max, byteCountMax: 100_000))
                 sieve.sift([batch], &progress, budget: budget) { _ in

@@ -23,8 +23,10 @@ struct RecordMasks: Sendable {
         Self.origins(in: record.headers).allSatisfy { originFields[$0] != nil }
     }
 
-    /// Whether the topic has masks, or the headers are those of a dead letter.
-    func mayMask(_ headers: [RecordHeader]) -> Bool { !own.isEmpty || !Self.origins(in: headers).isEmpty }
+    /// Whether the topic itself has masked fields.
+    var hasOwn: Bool { !own.isEmpty }
+
+    static func namesOrigin(_ headers: [RecordHeader]) -> Bool { !origins(in: headers).isEmpty }
 
     mutating func lookUpOrigins(of records: [Record], in store: TenancyStore) async throws {
         let unknown = Set(records.flatMap { Self.origins(in: $0.headers) }).filter { originFields[$0] == nil }

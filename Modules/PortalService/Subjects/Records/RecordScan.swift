@@ -44,7 +44,8 @@ struct RecordScan {
         worker = query.conditions.isEmpty && !query.isWhole ? .browsing : .searching
         let period = (query.from ?? Timestamp(.min))...(query.to ?? Timestamp(.max))
         sieve = RecordSieve(filter: query.filter, period: period, isBackward: query.isNewestFirst)
-        sieve.mayBeMasked = { [masks] in masks.mayMask($0) }
+        sieve.hasMasks = masks.hasOwn
+        sieve.namesOrigin = { RecordMasks.namesOrigin($0) }
     }
 
     consuming func run() async throws -> FoundRecords {
