@@ -173,7 +173,7 @@ extension BrokerShard {
             case .success(.here(let records, let nextOffset, let aborted)):
                 var read = request.read
                 (read.records, read.nextOffset, read.abortedTransactions) = (records, nextOffset, aborted)
-                count(records, of: request.partition)
+                count(records, from: request.target.fetchOffset, of: request.partition)
                 reply(.success(read))
             case .success(.cold(let slice, let aborted)):
                 var request = request
@@ -220,8 +220,9 @@ extension BrokerShard {
         return read
     }
 
-    private func count(_ records: FetchedRecords, of partition: Partition) {
+    private func count(_ records: FetchedRecords, from start: Offset, of partition: Partition) {
         let byteCount = UInt64(records.byteCount)
+        if byteCount > 0 { partition.lastServed = ServedBatches(start: start, byteCount: records.byteCount) }
         partition.fetchedByteCount += byteCount
         switch records {
         case .none: break

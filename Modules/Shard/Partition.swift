@@ -101,6 +101,7 @@ package final class Partition {
     /// The latest object that a reader could not get although the store works.
     var tierReadFault: (fault: TierFault, at: Instant)?
     package internal(set) var failedReads: FailedReads?
+    var lastServed: ServedBatches?
     /// The followers whose next append waits for the device.
     var coldAppends: [NodeID: ColdAppend] = [:]
     private var replicated: [Replicated] = []

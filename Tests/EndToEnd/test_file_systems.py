@@ -178,3 +178,19 @@ def test_reads_that_keep_failing_are_logged_counted_and_found(
     assert sum(float(line.split()[1]) for line in lines if line.startswith("myelin_log_read_failures_total")) >= 3
     assert not list(node.data.glob("doctor*"))
     assert read(node.bootstrap, topic, 5, 20) == [value(offset) for offset in range(5, 20)]
+
+
+def test_the_doctor_finds_a_batch_that_was_changed_in_the_page_cache(own_node: Callable[..., Node], topic: str) -> None:
+    node = own_node(settings=SMALL)
+    create(node, topic)
+    write(node.bootstrap, topic, range(30))
+    (segment,) = node.data.glob(f"{topic}-0/*0.log")
+    with segment.open("r+b") as file:
+        file.seek(file.read().index(value(15)))
+        file.write(b"x" * 16)
+    assert read(node.bootstrap, topic, 20, 30) == [value(offset) for offset in range(20, 30)]
+    with cluster_wire.connect(node.bootstrap) as connection:
+        assert b"x" * 16 in cluster_wire.fetch(connection, topic, 0, 0).content
+        (finding,) = [one for one in doctor(node)["findings"] if one["check"] == "damaged-partitions"]
+        assert finding["subject"] == f"partition {topic}-0" and "offsets 10 to 19" in finding["summary"]
+        assert cluster_wire.fetch(connection, topic, 0, 10).error == KAFKA_STORAGE_ERROR

@@ -98,12 +98,16 @@ struct DoctorFacts: Sendable {
 
 extension AdminService {
     /// - Parameters:
-    ///   - deep: Also reads records, for their newest timestamps and for the lag of groups.
+    ///   - deep: Also reads records, for their checksums, their newest timestamps and the lag of groups.
     ///   - localOnly: Skips the state of other brokers and of the controllers.
     func doctorFacts(deep: Bool, localOnly: Bool) async -> DoctorFacts {
         // Ask concurrently, so that the timeouts of hung nodes do not add up.
         async let quorum = localOnly ? nil : quorumInfo()
         async let troubledVoters = localOnly ? [:] : troubledVoters()
+        // Read the records first, so that the view has any damage that this finds.
+        async let served: Void = deep ? verifyServedBatches() : ()
+        let (futureRecords, lags) = deep ? (await futureRecords(), await observer.lag().lags) : ([], [])
+        await served
         let view =
             localOnly
             ? await ownView()
@@ -124,14 +128,18 @@ extension AdminService {
                     }))
         }
         (facts.quorum, facts.troubledVoters) = await (quorum, troubledVoters)
-        guard deep else { return facts }
-        facts.futureRecords = await futureRecords()
-        facts.lags = await observer.lag().lags
+        (facts.futureRecords, facts.lags) = (futureRecords, lags)
         return facts
     }
 
     func readBacks() async -> [ReadBackOutcome] {
         await ask { shard, reply in shard.askAll({ $0.checkReadBack(reply: $1) }, then: reply) }
+    }
+
+    private func verifyServedBatches() async {
+        let _: [Bool] = await ask { shard, reply in
+            shard.askAll({ shard, done in ServedBatchCheck.run(on: shard) { done(true) } }, then: reply)
+        }
     }
 
     private func futureRecords() async -> [FutureRecord] {
