@@ -12,6 +12,14 @@ extension PartitionLog {
     /// of one segment's headers, even while a submitted synchronize is in flight.
     /// - Throws: `.disk` when nothing was dropped; `.failed` when it is not known how much was.
     public mutating func truncateDiscarding(from offset: Offset, on disk: any Disk) throws(LogFault) {
+        // No segment can end before its base offset. If the earlier segments are lost, nothing remains.
+        if (logStartOffset..<max(logStartOffset, segments[0].baseOffset)).contains(offset) {
+            return try resetDiscarding(to: logStartOffset, on: disk)
+        }
+        try truncateSegments(from: offset, on: disk)
+    }
+
+    private mutating func truncateSegments(from offset: Offset, on disk: any Disk) throws(LogFault) {
         discardStaged()
         precondition(offset >= logStartOffset, "truncation to \(offset) before the log start \(logStartOffset)")
         guard offset < logEndOffset else { return }
@@ -65,7 +73,7 @@ extension PartitionLog {
         precondition(offset >= .zero && offset <= LogFiles.offsetMax, "a log that begins at \(offset)")
         discardStaged()
         // Empty the log first, so that recovery cannot mistake old data for records after the new start.
-        try truncateDiscarding(from: logStartOffset, on: disk)
+        try truncateSegments(from: logStartOffset, on: disk)
         let isThere = writtenOffset == offset && logStartOffset == offset && segments.count == 1
         guard !isThere || !epochs.entries.isEmpty || history != nil else { return }
         try leaveJournal(on: disk)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Primitives
+import RecordBatch
 import Simulation
 import StorageEngine
 import Testing
@@ -30,6 +31,21 @@ struct LogDiscardingTests {
         #expect(found.producers.first?.lastOffset == byProducer.last.map { Offset($0 + 2) })
         try fixture.log.truncateDiscarding(from: Offset(offset), on: fixture.disk)
         #expect(fixture.log.logEndOffset == Offset(from))
+    }
+
+    @Test("a truncation into a first segment that is lost leaves an empty log", arguments: [0, 3])
+    func intoLostSegment(offset: Int64) throws {
+        var fixture = try log()
+        try fixture.log.close(on: fixture.disk)
+        try fixture.disk.remove("\(LogFixture.folder)/00000000000000000000.log")
+        try fixture.reopen()
+        try #require(fixture.log.damages.first?.offsets.contains(Offset(offset)) == true)
+        try fixture.log.truncateDiscarding(from: Offset(offset), on: fixture.disk)
+        #expect(fixture.log.logEndOffset == .zero && fixture.log.damages.isEmpty)
+        try fixture.write(clientBatch(["again"]))
+        fixture.synchronize()
+        try fixture.reopen()
+        #expect(try fixture.batches().map(\.header.baseOffset) == [.zero])
     }
 
     @Test("nothing beyond the end is nothing")
