@@ -71,9 +71,12 @@ extension ControllerState {
     fileprivate func mayDelete(_ name: String) -> Bool {
         guard let topic = InternalTopic(rawValue: name) else { return true }
         guard topic.writer == .service else { return false }
-        // A standby has to drop its own rows before its link can mirror those of the source's portal.
-        return settings[.deletesServiceTopics]
-            || topic != .schemas && image.links().contains { $0.parts.contains(.portal) }
+        if settings[.deletesServiceTopics] { return true }
+        // A standby has to drop its own rows before its link can mirror those of the source's portal. After a takeover
+        // the link remains, and the rows are the live ones.
+        let state = image.topic(named: name).flatMap { image.mirror($0.id) }?.state
+        return topic != .schemas && state != .takingOver && state != .writable
+            && image.links().contains { $0.state != .idle && $0.parts.contains(.portal) }
     }
 }
 

@@ -29,6 +29,22 @@ struct AuditTopicTests {
         #expect(deciding.image.topic(id) != nil)
     }
 
+    @Test("a standby may drop the portal's topic until it takes over", arguments: [nil, true, false] as [Bool?])
+    func standby(takesOverWholeLink: Bool?) throws {
+        var deciding = try Deciding()
+        var link = Link(name: "dr", source: ["a:9092"], topics: ["t"])
+        link.parts = [.portal]
+        _ = try deciding.run(AlterLink("dr", [.create(link)])).get()
+        let mirror = NewMirror(
+            NewTopic(name: "_portal", partitionCount: 1), of: "_portal", id: TopicID(high: 7, low: 8))
+        let id = try deciding.run(StartMirrors(link: "dr", [mirror]))[0].get()
+        if let takesOverWholeLink {
+            _ = try deciding.run(TakeOver(link: "dr", topics: takesOverWholeLink ? nil : [id])).get()
+        }
+        _ = try deciding.run(DeleteTopics([.id(id)]))
+        #expect((deciding.image.topic(id) == nil) == (takesOverWholeLink == nil))
+    }
+
     @Test("no change of settings makes an internal topic keep less")
     func retention() throws {
         var deciding = try Deciding()
