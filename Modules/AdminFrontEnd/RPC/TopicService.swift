@@ -150,11 +150,13 @@ extension AdminService {
 
     func topicDelete(_ request: Admin.TopicDeleteRequest) async throws -> Admin.TopicDeleteResponse {
         try requireSome(request.topics, "topic")
-        let outcomes = try await command(RemoveTopics(names: request.topics, validateOnly: request.validateOnly))
+        // A controller of an earlier release refuses only the audit topic.
+        let names = request.topics.filter { !InternalTopic.isInternal($0) }
+        var outcomes = try await command(RemoveTopics(names: names, validateOnly: request.validateOnly))[...]
         let image = await image()
         return .with {
-            $0.topics = zip(request.topics, outcomes).map { name, outcome in
-                switch outcome {
+            $0.topics = request.topics.map { name in
+                switch InternalTopic.isInternal(name) ? .failure(.isInternal) : outcomes.removeFirst() {
                 case .success(let shape): Admin.TopicOutcome(shape)
                 case .failure(let refusal): Admin.TopicOutcome(name, RPCError(refusal, in: image))
                 }
