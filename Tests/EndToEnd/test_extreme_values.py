@@ -254,3 +254,8 @@ def test_a_request_that_repeats_a_name_very_often_is_refused(subject: Subject) -
     }.items():
         is_done, answer = subject.rpc.call(method, request)
         assert not is_done and b"Send several requests" in answer, method
+
+
+def test_a_request_may_name_more_topics_than_other_things(subject: Subject) -> None:
+    is_done, answer = subject.rpc.call("TopicDescribe", {"topics": [f"t{number}" for number in range(20_001)]})
+    assert is_done, answer[:200]

@@ -30,7 +30,9 @@ extension AdminService {
 
     func configDescribe(_ request: Admin.ConfigDescribeRequest) async throws -> Admin.ConfigDescribeResponse {
         try requireSome(request.resources, "resource")
-        try RequestLimits.check(request.resources.map { "\($0.type.rawValue):\($0.name)" }, "resource")
+        try RequestLimits.check(topics: request.resources.filter { $0.type == .topic }.map(\.name))
+        try RequestLimits.check(
+            request.resources.filter { $0.type != .topic }.map { "\($0.type.rawValue):\($0.name)" }, "resource")
         try RequestLimits.check(request.names, "setting")
         var response = Admin.ConfigDescribeResponse()
         for resource in request.resources {

@@ -32,7 +32,7 @@ extension AdminService {
                 .invalidRequest, "the reset has no target",
                 remedy: "Use earliest, latest, an offset, a time, a shift, a duration or current.")
         }
-        try RequestLimits.check(request.selection.filter(\.partitions.isEmpty).map(\.topic), "topic")
+        try RequestLimits.check(topics: request.selection.filter(\.partitions.isEmpty).map(\.topic))
         let image = await image()
         let coordinator = try coordinator(of: request.groupID, in: image)
         guard request.localOnly || coordinator == identity.id else {

@@ -12,10 +12,20 @@ enum RequestLimits {
     private static let repeatCountMax = 100
 
     static func check(_ names: [some Hashable], _ noun: String) throws(RPCError) {
-        guard names.count > nameCountMax || names.count - Set(names).count > repeatCountMax else { return }
+        guard names.count <= nameCountMax else {
+            throw RPCError(
+                .invalidRequest, "the request has more than \(nameCountMax) \(noun)s", remedy: "Send several requests.")
+        }
+        try checkRepeats(names, noun)
+    }
+
+    /// Any number of topics may be named: one that does not exist costs little, and programs name all that do.
+    static func check(topics: [String]) throws(RPCError) { try checkRepeats(topics, "topic") }
+
+    private static func checkRepeats(_ names: [some Hashable], _ noun: String) throws(RPCError) {
+        guard names.count - Set(names).count > repeatCountMax else { return }
         throw RPCError(
-            .invalidRequest,
-            "the request has more than \(nameCountMax) \(noun)s, or repeats more than \(repeatCountMax)",
+            .invalidRequest, "the request repeats more than \(repeatCountMax) \(noun)s",
             remedy: "Send several requests, and name each \(noun) once.")
     }
 }
