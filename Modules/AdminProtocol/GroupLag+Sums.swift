@@ -15,7 +15,7 @@ extension Admin.GroupLag {
     /// The partitions that have records but no commit, and their records. `recordLag` leaves them out.
     public var uncommitted: (partitionCount: Int, recordCount: Int64) {
         let counts = partitions.compactMap(\.uncommittedRecordCount).filter { $0 > 0 }
-        return (counts.count, counts.clampedSum)
+        return (counts.count, counts.clampedSum())
     }
 
     /// Partitions whose leader did not answer: left out of `recordLag`.
@@ -26,7 +26,7 @@ extension Admin.GroupLag {
         let known = partitions.filter { $0.recordLag != nil }
         let isAnythingLeftOut = uncommitted.partitionCount + unansweredPartitionCount > 0
         guard !known.isEmpty || !isAnythingLeftOut else { return (recordLag, timeLagMilliseconds) = (-1, -1) }
-        recordLag = known.compactMap(\.recordLag).clampedSum
+        recordLag = known.compactMap(\.recordLag).clampedSum()
         let behind = known.filter { $0.recordLag != 0 }
         timeLagMilliseconds = behind.isEmpty ? 0 : behind.compactMap(\.timeLagMilliseconds).max() ?? -1
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import Ledger
+internal import Primitives
 public import Tenancy
 public import Usage
 

@@ -2,6 +2,7 @@
 
 internal import Ledger
 internal import Metering
+internal import Primitives
 internal import Usage
 
 /// Which tenant reads from which.

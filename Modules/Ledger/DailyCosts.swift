@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Metering
+internal import Primitives
 public import Usage
 
 /// A bill's charges by day and topic, for charts. The minimum and corrections belong to no day, and are left out.

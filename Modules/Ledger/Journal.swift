@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
 internal import Usage
 
 /// One transaction of the double-entry journal. Its debits equal its credits.

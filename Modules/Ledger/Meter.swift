@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Metering
+internal import Primitives
 internal import Usage
 
 /// Something that is measured and can have a price.

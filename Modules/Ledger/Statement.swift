@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Metering
+internal import Primitives
 internal import Usage
 
 /// A bill, broken down by topic and application. The lines add up to the bill's sum exactly, and so does any grouping.

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
+
 /// What went into or out of a partition.
 public struct Traffic: Hashable, Sendable {
     /// Whole record batches, as they are stored: compressed, and with their headers.
@@ -20,13 +22,5 @@ public struct Traffic: Hashable, Sendable {
         total.byteCount.addClamping(more.byteCount)
         total.recordCount.addClamping(more.recordCount)
         total.requestCount.addClamping(more.requestCount)
-    }
-}
-
-extension Int64 {
-    /// For the counts of stored reports, which may have any size. The portal reads a report again at each start, so one
-    /// that overflowed would stop it for good.
-    package mutating func addClamping(_ count: Int64, times factor: Int64 = 1) {
-        self = Int64(clamping: Int128(self) + Int128(count) * Int128(factor))
     }
 }

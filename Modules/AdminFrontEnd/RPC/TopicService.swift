@@ -60,7 +60,7 @@ extension AdminService {
             let known = states.compactMap(\.self)
             guard known.count == states.count else { return }
             $0.byteCount = known.reduce(0) { $0 + $1.byteCount }
-            $0.recordCount = known.map { $0.highWatermark.distance(from: $0.logStartOffset) }.clampedSum
+            $0.recordCount = known.clampedSum { $0.highWatermark.distance(from: $0.logStartOffset) }
         }
     }
 

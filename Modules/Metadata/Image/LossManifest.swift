@@ -209,14 +209,6 @@ extension ReplicaAccount {
     }
 }
 
-extension FixedWidthInteger {
-    /// Adds with saturation, because the counts come from other processes.
-    package mutating func addClamping(_ other: Self) {
-        let (sum, overflow) = addingReportingOverflow(other)
-        self = overflow ? other < 0 ? .min : .max : sum
-    }
-}
-
 extension MetadataImage {
     /// The election that may have lost records of `epoch`: the first unclean one after it.
     public func loss(of partition: PartitionID, endingEpoch epoch: LeaderEpoch) -> LossManifest? {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
 package import Usage
 
 /// A bar for each day, in which the series are stacked.

@@ -83,7 +83,7 @@ package struct GroupStatus: Sendable {
 
     package var partitions: [PartitionLag] { topics.flatMap(\.partitions) }
     /// The unread records of the partitions whose lag is known.
-    package var lag: Int64 { Int64(clamping: topics.reduce(Int128(0)) { $0 + Int128($1.lag) }) }
+    package var lag: Int64 { topics.clampedSum(\.lag) }
     /// The records that a share group's members have been given and have not finished.
     package var inFlightCount: Int64 { partitions.reduce(0) { $0 + ($1.inFlightCount ?? 0) } }
     /// The topic that a share group has named for the records that it gives up.

@@ -13,7 +13,7 @@ package struct TopicLag: Sendable {
 
     package init(_ name: String, _ partitions: [PartitionLag]) { (self.name, self.partitions) = (name, partitions) }
 
-    package var lag: Int64 { Int64(clamping: partitions.reduce(Int128(0)) { $0 + Int128($1.lag ?? 0) }) }
+    package var lag: Int64 { partitions.clampedSum { $0.lag ?? 0 } }
     package var lagMilliseconds: Int64 { partitions.compactMap(\.lagMilliseconds).max() ?? 0 }
 
     mutating func begin(at now: Timestamp) {

@@ -31,8 +31,8 @@ public struct ErrorBudget: Hashable, Codable, Sendable {
 
     init(since: Timestamp) { self.since = since }
 
-    public var total: Int64 { Int64(clamping: days.reduce(Int128(0)) { $0 + Int128($1.total) }) }
-    public var bad: Int64 { Int64(clamping: days.reduce(Int128(0)) { $0 + Int128($1.bad) }) }
+    public var total: Int64 { days.clampedSum(\.total) }
+    public var bad: Int64 { days.clampedSum(\.bad) }
     public var achieved: Percentage { Percentage(total - bad, of: total) }
 
     /// - Parameter combine: Makes one figure of a day's known figure and the new one.

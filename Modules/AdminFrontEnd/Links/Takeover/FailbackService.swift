@@ -125,7 +125,7 @@ extension AdminService {
                 let cut = place < successor.handovers.count ? successor.handovers[place].stableEnd : .zero
                 let count = max(0, row.endOffset?.distance(from: cut) ?? 0)
                 let tierEnd = image.tierPointer(of: PartitionID(topic: topic.id, index: row.partition))?.end ?? .zero
-                result.unmirroredCount = [result.unmirroredCount, count].clampedSum
+                result.unmirroredCount = result.unmirroredCount.clampedPlus(count)
                 if tierEnd > cut || count > 0 && configs[.cleanupPolicy, of: topic.name].compacts {
                     result.isCopiedAnew = true
                 }

@@ -112,7 +112,7 @@ extension AdminService {
             result.abortedTransactionCount = Int32(Set(handovers.flatMap { $0?.aborted.map(\.producer) ?? [] }).count)
             for (row, handover) in zip(partitions[linked.name] ?? [], handovers) {
                 guard let sourceEnd = row.sourceEndOffset, let end = handover?.end ?? row.endOffset else { continue }
-                result.unmirroredCount = [result.unmirroredCount, max(sourceEnd, end).distance(from: end)].clampedSum
+                result.unmirroredCount = result.unmirroredCount.clampedPlus(max(sourceEnd, end).distance(from: end))
             }
             return result
         }

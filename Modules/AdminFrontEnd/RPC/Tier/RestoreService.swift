@@ -40,7 +40,7 @@ private struct Restorable: Sendable {
             ($0.name, $0.folderID, $0.clusterID) = (topic.name, folder.id, clusterID)
             $0.topicID = tier == nil ? nil : topic.id
             ($0.time, $0.expiresAt, $0.partitionCount) = (time, expiry, topic.partitionCount)
-            $0.byteCount = tier?.pointers().map(\.pointer.byteCount).clampedSum
+            $0.byteCount = tier?.pointers().clampedSum(\.pointer.byteCount)
             $0.configs = topic.configs.sorted { $0.key < $1.key }.map { name, value in
                 .with { ($0.name, $0.value) = (name, value) }
             }
@@ -226,8 +226,8 @@ extension AdminService {
         let name = TopicKey<Int>.retentionMilliseconds.name
         guard let retention = created.retention(name) else { return nil }
         let limit: Timestamp = await ask { $1($0.wallClock.advanced(byMilliseconds: -retention)) }
-        let total = Int128(manifests.map(\.byteCount).clampedSum)
-        let expired = Int128(manifests.map { $0.byteCount(olderThan: limit) }.clampedSum)
+        let total = Int128(manifests.clampedSum(\.byteCount))
+        let expired = Int128(manifests.clampedSum { $0.byteCount(olderThan: limit) })
         guard expired > 0, total > 0 else { return nil }
         let sentence = "\(name)=\(retention) deletes \(max(1, expired * 100 / total)) % of the records at once"
         guard expired * 2 <= total || request.configs.contains(where: { $0.name == name }) else {
@@ -259,7 +259,7 @@ extension Manifest {
         let parts: [(time: Timestamp, byteCount: Int64)] =
             pages.map { ($0.largestTimestamp, $0.byteCount) }
             + pieces.map { ($0.largestTimestamp, Int64($0.byteCount)) }
-        return parts.prefix { $0.time != .none && $0.time < limit }.map(\.byteCount).clampedSum
+        return parts.prefix { $0.time != .none && $0.time < limit }.clampedSum(\.byteCount)
     }
 }
 

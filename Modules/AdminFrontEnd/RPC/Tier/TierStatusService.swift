@@ -149,8 +149,8 @@ extension Admin.TierSummary {
         guard let tier = view.image.tier(of: topic.id) else { return nil }
         self.init()
         let pointers = tier.pointers().map(\.pointer)
-        byteCount = pointers.map(\.byteCount).clampedSum
-        recordCount = pointers.map { $0.end.distance(from: $0.start) }.clampedSum
+        byteCount = pointers.clampedSum(\.byteCount)
+        recordCount = pointers.clampedSum { $0.end.distance(from: $0.start) }
         restorableMilliseconds = Int64(view.configs.settings[.tierDeletedRetentionMilliseconds])
     }
 }

@@ -3,6 +3,7 @@
 internal import Adoption
 internal import Ledger
 internal import PortalService
+internal import Primitives
 internal import Tenancy
 internal import Usage
 

@@ -2,6 +2,7 @@
 
 internal import Adoption
 internal import Ledger
+internal import Primitives
 internal import Usage
 
 // The terms of adoption as the pages say them.

@@ -2,6 +2,7 @@
 
 internal import Ledger
 internal import PortalService
+internal import Primitives
 internal import Tenancy
 internal import Usage
 

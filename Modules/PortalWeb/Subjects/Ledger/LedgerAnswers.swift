@@ -3,6 +3,7 @@
 internal import Ledger
 internal import PortalAPI
 internal import PortalService
+internal import Primitives
 internal import Usage
 
 extension MonthState {

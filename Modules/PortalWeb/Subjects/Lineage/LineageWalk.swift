@@ -2,6 +2,7 @@
 
 internal import Metering
 internal import PortalService
+internal import Primitives
 internal import Tenancy
 internal import Usage
 

@@ -2,6 +2,7 @@
 
 internal import PortalAPI
 internal import PortalService
+internal import Primitives
 internal import Usage
 
 extension PortalPages {
