@@ -222,6 +222,7 @@ extension ControllerState {
         lazy var groups = ConfiguredGroups(image)
         lazy var subscriptions = Set(image.clientMetricsSubscriptions())
         lazy var bounds = groupBounds ?? GroupBounds(settings)
+        var deadLetterOrigins = DeadLetterOrigins()
         let outcome = resources.map { target, request in
             Result { () throws(AlterConfigRefusal) in
                 guard counts[target] == 1 else { throw .duplicateResource }
@@ -242,7 +243,8 @@ extension ControllerState {
                     do throws(SettingError) {
                         try InternalTopic(rawValue: topic.name)?.checkRetention(
                             from: image.ownConfigs(of: topic.name), to: own, settings)
-                        try ResidencyCheck(draft.image, topic: topic.name, own: own).check(topic, changing: changed)
+                        try ResidencyCheck(draft.image, topic: topic.name, own: own)
+                            .check(topic, changing: changed, &deadLetterOrigins)
                         records += try TierSwitch(self, topic: topic.name, own: own)
                             .records(of: topic, changing: changed, using: &entropy)
                     } catch {

@@ -137,6 +137,22 @@ struct ResidencyCheckTests {
                 == .deadLetters(topic: "letters", residency: "eu-*,us-*"))
     }
 
+    @Test("a change of residency sees the dead-letter topics that its own request has set or removed")
+    func deadLettersInOneRequest() throws {
+        var deciding = try Deciding(regions: ["eu-west"])
+        let (letters, residency) = ("myelin.schema.dead.letter.topic", "myelin.residency")
+        for name in ["first", "old", "new"] { try deciding.creating(name, europe) }
+        try deciding.creating("t", europe.merging([letters: "old"]) { $1 })
+        let changes = [
+            ("first", residency, "eu-west"), ("t", letters, "new"), ("old", residency, "eu-*,us-*"),
+            ("new", residency, "eu-*,us-*"),
+        ]
+        let outcome = try deciding.run(
+            AlterConfigs(
+                changes.map { (ConfigTarget(.topic, name: $0), [AlterConfigs.Change(.set, name: $1, value: $2)]) }))
+        #expect(outcome.map { $0.refusal == nil } == [true, true, true, false])
+    }
+
     @Test("a broker joins only in the cluster's region, and only where all topics and tiers may be")
     func registration() throws {
         var deciding = try Deciding(regions: ["eu-west"])

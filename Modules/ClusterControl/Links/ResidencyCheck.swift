@@ -9,7 +9,7 @@ internal import Settings
 ///
 /// - SeeAlso: docs/operations/residency.md
 struct ResidencyCheck {
-    private static let deadLetterSetting = TopicKey<String>.deadLetterTopic.name
+    fileprivate static let deadLetterSetting = TopicKey<String>.deadLetterTopic.name
 
     private let image: MetadataImage
     private let name: String
@@ -26,16 +26,20 @@ struct ResidencyCheck {
     func checkCreation() throws(SettingError) { try checkPlaces(copies: []) }
 
     /// Checks an existing topic, unless the changed settings have no bearing on where its records are.
-    func check(_ topic: TopicImage, changing changes: [String]) throws(SettingError) {
+    func check(_ topic: TopicImage, changing changes: [String], _ origins: inout DeadLetterOrigins)
+        throws(SettingError)
+    {
         let concerned = [Residency.settingName, TopicKey<Bool>.isTiered.name, Self.deadLetterSetting]
         guard changes.contains(where: concerned.contains) else { return }
         try checkPlaces(copies: image.copies(of: topic.id))
+        // Noted last, because the first search replaces the candidates.
+        defer { if let letters = own[Self.deadLetterSetting] { origins.note(name, mayWriteTo: letters) } }
         guard changes.contains(Residency.settingName) else { return }
-        for origin in image.topics(with: Self.deadLetterSetting) where origin.value == name {
-            let strict = image.residency(of: origin.topic)
+        for origin in origins.of(name, in: image) {
+            let strict = image.residency(of: origin)
             guard !residency.isWithin(strict) else { continue }
             let place = ResidencyProblem.Place.deadLetters(topic: name, residency: residency.description)
-            throw .residency(ResidencyProblem(topic: origin.topic, strict, place))
+            throw .residency(ResidencyProblem(topic: origin, strict, place))
         }
     }
 
@@ -54,6 +58,26 @@ struct ResidencyCheck {
             outside.append(.deadLetters(topic: letters, residency: wider.description))
         }
         if let place = outside.first { throw .residency(ResidencyProblem(topic: name, residency, place)) }
+    }
+}
+
+/// Finds the topics that write their dead letters to a topic. A request that changes many topics shares one of these,
+/// so that it goes through the settings of all topics only once.
+struct DeadLetterOrigins {
+    /// By dead-letter topic. An entry is stale if the request has changed it since, or its change was refused.
+    private var candidates: [String: Set<String>]?
+
+    fileprivate mutating func note(_ origin: String, mayWriteTo letters: String) {
+        candidates?[letters, default: []].insert(origin)
+    }
+
+    fileprivate mutating func of(_ letters: String, in image: MetadataImage) -> [String] {
+        let setting = ResidencyCheck.deadLetterSetting
+        if candidates == nil {
+            candidates = Dictionary(grouping: image.topics(with: setting), by: \.value)
+                .mapValues { Set($0.map(\.topic)) }
+        }
+        return (candidates?[letters] ?? []).filter { image.configValue(setting, of: .topic($0)) == letters }.sorted()
     }
 }
 
