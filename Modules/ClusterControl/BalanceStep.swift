@@ -38,7 +38,7 @@ public struct BalanceStep: ControllerCommand {
         let room = max(0, max(0, moveCountMax) - inMotion)
         var planner =
             loads.isEmpty
-            ? BalancePlanner(image: image, full: full, loadOf: state.sessions.load(of:))
+            ? BalancePlanner(image: image, full: full, sessions: state.sessions)
             : BalancePlanner(image: image, loads: loads, full: full)
         let plan = planner.plan(moveCountMax: room, evens: evens)
         guard !validateOnly else { return Decision(plan) }

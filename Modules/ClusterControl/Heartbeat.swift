@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import Metadata
+internal import PartitionControl
 public import Primitives
 
 /// The controller's answer to a heartbeat.
@@ -139,13 +140,7 @@ public struct FenceBrokers: ControllerCommand {
     /// A broker is fenced together with all its partitions, so the first one is taken however many it has. A broker
     /// that adds no partition is taken too: replicas that leave in one step all stay eligible.
     public init(firstOf brokers: [NodeID], on image: MetadataImage, partitionCountMax: Int = partitionCountMax) {
-        var changing = Set(brokers.first.map { image.partitions(on: $0) } ?? [])
-        let countMax = max(partitionCountMax, changing.count)
-        let others = brokers.dropFirst().prefix { broker in
-            changing.formUnion(image.partitions(on: broker))
-            return changing.count <= countMax
-        }
-        self.brokers = Array(brokers.prefix(1 + others.count))
+        self.brokers = image.first(of: brokers, withAtMost: partitionCountMax)
     }
 
     /// The brokers that were fenced, in request order.

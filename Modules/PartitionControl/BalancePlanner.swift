@@ -43,7 +43,12 @@ public struct BalancePlanner {
         self.init(image: image, full: full) { loads[$0] }
     }
 
-    package init(image: MetadataImage, full: Set<NodeID>, loadOf: @escaping (PartitionID) -> PartitionLoad?) {
+    /// Plans by the loads that the brokers have reported.
+    package init(image: MetadataImage, full: Set<NodeID>, sessions: BrokerSessions) {
+        self.init(image: image, full: full) { sessions.load(of: $0) }
+    }
+
+    private init(image: MetadataImage, full: Set<NodeID>, loadOf: @escaping (PartitionID) -> PartitionLoad?) {
         self.image = image
         self.full = full
         self.loadOf = { loadOf($0)?.bounded }
@@ -190,7 +195,8 @@ extension BalancePlanner {
             let copied = replicas.contains(target) ? 0 : cost[.diskBytes] / bytesPerReplica
             if gain > 0 { found.append((move, gain / (1 + copied))) }
         }
-        return found.sorted { ($1.worth, $0.move.id) < ($0.worth, $1.move.id) }.map(\.move)
+        found.sort { ($1.worth, $0.move.id) < ($0.worth, $1.move.id) }
+        return found.map(\.move)
     }
 
     private func gain(of move: Move, from source: NodeID, to target: NodeID) -> Double {

@@ -131,7 +131,7 @@ public struct BrokerSessions: Sendable, Equatable {
 
     /// The next time a session expires or a probe is due; nil if no broker is unfenced.
     public func nextDeadline(on image: MetadataImage) -> Instant? {
-        unfenced(image).map { min(sessionEnd(of: $0), probeDeadline(of: $0)) }.min()
+        image.unfencedBrokers().map { min(sessionEnd(of: $0), probeDeadline(of: $0)) }.min()
     }
 
     // MARK: Processes that have ended

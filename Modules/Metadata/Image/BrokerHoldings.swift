@@ -19,7 +19,9 @@ struct BrokerHoldings: Equatable, Sendable {
     func partitions() -> [PartitionID] {
         var partitions: [PartitionID] = []
         partitions.reserveCapacity(replicaCount)
-        for (topic, indexes) in indexes.sorted(by: { $0.key < $1.key }) {
+        var topics = Array(indexes)
+        topics.sort { $0.key < $1.key }
+        for (topic, indexes) in topics {
             for index in indexes { partitions.append(PartitionID(topic: topic, index: index)) }
         }
         return partitions

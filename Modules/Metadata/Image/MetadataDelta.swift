@@ -177,7 +177,8 @@ extension TopicDelta {
     ///
     /// - Parameter touched: The partitions that may differ; nil compares all.
     init?(from old: TopicImage?, to new: TopicImage, touching touched: Set<PartitionIndex>? = nil) {
-        let indexes = touched?.sorted() ?? new.partitions.indices.map { PartitionIndex(Int32($0)) }
+        var indexes = touched.map { Array($0) } ?? new.partitions.indices.map { PartitionIndex(Int32($0)) }
+        indexes.sort()
         let partitions = indexes.compactMap { index -> PartitionDelta? in
             let position = Int(index.rawValue)
             let before = old.flatMap { position < $0.partitions.count ? $0.partitions[position] : nil }

@@ -139,7 +139,14 @@ public struct MetadataImage: Equatable, Sendable {
     /// All registered brokers, fenced ones too, sorted by id.
     public func brokers() -> [BrokerRecord] {
         // The controller asks several times for each heartbeat, and ids are much cheaper to sort than records.
-        brokersByID.keys.sorted().compactMap { brokersByID[$0] }
+        var ids = Array(brokersByID.keys)
+        ids.sort()
+        return ids.compactMap { brokersByID[$0] }
+    }
+
+    /// The brokers that are not fenced, in no order.
+    package func unfencedBrokers() -> [BrokerRecord] {
+        brokersByID.values.filter { !$0.isFenced }
     }
 
     /// Partitions that have a replica on the broker, in sync or not, in order of their ids.
