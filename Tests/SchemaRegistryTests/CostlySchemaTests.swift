@@ -133,11 +133,20 @@ struct CostlySchemaTests {
         let descriptor: [UInt8] = [0x22, 32, 0x0a, 1, 0x41, 0x1a, 3, 0x0a, 1, 0x47] + groups
         let (text, cause) = [
             ("option \(String(repeating: "a.", count: 100))a = 1;", "nested"),
-            ("message A { extensions \(Self.list(17) { "\($0 + 1)" }) [a = 1]; }", "ranges"),
+            (
+                "message A { extensions \(Self.list(40) { "\($0 + 1)" }) [\(Self.list(40) { "a\($0) = 1" })]; }",
+                "ranges"
+            ),
             (Base64.encode(descriptor), "same body"),
         ][index]
         let error = #expect(throws: ParseError.self) { try ProtobufSchema(SchemaSource(text)) }
         #expect(error?.message.contains(cause) == true)
+    }
+
+    @Test("many Protobuf ranges may share a short option, as in schemas that earlier releases stored")
+    func rangesWithOptions() throws {
+        let text = "message A { extensions \(Self.list(500) { "\($0 + 1)" }) [verification = UNVERIFIED]; }"
+        #expect(try ProtobufSchema(SchemaSource(text)).canonicalText.contains("UNVERIFIED"))
     }
 
     @Test("a chain of referenced Avro types is written only as deep as the stack allows")

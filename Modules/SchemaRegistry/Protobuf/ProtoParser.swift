@@ -7,7 +7,7 @@ internal import Text
 /// It takes what the grammar allows. Whether names and numbers fit together is for `ProtoLinker` to say.
 struct ProtoParser {
     /// A normalized text and a descriptor repeat the options of a statement for each of its ranges.
-    private static let rangeWithOptionsCountMax = 16
+    private static let growthFactorMax = 16
 
     var lexer: ProtoLexer
     let depthMax: Int
@@ -194,6 +194,7 @@ struct ProtoParser {
     /// What follows `reserved` or `extensions`.
     private mutating func readRanges() throws(ParseError) -> ProtoRanges {
         var ranges = ProtoRanges()
+        let start = lexer.position
         repeat {
             switch lexer.token {
             case .string: ranges.names.append(try readString())
@@ -209,11 +210,13 @@ struct ProtoParser {
                 ranges.ranges.append(range)
             }
         } while try take(",")
-        ranges.options = try endStatement(try readInlineOptions())
-        guard ranges.options.isEmpty || ranges.ranges.count <= Self.rangeWithOptionsCountMax else {
-            throw lexer.fault("A statement with options has more than \(Self.rangeWithOptionsCountMax) ranges.")
+        let optionsStart = lexer.position
+        ranges.options = try readInlineOptions()
+        let repeatedByteCount = ranges.ranges.count * (lexer.position - optionsStart)
+        guard repeatedByteCount <= Self.growthFactorMax * (lexer.position - start + 1) else {
+            throw lexer.fault("The options of a statement are too long to be repeated for each of its ranges.")
         }
-        return ranges
+        return try endStatement(ranges)
     }
 
     // MARK: Enums and services
