@@ -6,11 +6,14 @@ internal import Transport
 
 extension WorkLane {
     /// `run`, with every failure as a refusal of the REST API.
-    static func answer<Value: Sendable>(_ work: @escaping @Sendable (WorkBudget) throws -> Value)
-        async throws(RegistryRefusal) -> Value
-    {
+    ///
+    /// - Parameter lane: Takes the place of the lanes that all requests share.
+    static func answer<Value: Sendable>(
+        on lane: WorkLane? = nil, _ work: @escaping @Sendable (WorkBudget) throws -> Value
+    ) async throws(RegistryRefusal) -> Value {
         do {
-            return try await run(work)
+            guard let lane else { return try await run(work) }
+            return try await lane.run(within: .request, work)
         } catch let refusal as WorkRefusal {
             throw RegistryRefusal(refusal)
         } catch let error as ParseError {

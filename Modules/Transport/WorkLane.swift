@@ -9,9 +9,9 @@ package import Text
 ///
 /// - SeeAlso: docs/internals/budgets.md
 package final class WorkLane: Sendable {
-    /// The registry has this many connections, and each may ask for a small piece of work.
+    /// The registry has this many connections, and producers that start together all look up their schema.
     private static let quick = WorkLane(queueLength: 1_000)
-    private static let slow = WorkLane(queueLength: 16)
+    private static let slow = WorkLane(queueLength: 1_000)
     private static let quickLimits = WorkLimits(stepCountMax: 200_000, byteCountMax: 8 << 20)
 
     private let thread = NIOThreadPool(numberOfThreads: 1)

@@ -26,6 +26,8 @@ final class SchemaLog: Sendable {
     private let copy: SchemaCopy
     private let follower: TopicFollower
     private let writer: TopicWriter
+    /// For the change whose turn it is, so that it and those behind it do not wait for other work.
+    private let turnLane = WorkLane(queueLength: 1)
     private let report: @Sendable (String) -> Void
 
     /// - Parameter report: Gets a sentence for the broker's log.
@@ -114,7 +116,7 @@ final class SchemaLog: Sendable {
             while !change.records.isEmpty {
                 guard let end = try await append(change.records, at: image.position, until: deadline) else { break }
                 image = try await self.image(reaching: end, until: deadline)
-                change = try await WorkLane.answer { [image] in try decide(image, $0) }
+                change = try await WorkLane.answer(on: turnLane) { [image] in try decide(image, $0) }
             }
             return change
         }
