@@ -133,7 +133,10 @@ extension SelfService {
             let items = (visible.count == all.count ? statement.items : statement.items(causedBy: visible))
                 .filter { $0.topic == name && $0.environment == environment.name }
             cost.items += items.map { (payer, $0) }
-            if !items.isEmpty { bills.append(statement.bill) }
+            // The payer's other charges, and their warnings, are none of this topic's business.
+            var bill = statement.bill
+            bill.charges.removeAll { charge in !items.contains { $0.meter == charge.meter } }
+            bills.append(bill)
         }
         return try await monthly(cost, of: bills, under: tariff)
     }
@@ -180,10 +183,12 @@ extension SelfService {
     /// The statements of all payers as one CSV file. For accounts that see all costs.
     package func export(_ month: Month, as export: StatementExport, for account: Account) async throws -> String {
         let bills = try await bills(in: month, for: account)
+        let ofPayers = Set(bills.value.flatMap(\.warnings))
+        let ofMonth = bills.warnings.filter { !ofPayers.contains($0) }
         var text = export.header(under: bills.tariff)
         for bill in bills.value {
             let statement = try await statement(of: bill.tenant, under: bills.tariff)
-            text += export.rows(of: statement, under: bills.tariff, warnings: bills.warnings)
+            text += export.rows(of: statement, under: bills.tariff, warnings: ofMonth + bill.warnings)
         }
         return text
     }
