@@ -9,6 +9,8 @@ internal import CYaml
 /// both before a tree exists.
 enum YAMLShape {
     private static let tagByteCountMax = 256
+    /// libyaml compares each `%TAG` with all earlier ones before it reports any of them.
+    private static let tagCountMax = 100
 
     /// What the next node of an open list or mapping is.
     private enum Place { case item, key, value }
@@ -16,8 +18,23 @@ enum YAMLShape {
     /// Ends quietly at a fault of syntax, where Yams then ends too and reports it.
     static func check(_ text: String, in file: String) throws(InputError) {
         var text = text
+        guard text.withUTF8({ unsafe tagCount(in: $0) }) <= tagCountMax else {
+            throw InputError("more than \(tagCountMax) lines begin with %TAG", in: file)
+        }
         guard !text.isEmpty, let fault = text.withUTF8({ unsafe firstFault(in: $0) }) else { return }
         throw InputError(fault.message, in: file, line: fault.line)
+    }
+
+    /// YAML has line breaks outside ASCII too, so any byte that is not printable ASCII counts as one.
+    private static func tagCount(in bytes: UnsafeBufferPointer<UInt8>) -> Int {
+        var (count, index, isLineStart) = (0, 0, true)
+        while index < bytes.count {
+            let byte = unsafe bytes[index]
+            if isLineStart, byte == 0x25, unsafe bytes[index...].starts(with: "%TAG".utf8) { count += 1 }
+            isLineStart = byte < 0x20 || byte > 0x7e
+            index += 1
+        }
+        return count
     }
 
     private static func firstFault(in bytes: UnsafeBufferPointer<UInt8>) -> (message: String, line: Int)? {

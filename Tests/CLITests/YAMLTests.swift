@@ -61,6 +61,10 @@ struct YAMLTests {
         #expect(try refusal("%TAG !t! \(prefix)\n---\na: !t!b c").contains("%TAG has more than 256 bytes"))
         #expect(try read("%TAG !t! \(prefix.dropLast())\n---\na: !t!b c") == "{a: c}")
 
+        let tags = (0...100).map { "%TAG !t\($0)! p\n" }
+        #expect(try refusal(tags.joined() + "---\na: c").contains("more than 100 lines begin with %TAG"))
+        #expect(try read(tags.dropLast().joined() + "---\na: c") == "{a: c}")
+
         let anchors = (1...90).map { "&a\($0) [" }.joined()
         let entries = String(repeating: "{k: 1},", count: 12_000)
         #expect(try refusal(anchors + entries + String(repeating: "]", count: 90)).hasPrefix("anchors hold over"))
