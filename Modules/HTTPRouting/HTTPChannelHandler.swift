@@ -129,7 +129,8 @@ final class HTTPChannelHandler: ChannelInboundHandler {
 
     private func refuseBody(of head: HTTPRequestHead, _ context: ChannelHandlerContext) {
         (state, body) = (.draining, [])
-        write(refuse(413, "body too large", head.uri), to: head, context, isLast: true)
+        let reason = "body too large: the limit is \(limits.bodyByteCountMax(at: head.uri)) bytes"
+        write(refuse(413, reason, head.uri), to: head, context, isLast: true)
     }
 
     private func startAnswering(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) {

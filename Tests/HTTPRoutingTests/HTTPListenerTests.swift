@@ -105,7 +105,7 @@ struct HTTPListenerTests {
             await client.send("abc")
             #expect(await client.receive(through: "POST /  3").hasPrefix("HTTP/1.1 200 "))
             await client.send("POST / HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 70000\r\n\r\n")
-            #expect(await client.receive(through: "too large").hasPrefix("HTTP/1.1 413 "))
+            #expect(await client.receive(through: "too large: the limit is 65536 bytes").hasPrefix("HTTP/1.1 413 "))
         }
     }
 

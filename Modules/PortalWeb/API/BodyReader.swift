@@ -45,6 +45,10 @@ struct BodyReader<Body: APIBody>: Sendable {
             if context.debugDescription == Moment.refusal {
                 throw Problem(field: field, Moment.refusal, validValue: "2099-12-31")
             }
+            // The decoder names no field when a number does not fit its type.
+            guard !field.isEmpty else {
+                throw Problem(.unprocessableContent, "the body cannot be read: is one of its numbers too large?")
+            }
             throw Problem(field: field, "cannot be read", validValue: example(field))
         }
     }
