@@ -53,6 +53,7 @@ struct TextTests {
         #expect(StartText.parse("1200", now: now) == .offset(Offset(1200)))
         #expect(StartText.parse("-10", now: now) == .countFromEnd(10))
         #expect(StartText.parse("@5", now: now) == .time(Timestamp(5)))
+        #expect(StartText.parse("1969-12-31T23:59:59.999Z", now: now) == .time(Timestamp(0)))
         #expect(StartText.parse("15m", now: now) == .time(Timestamp(999_100_000)))
         #expect(StartText.parse("1970-01-02", now: now) == .time(Timestamp(86_400_000)))
     }

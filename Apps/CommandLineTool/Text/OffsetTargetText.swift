@@ -31,8 +31,11 @@ package enum StartText {
     /// A point in time or an age, also in the words that the portal takes.
     package static func time(_ text: String, now: Timestamp) -> Timestamp? {
         if text.hasPrefix("@") { return Int64(text.dropFirst()).flatMap { $0 >= 0 ? Timestamp($0) : nil } }
-        if let time = TimeText.parse(text) { return time }
-        return DurationText.parse(text).map { now.advanced(byMilliseconds: -$0) } ?? TypedTime.parse(text, at: now)
+        let time =
+            TimeText.parse(text) ?? DurationText.parse(text).map { now.advanced(byMilliseconds: -$0) }
+            ?? TypedTime.parse(text, at: now)
+        // In Kafka's protocol, negative times have other meanings, such as "latest".
+        return time.map { max($0, Timestamp(0)) }
     }
 }
 
