@@ -59,9 +59,9 @@ private func perform(_ arguments: [String], in context: CommandEnvironment) asyn
 }
 
 private func parse(_ arguments: [String], in context: CommandEnvironment) async throws -> any ParsableCommand {
-    guard KnownNames.isAsked(by: arguments) else { return try MyelinCommand.parseAsRoot(arguments) }
+    guard KnownNames.isAsked(by: arguments) else { return try MyelinCommand.command(for: arguments) }
     return try await KnownNames.$current.withValue(KnownNames.find(for: arguments, in: context)) {
-        try MyelinCommand.parseAsRoot(arguments)
+        try MyelinCommand.command(for: arguments)
     }
 }
 
