@@ -14,7 +14,8 @@ enum FreedMemory {
 
     /// Returns freed memory each time the process becomes idle, until the task is cancelled.
     static func returnWhenQuiet() async {
-        var hasWorked = false
+        // The start has left freed memory too.
+        var hasWorked = true
         var ticks = clock()
         while (try? await Task.sleep(for: interval)) != nil {
             let isQuiet = clock() - ticks < quietTicksMax
