@@ -230,7 +230,7 @@ let modules: [Target] = [
 
     // The portal.
     module(
-        "Tables", .off,
+        "Tables", .on,
         ["Primitives", "Text", "Cryptography", "RecordBatch", "AdminClient", "MyelinClient", "TopicLog", "GRDB"]),
     module(
         "UsageStore", .on,

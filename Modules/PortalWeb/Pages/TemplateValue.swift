@@ -7,11 +7,7 @@ internal import Mustache
 /// Mustache would reflect all stored members of a value for each name that it looks up. This reflects them once.
 final class TemplateValue: MustacheParent, CustomStringConvertible {
     private let value: Any
-    private lazy var members: [String: Any] =
-        (value as? TableView.Cell)?.templateMembers
-        ?? Mirror(reflecting: value).children.reduce(into: [:]) { members, child in
-            if let name = child.label { members[name] = Self.wrapping(child.value) }
-        }
+    private lazy var members = Self.members(of: value)
 
     private init(_ value: Any) { self.value = value }
 
@@ -29,6 +25,16 @@ final class TemplateValue: MustacheParent, CustomStringConvertible {
         case .struct, .tuple: TemplateValue(value)
         default: value
         }
+    }
+
+    private static func members(of value: Any) -> [String: Any] {
+        if type(of: value) == TableView.Cell.self, let cell = value as? TableView.Cell { return cell.templateMembers }
+        let children = Mirror(reflecting: value).children
+        var members = [String: Any](minimumCapacity: children.count)
+        for child in children {
+            if let name = child.label, let member = wrapping(child.value) { members[name] = member }
+        }
+        return members
     }
 
     var description: String { String(describing: value) }

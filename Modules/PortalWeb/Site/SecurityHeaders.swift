@@ -7,23 +7,21 @@ internal import Hummingbird
 struct SecurityHeaders: RouterMiddleware {
     typealias Context = PortalContext
 
-    private static let fields = [
+    private static let fields: [HTTPField] = [
         "content-security-policy":
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; font-src 'self'; "
             + "connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'",
         "x-content-type-options": "nosniff",
         // URLs contain the names of tenants and topics, which other sites should not learn.
         "referrer-policy": "same-origin",
-    ]
+    ].compactMap { name, value in HTTPField.Name(name).map { HTTPField(name: $0, value: value) } }
 
     func handle(
         _ request: Request, context: PortalContext,
         next: (Request, PortalContext) async throws -> Response
     ) async throws -> Response {
         var response = try await next(request, context)
-        for (name, value) in Self.fields {
-            if let name = HTTPField.Name(name), response.headers[name] == nil { response.headers[name] = value }
-        }
+        for field in Self.fields where !response.headers.contains(field.name) { response.headers.append(field) }
         return response
     }
 }

@@ -19,7 +19,11 @@ struct SchemaTextView: Sendable {
     static func of(_ definition: SchemaDefinition, masking mask: FieldMask, fieldCountMax: Int = 100) async throws
         -> Self
     {
-        try await WorkLane.run { budget in
+        // Most schemas take less time than the change of threads.
+        guard definition.text.utf8.count > 4_096 else {
+            return Self(definition, masking: mask, fieldCountMax: fieldCountMax)
+        }
+        return try await WorkLane.run { budget in
             try budget.require(steps: 4 * definition.text.utf8.count)
             return Self(definition, masking: mask, fieldCountMax: fieldCountMax)
         }
