@@ -45,7 +45,8 @@ struct QuotaExchangeTests {
             as [[Double]])
     func saturated(offers: [Double]) {
         let rates = rates(offered: offers.map { $0 * 1e6 }, quota: 1e6)
-        #expect(abs(rates.reduce(0, +) / 1e6 - 1) < 0.05, "\(rates)")
+        let share: Double = rates.reduce(0, +) / 1e6
+        #expect(abs(share - 1) < 0.05, "\(rates)")
     }
 
     @Test("a tenant within its quota gets what it offers, even on one broker of many")

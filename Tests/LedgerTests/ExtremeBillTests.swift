@@ -50,7 +50,8 @@ struct ExtremeBillTests {
         let statements = try world.statements(of: month)
         for (statement, costs) in statements {
             #expect(statement.lines.map(\.amount).reduce(0, +) == statement.bill.sum)
-            #expect(costs.amounts.reduce(0, +) == statement.bill.charges.map(\.amount).reduce(0, +))
+            let charged: Int64 = statement.bill.charges.map(\.amount).reduce(0, +)
+            #expect(costs.amounts.reduce(0, +) == charged)
             _ = try world.rows.forecast(of: statement.bill, at: world.now)
             _ = statement.items(causedBy: Array(flows.prefix(3)))
             _ = CostTrend(month.days, of: [costs])

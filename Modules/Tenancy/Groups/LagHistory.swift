@@ -26,7 +26,8 @@ package struct LagHistory: Sendable {
 
     /// Oldest first, without the steps that have no reading.
     package var samples: [(time: Timestamp, lag: Int64)] {
-        zip((lastStep - Int64(lags.count) + 1)..., lags).filter { $1 >= 0 }
-            .map { (Timestamp($0 * stepMilliseconds), Int64(exactly: $1) ?? .max) }
+        let firstStep: Int64 = lastStep - Int64(lags.count) + 1
+        let steps: [(Int64, Float)] = zip(firstStep..., lags).filter { $1 >= 0 }
+        return steps.map { step, lag in (Timestamp(step * stepMilliseconds), Int64(exactly: lag) ?? .max) }
     }
 }

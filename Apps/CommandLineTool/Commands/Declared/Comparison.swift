@@ -56,14 +56,17 @@ struct Comparison {
 
     /// What the tenants have that the files do not declare. None of it is removed.
     func undeclared() -> [String] {
-        let named = Set(
-            declared.tenants.flatMap { tenant in tenant.members.map { "member \($0.name) of \(tenant.name)" } }
-                + declared.applications.map { "application \($0.name)" } + declared.topics.map { "topic \($0.name)" }
-                + declared.access.map { "\($0)" }
-        ).union(declared.products.map { "product \($0.name)" } + declared.useCases.map { "use case \($0.name)" })
-        let present = known.tenants.sorted { $0.key < $1.key }.flatMap { name, tenant in
-            tenant.members.map { "member \($0.email) of \(name)" }
-                + tenant.applications.keys.sorted().map { "application \($0)" } + tenant.topics.map { "topic \($0)" }
+        var named = Set<String>(declared.access.map { "\($0)" })
+        for tenant in declared.tenants { named.formUnion(tenant.members.map { "member \($0.name) of \(tenant.name)" }) }
+        named.formUnion(declared.applications.map { "application \($0.name)" })
+        named.formUnion(declared.topics.map { "topic \($0.name)" })
+        named.formUnion(declared.products.map { "product \($0.name)" })
+        named.formUnion(declared.useCases.map { "use case \($0.name)" })
+        var present: [String] = []
+        for (name, tenant) in known.tenants.sorted(by: { $0.key < $1.key }) {
+            present += tenant.members.map { "member \($0.email) of \(name)" }
+            present += tenant.applications.keys.sorted().map { "application \($0)" }
+            present += tenant.topics.map { "topic \($0)" }
         }
         let offers = known.tenants.values.flatMap { tenant in
             tenant.products.map { "product \($0.name)" } + tenant.useCases.map { "use case \($0.name)" }

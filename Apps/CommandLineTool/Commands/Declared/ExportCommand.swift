@@ -58,16 +58,15 @@ private struct Export: Report {
     var access: [RequestView] = []
 
     var document: JSONValue {
-        .object(
-            [
-                ("tenants", tenants.map(\.document)),
-                (
-                    "applications",
-                    tenants.flatMap { $0.applications.sorted { $0.key < $1.key }.map(\.value.declaration) }
-                ),
-                ("topics", topics.map(\.document)), ("products", tenants.flatMap(\.products).map(\.declaration)),
-                ("useCases", tenants.flatMap(\.useCases).map(\.declaration)), ("access", access.map(\.declaration)),
-            ].filter { !$0.1.isEmpty }.map { .init($0.0, .array($0.1)) })
+        let applications: [JSONValue] = tenants.flatMap { tenant in
+            tenant.applications.sorted { $0.key < $1.key }.map(\.value.declaration)
+        }
+        let lists: [(name: String, items: [JSONValue])] = [
+            ("tenants", tenants.map(\.document)), ("applications", applications), ("topics", topics.map(\.document)),
+            ("products", tenants.flatMap(\.products).map(\.declaration)),
+            ("useCases", tenants.flatMap(\.useCases).map(\.declaration)), ("access", access.map(\.declaration)),
+        ]
+        return .object(lists.filter { !$0.items.isEmpty }.map { JSONMember($0.name, .array($0.items)) })
     }
 
     func lines(on terminal: Terminal) -> [String] { [] }

@@ -97,11 +97,11 @@ struct DoctorReport: Report {
     }
 
     private func lines(_ findings: [Admin.Finding], _ severity: Admin.Severity, _ terminal: Terminal) -> [String] {
-        [severity.style.applied(to: "\(severity)", on: terminal)]
-            + findings.flatMap { finding in
-                ["  \(finding.subject): \(finding.summary)", "    \(finding.remedy)", "    $ \(finding.command)"]
-                    .filter { $0.contains { $0 != " " && $0 != "$" } }.map(\.printable)
-            } + [""]
+        let details: [String] = findings.flatMap { finding in
+            ["  \(finding.subject): \(finding.summary)", "    \(finding.remedy)", "    $ \(finding.command)"]
+        }
+        let shown: [String] = details.filter { $0.contains { $0 != " " && $0 != "$" } }.map(\.printable)
+        return [severity.style.applied(to: "\(severity)", on: terminal)] + shown + [""]
     }
 }
 

@@ -50,11 +50,16 @@ struct GroupLagReport: Report {
     func lines(on terminal: Terminal) -> [String] {
         guard !groups.isEmpty else { return ["no groups"] }
         guard showsPartitions else { return summary.lines(on: terminal) + groups.flatMap(\.obstacleLines) }
-        return groups.succeeded.enumerated().flatMap { index, group in
-            (index == 0 ? [] : [""])
-                + ["\(TextStyle.bold.applied(to: group.groupID.printable, on: terminal))  \(group.state.printable)"]
-                + table(group).lines(on: terminal) + group.leftOut.map { "and \($0)" } + group.obstacleLines
+        var lines: [String] = []
+        for group in groups.succeeded {
+            if !lines.isEmpty { lines.append("") }
+            let name = TextStyle.bold.applied(to: group.groupID.printable, on: terminal)
+            lines.append("\(name)  \(group.state.printable)")
+            lines += table(group).lines(on: terminal)
+            lines += group.leftOut.map { "and \($0)" }
+            lines += group.obstacleLines
         }
+        return lines
     }
 
     private var summary: Table {

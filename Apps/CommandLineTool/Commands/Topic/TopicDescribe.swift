@@ -47,11 +47,15 @@ struct TopicDescriptionReport: Report {
     var document: JSONValue { ["topics": .array(topics.map(\.document))] }
 
     func lines(on terminal: Terminal) -> [String] {
-        topics.succeeded.enumerated().flatMap { index, topic in
-            (index == 0 ? [] : [""]) + facts(topic).lines(on: terminal) + [""]
-                + PartitionTable(partitions: topic.partitions, showsTopic: false).lines(on: terminal)
-                + configLines(topic, terminal)
+        var lines: [String] = []
+        for topic in topics.succeeded {
+            if !lines.isEmpty { lines.append("") }
+            lines += facts(topic).lines(on: terminal)
+            lines.append("")
+            lines += PartitionTable(partitions: topic.partitions, showsTopic: false).lines(on: terminal)
+            lines += configLines(topic, terminal)
         }
+        return lines
     }
 
     private func facts(_ topic: Admin.TopicDescription) -> Facts {
