@@ -457,7 +457,8 @@ let fuzzers: [Target] = [
         [
             "Primitives", "Text", "Cryptography", "Certificates", "RecordBatch", "ClusterSecurity", "Governance",
             "Tenancy", "Metering", "Usage", "Ledger", "Consensus", "Settings", "Metadata", "Groups", "ShareGroups",
-            "Tiering", "Transactions", "DataContracts", "RecordSearch", "TextFiles", "Markdown", "Harness", "Yams",
+            "Tiering", "Transactions", "DataContracts", "RecordSearch", "HTTPCalls", "Markdown", "TextFiles",
+            "RegistryClient", "Harness", "Yams",
         ]),
     fuzzer("RPCFuzz", ["Primitives", "WireProtocol", "AdminProtocol", "Harness"]),
     fuzzer("RecordBatchFuzz", ["Primitives", "RecordBatch", "Harness"]),

@@ -38,6 +38,9 @@ func checkShareRecord(_ bytes: SharedBytes) {
 
 func checkRaftMessage(_ bytes: SharedBytes) {
     roundTrip(bytes, read: RaftMessage.init(decoding:), write: { $0.encoded() })
+    // The part of a quorum's snapshot that is not metadata.
+    var reader = ByteReader(bytes)
+    _ = try? VoterSet(from: &reader)
 }
 
 /// Each piece is a record, and together they are the body of a snapshot.

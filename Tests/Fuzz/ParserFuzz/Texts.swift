@@ -2,12 +2,14 @@
 
 import DataContracts
 import Governance
+import HTTPCalls
 import Harness
 import Ledger
 import Markdown
 import Primitives
 import RecordBatch
 import RecordSearch
+import RegistryClient
 import Settings
 import Tenancy
 import Text
@@ -39,6 +41,21 @@ func checkNames(_ bytes: SharedBytes) {
     _ = (NumericAddress.isPublic(text), ListedObject(text), PartitionFolder.parse(text))
     guard let pattern = NamePattern(text) else { return }
     _ = (pattern.matches(name, tenant: "shop"), pattern.example(like: name, tenant: nil))
+}
+
+/// A URL, and a mail address that becomes the sender and the recipient of a mail with the whole input in it.
+func checkAddresses(_ bytes: SharedBytes) {
+    let text = bytes.utf8Text
+    roundTrip(text, read: { HTTPLocation($0) }, write: \.description)
+    guard let address = MailAddress(parsing: text) else { return }
+    let mail = Mail(from: address, to: address, subject: text, text: text, id: "a", date: Timestamp(0))
+    let lines = mail.bytes.split(separator: 0x0a).prefix { $0.count > 1 }
+    require(lines.count { $0.first != 0x20 } == 9, "the address has added a header")
+}
+
+func checkRegistryDump(_ bytes: SharedBytes) {
+    guard let json = try? JSONValue(parsing: bytes.array), let dump = try? RegistryDump(json) else { return }
+    require((try? RegistryDump(dump.json)) != nil, "a written dump cannot be read")
 }
 
 func checkEncodings(_ bytes: SharedBytes) {

@@ -10,12 +10,13 @@ import Primitives
 // Linked/ has symbolic links to sources that are internal to their modules, some of which would bring SwiftNIO along.
 
 let parsers: [String: (SharedBytes) -> Void] = [
-    "audit": checkAudit, "certificate": checkCertificate, "contract": checkContract, "dead-letter": checkDeadLetter,
-    "encodings": checkEncodings, "group": checkGroupRecord, "json": checkJSON, "markdown": checkMarkdown,
-    "metadata": checkMetadata, "names": checkNames, "pattern": checkPattern, "properties": checkProperties,
-    "quantities": checkQuantities, "raft": checkRaftMessage, "sasl": checkSASL, "search": checkSearch,
-    "settings": checkSettings, "share": checkShareRecord, "tier": checkTier, "token": checkToken,
-    "transaction": checkTransactionRecord, "usage": checkUsage, "xml": checkXML, "yaml": checkYAML,
+    "addresses": checkAddresses, "audit": checkAudit, "certificate": checkCertificate, "contract": checkContract,
+    "dead-letter": checkDeadLetter, "encodings": checkEncodings, "group": checkGroupRecord, "json": checkJSON,
+    "markdown": checkMarkdown, "metadata": checkMetadata, "names": checkNames, "pattern": checkPattern,
+    "properties": checkProperties, "quantities": checkQuantities, "raft": checkRaftMessage,
+    "registry-dump": checkRegistryDump, "sasl": checkSASL, "search": checkSearch, "settings": checkSettings,
+    "share": checkShareRecord, "tier": checkTier, "token": checkToken, "transaction": checkTransactionRecord,
+    "usage": checkUsage, "xml": checkXML, "yaml": checkYAML,
 ]
 
 if let name = getenv("PARSER").map({ String(cString: $0) }) {
