@@ -29,8 +29,9 @@ def need(is_there: object, reason: str) -> None:
 
 
 def program(*names: str) -> None:
+    """A missing program fails the test: unlike the rights of a machine, it can always be installed."""
     for name in names:
-        need(shutil.which(name), f"{name} is not installed")
+        assert shutil.which(name), f"{name} is not installed"
 
 
 def mounts() -> None:
@@ -55,13 +56,14 @@ def network_namespaces() -> None:
 
 
 def chromium() -> None:
-    _try("run Chromium", "chromium-headless-shell --version")
+    failure = _failure("chromium-headless-shell --version")
+    assert failure is None, f"Chromium does not run: {failure}"
 
 
 def faketime() -> Path:
     """Returns the library that shifts the clock of a process."""
     library = Path("/usr/lib", sysconfig.get_config_var("MULTIARCH") or "", "faketime", "libfaketimeMT.so.1")
-    need(library.exists(), "the Debian package faketime is not installed")
+    assert library.exists(), "faketime is missing: run infra/ci/install-dependencies test"
     return library
 
 

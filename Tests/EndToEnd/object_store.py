@@ -25,7 +25,6 @@ from typing import Literal
 from urllib.parse import quote
 from xml.etree import ElementTree
 
-import needs
 from node import ROOT
 from ports import free_ports, release
 from waiting import PATIENCE, briefly, until
@@ -44,7 +43,7 @@ class S3Server:
     def __init__(self, aside: bool = False) -> None:
         """`aside`: like a server on another machine, it uses no disk of ours, and only idle processors."""
         minio, moto = (shutil.which(name, path=PROGRAMS) for name in ("minio", "moto_server"))
-        needs.need(minio or moto, "there is no S3 server: run infra/ci/install-dependencies test")
+        assert minio or moto, "there is no S3 server: run infra/ci/install-dependencies test"
         self.is_strict = minio is not None
         (self.port,) = free_ports(1)
         self.folder = tempfile.mkdtemp(prefix="myelin-s3-", dir="/dev/shm" if aside else None)

@@ -53,8 +53,7 @@ KAFKA_STORAGE_ERROR = 56
 @pytest.fixture(scope="module")
 def stubborn_kernel(tmp_path_factory: pytest.TempPathFactory) -> Path:
     compiler = shutil.which("cc") or shutil.which("clang")
-    if not compiler:
-        raise needs.Missing("there is no C compiler")
+    assert compiler, "there is no C compiler"
     library = tmp_path_factory.mktemp("kernel") / "stubborn.so"
     subprocess.run(
         [compiler, "-shared", "-fPIC", f'-DFAILING="{library.with_name("failing")}"', "-o", library, "-x", "c", "-"],

@@ -23,7 +23,7 @@ enum DiskKind: String, CaseIterable, CustomTestStringConvertible {
             do {
                 try body(FileDisk.open(at: root, preferring: self == .ring ? .ring : .threads))
             } catch let fault as DiskFault where self == .ring && fault.target == "io_uring" {
-                try Test.cancel("io_uring is refused here with errno \(fault.errno)")
+                try skip("io_uring is refused here with errno \(fault.errno)")
             }
         }
     }

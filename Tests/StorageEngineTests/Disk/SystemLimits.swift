@@ -56,7 +56,7 @@ private struct Filter {
 func withSmallFileSystem(_ body: (String) throws -> Void) throws {
     try withDirectory { root in
         guard try run("mount", ["-t", "tmpfs", "-o", "size=16m", "tmpfs", root]) == 0 else {
-            try Test.cancel("mounting a file system of 16 MiB is not allowed here")
+            try skip("mounting a file system of 16 MiB is not allowed here")
         }
         defer { _ = try? run("umount", ["-l", root]) }
         try body(root)
@@ -65,7 +65,7 @@ func withSmallFileSystem(_ body: (String) throws -> Void) throws {
 
 /// Lends a fresh directory on tmpfs.
 func withTmpfs(_ body: (String) throws -> Void) throws {
-    guard FileManager.default.isWritableFile(atPath: "/dev/shm") else { try Test.cancel("there is no /dev/shm") }
+    guard FileManager.default.isWritableFile(atPath: "/dev/shm") else { try skip("there is no /dev/shm") }
     try withDirectory(below: URL(filePath: "/dev/shm"), body)
 }
 
@@ -86,7 +86,7 @@ func withOverlay(_ body: (String) throws -> Void) throws {
         }
         if wasMounted { return }
     }
-    try Test.cancel("mounting an overlayfs is not allowed here")
+    try skip("mounting an overlayfs is not allowed here")
 }
 
 private func run(_ command: String, _ arguments: [String]) throws -> Int32 {
@@ -97,4 +97,10 @@ private func run(_ command: String, _ arguments: [String]) throws -> Int32 {
     try process.run()
     process.waitUntilExit()
     return process.terminationStatus
+}
+
+/// Ends a test, or one of its cases, without a result. The JUnit report has no entries for cases, so the line tells CI.
+func skip(_ reason: String) throws -> Never {
+    FileHandle.standardError.write(Data("skipped: \(Test.current?.name ?? "a test"): \(reason)\n".utf8))
+    try Test.cancel("\(reason)")
 }

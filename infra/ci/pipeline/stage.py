@@ -110,6 +110,8 @@ class StageRun:
             cases = []
         for case in cases:
             self._count(case)
+        # The report has no entry for one case of a Swift test.
+        self.skipped += re.findall(r"^skipped: (.*)", output, re.MULTILINE)
         self._demand(good and bool(cases), before, output)
 
     def script(self, *words: Word) -> None:
