@@ -21,7 +21,7 @@ from kafka.net.sasl import get_sasl_mechanism
 from logins import CLIENTS, TOKEN, Librdkafka, kafka_python, kcat, librdkafka_settings
 from node import PATIENT, Node, free_ports
 from tokens import KeyServer, Provider
-from waiting import PATIENCE, briefly, turns_for, turns_until, until
+from waiting import PATIENCE, PROMISED, briefly, turns_for, turns_until, until
 
 SCRAM = {"SCRAM-SHA-256": ScramMechanism.SCRAM_SHA_256, "SCRAM-SHA-512": ScramMechanism.SCRAM_SHA_512}
 MECHANISMS = [*SCRAM, "PLAIN", TOKEN]
@@ -130,7 +130,7 @@ def test_who_loses_the_password_is_cut_off(guarded, mechanism):
     user, secret = guarded.add_user()
     client = Librdkafka(librdkafka_settings(guarded.bootstrap, mechanism, user, secret))
     assert client.asks()
-    with wire.Connection(guarded.port) as connection:
+    with wire.Connection(guarded.port, seconds=PROMISED) as connection:
         converse(connection, mechanism, user, secret)
         connection.ask(wire.METADATA, 1, wire.array([]))
         guarded.remove_user(user)
@@ -347,7 +347,7 @@ def test_a_connection_can_log_in_again(guarded, mechanism):
 
 def test_clients_prove_themselves_again_without_losing_their_connection(provider):
     # librdkafka logs in again when a tenth of the session is left, which has to be enough on a busy machine too.
-    guarded = Guarded(provider, **{"connections.max.reauth.ms": 15_000})
+    guarded = Guarded(provider, **{"connections.max.reauth.ms": 40_000})
     try:
         user, secret = guarded.add_user()
         # Not SCRAM: on a busy machine, librdkafka 2.16 crashes in its second exchange.
@@ -356,7 +356,7 @@ def test_clients_prove_themselves_again_without_losing_their_connection(provider
             error, rest = log_in(connection, "PLAIN", f"\0{user}\0{secret}")
             lifetime = int.from_bytes(rest[-8:], "big")
             assert error == 0
-            assert 0 < lifetime <= 15_000
+            assert 0 < lifetime <= 40_000
 
             def logins_beyond_connections():
                 logins = guarded.metric('myelin_logins_total{mechanism="PLAIN",outcome="succeeded"}')
@@ -372,7 +372,7 @@ def test_clients_prove_themselves_again_without_losing_their_connection(provider
                 assert client.asks()
                 return logins_beyond_connections() > before
             # The raw connection's session is over after these seconds. The client has to ask often to renew its own in time.
-            for _ in itertools.chain(turns_for(16), turns_until(has_logged_in_again)):
+            for _ in itertools.chain(turns_for(41), turns_until(has_logged_in_again)):
                 assert client.asks()
                 time.sleep(briefly(0.1))
             assert guarded.metric('myelin_frames_rejected_total{reason="not_logged_in"}') == 0

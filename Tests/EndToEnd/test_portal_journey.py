@@ -16,7 +16,7 @@ from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, Topi
 from confluent_kafka.admin import AdminClient
 from portal import Account
 from test_portal_pages import register, run, snippet, start
-from waiting import PATIENCE, briefly, until
+from waiting import PATIENCE, PROMISED, briefly, until
 
 numbers = itertools.count()
 
@@ -139,7 +139,7 @@ def test_two_teams_help_themselves(secure):
     assert [item["id"] for item in made(ann.get("requests"))["items"] if item["awaitsMe"]] == [request]
     with step("Ann grants it, and every broker knows"):
         made(ann.post(f"requests/{request}/approve"))
-        until(lambda: all(may_see(secure, daily, "sales.orders")), "the application may read")
+        until(lambda: all(may_see(secure, daily, "sales.orders")), "the application may read", seconds=PROMISED)
     with step("his application reads"):
         consumer = reader(daily, "sales.orders", 3)
         assert read(consumer, 3) == ["one coffee", "one tea"]
@@ -149,8 +149,8 @@ def test_two_teams_help_themselves(secure):
 
     with step("Ann ends the access, and every broker refuses"):
         made(ann.post(f"requests/{request}/revoke"))
-        until(lambda: not any(may_see(secure, daily, "sales.orders")), "no broker lets it read")
-    until(lambda: is_refused(consumer.poll(briefly(1))), "the open consumer is refused too")
+        until(lambda: not any(may_see(secure, daily, "sales.orders")), "no broker lets it read", seconds=PROMISED)
+    until(lambda: is_refused(consumer.poll(briefly(1))), "the open consumer is refused too", seconds=PROMISED)
     assert read(reader(shop, "sales.orders", 3), 3) == ["one coffee", "one tea"]
 
 

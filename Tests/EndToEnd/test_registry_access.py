@@ -10,7 +10,7 @@ from cluster import Cluster
 from confluent_kafka.schema_registry import Schema, SchemaRegistryClient
 from node import free_ports
 from tokens import Provider
-from waiting import PATIENCE, until
+from waiting import PATIENCE, PROMISED, until
 
 
 def record(name, *fields, **more):
@@ -159,7 +159,7 @@ def test_a_deleted_user_is_refused_though_its_password_was_right_a_moment_ago(se
     leaver = Caller(secure, "leaver")
     assert leaver.status("GET", "/subjects") == 200
     secure.myelin("user", "remove", "leaver", "--yes")
-    until(lambda: leaver.status("GET", "/subjects") == 401, "the password is refused")
+    until(lambda: leaver.status("GET", "/subjects") == 401, "the password is refused", seconds=PROMISED)
 
 
 def test_changes_and_refusals_are_audited(secure, ids):

@@ -33,7 +33,7 @@ from kafka import TopicPartition as PythonPartition
 from kafka.errors import KafkaError as PythonKafkaError
 from node import Node, free_ports
 from test_process import assert_refused, run
-from waiting import PATIENCE, briefly, turns_until, until
+from waiting import PATIENCE, PATIENCE_MS, PROMISED, briefly, turns_until, until
 
 
 @pytest.fixture(scope="module")
@@ -129,7 +129,7 @@ def kafka_python(secured, topic, certificate, authority):
     settings = {"bootstrap_servers": secured.bootstrap, "security_protocol": "SSL",
                 "ssl_context": secured.trust(certificate, authority)}
     # It tries again until this time is over.
-    milliseconds = 20_000 if (certificate, authority) == ("client.pem", "ca.pem") else 500
+    milliseconds = PATIENCE_MS if (certificate, authority) == ("client.pem", "ca.pem") else 500
     try:
         producer = KafkaProducer(**settings, bootstrap_timeout_ms=milliseconds)
     except PythonKafkaError:
@@ -250,6 +250,7 @@ def test_a_revoked_certificate_ends_its_connections(secured):
             connection.sendall(request)
             assert connection.recv(1)
         secured.replace(secured.revocations, "revoked.crl")
+        revoked.settimeout(PROMISED)
         try:
             while revoked.recv(1 << 16):
                 pass

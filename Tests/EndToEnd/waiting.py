@@ -17,6 +17,8 @@ Facts = Callable[[], object]
 PATIENCE = int(os.environ.get("TEST_PATIENCE", "300"))
 """The seconds after which a test gives up, whatever it waits for. Give it to libraries as their time-out too."""
 PATIENCE_MS = PATIENCE * 1000
+PROMISED = 45
+"""The deadline for what the manual promises within seconds, so that a periodic repair cannot make the test pass."""
 
 FIRST_PAUSE = 0.02
 LONGEST_PAUSE = 1.0
