@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What the documents name exists: files, commands of make, commands of the CLI."""
 
+import json
 import re
 import subprocess
 from functools import cache
@@ -40,10 +41,15 @@ def test_every_target_of_make_that_is_named_exists():
 
 
 @cache
+def commands():
+    return json.loads(subprocess.check_output([BINARIES / "myelin", "--experimental-dump-help"]))["command"]
+
+
 def subcommands(*path):
-    told = subprocess.run([BINARIES / "myelin", *path, "--help"], capture_output=True, text=True, check=True).stdout
-    _, _, listed = told.partition("SUBCOMMANDS:")
-    return set(re.findall(r"^  ([a-z-]+)", listed, re.M))
+    command = commands()
+    for word in path:
+        command = next(one for one in command["subcommands"] if one["commandName"] == word)
+    return {one["commandName"] for one in command.get("subcommands", []) if one.get("shouldDisplay", True)}
 
 
 def test_every_command_of_the_cli_that_is_named_exists():

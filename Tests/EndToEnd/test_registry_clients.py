@@ -50,7 +50,8 @@ class Library:
 
     def raw_client(self, path=""):
         kind = sr.AsyncSchemaRegistryClient if self.runner else sr.SchemaRegistryClient
-        self.clients.append(kind({"url": self.node.registry + path}))
+        # Otherwise each client reads the certificates of all authorities, which plain HTTP does not need.
+        self.clients.append(kind({"url": self.node.registry + path, "ssl.ca.location": False}))
         return self.clients[-1]
 
     def client(self):
