@@ -13,7 +13,7 @@ from urllib.parse import urlencode, urlsplit
 import pytest
 from demo_tour import API, Guest, archive_usage, queries, registered
 from extremes import EXTREME_TEXTS
-from node import BINARIES, ROOT, clean_environment
+from node import BINARIES, DEADLINE_FACTOR, ROOT, clean_environment
 from portal import PASSWORD, Account
 from ports import free_ports, release
 from tenant_clients import answered
@@ -40,7 +40,9 @@ class Demo(NamedTuple):
 def demo() -> Iterator[Demo]:
     ports, first_day = free_ports(5), datetime.now(UTC).date()
     flags = [f"--{name}-port={port}" for name, port in zip(("portal", "kafka", "rpc", "admin", "registry"), ports)]
-    command = [sys.executable, ROOT / "Demo" / "run", "--node", BINARIES, *flags, "--set=myelin.audit.enable=true"]
+    settings = ["audit.enable=true", f"portal.deadline.factor={DEADLINE_FACTOR}", "portal.password.cost=4"]
+    flags += [f"--set=myelin.{setting}" for setting in settings]
+    command = [sys.executable, ROOT / "Demo" / "run", "--node", BINARIES, *flags]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True, env=clean_environment()) as demo:
         try:
             greeting = ""

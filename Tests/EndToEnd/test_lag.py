@@ -63,7 +63,7 @@ def test_markers_and_aborted_records_are_no_lag(node, topic):
         for value in "abc":
             producer.produce(topic, value)
         producer.flush(PATIENCE)
-        end(30)
+        end(PATIENCE)
 
     transaction(producer.commit_transaction)
     commit(node, topic, topic, {0: 3})

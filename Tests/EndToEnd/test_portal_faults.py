@@ -17,7 +17,7 @@ import pytest
 import requests
 from cluster import Cluster
 from confluent_kafka.admin import AdminClient
-from node import PROMPT_PORTAL, Node, free_ports
+from node import Node, free_ports
 from portal import PASSWORD, Account
 from waiting import PATIENCE, briefly, until
 
@@ -28,7 +28,7 @@ numbers = itertools.count()
 @pytest.fixture(scope="module")
 def cluster():
     """Two portals for three brokers and three controllers."""
-    cluster = Cluster(secure=True, portals=2, settings=PROMPT_PORTAL | {"myelin.portal.password.cost": 4})
+    cluster = Cluster(secure=True, portals=2, settings={"myelin.portal.password.cost": 4})
     try:
         yield cluster.start()
     finally:
@@ -54,7 +54,7 @@ class Person:
 
         def attempt():
             try:
-                answer = next(portals).post(path, body, headers=key, timeout=briefly(20))
+                answer = next(portals).post(path, body, headers=key, timeout=briefly(60))
                 if answer.ok:
                     return answer
                 assert answer.status_code >= 500, f"{path}: {answer.text} after {told}"

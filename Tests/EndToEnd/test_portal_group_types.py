@@ -58,7 +58,7 @@ class Queue:
             return len(seen) == 10
 
         until(work)
-        assert not any(consumer.commit_sync(30).values())
+        assert not any(consumer.commit_sync(PATIENCE).values())
         consumer.close()
         until(lambda: lag(portal, self.group) == (3, 1, 1))
 

@@ -153,7 +153,7 @@ def test_odd_records_show_sensibly_and_uncommitted_ones_not_at_all(portal):
         producer.begin_transaction()
         producer.produce(team.topic, value)
         assert producer.flush(PATIENCE) == 0
-        end and end(30)
+        end and end(PATIENCE)
     until(lambda: len(found(team)) == 4)
     binary, tombstone, cut, committed = found(team, order="oldest", limit=1)
     assert (binary["key"], binary["value"], binary["format"]) == (r"\x00\x00\x00\x07", r"\xff\x00order", "binary")

@@ -133,7 +133,7 @@ def test_an_unused_topic_is_archived_deleted_and_restored(portal):
         for record in records:
             producer.produce(old.topic, **{"partition": 0} | record)
         producer.flush(PATIENCE)
-        end(20)
+        end(PATIENCE)
     old.await_writes(1_003)
     # The records have no schema ids, so they would be refused on their way back.
     settings["confluent.value.schema.validation"] = "true"

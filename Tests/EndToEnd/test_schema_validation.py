@@ -187,7 +187,7 @@ def test_a_transaction_may_begin_with_dead_letters_and_they_outlive_its_abort(no
         producer.begin_transaction()
         send(producer, topic, [b"first"])
         send(producer, topic, [order(known, count), b"second"])
-        end(30)
+        end(PATIENCE)
     assert [(message.offset(), message.value()) for message in read(node, topic)] == [(5, order(known, 1))]
     assert [letter.value() for letter in read(node, dead)] == [b"first", b"second"] * 2
 

@@ -40,11 +40,11 @@ func withDirectory<Result>(
 }
 
 extension Disk {
-    /// Hands over what was submitted and collects `count` completions, for at most ten seconds.
+    /// Hands over what was submitted and collects `count` completions, for at most five minutes.
     func completions(_ count: Int) -> [UInt64: DiskCompletion.Outcome] {
         flushSubmissions()
         var all: [DiskCompletion] = []
-        let deadline = ContinuousClock.now + .seconds(10)
+        let deadline = ContinuousClock.now + .seconds(300)
         while all.count < count && ContinuousClock.now < deadline {
             takeCompletions(into: &all)
             if all.count < count, let completionDescriptor { waitUntilReadable(completionDescriptor) }

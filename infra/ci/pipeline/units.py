@@ -84,6 +84,6 @@ def show_coverage() -> None:
         print(f"  {module:16} {covered:7,} of {count:7,} lines  {covered / count:4.0%}", flush=True)
 
 
-UNITS = Stage("units", cores, budget=90, gives_way=True, needs="build-tests")
+UNITS = Stage("units", cores, budget=90, needs="build-tests")
 TIMED_UNITS = [timed(share) for share in range(TIMED_SHARE_COUNT)]
 SANITIZERS = [Stage("thread-sanitizer", thread_sanitizer), Stage("address-sanitizer", address_sanitizer)]
