@@ -131,10 +131,11 @@ struct CostlySchemaTests {
             [0x12, 10, 0x0a, 1, 0x61, 0x18, number, 0x28, 10, 0x32, 1, 0x47]
         }
         let descriptor: [UInt8] = [0x22, 32, 0x0a, 1, 0x41, 0x1a, 3, 0x0a, 1, 0x47] + groups
+        let padding = String(repeating: " ", count: 1_000)
         let (text, cause) = [
             ("option \(String(repeating: "a.", count: 100))a = 1;", "nested"),
             (
-                "message A { extensions \(Self.list(40) { "\($0 + 1)" }) [\(Self.list(40) { "a\($0) = 1" })]; }",
+                "message A { extensions \(Self.list(17) { "/* \(padding) */ \($0 + 1)" }) [\(Self.list(40) { "a\($0) = 1" })]; }",
                 "ranges"
             ),
             (Base64.encode(descriptor), "same body"),

@@ -15,7 +15,7 @@ struct ProtoLexer {
     }
 
     private let bytes: [UInt8]
-    private(set) var position = 0
+    private var position = 0
     /// The current token.
     private(set) var token = Token.end
     /// The line where the current token starts, from 1.

@@ -6,8 +6,10 @@ internal import Text
 ///
 /// It takes what the grammar allows. Whether names and numbers fit together is for `ProtoLinker` to say.
 struct ProtoParser {
-    /// A normalized text and a descriptor repeat the options of a statement for each of its ranges.
-    private static let growthFactorMax = 16
+    /// A normalized text and a descriptor repeat the options of a statement for each of its ranges. So either
+    /// the ranges are few, or the options are short.
+    private static let fewRangesCountMax = 16
+    private static let shortOptionsByteCountMax = 64
 
     var lexer: ProtoLexer
     let depthMax: Int
@@ -194,7 +196,6 @@ struct ProtoParser {
     /// What follows `reserved` or `extensions`.
     private mutating func readRanges() throws(ParseError) -> ProtoRanges {
         var ranges = ProtoRanges()
-        let start = lexer.position
         repeat {
             switch lexer.token {
             case .string: ranges.names.append(try readString())
@@ -210,13 +211,15 @@ struct ProtoParser {
                 ranges.ranges.append(range)
             }
         } while try take(",")
-        let optionsStart = lexer.position
-        ranges.options = try readInlineOptions()
-        let repeatedByteCount = ranges.ranges.count * (lexer.position - optionsStart)
-        guard repeatedByteCount <= Self.growthFactorMax * (lexer.position - start + 1) else {
-            throw lexer.fault("The options of a statement are too long to be repeated for each of its ranges.")
+        ranges.options = try endStatement(try readInlineOptions())
+        guard ranges.ranges.count > Self.fewRangesCountMax else { return ranges }
+        // The printed size counts, so that the stored text gets the same verdict as the one that was sent.
+        var options = ProtoFile()
+        options.options = ranges.options
+        guard ProtoPrinter.text(of: options).utf8.count <= Self.shortOptionsByteCountMax else {
+            throw lexer.fault("A statement with long options has more than \(Self.fewRangesCountMax) ranges.")
         }
-        return try endStatement(ranges)
+        return ranges
     }
 
     // MARK: Enums and services
