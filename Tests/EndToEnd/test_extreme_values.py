@@ -256,6 +256,9 @@ def test_a_request_that_repeats_a_name_very_often_is_refused(subject: Subject) -
         assert not is_done and b"Send several requests" in answer, method
 
 
-def test_a_request_may_name_more_topics_than_other_things(subject: Subject) -> None:
-    is_done, answer = subject.rpc.call("TopicDescribe", {"topics": [f"t{number}" for number in range(20_001)]})
+def test_only_unknown_topics_count_towards_the_limit_of_names(subject: Subject) -> None:
+    unknown = [f"unknown-{number}" for number in range(20_000)]
+    is_done, answer = subject.rpc.call("TopicDescribe", {"topics": ["orders", *unknown]})
     assert is_done, answer[:200]
+    is_done, answer = subject.rpc.call("TopicDescribe", {"topics": ["unknown", *unknown]})
+    assert not is_done and b"more than 20000 unknown topics" in answer

@@ -30,7 +30,8 @@ extension AdminService {
 
     func configDescribe(_ request: Admin.ConfigDescribeRequest) async throws -> Admin.ConfigDescribeResponse {
         try requireSome(request.resources, "resource")
-        try RequestLimits.check(topics: request.resources.filter { $0.type == .topic }.map(\.name))
+        let topics = request.resources.filter { $0.type == .topic }.map(\.name)
+        try RequestLimits.check(topics: topics, in: await image())
         try RequestLimits.check(
             request.resources.filter { $0.type != .topic }.map { "\($0.type.rawValue):\($0.name)" }, "resource")
         try RequestLimits.check(request.names, "setting")

@@ -35,7 +35,7 @@ extension AdminService {
     private func references(
         _ chosen: [Admin.TopicPartitions], in image: MetadataImage
     ) throws(RPCError) -> [PartitionReference] {
-        try RequestLimits.check(topics: chosen.filter(\.partitions.isEmpty).map(\.topic))
+        try RequestLimits.check(topics: chosen.filter(\.partitions.isEmpty).map(\.topic), in: image)
         var references: [PartitionReference] = []
         for topic in chosen {
             guard let known = image.topic(named: topic.topic) else { throw .unknownTopic(topic.topic, in: image) }

@@ -32,8 +32,8 @@ extension AdminService {
                 .invalidRequest, "the reset has no target",
                 remedy: "Use earliest, latest, an offset, a time, a shift, a duration or current.")
         }
-        try RequestLimits.check(topics: request.selection.filter(\.partitions.isEmpty).map(\.topic))
         let image = await image()
+        try RequestLimits.check(topics: request.selection.filter(\.partitions.isEmpty).map(\.topic), in: image)
         let coordinator = try coordinator(of: request.groupID, in: image)
         guard request.localOnly || coordinator == identity.id else {
             var forwarded = request

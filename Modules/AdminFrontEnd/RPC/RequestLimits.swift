@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Metadata
 internal import Primitives
 internal import Synchronization
 internal import WireProtocol
@@ -19,8 +20,11 @@ enum RequestLimits {
         try checkRepeats(names, noun)
     }
 
-    /// Any number of topics may be named: one that does not exist costs little, and programs name all that do.
-    static func check(topics: [String]) throws(RPCError) { try checkRepeats(topics, "topic") }
+    /// Only unknown topics count, because programs name all topics of a cluster in one request.
+    static func check(topics: [String], in image: MetadataImage) throws(RPCError) {
+        if topics.count > nameCountMax { try check(topics.filter { image.topic(named: $0) == nil }, "unknown topic") }
+        try checkRepeats(topics, "topic")
+    }
 
     private static func checkRepeats(_ names: [some Hashable], _ noun: String) throws(RPCError) {
         guard names.count - Set(names).count > repeatCountMax else { return }

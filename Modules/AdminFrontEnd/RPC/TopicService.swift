@@ -66,7 +66,7 @@ extension AdminService {
 
     func topicDescribe(_ request: Admin.TopicDescribeRequest) async throws -> Admin.TopicDescribeResponse {
         try requireSome(request.topics, "topic")
-        try RequestLimits.check(topics: request.topics)
+        try RequestLimits.check(topics: request.topics, in: await image())
         let view = await view(of: Set(request.topics))
         return .with {
             $0.topics = request.topics.map { name in
