@@ -47,10 +47,13 @@ package final class WorkLane: Sendable {
         defer { count.subtract(1, ordering: .relaxed) }
         guard count.add(1, ordering: .relaxed).newValue <= queueLength else { throw WorkRefusal.busy }
         let ticket = Ticket(deadline: .now + timeLimit)
+        let latestStart = ContinuousClock.now + timeLimit * 2 / 3
         return try await withTaskCancellationHandler {
             try await withCheckedThrowingContinuation { done in
                 thread.submit { _ in
                     if let refusal = ticket.interruption() { return done.resume(throwing: refusal) }
+                    // Under overload, all work would otherwise begin just before its deadline, and none would end.
+                    guard .now < latestStart else { return done.resume(throwing: WorkRefusal.timedOut) }
                     let budget = WorkBudget(limits, interruption: ticket.interruption)
                     let result = Result { try work(budget) }
                     done.resume(with: budget.refusal.map { .failure($0) } ?? result)
