@@ -314,10 +314,18 @@ extension BrokerShard {
         }
         guard let hole = holes.map(\.offsets.lowerBound).min() else { return }
         let cut = max(hole, log.logStartOffset)
-        try partition.withLog { log throws(LogFault) in try log.truncateDiscarding(from: cut, on: blockingDisk) }
-        partition.discarded()
         // The truncated records may have been acknowledged, so they must be recovered before this replica leads.
-        partition.mustAskPeers = true
+        func noteCut() {
+            partition.discarded()
+            partition.mustAskPeers = true
+        }
+        do throws(LogFault) {
+            try partition.withLog { log throws(LogFault) in try log.truncateDiscarding(from: cut, on: blockingDisk) }
+        } catch {
+            if partition.log.logEndOffset < log.logEndOffset { noteCut() }
+            throw error
+        }
+        noteCut()
         if partition.log.damages.isEmpty { partition.isDoubtful = false }
         logger.notice("\(partition.folder): cut back to \(cut), as another replica has what follows")
     }

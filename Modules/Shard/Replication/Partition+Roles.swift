@@ -101,7 +101,11 @@ extension Partition {
             case .answer, .append: return decision
             case .cut, .restart:
                 guard mayDiscard(decision) else { return .answer(.failed) }
-                try discard(decision, producers: producers, on: disk)
+                do throws(LogFault) { try discard(decision, producers: producers, on: disk) } catch {
+                    // A reset that fails can have emptied the log.
+                    if log.logEndOffset < highWatermark { discarded() }
+                    throw error
+                }
             }
             discarded()
         }

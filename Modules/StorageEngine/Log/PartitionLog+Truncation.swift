@@ -10,9 +10,10 @@ extension PartitionLog {
     /// Producers and epochs revert to their state before that batch, and staged batches are dropped. A crash in the
     /// middle leaves the longer or the shorter log, never a hole. Blocks on the disk for five synchronizes and a read
     /// of one segment's headers, even while a submitted synchronize is in flight.
-    /// - Throws: `.disk` when nothing was dropped; `.failed` when it is not known how much was.
+    ///
+    /// If the segments up to `offset` are lost, nothing remains, and this is `resetDiscarding` to the log start.
+    /// - Throws: `.disk` when nothing was dropped, or as `resetDiscarding`; `.failed` when it is not known how much was.
     public mutating func truncateDiscarding(from offset: Offset, on disk: any Disk) throws(LogFault) {
-        // No segment can end before its base offset. If the earlier segments are lost, nothing remains.
         if (logStartOffset..<max(logStartOffset, segments[0].baseOffset)).contains(offset) {
             return try resetDiscarding(to: logStartOffset, on: disk)
         }
