@@ -173,7 +173,7 @@ extension BrokerShard {
             case .success(.here(let records, let nextOffset, let aborted)):
                 var read = request.read
                 (read.records, read.nextOffset, read.abortedTransactions) = (records, nextOffset, aborted)
-                count(records, from: request.target.fetchOffset, of: request.partition)
+                count(records, from: request.target.fetchOffset, to: nextOffset, of: request.partition)
                 reply(.success(read))
             case .success(.cold(let slice, let aborted)):
                 var request = request
@@ -220,9 +220,12 @@ extension BrokerShard {
         return read
     }
 
-    private func count(_ records: FetchedRecords, from start: Offset, of partition: Partition) {
+    private func count(_ records: FetchedRecords, from start: Offset, to next: Offset, of partition: Partition) {
         let byteCount = UInt64(records.byteCount)
-        if byteCount > 0 { partition.lastServed = ServedBatches(start: start, byteCount: records.byteCount) }
+        if byteCount > 0 {
+            let fetch = ServedBatches.Fetch(start: start, next: next, byteCount: records.byteCount)
+            partition.lastServed = ServedBatches(fetch, after: partition.lastServed)
+        }
         partition.fetchedByteCount += byteCount
         switch records {
         case .none: break

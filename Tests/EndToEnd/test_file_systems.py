@@ -190,6 +190,10 @@ def test_the_doctor_finds_a_batch_that_was_changed_in_the_page_cache(own_node: C
     assert read(node.bootstrap, topic, 20, 30) == [value(offset) for offset in range(20, 30)]
     with cluster_wire.connect(node.bootstrap) as connection:
         assert b"x" * 16 in cluster_wire.fetch(connection, topic, 0, 0).content
+        # A consumer at the end of the log goes on.
+        batch = wire.batch([wire.record(value(30))])
+        assert wire.produce(connection, topic, batch) == (0, 30)
+        assert value(30) in cluster_wire.fetch(connection, topic, 0, 30).content
         (finding,) = [one for one in doctor(node)["findings"] if one["check"] == "damaged-partitions"]
         assert finding["subject"] == f"partition {topic}-0" and "offsets 10 to 19" in finding["summary"]
         assert cluster_wire.fetch(connection, topic, 0, 10).error == KAFKA_STORAGE_ERROR

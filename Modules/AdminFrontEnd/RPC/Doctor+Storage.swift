@@ -77,7 +77,14 @@ extension Doctor {
     }
 
     func damagedPartitions() -> [Admin.Finding] {
-        facts.view.partitions.values.filter { !$0.damages.isEmpty }.sorted { $0.id < $1.id }.map(damaged)
+        let found = facts.view.partitions.values.filter { !$0.damages.isEmpty }.sorted { $0.id < $1.id }.map(damaged)
+        guard facts.unverifiedCount > 0 else { return found }
+        let gap = finding(
+            .damagedPartitions, .info, broker,
+            "The batches that \(facts.unverifiedCount) partitions of \(broker) have served last were not checked in time.",
+            "If a consumer reports a corrupt batch, run the doctor again: it takes the partitions in another order.",
+            command: "myelin doctor")
+        return found + [gap]
     }
 
     private func damaged(_ state: PartitionState) -> Admin.Finding {

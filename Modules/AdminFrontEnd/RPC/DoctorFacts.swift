@@ -75,6 +75,8 @@ struct DoctorFacts: Sendable {
     /// The fault that put the metadata log out of service, if any.
     var controllerFault: DiskFault?
     var futureRecords: [FutureRecord] = []
+    /// The partitions whose last served batches were not verified in time.
+    var unverifiedCount = 0
     /// The lag of the groups that this broker coordinates.
     var lags: [(position: GroupPosition, lag: Lag)] = []
     /// What keeps the members of those groups from their work.
@@ -105,9 +107,9 @@ extension AdminService {
         async let quorum = localOnly ? nil : quorumInfo()
         async let troubledVoters = localOnly ? [:] : troubledVoters()
         // Read the records first, so that the view has any damage that this finds.
-        async let served: Void = deep ? verifyServedBatches() : ()
+        async let verification = deep ? verifyServedBatches() : 0
         let (futureRecords, lags) = deep ? (await futureRecords(), await observer.lag().lags) : ([], [])
-        await served
+        let unverifiedCount = await verification
         let view =
             localOnly
             ? await ownView()
@@ -128,7 +130,7 @@ extension AdminService {
                     }))
         }
         (facts.quorum, facts.troubledVoters) = await (quorum, troubledVoters)
-        (facts.futureRecords, facts.lags) = (futureRecords, lags)
+        (facts.futureRecords, facts.lags, facts.unverifiedCount) = (futureRecords, lags, unverifiedCount)
         return facts
     }
 
@@ -136,10 +138,12 @@ extension AdminService {
         await ask { shard, reply in shard.askAll({ $0.checkReadBack(reply: $1) }, then: reply) }
     }
 
-    private func verifyServedBatches() async {
-        let _: [Bool] = await ask { shard, reply in
-            shard.askAll({ shard, done in ServedBatchCheck.run(on: shard) { done(true) } }, then: reply)
+    /// - Returns: The number of partitions that had no turn.
+    private func verifyServedBatches() async -> Int {
+        let counts: [Int] = await ask { shard, reply in
+            shard.askAll({ ServedBatchCheck.run(on: $0, reply: $1) }, then: reply)
         }
+        return counts.reduce(0, +)
     }
 
     private func futureRecords() async -> [FutureRecord] {
