@@ -19,7 +19,7 @@ enum YAMLShape {
     static func check(_ text: String, in file: String) throws(InputError) {
         var text = text
         guard text.withUTF8({ unsafe tagCount(in: $0) }) <= tagCountMax else {
-            throw InputError("more than \(tagCountMax) lines begin with %TAG", in: file)
+            throw InputError("has more than \(tagCountMax) %TAG directives", in: file)
         }
         guard !text.isEmpty, let fault = text.withUTF8({ unsafe firstFault(in: $0) }) else { return }
         throw InputError(fault.message, in: file, line: fault.line)

@@ -62,7 +62,7 @@ struct YAMLTests {
         #expect(try read("%TAG !t! \(prefix.dropLast())\n---\na: !t!b c") == "{a: c}")
 
         let tags = (0...100).map { "%TAG !t\($0)! p\n" }
-        #expect(try refusal(tags.joined() + "---\na: c").contains("more than 100 lines begin with %TAG"))
+        #expect(try refusal(tags.joined() + "---\na: c").contains("has more than 100 %TAG directives"))
         #expect(try read(tags.dropLast().joined() + "---\na: c") == "{a: c}")
 
         let anchors = (1...90).map { "&a\($0) [" }.joined()
