@@ -11,8 +11,8 @@ struct ServedBatches {
     }
 
     private var last: Fetch
-    /// The last fetch that neither continued nor repeated the one before. Consumers at the end of the log rarely replace
-    /// it, so it remains that of a consumer which has stopped behind them.
+    /// The last fetch that neither continued nor repeated the one before. Consumers at the end of the log rarely
+    /// replace it, so it remains that of a consumer which has stopped behind them.
     private var sought: Fetch
 
     init(_ fetch: Fetch, after earlier: ServedBatches?) {

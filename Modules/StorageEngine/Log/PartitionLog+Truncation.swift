@@ -12,7 +12,7 @@ extension PartitionLog {
     /// of one segment's headers, even while a submitted synchronize is in flight.
     ///
     /// If the segments up to `offset` are lost, nothing remains, and this is `resetDiscarding` to the log start.
-    /// - Throws: `.disk` when nothing was dropped, or as `resetDiscarding`; `.failed` when it is not known how much was.
+    /// - Throws: `.disk` when nothing was dropped, or as `resetDiscarding`; `.failed` when it is not known what was.
     public mutating func truncateDiscarding(from offset: Offset, on disk: any Disk) throws(LogFault) {
         if (logStartOffset..<max(logStartOffset, segments[0].baseOffset)).contains(offset) {
             return try resetDiscarding(to: logStartOffset, on: disk)
