@@ -9,7 +9,7 @@ package import Text
 ///
 /// It allocates nothing for a record that it rejects by its bytes. A record that matches as it is stored is only a
 /// candidate: the caller confirms that it also matches as the person sees it. A record that may have masks is always a
-/// candidate and is never compared as it is stored, so that neither the result nor its time depends on a masked value.
+/// candidate and is never compared as it is stored, so that neither the result nor its time confirms a masked value.
 package struct RecordSieve: Sendable {
     /// How far the sieve has come.
     package struct Progress: Sendable {
