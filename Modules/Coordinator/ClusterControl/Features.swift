@@ -17,9 +17,9 @@ public enum Features {
     /// credentials, roles and access rules. Level 5 adds topic policies. Level 6 adds the settings of schema
     /// validation. Level 7 adds quotas of tenants. Level 8 adds access rules that are bound to a topic, and a user's
     /// second credential. Level 9 adds the consumer protocol, share groups and the settings of groups. Level 10
-    /// adds the tier. Level 11 adds links, residency and erasure.
+    /// adds the tier. Level 11 adds links, residency and erasure. Level 12 adds what disaster recovery relies on.
     /// A level can be lowered as long as nothing that it added is in use.
-    public static let metadata = FeatureRange(name: "myelin.metadata", levelMin: 1, levelMax: 11)
+    public static let metadata = FeatureRange(name: "myelin.metadata", levelMin: 1, levelMax: 12)
     /// From this level of `metadata` on a cluster may have several brokers.
     static let clusterLevel: Int16 = 2
     /// From this level of `metadata` on there may be client quotas and subscriptions to metrics of clients.
@@ -40,6 +40,8 @@ public enum Features {
     public static let tierLevel: Int16 = 10
     /// From this level of `metadata` on there may be links, and topics may have a residency and be erased from.
     public static let linkLevel: Int16 = 11
+    /// From this level of `metadata` on the object store has an owner, and links record what shows their continuity.
+    public static let recoveryLevel: Int16 = 12
 
     /// The transaction protocol version (KIP-890). At level 2, Produce adds partitions implicitly and every end of a
     /// transaction raises the producer's epoch. Brokers also serve clients that do not use this level.
@@ -77,6 +79,9 @@ extension MetadataImage {
 
     /// Whether links, mirrors, residency and erasure orders may be written.
     public var allowsLinks: Bool { featureLevel(Features.metadata.name) >= Features.linkLevel }
+
+    /// Whether every node understands the records, commands and objects of `Features.recoveryLevel`.
+    public var allowsRecovery: Bool { featureLevel(Features.metadata.name) >= Features.recoveryLevel }
 
     /// The features that are on, as Kafka's clients are told: the stored ones and those that they imply, by name.
     public func announcedFeatures() -> [(name: String, level: Int16)] {
