@@ -8,7 +8,11 @@ extension Admin.Verdict: Report {
     /// The flaws of one check that people read; documents have all that the broker has sent.
     private static let shownCountMax = 10
 
-    var document: JSONValue { ["result": .string("\(result)"), "checks": .fields(of: checks)] }
+    private static let noteCountMax = 5
+
+    var document: JSONValue {
+        ["result": .string("\(result)"), "checks": .fields(of: checks), "leftOut": .fields(of: leftOut)]
+    }
 
     /// A table of the checks, and then each flaw with its name and remedy.
     func lines(on terminal: Terminal) -> [String] {
@@ -17,8 +21,16 @@ extension Admin.Verdict: Report {
         for check in checks {
             table.add([Cell(check.name), Cell("\(check.result)", check.result.style), Cell(check.evidence)])
         }
-        let details = checks.flatMap { Self.details(of: $0, on: terminal) }
+        for part in leftOut { table.add([Cell(part.name), Cell("left out", .dim), Cell(part.problem)]) }
+        let details = checks.flatMap { Self.details(of: $0, on: terminal) + Self.notes(of: $0, on: terminal) }
         return table.lines(on: terminal) + (details.isEmpty ? [] : [""] + details)
+    }
+
+    private static func notes(of check: Admin.Check, on terminal: Terminal) -> [String] {
+        let label = TextStyle.dim.applied(to: "note", on: terminal)
+        let more = Int64(check.notes.count - noteCountMax)
+        return check.notes.prefix(noteCountMax).map { "\(label): \($0.problem.printable)" }
+            + (more > 0 ? ["and \(Units.count(more, "more note")) in \(check.name.printable)"] : [])
     }
 
     /// Neighbours with the same remedy share it.

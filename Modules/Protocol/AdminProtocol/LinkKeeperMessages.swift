@@ -25,6 +25,8 @@ extension Admin {
         /// A clause in lower case that names the resource.
         public var problem = ""  // field 4
         public var remedy = ""  // field 5
+        /// Whether it ends by itself once the source takes no more writes, as in a promotion.
+        public var isLag = false  // field 6
         public init() {}
     }
 
@@ -45,6 +47,12 @@ extension Admin {
         public var findings: [LinkFinding] = []  // field 6
         /// The findings beyond that bound.
         public var omittedCount: Int32 = 0  // field 7
+        /// How many of those are lacks or failures, and no lag.
+        public var omittedLossCount: Int32 = 0  // field 8
+        /// If there are any: the name that stands for all losses of this run, and for no other.
+        public var lossSet = ""  // field 9
+        /// Whether the duty had no way to look, by the link's own setup. A note says why.
+        public var isLeftOut = false  // field 10
 
         public init() {}
 
@@ -82,13 +90,14 @@ extension Admin {
     }
 
     public struct LinkDrillResponse: Message {
-        /// Whether every check is complete.
+        /// Whether the verdict has passed.
         public var hasPassed = false  // field 1
         /// When the drill began.
         public var time = Timestamp.none  // field 2
         public var durationMilliseconds: Int64 = 0  // field 3
         /// `records`, then one for each duty of the link.
         public var checks: [LinkDutyReport] = []  // field 4
+        public var verdict = Verdict()  // field 5
         public init() {}
     }
 }

@@ -78,6 +78,8 @@ extension Admin {
         public var releasedTopics: [String] = []  // field 1
         /// What the operator should know, as sentences.
         public var warnings: [String] = []  // field 2
+        /// What the mirrors lack, as after a failover. Empty if none was copying.
+        public var verdict = Verdict()  // field 3
         public init() {}
     }
 

@@ -58,6 +58,8 @@ extension Admin {
         public var mirrors: [MirrorStatus] = []  // field 12
         /// The keeper's last results, which say what the standby lacks besides the records of its lag.
         public var duties: [LinkDutyReport] = []  // field 13
+        /// Whether the standby could take over, by those results. Empty for an idle link, and without progress.
+        public var verdict = Verdict()  // field 14
         public init() {}
     }
 

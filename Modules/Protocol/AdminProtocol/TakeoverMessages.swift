@@ -19,6 +19,8 @@ extension Admin {
         /// How long the mirrors may take to drain.
         public var timeoutMilliseconds: Int64 = 0  // field 7
         public var validateOnly = false  // field 8
+        /// With `isPlanned`: the losses that the operator accepts, by the names in `LinkSwitchResponse.unaccepted`.
+        public var accepted: [String] = []  // field 9
         public init() {}
     }
 
@@ -41,6 +43,8 @@ extension Admin {
         public var validateOnly = false  // field 5
         /// Set by the cluster that has taken over, when it passes the request on to the former source.
         public var localOnly = false  // field 6
+        /// The losses that the operator accepts, by the names in `LinkSwitchResponse.unaccepted`.
+        public var accepted: [String] = []  // field 7
         public init() {}
     }
 
@@ -50,6 +54,13 @@ extension Admin {
         public var topics: [SwitchedTopic] = []  // field 1
         /// What the operator should know or do, a sentence each.
         public var warnings: [String] = []  // field 2
+        /// The plan. Its flaws are the losses.
+        public var verdict = Verdict()  // field 3
+        /// The names that a planned command has yet to get in `accepted`: flaws, `unknown:CHECK`, or whole sets.
+        /// After a real run, the losses that showed only when the topics had taken over.
+        public var unaccepted: [String] = []  // field 4
+        /// The command line that accepts them; empty after a real run, or if there are none.
+        public var acceptingCommand = ""  // field 5
         public init() {}
     }
 

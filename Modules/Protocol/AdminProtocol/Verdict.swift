@@ -9,6 +9,8 @@ extension Admin {
     /// - SeeAlso: docs/decisions/0041-verdicts.md
     public struct Verdict: Message {
         public var checks: [Check] = []  // field 1
+        /// What the operator has switched off, and the verdict therefore does not vouch for.
+        public var leftOut: [Flaw] = []  // field 2
         public init() {}
     }
 
@@ -37,6 +39,8 @@ extension Admin {
         public var omittedCount: Int64 = 0  // field 6
         /// How to get a result, if it is unknown.
         public var remedy = ""  // field 7
+        /// What clients will notice although nothing is lost. Notes change no result.
+        public var notes: [Flaw] = []  // field 8
         public init() {}
     }
 

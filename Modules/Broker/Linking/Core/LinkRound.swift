@@ -23,6 +23,7 @@ package struct LinkRound: Sendable {
     var changedCount = 0
     private let duty: String
     private var findings: [Admin.LinkFinding] = []
+    private var isLeftOut = false
 
     package init(
         of duty: String, _ link: Link, _ mode: Mode, isOnDemand: Bool, image: MetadataImage
@@ -56,6 +57,19 @@ package struct LinkRound: Sendable {
         findings.append(Admin.LinkFinding(.lack, of: duty, resource, problem, remedy: remedy))
     }
 
+    /// Reports a lack that ends by itself once the source takes no more writes. A promotion waits for that, so it is no
+    /// loss that an operator could accept.
+    mutating func lags(_ resource: String, _ problem: String, remedy: String = "") {
+        lacks(resource, problem, remedy: remedy)
+        findings[findings.count - 1].isLag = true
+    }
+
+    /// Reports that the link is not set up to look at this part, so that it does not count as passed.
+    mutating func leavesOut(_ reason: String, remedy: String = "") {
+        notes("", reason, remedy: remedy)
+        isLeftOut = true
+    }
+
     /// Reports something that is left out on purpose.
     mutating func notes(_ resource: String, _ problem: String, remedy: String = "") {
         findings.append(Admin.LinkFinding(.note, of: duty, resource, problem, remedy: remedy))
@@ -81,7 +95,7 @@ package struct LinkRound: Sendable {
     package func report(at now: Timestamp) -> Admin.LinkDutyReport {
         let countMax = Admin.LinkDutyReport.findingCountMax
         return .with {
-            ($0.duty, $0.time) = (duty, now)
+            ($0.duty, $0.time, $0.isLeftOut) = (duty, now, isLeftOut)
             ($0.checkedCount, $0.changedCount) = (Int32(clamping: checkedCount), Int32(clamping: changedCount))
             $0.findings = Array(findings.sorted { $0.kind.rawValue < $1.kind.rawValue }.prefix(countMax))
             $0.omittedCount = Int32(clamping: max(0, findings.count - countMax))
