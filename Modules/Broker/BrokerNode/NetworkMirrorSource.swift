@@ -2,19 +2,19 @@
 
 internal import KafkaClient
 internal import KafkaProtocol
-internal import Metadata
+package import Metadata
 internal import Primitives
-internal import Shard
-internal import Transport
+package import Shard
+package import Transport
 
 /// Lets a shard reach the sources of links over the network.
-final class NetworkMirrorSource: MirrorSource {
+package final class NetworkMirrorSource: MirrorSource {
     private let loop: ShardLoop
     private let region: String?
 
-    init(on loop: ShardLoop, region: String?) { (self.loop, self.region) = (loop, region) }
+    package init(on loop: ShardLoop, region: String?) { (self.loop, self.region) = (loop, region) }
 
-    func connection(to address: String, of link: Link) -> any SourceConnection {
+    package func connection(to address: String, of link: Link) -> any SourceConnection {
         NetworkSourceConnection(
             to: address, propertiesPath: link.sourceConfig ?? "", clientID: link.clientID(region: region), on: loop)
     }

@@ -48,7 +48,7 @@ extension RemoteCluster {
             guard remaining > 5 * Self.retryMilliseconds else {
                 throw obstacle ?? RemoteFault(.malformed, "the source names no offset of \(missing)")
             }
-            try? await Task.sleep(for: .milliseconds(Self.retryMilliseconds))
+            try? await brokers.loop.sleep(milliseconds: Self.retryMilliseconds)
         }
         return found
     }

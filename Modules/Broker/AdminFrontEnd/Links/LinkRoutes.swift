@@ -17,7 +17,7 @@ struct LinkRoutes: RPCSubject {
     var links: LinkHost { LinkHost(in: adapter, adapter, runtime, keeper: observer.linkKeeper) }
     var erasures: ErasureService { ErasureService(in: adapter, runtime) }
 
-    private var runtime: SystemRuntime { SystemRuntime(loop: adapter.node.shards.loops[BrokerShard.controllerShard]) }
+    private var runtime: SystemRuntime { adapter.node.runtime }
 
     func start() {
         observer.eraser.start(on: ShardErasure(shards: adapter.node.shards, broker: adapter.broker), runtime)

@@ -10,9 +10,9 @@ struct SystemRuntime: TaskRuntime {
     var now: Instant { loop.now }
     var wallClock: Timestamp { loop.wallClock }
 
-    func sleep(milliseconds: Int64) async throws { try await Task.sleep(for: .milliseconds(milliseconds)) }
+    func sleep(milliseconds: Int64) async throws { try await loop.sleep(milliseconds: milliseconds) }
 
-    func randomNumbers() -> any RandomNumberGenerator { SystemRandomNumberGenerator() }
+    func randomNumbers() -> any RandomNumberGenerator { loop.randomNumbers() }
 
     func spawn<Value: Sendable>(_ operation: @escaping @Sendable () async -> Value) -> Task<Value, Never> {
         Task(operation: operation)

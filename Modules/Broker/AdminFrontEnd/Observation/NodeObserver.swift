@@ -30,7 +30,8 @@ package final class NodeObserver: Sendable {
     package let eraser = Eraser()
     private let node: NodeID
     private let shards: ShardSet
-    private let scrubber: Scrubber
+    /// Nil in the simulator, which has no threads.
+    private let scrubber: Scrubber?
     /// The listeners, in the order of the setting.
     private let listeners: [FrameListener]
     private let settings: BrokerSettings
@@ -41,7 +42,7 @@ package final class NodeObserver: Sendable {
     private let memory: Mutex<Memory>
 
     package init(
-        shards: ShardSet, identity: BrokerIdentity, listeners: [FrameListener], scrubber: Scrubber,
+        shards: ShardSet, identity: BrokerIdentity, listeners: [FrameListener], scrubber: Scrubber?,
         clientMetrics: ClientMetricsBoard, diskMechanism: String
     ) {
         self.shards = shards
@@ -96,8 +97,8 @@ package final class NodeObserver: Sendable {
     }
 
     /// The scrubber's progress.
-    var scrub: ScrubNumbers { scrubber.numbers.withLock { $0 } }
-    var scrubIntervalMilliseconds: Int64 { scrubber.intervalMilliseconds }
+    var scrub: ScrubNumbers { scrubber?.numbers.withLock { $0 } ?? .idle }
+    var scrubIntervalMilliseconds: Int64 { Int64(settings[.scrubIntervalMilliseconds]) }
 
     private func addCertificates(to set: inout MetricSet, at now: Timestamp) {
         for (address, listener) in zip(settings[.listeners].addresses, listeners) {

@@ -22,6 +22,9 @@ final class NodeHandle: Sendable {
         (self.shards, self.identity, self.peers) = (shards, identity, peers)
     }
 
+    /// Time, chance and new tasks. A service that takes them from elsewhere cannot run in the simulator.
+    var runtime: SystemRuntime { SystemRuntime(loop: shards.loops[BrokerShard.controllerShard]) }
+
     /// Puts a question to one shard, by default the controller's, and waits for the answer.
     func ask<Answer: Sendable>(
         _ index: Int = BrokerShard.controllerShard,

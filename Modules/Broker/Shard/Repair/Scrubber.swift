@@ -19,6 +19,8 @@ package struct ScrubNumbers: Sendable {
     package var since = Timestamp.none
     /// Segments that could not be read to their end.
     package var faultCount: Int64 = 0
+
+    package static var idle: ScrubNumbers { ScrubNumbers() }
 }
 
 /// Slowly and repeatedly reads all logs of a broker, and reports damage to the shards that own them.

@@ -94,7 +94,10 @@ public final class RemoteBrokers: @unchecked Sendable {
             [self] result in
             if case .success(let response) = result, !response.brokers.isEmpty { learn(response.brokers) }
             // A broker that accepts connections but does not answer must not be asked again and again.
-            if case .failure = result { favourite = candidates.dropFirst().randomElement() }
+            if case .failure = result {
+                var numbers = loop.randomNumbers()
+                favourite = candidates.dropFirst().randomElement(using: &numbers)
+            }
             reply(result)
         }
     }

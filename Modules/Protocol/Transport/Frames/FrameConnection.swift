@@ -40,6 +40,8 @@ public final class FrameConnection: @unchecked Sendable {
     private let ledger: ConnectionLedger
     /// Nil before `opened` and after `closed`.
     var context: ChannelHandlerContext?
+    /// Takes the place of `context` on a loop that has a host.
+    private var relay: (any FrameRelay)?
     var position = ConnectionTable.noPosition
     var activeAt: Instant
     private(set) var isReadingPaused = false
@@ -89,7 +91,7 @@ public final class FrameConnection: @unchecked Sendable {
     }
 
     /// Whether the connection still delivers frames and accepts writes.
-    public var isOpen: Bool { context != nil && closeReason == nil }
+    public var isOpen: Bool { (context != nil || relay != nil) && closeReason == nil }
 
     // MARK: Writing
 
@@ -135,7 +137,8 @@ public final class FrameConnection: @unchecked Sendable {
     /// Sends what was written so far now, instead of at the end of the round.
     public func flush() {
         isWaitingForFlush = false
-        guard let context, output.readableBytes > 0 || hasUnflushedFiles else { return }
+        guard output.readableBytes > 0 || hasUnflushedFiles else { return }
+        guard let context else { return flushToRelay() }
         queueOutput()
         hasUnflushedFiles = false
         context.flush()
@@ -257,9 +260,9 @@ public final class FrameConnection: @unchecked Sendable {
     /// Sends what was written, then closes. No more frames come.
     public func close() {
         loop.preconditionCurrent()
-        guard isOpen, let context else { return }
+        guard isOpen else { return }
         flush()
-        guard closeReason == nil else { return }
+        guard let context, closeReason == nil else { return cutRelay(.closedHere) }
         closeReason = .closedHere
         let sent = context.eventLoop.makePromise(of: Void.self)
         sent.futureResult.assumeIsolatedUnsafeUnchecked().whenComplete { _ in self.context?.close(promise: nil) }
@@ -274,7 +277,7 @@ public final class FrameConnection: @unchecked Sendable {
 
     /// Closes for `reason` after the caller has returned, so that a handler is never re-entered.
     func cut(_ reason: CloseReason) {
-        guard context != nil else { return }
+        guard context != nil else { return cutRelay(reason) }
         if closeReason == nil { closeReason = reason }
         loop.eventLoop.execute { self.context?.close(promise: nil) }
     }
@@ -354,6 +357,31 @@ extension FrameConnection {
         handler?.closed(reason)
         handler = nil
         loop.roundHasWork()
+    }
+}
+
+/// The life cycle of a connection without a socket.
+extension FrameConnection {
+    func open(over relay: any FrameRelay, handler: any FrameHandler) {
+        (self.relay, self.handler) = (relay, handler)
+        relay.observe { [weak self] frame in
+            if self?.deliver(frame) == true { self?.deliveredAll() }
+        } loss: { [weak self] in
+            self?.cutRelay(.peerClosed)
+        }
+        handler.opened(self)
+    }
+
+    private func flushToRelay() {
+        relay?.send(Array(output.readableBytesView))
+        output.clear()
+    }
+
+    private func cutRelay(_ reason: CloseReason) {
+        guard let relay = relay.take() else { return }
+        closeReason = reason
+        relay.close()
+        loop.execute { self.handler.take()?.closed(reason) }
     }
 }
 

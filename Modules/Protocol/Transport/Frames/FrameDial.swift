@@ -35,6 +35,7 @@ package final class FrameDial: @unchecked Sendable {
     ) {
         loop.preconditionCurrent()
         waiting = (handler, failed)
+        if let host = loop.host { return host.dial(address, done: open) }
         ClientBootstrap(group: loop.eventLoop)
             .resolver(NameResolver(address.host, .shared, on: loop.eventLoop))
             .connectTimeout(.milliseconds(milliseconds))
@@ -60,6 +61,15 @@ package final class FrameDial: @unchecked Sendable {
     }
 
     private func fail(_ failure: Failure) { waiting.take()?.failed(failure) }
+
+    private func open(over relay: (any FrameRelay)?) {
+        guard let relay else { return fail(.unreachable("\(address) cannot be reached")) }
+        guard let handler = waiting.take()?.handler else { return relay.close() }
+        FrameConnection(
+            id: .next(), loop: loop, peer: address, local: .unknown, ledger: ConnectionLedger(limits: limits)
+        )
+        .open(over: relay, handler: handler)
+    }
 
     private func setUp(_ channel: any Channel) throws {
         guard let handler = waiting?.handler else { throw CancellationError() }

@@ -78,7 +78,10 @@ public final class RPCClient: @unchecked Sendable {
         _ method: UnaryMethod<Request, Response>, _ request: Request,
         deadlineMilliseconds: Int64 = callMillisecondsDefault
     ) async throws(RPCError) -> Response {
-        try await open(method, request, deadlineMilliseconds: deadlineMilliseconds).response()
+        if let host = loop.host {
+            return try await host.call(address, method, request, withinMilliseconds: deadlineMilliseconds)
+        }
+        return try await open(method, request, deadlineMilliseconds: deadlineMilliseconds).response()
     }
 
     /// Opens a streaming call and returns at once. Errors are thrown later, by reading, sending or `response`.

@@ -12,13 +12,14 @@ public import WireProtocol
 public final class RPCServer: Sendable {
     /// Where it listens; the real port when 0 was asked for.
     public let address: NetworkAddress
-    private let channel: any Channel
+    /// Nil if the loops have hosts.
+    private let channel: (any Channel)?
     let loops: [ShardLoop]
     private let ledger: ConnectionLedger
     private let connections: RPCServerConnections
 
     private init(
-        address: NetworkAddress, channel: any Channel, loops: [ShardLoop], ledger: ConnectionLedger,
+        address: NetworkAddress, channel: (any Channel)?, loops: [ShardLoop], ledger: ConnectionLedger,
         connections: RPCServerConnections
     ) {
         self.address = address
@@ -26,6 +27,16 @@ public final class RPCServer: Sendable {
         self.loops = loops
         self.ledger = ledger
         self.connections = connections
+    }
+
+    /// A server without a port, for loops that have hosts. Its calls come through `answer`.
+    package convenience init(at address: NetworkAddress, serving service: RPCService, on loops: [ShardLoop]) {
+        let connections = RPCServerConnections(loops: loops, service: service, security: RPCServerSecurity()) { _ in
+            preconditionFailure("a server without a port has no connections")
+        }
+        self.init(
+            address: address, channel: nil, loops: loops, ledger: ConnectionLedger(limits: ConnectionLimits()),
+            connections: connections)
     }
 
     /// Listens on `host` (empty: every address of the machine) and `port` (0: any free one).
@@ -84,6 +95,7 @@ public final class RPCServer: Sendable {
     /// Stops accepting, tells callers to go elsewhere, waits for open calls, and closes the connections that are left
     /// after `milliseconds`. Returns when no connection is open.
     public func drain(withinMilliseconds milliseconds: Int64, reason: String = "the node is stopping") async {
+        guard let channel else { return }
         await withCheckedContinuation { done in
             channel.close(promise: nil)
             channel.closeFuture.whenComplete { _ in done.resume() }

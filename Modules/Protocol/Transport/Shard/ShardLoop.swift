@@ -20,6 +20,8 @@ public final class ShardLoop: @unchecked Sendable {
     /// Position in its group, from 0.
     public let index: Int
     let eventLoop: any EventLoop
+    /// Nil outside the simulator.
+    let host: (any LoopHost)?
     /// The credentials for RPC connections opened from this loop.
     let credentials: RPCCredentials
     private let mailbox = Mutex(Mailbox())
@@ -43,10 +45,11 @@ public final class ShardLoop: @unchecked Sendable {
     /// What the connections of this loop have done so far. Read on the loop.
     public internal(set) var counters = TransportCounters()
 
-    init(index: Int, eventLoop: any EventLoop, credentials: RPCCredentials) {
+    init(index: Int, eventLoop: any EventLoop, credentials: RPCCredentials, host: (any LoopHost)? = nil) {
         self.index = index
         self.eventLoop = eventLoop
         self.credentials = credentials
+        self.host = host
         coarseNow = Instant(nanoseconds: Int64(NIODeadline.now().uptimeNanoseconds))
     }
 
@@ -57,10 +60,11 @@ public final class ShardLoop: @unchecked Sendable {
     // MARK: Time
 
     /// The monotonic clock, the same for all loops of the process. Callable from anywhere.
-    public var now: Instant { Instant(nanoseconds: Int64(NIODeadline.now().uptimeNanoseconds)) }
+    public var now: Instant { host?.now ?? Instant(nanoseconds: Int64(NIODeadline.now().uptimeNanoseconds)) }
 
     /// The system's wall clock, which may jump. Callable from anywhere.
     public var wallClock: Timestamp {
+        if let host { return host.wallClock }
         var time = timespec()
         let status = unsafe clock_gettime(CLOCK_REALTIME, &time)
         precondition(status == 0, "clock_gettime(CLOCK_REALTIME) gave \(status)")

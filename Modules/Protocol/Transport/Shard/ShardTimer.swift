@@ -27,6 +27,7 @@ public final class ShardTimer: @unchecked Sendable {
     }
 
     func arm(at deadline: Instant) {
+        if let host = loop.host { return host.execute(at: deadline) { self.ring() } }
         let time = NIODeadline.uptimeNanoseconds(UInt64(max(0, deadline.nanoseconds)))
         do {
             callback = try loop.eventLoop.scheduleCallback(at: time, handler: Alarm(timer: self))
