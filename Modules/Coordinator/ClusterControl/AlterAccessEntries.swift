@@ -138,6 +138,14 @@ extension AccessControlEntry {
 
     fileprivate func check(on image: MetadataImage) throws(AccessRefusal) {
         guard image.allowsSecurity else { throw .levelTooLow(of: image) }
+        try checkForm()
+        guard image.security.entryCount < AlterAccessEntries.entryCountMax else {
+            throw .tooManyEntries(countMax: AlterAccessEntries.entryCountMax)
+        }
+    }
+
+    /// Refuses a rule that no cluster takes.
+    package func checkForm() throws(AccessRefusal) {
         guard (1...Self.nameByteCountMax).contains(pattern.name.utf8.count) else {
             throw .invalidResourceName(byteCountMax: Self.nameByteCountMax)
         }
@@ -147,9 +155,6 @@ extension AccessControlEntry {
         }
         if principal != .everybody, principal != .anonymous { try principal.checkName() }
         guard host == Self.everyHost || NumericAddress.canonical(host) != nil else { throw .notAnAddress(host) }
-        guard image.security.entryCount < AlterAccessEntries.entryCountMax else {
-            throw .tooManyEntries(countMax: AlterAccessEntries.entryCountMax)
-        }
     }
 
     fileprivate func check(binding topic: TopicID, on image: MetadataImage) throws(AccessRefusal) {

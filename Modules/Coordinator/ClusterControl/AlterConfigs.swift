@@ -110,8 +110,7 @@ public struct AlterConfigs: ControllerCommand {
             for change in changes {
                 if let record = try state.record(of: change, on: resource) { records.append(record) }
             }
-            if isByLink != true { try state.image.checkMirror(resource, after: records) }
-            return records
+            return isByLink == true ? records : try state.image.checkedForMirror(records, of: resource)
         }
     }
 }
@@ -160,8 +159,7 @@ public struct ReplaceConfigs: ControllerCommand {
                 let change = AlterConfigs.Change(.set, name: config.name, value: config.value)
                 if let record = try state.record(of: change, on: resource) { records.append(record) }
             }
-            try state.image.checkMirror(resource, after: records)
-            return records
+            return try state.image.checkedForMirror(records, of: resource)
         }
     }
 }
@@ -172,14 +170,20 @@ private func checkDistinct(_ names: [String]) throws(AlterConfigRefusal) {
 }
 
 extension MetadataImage {
-    fileprivate func checkMirror(_ resource: ConfigResource, after records: [MetadataRecord]) throws(AlterConfigRefusal)
-    {
-        guard case .topic(let name) = resource, topic(named: name).flatMap({ mirror($0.id) })?.state == .mirroring
-        else { return }
-        let wanted = configs(of: resource, after: records).own[Residency.settingName].flatMap(Residency.init)
-        guard (wanted ?? .anywhere).isWithin(residency(of: name)) else {
+    /// Checks a client's changes to a topic that belongs to a link, and notes them if the topic has taken over.
+    fileprivate func checkedForMirror(
+        _ records: [MetadataRecord], of resource: ConfigResource
+    ) throws(AlterConfigRefusal) -> [MetadataRecord] {
+        guard case .topic(let name) = resource, var mirror = topic(named: name).flatMap({ mirror($0.id) })
+        else { return records }
+        let (own, changed) = configs(of: resource, after: records)
+        let wanted = own[Residency.settingName].flatMap(Residency.init) ?? .anywhere
+        guard mirror.state != .mirroring || wanted.isWithin(residency(of: name)) else {
             throw .widensMirror(residency: residency(of: name).description)
         }
+        guard let known = mirror.changedSettings, !changed.allSatisfy(known.contains) else { return records }
+        mirror.changedSettings = Set(known + changed).sorted()
+        return records + [.link(.mirrorSet(mirror))]
     }
 
     fileprivate func checkGroup(

@@ -92,6 +92,8 @@ extension Admin {
         public var hasMore = false  // field 2
         /// A hash of all pages. It changes with any password or role.
         public var digest = SharedBytes.empty  // field 3
+        /// Whether clients log in with passwords alone, and with no certificates or tokens. False if not known.
+        public var hasOnlyPasswords = false  // field 4
         public init() {}
     }
 }

@@ -21,6 +21,8 @@ extension Admin {
         /// Whether the portal's rows follow too.
         public var includesPortal = false  // field 8
         public var validateOnly = false  // field 9
+        /// Topic settings that the mirrors get in place of the source's, as `NAME=VALUE`.
+        public var mirrorSettings: [String] = []  // field 10
         public init() {}
     }
 
@@ -42,6 +44,9 @@ extension Admin {
         public var addedParts: [String] = []  // field 9
         public var removedParts: [String] = []  // field 10
         public var validateOnly = false  // field 11
+        /// Topic settings of the mirrors to set, as `NAME=VALUE`, and the names of those to remove.
+        public var addedMirrorSettings: [String] = []  // field 12
+        public var removedMirrorSettings: [String] = []  // field 13
         public init() {}
     }
 

@@ -60,6 +60,8 @@ extension Admin {
         public var duties: [LinkDutyReport] = []  // field 13
         /// Whether the standby could take over, by those results. Empty for an idle link, and without progress.
         public var verdict = Verdict()  // field 14
+        /// Topic settings that the mirrors get in place of the source's, as `NAME=VALUE`, sorted.
+        public var mirrorSettings: [String] = []  // field 15
         public init() {}
     }
 

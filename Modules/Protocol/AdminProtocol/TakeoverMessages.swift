@@ -102,6 +102,10 @@ extension Admin {
         public var predecessor = TopicID.zero  // field 5
         /// By partition, once the topic has taken over.
         public var handovers: [Handover] = []  // field 6
+        /// Whether `changedSettings` is known.
+        public var tracksSettings = false  // field 7
+        /// The settings that were changed on the topic since it took over.
+        public var changedSettings: [String] = []  // field 8
         public init() {}
     }
 

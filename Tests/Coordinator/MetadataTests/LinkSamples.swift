@@ -19,6 +19,19 @@ private let link = {
     return link
 }()
 
+private let linkWithSettings = {
+    var link = Link(name: "l", source: ["a:1"], topics: [])
+    link.mirrorSettings = ["retention.ms": "5", "cleanup.policy": ""]
+    return link
+}()
+
+private let changedMirror = {
+    var mirror = Mirror(
+        topic: topicID, link: "l", sourceTopic: "t", sourceID: sourceID, generation: 1, state: .writable)
+    mirror.changedSettings = ["retention.ms"]
+    return mirror
+}()
+
 private let failbackLoss = {
     var loss = LossManifest(
         partition: partition, leaderEpoch: LeaderEpoch(4), electedLeader: NodeID(1), lastKnownLeader: .none,
@@ -31,6 +44,8 @@ private let failbackLoss = {
 let sampleLinkRecords: [(name: String, record: MetadataRecord)] = [
     ("link-set", .link(.linkSet(link))),
     ("link-set-plain", .link(.linkSet(Link(name: "l", source: ["a:1"], topics: [])))),
+    ("link-set-settings", .link(.linkSet(linkWithSettings))),
+    ("mirror-set-changed", .link(.mirrorSet(changedMirror))),
     ("link-removed", .link(.linkRemoved("west"))),
     ("link-items-copied", .link(.itemsCopied(items))),
     (
@@ -69,7 +84,7 @@ let sampleLinkCommands: [any ControllerCommand] = [
         [
             .create(link), .state(.idle), .source(["b:1"]), .sourceConfig(nil), .addTopics(["a"]), .removeTopics(["b"]),
             .excluded(["c"]), .parts([.users]), .drill(LinkDrill(time: Timestamp(1), checks: [], findings: [])),
-            .delete,
+            .mirrorSettings(["retention.ms": "5"]), .delete,
         ], validateOnly: true),
     AnnounceCopies(
         cluster: "c", link: "l", region: "eu", [.init(of: topicID, named: "t")], keeping: [sourceID], validateOnly: true

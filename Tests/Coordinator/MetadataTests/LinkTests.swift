@@ -90,6 +90,36 @@ struct LinkTests {
         #expect(try deciding.run(lowering)[0].refusal == nil)
     }
 
+    @Test("settings for a link's mirrors need level 12, and keep the cluster there")
+    func mirrorSettings() throws {
+        let change = AlterLink("west", [.create(west), .mirrorSettings(["retention.ms": "5"])])
+        var (old, new) = (try Deciding(level: 11), try Deciding(level: 12))
+        #expect(try old.run(change).refusal == .levelTooLow(level: 11))
+        _ = try new.checked(change).get()
+        let lowering = FeatureUpdate(name: Features.metadata.name, level: 11, direction: .safeDowngrade)
+        #expect(try new.run(UpdateFeatures([lowering]))[0].refusal == .factsInUse(current: 12))
+    }
+
+    @Test("a topic notes the settings that clients change after its takeover, until it is a mirror again")
+    func changedSettings() throws {
+        var linked = try Linked()
+        func set(_ name: String, isByLink: Bool = false) throws {
+            let change = AlterTopics.Alteration(
+                name: "t", changes: [.init(.set, name: name, value: "5")], totalCount: nil)
+            _ = try linked.deciding.checked(AlterTopics(topics: [change], validateOnly: false, isByLink: isByLink))[0]
+                .get()
+        }
+        try set("retention.ms")
+        try linked.takeOver()
+        try set("retention.bytes", isByLink: true)
+        try set("segment.ms")
+        try linked.supersede(.stopWrites, generation: 2)
+        try linked.supersede(.resumeWrites, generation: 2)
+        #expect(linked.image.mirror(linked.id)?.changedSettings == ["segment.ms"])
+        try linked.supersede(.failBack, generation: 2)
+        #expect(linked.image.mirror(linked.id)?.changedSettings == nil)
+    }
+
     @Test("a link changes wholly or not at all")
     func changes() throws {
         var linked = try Linked()

@@ -39,13 +39,6 @@ struct DescribeClientQuotasHandler {
     }
 }
 
-/// The parts of an entity. The raw values are Kafka's.
-enum QuotaEntityType: String, CaseIterable {
-    case user
-    case clientID = "client-id"
-    case address = "ip"
-}
-
 /// Why quotas are not shown.
 enum QuotaFilterRefusal: Error, Equatable {
     case unknownType(String)

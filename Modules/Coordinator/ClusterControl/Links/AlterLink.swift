@@ -24,6 +24,8 @@ public struct AlterLink: ControllerCommand {
         case removeTopics([String])
         case excluded([String])
         case parts([Link.Part])
+        /// Replaces them all. A broker sends it only from metadata level 12 on.
+        case mirrorSettings([String: String])
         case drill(LinkDrill)
         /// Writable and superseded topics become ordinary ones. Any other mirror makes the controller refuse.
         case delete
@@ -77,6 +79,7 @@ extension Link {
             excluded += removed.filter { !$0.contains("*") && selects($0) }
         case .excluded(let new): excluded = new
         case .parts(let new): parts = new
+        case .mirrorSettings(let new): mirrorSettings = new.isEmpty ? nil : new
         case .drill(let drill): lastDrill = drill
         }
         (topics, excluded, parts) = (Set(topics).sorted(), Set(excluded).sorted(), Set(parts).sorted())
@@ -103,6 +106,9 @@ extension Draft {
     /// Adds or replaces a link, unless it is invalid or one too many.
     mutating func set(_ link: Link) throws(LinkRefusal) {
         try link.check()
+        guard link.mirrorSettings == nil || image.allowsRecovery else {
+            throw .levelTooLow(level: image.featureLevel(Features.metadata.name))
+        }
         let old = image.link(named: link.name)
         guard old != nil || image.links().count < AlterLink.linkCountMax else {
             throw .tooMany(countMax: AlterLink.linkCountMax)

@@ -31,8 +31,10 @@ extension LinkRefusal: CustomStringConvertible {
     public var description: String {
         switch self {
         case .levelTooLow(let level):
-            "the cluster has \(Features.metadata.name) level \(level), links need \(Features.linkLevel): run "
-                + "'myelin cluster upgrade --finalize' when every node runs the new version"
+            "the cluster has \(Features.metadata.name) level \(level), "
+                + (level < Features.linkLevel
+                    ? "links need \(Features.linkLevel)" : "this change of a link needs \(Features.recoveryLevel)")
+                + ": run 'myelin cluster upgrade --finalize' when every node runs the new version"
         case .invalidName(let name):
             "'\(name)' is not a valid link name: use at most \(AlterLink.nameByteCountMax) letters, digits, '.', '_' "
                 + "and '-'"

@@ -80,9 +80,11 @@ public struct Supersede: ControllerCommand {
         guard own < successor.generation else {
             throw .staleGeneration(topic: topic.name, own: own, other: successor.generation)
         }
-        let mirror = Mirror(
+        var mirror = Mirror(
             topic: topic.id, link: link.name, sourceTopic: successor.name, sourceID: successor.id,
             generation: successor.generation, state: .superseded)
+        // The successor still reads them while it drains, and the promotion may be given up.
+        mirror.changedSettings = old?.changedSettings
         draft.add(.link(.mirrorSet(mirror)))
     }
 
@@ -96,7 +98,7 @@ public struct Supersede: ControllerCommand {
 
     private func failBack(_ topic: TopicImage, to successor: Successor, in draft: inout Draft) {
         guard var mirror = draft.image.mirror(topic.id), mirror.state == .superseded else { return }
-        (mirror.state, mirror.link) = (.savingTail, link.name)
+        (mirror.state, mirror.link, mirror.changedSettings) = (.savingTail, link.name, nil)
         draft.add(.link(.mirrorSet(mirror)))
         for (place, id) in topic.partitionIDs.enumerated() {
             let handover = place < successor.handovers.count ? successor.handovers[place] : Handover(end: .zero)

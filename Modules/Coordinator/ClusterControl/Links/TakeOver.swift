@@ -47,6 +47,7 @@ public struct TakeOver: ControllerCommand {
         case .mirroring: break
         }
         mirror.state = .takingOver
+        mirror.changedSettings = draft.image.allowsRecovery ? [] : nil
         if supersedes { mirror.generation = max(mirror.generation, sourceGenerations[topic.id] ?? 0).successor }
         draft.add(.link(.mirrorSet(mirror)))
     }

@@ -2,6 +2,13 @@
 
 public import Primitives
 
+/// The parts of a quota's entity. The raw values are Kafka's.
+public enum QuotaEntityType: String, CaseIterable, Sendable {
+    case user
+    case clientID = "client-id"
+    case address = "ip"
+}
+
 /// Selects the client quotas to describe (KIP-546). It never selects a tenant, which Kafka's clients do not know.
 public struct QuotaFilter: Hashable, Sendable {
     /// What one part of an entity must be.

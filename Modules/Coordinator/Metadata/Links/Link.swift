@@ -47,6 +47,8 @@ public struct Link: Hashable, Sendable, Codable {
     public var parts = Part.usual
     public var state = State.active
     public var lastDrill: LinkDrill?
+    /// Topic settings that the mirrors get in place of the source's. Never empty, and nil below metadata level 12.
+    public var mirrorSettings: [String: String]?
 
     public init(name: String, source: [String], sourceConfig: String? = nil, topics: [String]) {
         (self.name, self.source, self.sourceConfig, self.topics) = (name, source, sourceConfig, topics)

@@ -97,6 +97,12 @@ extension MetadataImage {
     /// Whether there is any link, mirror or copy.
     public var hasLinks: Bool { linkCatalog != LinkCatalog() }
 
+    /// Whether a link has settings for its mirrors, or a topic remembers which of its settings have changed.
+    package var hasMirrorSettings: Bool {
+        linkCatalog.links.values.contains { $0.mirrorSettings != nil }
+            || linkCatalog.mirrors.values.contains { $0.changedSettings != nil }
+    }
+
     /// - Complexity: O(1).
     public func link(named name: String) -> Link? { linkCatalog.links[name] }
 

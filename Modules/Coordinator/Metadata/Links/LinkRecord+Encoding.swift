@@ -14,6 +14,8 @@ extension LinkRecord {
             fields.id(4, high: mirror.sourceID.high, low: mirror.sourceID.low)
             fields.integerUnlessZero(5, mirror.generation)
             fields.text(6, mirror.state.rawValue)
+            fields.flag(7, mirror.changedSettings != nil)
+            fields.texts(8, mirror.changedSettings ?? [])
         case .mirrorPartitionSet(let id, let state):
             fields.integerUnlessZero(2, id.index.rawValue)
             state.write(into: &fields)
@@ -42,11 +44,16 @@ extension Link {
         fields.text(7, prefix)
         fields.texts(8, parts.map(\.rawValue))
         fields.text(9, state.rawValue)
-        guard let lastDrill else { return }
-        fields.integer(10, lastDrill.time.rawValue)
-        fields.texts(11, lastDrill.checks)
-        fields.texts(12, lastDrill.findings)
-        fields.integerUnlessZero(13, lastDrill.findingCount)
+        if let lastDrill {
+            fields.integer(10, lastDrill.time.rawValue)
+            fields.texts(11, lastDrill.checks)
+            fields.texts(12, lastDrill.findings)
+            fields.integerUnlessZero(13, lastDrill.findingCount)
+        }
+        fields.elements(14, (mirrorSettings ?? [:]).sorted { $0.key < $1.key }) { setting, fields in
+            fields.text(1, setting.key)
+            fields.text(2, setting.value)
+        }
     }
 
     init(reading fields: FieldReader) throws(DecodeError) {
@@ -56,6 +63,9 @@ extension Link {
         (sourceCluster, excluded, prefix) = (try fields.text(4), try fields.texts(6), try fields.text(7))
         parts = try fields.elements(8) { fields throws(DecodeError) in try fields.word(1) }
         state = try fields.word(9)
+        let settings = try fields.elements(14) { fields throws(DecodeError) in (try fields.text(1), try fields.text(2))
+        }
+        mirrorSettings = settings.isEmpty ? nil : Dictionary(settings) { $1 }
         guard fields.has(10) else { return }
         lastDrill = LinkDrill(
             time: Timestamp(try fields.integer(10)), checks: try fields.texts(11), findings: try fields.texts(12),
@@ -68,6 +78,7 @@ extension Mirror {
         self.init(
             topic: try fields.topicID(1), link: try fields.text(2), sourceTopic: try fields.text(3),
             sourceID: try fields.topicID(4), generation: try fields.integer(5), state: try fields.word(6))
+        changedSettings = fields.has(7) ? try fields.texts(8) : nil
     }
 }
 

@@ -31,6 +31,9 @@ public struct Mirror: Hashable, Sendable, Codable {
     /// How often the right to write has passed from one cluster to another. Of two topics, the higher one has it.
     public var generation: Int32
     public var state: State
+    /// The settings that were changed on the topic since it took over, sorted. Only these follow to the former source.
+    /// nil if it has not taken over, or did so below metadata level 12.
+    public var changedSettings: [String]?
 
     public init(
         topic: TopicID, link: String, sourceTopic: String, sourceID: TopicID, generation: Int32, state: State
