@@ -122,6 +122,11 @@ extension PartitionLog {
         }
         folderIsDurable = true
         logStartOffset = checkpoint.logStartOffset
+        // A killed process may have renamed the checkpoint without making that durable. A trim to its start is answered
+        // at once from now on, so a power cut must not bring the earlier checkpoint back.
+        if !checkpoint.isClean, let first = bases.first, first < logStartOffset {
+            try disk.synchronizeDirectory(folder)
+        }
         (cleanedOffset, exchangeCount) = (checkpoint.cleanedOffset, checkpoint.exchangeCount)
         committedOffset = min(checkpoint.committedOffset, checkpoint.endOffset)
         checkpointCommittedOffset = checkpoint.committedOffset

@@ -35,6 +35,22 @@ struct SubmittedCheckpointTests {
         #expect(log.logStartOffset == start && log.segmentByteCounts[0].baseOffset == start)
     }
 
+    @Test("a start that recovery finds survives a power cut, also if the process was killed just after the rename")
+    func killedAfterRename() throws {
+        var fixture = try filled(on: SimulatedDisk(seed: 1))
+        let disk = fixture.disk
+        _ = try fixture.logs[0].beginCheckpoint(startingAt: Offset(10), ticket: Self.ticket, on: disk)
+        _ = disk.completions(1)
+        _ = try fixture.logs[0].continueCheckpoint(after: Self.ticket, fault: nil, at: .none, on: disk)
+        disk.endProcess()
+        try fixture.open()
+        #expect(fixture.logs[0].logStartOffset == Offset(10))
+        let worst = try disk.trace.disk(after: disk.trace.changeCount, keeping: [])
+        var next = JournalFixture(logCount: 1, journalByteCount: 256 << 10, LogFixture.small(), on: worst)
+        try next.open()
+        #expect(next.logs[0].logStartOffset == Offset(10))
+    }
+
     @Test("waits for the records that it vouches for")
     func awaitsRecords() throws {
         var fixture = try filled(on: SimulatedDisk(seed: 1))
