@@ -18,6 +18,8 @@ public enum Event: Sendable {
     case transactionEnded(ProducerID, committed: Bool)
     /// The topics do not exist any more.
     case topicsDeleted([String])
+    /// The partition has lost its records from `from` on, which the group had read when it made the commit `behind`.
+    case recordsLost(GroupID, TopicPartition, behind: CommittedOffset, from: Offset)
     /// The metadata has changed. `topics` were created, grown or deleted since the previous view.
     case clusterChanged(any ClusterView, topics: [String], hasOtherAccess: Bool)
     /// `nextDeadline` has come.

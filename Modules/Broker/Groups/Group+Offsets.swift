@@ -44,6 +44,18 @@ extension Group {
         context.append(records, in: producer.id, producer.epoch, then: .commitReply(token, results))
     }
 
+    /// Replaces a commit, unless the group has made or is making a later one.
+    mutating func moveBack(
+        _ committed: CommittedOffset, in partition: TopicPartition, to offset: Offset, _ context: inout StepContext
+    ) {
+        guard state != .dead, offsets[partition] == committed, !offsets.isInFlight(partition),
+            !pendingOffsets.contains(partition), (try? context.checkRoomForAppend()) != nil
+        else { return }
+        var moved = committed
+        (moved.offset, moved.leaderEpoch) = (offset, .none)
+        send([.offsetCommitted(id, partition, moved)], then: .nothing, &context)
+    }
+
     private func validateCommit(_ request: OffsetCommitRequest, isTransactional: Bool, in cluster: any ClusterView)
         throws(GroupRefusal)
     {

@@ -64,6 +64,8 @@ public struct GroupCoordinator: Sendable {
         case .transactionEnded(let producer, let committed):
             if phase == .serving { endTransaction(of: producer, committed: committed) }
         case .topicsDeleted(let topics): topicsDisappeared(topics)
+        case .recordsLost(let id, let partition, let committed, let offset):
+            if phase == .serving { groups[id]?.moveBack(committed, in: partition, to: offset, &context) }
         case .clusterChanged(let cluster, let topics, let hasOtherAccess):
             clusterChanged(to: cluster, topics: topics, hasOtherAccess: hasOtherAccess)
         case .timePassed: passTime()

@@ -37,6 +37,7 @@ extension BrokerShard {
 
     /// Sends a publication of the controller to all shards. Runs on the controller's shard.
     package func distribute(_ publication: MetadataPublication) {
+        duties?.metadataTerm = publication.term
         askAll({ shard, reply in reply(shard.apply(publication)) }) { [self] (_: [Void]) in
             if publication.delta.brokers.contains(where: isDeparting) { duties?.membership?.acknowledgeDeparture() }
             duties?.wakeTierJanitor(on: self)

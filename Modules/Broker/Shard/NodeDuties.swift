@@ -21,6 +21,8 @@ package final class NodeDuties {
     package internal(set) var cleanerWorker: (any CompactionWorker)?
     /// Called after each publication of metadata that has an open order of erasure.
     package var erasuresAreOpen: (() -> Void)?
+    /// The term of the last record in the published metadata.
+    var metadataTerm = Term.zero
     /// The contents and health of the data folder.
     var logDirectory: LogDirectory?
     /// Removes the objects of deleted topics. Made when the first of them appears.

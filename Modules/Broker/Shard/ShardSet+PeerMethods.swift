@@ -35,6 +35,10 @@ extension ShardSet {
         register(Replicas.highWatermarks, in: &service) { shard, request, call in
             shard.queues.serve(request) { call.respond(Payload($0)) }
         }
+        register(Replicas.checkCommits, in: &service) { shard, request, call in
+            CommitCheck.serve(request, on: shard) { call.respond(Payload($0)) }
+        }
+        service.on(Replicas.heldMetadata) { [self] in try await HeldMetadata.serve($0, to: $1.client, from: self) }
         register(TransactionPeers.writeMarkers, in: &service) { shard, request, call in
             shard.markers.serve(request) { call.respond(Payload($0)) }
         }

@@ -114,6 +114,21 @@ import Testing
             Self.step(&coordinator, .loaded) == [.append([.offsetRemoved("g", Self.partition)], AppendTicket(1))])
     }
 
+    @Test("a commit behind lost records moves back, unless the group has committed since")
+    func recordsLost() {
+        var coordinator = Self.coordinator(isLoaded: false)
+        let stale = CommittedOffset(offset: Offset(30), leaderEpoch: .zero, metadata: "m", committedAt: Self.wall)
+        coordinator.replay(.offsetCommitted("g", Self.partition, stale))
+        _ = Self.step(&coordinator, .loaded)
+        let lost = Event.recordsLost("g", Self.partition, behind: stale, from: Offset(10))
+        let moved = CommittedOffset(offset: Offset(10), metadata: "m", committedAt: Self.wall)
+        #expect(
+            Self.step(&coordinator, lost) == [.append([.offsetCommitted("g", Self.partition, moved)], AppendTicket(1))])
+        #expect(Self.step(&coordinator, lost).isEmpty, "a later commit is on its way")
+        _ = Self.step(&coordinator, .appended(AppendTicket(1)))
+        #expect(Self.step(&coordinator, lost).isEmpty)
+    }
+
     @Test("a later record of the same key counts, and a tombstone ends it")
     func replayOrder() {
         var coordinator = Self.coordinator(isLoaded: false)

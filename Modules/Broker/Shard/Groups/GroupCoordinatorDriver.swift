@@ -33,6 +33,7 @@ extension GroupCoordinator: DrivenCoordinator {
         driver.step(.loaded)
         driver.forgetDeletedTopics()
         driver.shard.lossReports.becomeDue()
+        CommitCheck.begin(on: driver)
     }
 
     package static func perform(_ effect: Groups.Effect, by driver: GroupCoordinatorDriver) {

@@ -20,6 +20,10 @@ public enum Replicas {
     /// Asks a leader for the high watermarks of its partitions.
     public static let highWatermarks = UnaryMethod<HighWatermarksRequest, HighWatermarksResponse>(
         0x0207, "HighWatermarks")
+    /// Asks a leader whether its logs still have what groups have read.
+    public static let checkCommits = UnaryMethod<CheckCommitsRequest, CheckCommitsResponse>(0x0210, "CheckCommits")
+    /// Reads the metadata in a broker's memory. Only a controller may call it.
+    public static let heldMetadata = UnaryMethod<HeldMetadataRequest, HeldMetadataResponse>(0x0211, "HeldMetadata")
 
     /// The most batch bytes in one frame, unless the first batch alone is larger. It is small enough not to delay other
     /// partitions, and large enough to make header overhead negligible.
@@ -28,7 +32,8 @@ public enum Replicas {
     /// Every method above, ascending by id.
     public static let methods: [MethodDescriptor] = [
         push.descriptor, fetchLog.descriptor, keepAudit.descriptor, appendDeadLetters.descriptor,
-        appendUsage.descriptor, keepShareState.descriptor, highWatermarks.descriptor,
+        appendUsage.descriptor, keepShareState.descriptor, highWatermarks.descriptor, checkCommits.descriptor,
+        heldMetadata.descriptor,
     ]
 }
 
@@ -43,6 +48,8 @@ extension Catalogue {
         catalogue.add(Replicas.appendUsage)
         catalogue.add(Replicas.keepShareState)
         catalogue.add(Replicas.highWatermarks)
+        catalogue.add(Replicas.checkCommits)
+        catalogue.add(Replicas.heldMetadata)
         return catalogue
     }
 }
