@@ -16,14 +16,18 @@ extension Admin.Verdict: Report {
 
     /// A table of the checks, and then each flaw with its name and remedy.
     func lines(on terminal: Terminal) -> [String] {
+        let details = checks.flatMap { Self.details(of: $0, on: terminal) + Self.notes(of: $0, on: terminal) }
+        return table(on: terminal) + (details.isEmpty ? [] : [""] + details)
+    }
+
+    func table(on terminal: Terminal) -> [String] {
         guard !checks.isEmpty else { return ["unknown: the broker runs an older version, which gives no verdict"] }
         var table = Table([.text("CHECK"), .text("RESULT"), .text("EVIDENCE")])
         for check in checks {
             table.add([Cell(check.name), Cell("\(check.result)", check.result.style), Cell(check.evidence)])
         }
         for part in leftOut { table.add([Cell(part.name), Cell("left out", .dim), Cell(part.problem)]) }
-        let details = checks.flatMap { Self.details(of: $0, on: terminal) + Self.notes(of: $0, on: terminal) }
-        return table.lines(on: terminal) + (details.isEmpty ? [] : [""] + details)
+        return table.lines(on: terminal)
     }
 
     private static func notes(of check: Admin.Check, on terminal: Terminal) -> [String] {

@@ -175,6 +175,8 @@ extension Admin {
         public var findings: [Finding] = []  // field 1
         /// The names of the checks that ran, so that a check that passed can be told from one that was skipped.
         public var checksRun: [String] = []  // field 2
+        /// What each of those checks has compared, or why it could not.
+        public var verdict = Verdict()  // field 3
         public init() {}
     }
 
@@ -205,6 +207,8 @@ extension Admin {
         public var remedy = ""  // field 5
         /// A command that fixes the problem or shows more; empty if there is none.
         public var command = ""  // field 6
+        /// Whether it says that something was not checked, and not that something is wrong.
+        public var isUnknown = false  // field 7
         public init() {}
     }
 

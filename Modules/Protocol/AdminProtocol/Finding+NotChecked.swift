@@ -14,6 +14,7 @@ extension Admin.Finding {
     {
         .with {
             ($0.check, $0.severity, $0.subject, $0.remedy) = (checks.first ?? "", .warning, subject, remedy)
+            $0.isUnknown = true
             $0.summary = "\(checks.joined(separator: ", ")) not checked: \(reason)."
         }
     }

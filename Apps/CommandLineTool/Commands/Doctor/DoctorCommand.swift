@@ -25,33 +25,36 @@ struct DoctorCommand: ParsableCommand, ToolCommand {
     @Argument(help: "Names of checks to run. Default: all.")
     var checks: [String] = []
 
+    @Flag(help: "Also shows what each check has compared.")
+    var evidence = false
+
     @OptionGroup var common: CommonOptions
 
     func run(in context: CommandEnvironment) async throws {
         let address = try common.connection.address(in: context)
-        let (findings, checksRun) = try await examine(address)
+        let answer = try await examine(address)
         try Task.checkCancellation()
         let report = DoctorReport(
-            address: address.text, findings: findings.map { $0.repeating(common.connection) },
-            checksRun: [Diagnosis.checkName] + checksRun)
+            address: address.text, findings: answer.findings.map { $0.repeating(common.connection) },
+            checksRun: [Diagnosis.checkName] + answer.checksRun, verdict: answer.verdict, showsEvidence: evidence)
         try context.show(report, as: common.output)
         if report.isWrong { throw UnhealthyResult() }
     }
 
     /// The findings of the first node that answers. If none answers, the findings say why.
-    private func examine(_ address: NodeAddress) async throws -> (findings: [Admin.Finding], checksRun: [String]) {
+    private func examine(_ address: NodeAddress) async throws -> Admin.DoctorResponse {
         var silences: [Admin.Finding] = []
         for node in address.nodes {
             let client = try address.client(of: node, deadlineMilliseconds: 10_000)
             let result = await answer(of: client)
             await client.close()
             switch result {
-            case .success(let answer): return (answer.findings, answer.checksRun)
+            case .success(let answer): return answer
             case .failure(let error):
                 silences.append(Diagnosis(client.rpc.address, error, triesKafkaPort: true).finding)
             }
         }
-        return (silences, [])
+        return .with { $0.findings = silences }
     }
 
     private func answer(of client: AdminClient) async -> Result<Admin.DoctorResponse, RPCError> {
@@ -67,14 +70,19 @@ struct DoctorReport: Report {
     let address: String
     let findings: [Admin.Finding]
     let checksRun: [String]
+    var verdict = Admin.Verdict()
+    var showsEvidence = false
 
-    /// Whether any finding is more severe than info, which makes the exit status 1.
-    var isWrong: Bool { findings.contains { $0.severity.rawValue > Admin.Severity.info.rawValue } }
+    /// Whether any finding is more severe than info, or a check has not passed. The exit status is then 1.
+    var isWrong: Bool {
+        findings.contains { $0.severity.rawValue > Admin.Severity.info.rawValue }
+            || verdict.checks.contains { $0.result != .passed }
+    }
 
     var document: JSONValue {
         [
             "cluster": .string(address), "isWell": .boolean(!isWrong),
-            "findings": .fields(of: findings), "checksRun": .strings(checksRun),
+            "findings": .fields(of: findings), "checksRun": .strings(checksRun), "verdict": verdict.document,
         ]
     }
 
@@ -84,9 +92,10 @@ struct DoctorReport: Report {
             let found = findings.filter { $0.severity == severity }
             return found.isEmpty ? [] : lines(found, severity, terminal)
         }
-        let verdict = TextStyle.good.applied(to: "all is well", on: terminal) + " with \(address)"
+        let well = TextStyle.good.applied(to: "all is well", on: terminal) + " with \(address)"
         let checks = "\(Units.count(Int64(checksRun.count), "check")) ran: \(checksRun.joined(separator: ", "))"
-        return groups + (isWrong ? [] : [verdict]) + TextWidth.wrap(checks, to: terminal.width)
+        return groups + (isWrong ? [] : [well])
+            + (showsEvidence ? verdict.table(on: terminal) : TextWidth.wrap(checks, to: terminal.width))
     }
 
     private func lines(_ findings: [Admin.Finding], _ severity: Admin.Severity, _ terminal: Terminal) -> [String] {

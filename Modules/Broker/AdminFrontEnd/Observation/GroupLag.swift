@@ -37,6 +37,8 @@ struct LagReport: Sendable {
     var lags: [(position: GroupPosition, lag: Lag)] = []
     /// Partitions that groups read and have committed nothing for, with the records that are there.
     var uncommitted: [(position: GroupPosition, recordCount: Int64)] = []
+    /// The committed offsets that lie beyond the end of their log.
+    var stranded: [(position: GroupPosition, end: Offset)] = []
     /// The number of groups that are wholly or partly missing from the report.
     var leftOutGroupCount = 0
     /// The number of lags without a time, because the read limit was reached or the record is unreadable.
@@ -51,6 +53,7 @@ struct LagReport: Sendable {
         guard let committed = position.committed else {
             return uncommitted.append((position, bounds.recordCount))
         }
+        if committed > bounds.logEndOffset { stranded.append((position, bounds.logEndOffset)) }
         let lag = bounds.lag(after: committed, unread)
             .withoutFinished(in: position.progress?.share, below: bounds.highWatermark)
         lags.append((position, lag))

@@ -38,7 +38,6 @@ package final class NodeObserver: Sendable {
     private let clientMetrics: ClientMetricsBoard
     private let dataDirectory: String
     private let diskMechanism: String
-    private let lagLimits = LagSurvey.Limits()
     private let memory: Mutex<Memory>
 
     package init(
@@ -87,9 +86,12 @@ package final class NodeObserver: Sendable {
     }
 
     /// The lag of the groups that this broker coordinates.
-    func lag(by deadline: ContinuousClock.Instant = .now + .milliseconds(scrapeMilliseconds)) async -> LagReport {
+    func lag(
+        within limits: LagSurvey.Limits = .init(),
+        by deadline: ContinuousClock.Instant = .now + .milliseconds(scrapeMilliseconds)
+    ) async -> LagReport {
         let survey = LagSurvey(
-            shards: shards, peers: peers, node: node, limits: lagLimits, deadline: deadline,
+            shards: shards, peers: peers, node: node, limits: limits, deadline: deadline,
             known: memory.withLock { $0.unread })
         let report = await survey.report()
         memory.withLock { $0.unread = report.unread }

@@ -33,6 +33,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
     case strayFolders = "stray-folders"
     /// Checks all groups, not only idle ones. The name is kept because users alert on it.
     case groupLag = "idle-group-lag"
+    case strandedGroups = "stranded-groups"
     case deadLetterTopics = "dead-letter-topics"
     case blockedGroups = "blocked-groups"
     case clock = "clock"
@@ -68,7 +69,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
         case .logDirectory, .metadataLog, .unopenedPartitions, .damagedPartitions, .scrub, .uncleanablePartitions,
             .groupCoordinators, .transactionCoordinators, .openTransactions, .diskSpace, .syncLatency, .diskMechanism,
             .strayFolders, .groupLag, .blockedGroups, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl,
-            .loginSettings, .registryLogin, .objectStore, .tierUploads, .failedReads, .readBack:
+            .loginSettings, .registryLogin, .objectStore, .tierUploads, .failedReads, .readBack, .strandedGroups:
             false
         }
     }
@@ -94,7 +95,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
             .groupLag, .blockedGroups, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl, .singleCopies,
             .unevenReplication, .losses, .clockSkew, .leaderBalance, .loginSettings, .registryLogin, .caseTwins,
             .deadLetterTopics, .objectStore, .storeSetup, .tierUploads, .stoppedMirrors, .standby, .failedReads,
-            .readBack:
+            .readBack, .strandedGroups:
             false
         }
     }
@@ -102,7 +103,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
 
 extension DoctorCheck {
     /// Whether the check has to read records.
-    var readsRecords: Bool { self == .groupLag || self == .clock }
+    var readsRecords: Bool { self == .groupLag || self == .strandedGroups || self == .clock }
     var isOfTier: Bool { self == .objectStore || self == .storeSetup || self == .tierUploads }
     var isOfLinks: Bool { self == .stoppedMirrors || self == .standby }
 }
@@ -146,6 +147,7 @@ struct Doctor {
         case .diskMechanism: diskMechanism()
         case .strayFolders: strayFolders()
         case .groupLag: groupLag()
+        case .strandedGroups: strandedGroups()
         case .deadLetterTopics: deadLetterTopics()
         case .blockedGroups: blockedGroups()
         case .clock: clock()
@@ -237,7 +239,7 @@ extension Doctor {
     /// Finds groups at risk of losing unread records: their oldest unread record is past half its retention time.
     private func groupLag() -> [Admin.Finding] {
         var endangered: [String: [(lag: Lag, topic: String, age: Int64, retention: Int64)]] = [:]
-        for (position, lag) in facts.lags where lag.recordCount > 0 {
+        for (position, lag) in facts.lag.lags where lag.recordCount > 0 {
             let settings = PartitionSettings(facts.view.configs, topic: position.topic)
             guard let retention = settings.log.retentionMilliseconds,
                 let age = lag.time.milliseconds(at: facts.view.wallClock), age > retention / 2
@@ -254,6 +256,32 @@ extension Doctor {
                 "Start its consumers or add some, lengthen retention.ms, or delete the group if nobody needs it.",
                 command: "myelin group lag \(group)")
         }
+    }
+
+    /// Finds committed offsets beyond a log's end, which a restore from copies of different times leaves behind.
+    private func strandedGroups() -> [Admin.Finding] {
+        let stranded = Dictionary(grouping: facts.lag.stranded, by: \.position.group).sorted { $0.key < $1.key }
+        let found = stranded.map { group, places in
+            let (position, end) = places[0]
+            let more = places.count > 1 ? " (and in \(places.count - 1) more partitions)" : ""
+            return finding(
+                .strandedGroups, .warning, "group \(group)",
+                "Group \(group) has committed offset \(position.committed ?? end) of \(position.topic)-"
+                    + "\(position.partition.index), whose log ends at \(end)\(more), so it will skip new records.",
+                "Stop its consumers, and move it to the end before producers write.",
+                command: "myelin group reset-offsets \(group) --topic \(position.topic):"
+                    + "\(position.partition.index) --to \(end)")
+        }
+        let (groupCount, shardCount) = (facts.lag.leftOutGroupCount, facts.lag.unansweredShards.count)
+        guard groupCount + shardCount > 0 else { return found }
+        return found + [
+            .notChecked(
+                [DoctorCheck.strandedGroups.rawValue], of: broker,
+                because: shardCount > 0
+                    ? "\(shardCount) of its shards did not answer in time"
+                    : "the ends of the partitions of \(groupCount) groups are not known",
+                remedy: "Run the doctor again when every partition has a leader.")
+        ]
     }
 
     /// Finds share groups that cannot write their dead letters.

@@ -79,7 +79,7 @@ struct DoctorFacts: Sendable {
     /// The partitions whose last served batches were not verified in time.
     var unverifiedCount = 0
     /// The lag of the groups that this broker coordinates.
-    var lags: [(position: GroupPosition, lag: Lag)] = []
+    var lag = LagReport()
     /// What keeps the members of those groups from their work.
     var obstacles: [(group: GroupID, obstacle: Admin.GroupObstacle)] = []
     /// The state of the controller quorum, or nil if it was not requested.
@@ -109,7 +109,8 @@ extension DoctorService {
         async let troubledVoters = localOnly ? [:] : QuorumService(node: node).troubledVoters()
         // Read the records first, so that the view has any damage that this finds.
         async let verification = deep ? verifyServedBatches() : 0
-        let (futureRecords, lags) = deep ? (await futureRecords(), await observer.lag().lags) : ([], [])
+        let futureRecords = deep ? await futureRecords() : []
+        let lag = deep ? await observer.lag(within: LagSurvey.Limits(lagCountMax: 200_000)) : LagReport()
         let unverifiedCount = await verification
         let view =
             localOnly
@@ -131,7 +132,7 @@ extension DoctorService {
                     }))
         }
         (facts.quorum, facts.troubledVoters) = await (quorum, troubledVoters)
-        (facts.futureRecords, facts.lags, facts.unverifiedCount) = (futureRecords, lags, unverifiedCount)
+        (facts.futureRecords, facts.lag, facts.unverifiedCount) = (futureRecords, lag, unverifiedCount)
         return facts
     }
 

@@ -32,6 +32,7 @@ struct DoctorService: RPCSubject {
                 ($1.element.severity.rawValue, $0.offset) < ($0.element.severity.rawValue, $1.offset)
             }.map(\.element)
             $0.checksRun = checks.map(\.rawValue)
+            if !request.localOnly { $0.verdict = diagnosis.verdict(findings) }
         }
     }
 
@@ -99,66 +100,6 @@ struct DoctorService: RPCSubject {
     }
 }
 
-/// What this broker and the others have found.
-private struct Diagnosis {
-    let doctor: Doctor
-    let checks: [DoctorCheck]
-    let others: [NodeID: Result<Admin.DoctorResponse, RPCError>]
-
-    /// The findings in the order of the checks. Within a check, this broker comes first, then the others by id.
-    var findings: [Admin.Finding] {
-        let unreachable = Set(checks.contains(.unreachableBrokers) ? doctor.facts.view.unreachable.map(\.nodeID) : [])
-        let others = others.sorted { $0.key < $1.key }.flatMap { id, answer -> [Admin.Finding] in
-            switch answer {
-            case .success(let response): response.findings
-            case .failure(let error): unreachable.contains(id) ? [] : [.unexamined(id, error)]
-            }
-        }
-        return checks.flatMap { check in
-            (doctor.isKnown(check) ? doctor.findings(of: check) : []) + others.filter { $0.check == check.rawValue }
-        } + others.filter { finding in !checks.contains { $0.rawValue == finding.check } }
-    }
-
-    /// What was asked for and not checked, unless one of the findings already gives the cause.
-    var gaps: [Admin.Finding] {
-        let ofBrokers = checks.filter { !$0.isOfCluster }.map(\.rawValue)
-        var gaps = others.sorted { $0.key < $1.key }.compactMap { id, answer -> Admin.Finding? in
-            guard case .success(let response) = answer else { return nil }
-            let missing = ofBrokers.filter { !response.checksRun.contains($0) }
-            return missing.isEmpty ? nil : .unknownToOlderVersion(missing, of: "broker \(id)")
-        }
-        if !ofBrokers.isEmpty, !checks.contains(.fencedBrokers) {
-            for broker in doctor.facts.view.image.brokers()
-            where broker.isFenced && broker.id != doctor.facts.view.node.id {
-                gaps.append(
-                    .notChecked(
-                        ofBrokers, of: "broker \(broker.id)", because: "the broker is fenced", remedy: "Start it."))
-            }
-        }
-        let stale = checks.filter { !doctor.isKnown($0) }.map(\.rawValue)
-        if !stale.isEmpty, !checks.contains(.quorum) {
-            gaps.append(
-                .notChecked(
-                    stale, of: "cluster", because: "no controller is active",
-                    remedy: "'myelin doctor quorum' tells why."))
-        }
-        return gaps
-    }
-}
-
-extension Admin.Finding {
-    /// The finding for a broker that did not answer, so that its silence is not mistaken for health.
-    fileprivate static func unexamined(_ id: NodeID, _ error: RPCError) -> Self {
-        .with {
-            $0.check = DoctorCheck.unreachableBrokers.rawValue
-            $0.severity = .error
-            $0.subject = "broker \(id)"
-            $0.summary = "Broker \(id) did not run its checks: \(error.message)."
-            $0.remedy = "Look at its log, or run the doctor against that broker."
-        }
-    }
-}
-
 extension Admin.HealthCheck {
     /// A check whose result is unknown because no controller is active.
     fileprivate static func unknown(_ check: DoctorCheck, _ age: String) -> Self {
@@ -206,6 +147,7 @@ extension DoctorCheck {
         case .diskMechanism: "The disk runs as it should."
         case .strayFolders: "Every folder belongs to a partition."
         case .groupLag: "No group is about to lose records that it has not read."
+        case .strandedGroups: "No group is beyond the end of a log."
         case .deadLetterTopics: "Every dead-letter topic of a share group takes records."
         case .blockedGroups: "No running group lacks a right or its dead-letter topic."
         case .clock: "No record is from the future."
