@@ -448,8 +448,8 @@ let apps: [Target] = [
     program(
         "myelin-controller", at: "Apps/controller", .off,
         [
-            "Primitives", "ClusterSecurity", "Settings", "Metadata", "Transport", "Telemetry", "NodeRuntime",
-            "AdminPort", "ControllerNode", "Composition", "ArgumentParser", "Logging",
+            "Primitives", "AdminProtocol", "ClusterSecurity", "Settings", "Metadata", "Transport", "Telemetry",
+            "NodeRuntime", "AdminPort", "ControllerNode", "Composition", "ArgumentParser", "Logging",
         ]),
     program("myelin-portal", at: "Apps/portal", .off, ["Composition", "PortalProcess", "ArgumentParser"]),
     program(

@@ -4,6 +4,7 @@ import ArgumentParser
 import ClusterSecurity
 import Composition
 import NodeRuntime
+import Settings
 
 /// The command line of `myelin-controller`.
 struct Controller: ParsableCommand {
@@ -14,6 +15,7 @@ struct Controller: ParsableCommand {
             myelin-controller [--data <dir>] [--config <file>] [--set <key=value> ...]
             myelin-controller format --cluster-id <id> --data <dir> [--node-id <n>]
             myelin-controller new-id
+            myelin-controller recover [--data <dir>] [--config <file>] [--accept <loss> ...] [--yes]
             """,
         discussion: """
             A cluster has 1, 3 or 5 controllers; a majority of them must run. Each gets a folder with the id of the cluster \
@@ -33,7 +35,7 @@ struct Controller: ParsableCommand {
             'myelin config explain KEY' tells what a setting means. To try a cluster on one machine: infra/local/cluster.
             """,
         version: Version.text,
-        subcommands: [Run.self, Format.self, NewID.self],
+        subcommands: [Run.self, Format.self, NewID.self, Recover.self],
         defaultSubcommand: Run.self)
 }
 
@@ -47,10 +49,7 @@ struct Run: AsyncParsableCommand {
     @OptionGroup var options: SettingOptions
 
     func run() async throws {
-        var configuration = try options.configuration(with: ["log.dirs": data])
-        // The default differs from the brokers' RPC port, so that both can run on one machine.
-        configuration.setDefault("myelin.rpc.port", "9191")
-        let settings = try configuration.settings()
+        let settings = try options.controllerSettings(data: data)
         let folder = try settings.requiredDataDirectory()
         let log = ProcessLog(settings)
         let security = try NodeSecurity(settings, role: .controller, log: log.events)
@@ -59,6 +58,15 @@ struct Run: AsyncParsableCommand {
             try await ControllerProcess.start(
                 settings: settings, dataDirectory: folder, on: group, security.server, log: log)
         }
+    }
+}
+
+extension SettingOptions {
+    func controllerSettings(data: String?) throws -> BrokerSettings {
+        var configuration = try configuration(with: ["log.dirs": data])
+        // The default differs from the brokers' RPC port, so that both can run on one machine.
+        configuration.setDefault("myelin.rpc.port", "9191")
+        return try configuration.settings()
     }
 }
 

@@ -103,6 +103,11 @@ extension DataFolderIdentity {
         return identity
     }
 
+    /// Gives the folder another id, after which a quorum takes it for another replica.
+    package func replaceDirectory(with directory: IncarnationID, on disk: any Disk) throws(DiskFault) {
+        try DataFolderIdentity(clusterID: clusterID, node: node, directory: directory, role: role).write(on: disk)
+    }
+
     // MARK: Text
 
     private static func parsed(_ properties: [String: String]) throws(DataFolderRefusal) -> DataFolderIdentity {

@@ -75,7 +75,7 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
 
     /// How long another controller may take to identify itself. A new voter gets longer, because an
     /// operator is waiting for the result.
-    private static let lookMilliseconds: Int64 = 1_000
+    static let lookMilliseconds: Int64 = 1_000
     private static let newcomerMilliseconds: Int64 = 3_000
 
     private var introduction: Controller.RaftRequest {
@@ -90,7 +90,7 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
         }
     }
 
-    private var hello: Hello {
+    var hello: Hello {
         .node(identity.node, role: .controller, clusterID: identity.clusterID.text, wants: .controller)
     }
 
@@ -117,6 +117,11 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
         controller.subscribe { [unowned self] in logBrokers($0) }
         turn()
         lookForLeader()
+    }
+
+    /// Calls `body` on the loop.
+    func run<Value: Sendable>(_ body: @escaping @Sendable (ControllerLoop) -> Value) async -> Value {
+        await withCheckedContinuation { done in loop.execute { [self] in done.resume(returning: body(self)) } }
     }
 
     // MARK: Rounds

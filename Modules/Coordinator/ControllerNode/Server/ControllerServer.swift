@@ -20,6 +20,8 @@ public enum ControllerStartFailure: Error, Sendable {
     case metadataUnreadable(path: String, String)
     /// Another process runs on the folder that this one is a copy of.
     case folderCopied(path: String, original: String)
+    /// The quorum was rebuilt without this voter.
+    case quorumRebuilt(path: String, leader: String)
     case listener(ListenerFault)
 }
 
@@ -35,6 +37,9 @@ extension ControllerStartFailure: CustomStringConvertible {
         case .folderCopied(let path, let original):
             "\(path) is a copy of the data folder on which another process runs at \(original): give this controller a "
                 + "node.id and an empty folder of its own, or stop the other one"
+        case .quorumRebuilt(let path, let leader):
+            "\(path) belongs to a quorum that has since been rebuilt at \(leader): format an empty folder, and add "
+                + "this controller with 'myelin cluster controllers add'"
         case .listener(.addressUnusable(let address)):
             "\(address) is not an address of this machine: set myelin.rpc.host to one that is, or to ::"
         case .listener(let fault): "\(fault)"
@@ -103,6 +108,7 @@ public final class ControllerServer: Sendable {
         do {
             try await open(disk, member, settings, path, entropy: entropy.split())
             try await refuseCopy(member, path)
+            try await refuseFormerVoter(member, folder, own, settings, path)
         } catch {
             await server.drain(withinMilliseconds: 0)
             throw error
@@ -124,18 +130,18 @@ public final class ControllerServer: Sendable {
 
     /// Why it is not ready, in one sentence without its full stop.
     public var obstacle: String? {
-        get async { await onLoop { $0.controller.obstacle } }
+        get async { await member.run { $0.controller.obstacle } }
     }
 
     /// The cluster's users and access rules as this controller last knew them; nil until it has any metadata.
     public var security: SecurityImage? {
-        get async { await onLoop { $0.controller.nextOffset == .zero ? nil : $0.controller.image.security } }
+        get async { await member.run { $0.controller.nextOffset == .zero ? nil : $0.controller.image.security } }
     }
 
     /// The controller's state, for logs and health checks.
     public var status: ControllerStatus {
         get async {
-            await onLoop { member in
+            await member.run { member in
                 ControllerStatus(
                     isActive: member.controller.isActive, leader: member.controller.leader?.id,
                     term: member.controller.term, nextOffset: member.controller.nextOffset,
@@ -149,7 +155,7 @@ public final class ControllerServer: Sendable {
     public func stop() async {
         await handOver()
         await server.drain(withinMilliseconds: 500)
-        await onLoop { $0.close() }
+        await member.run { $0.close() }
         withExtendedLifetime(lock) {}
     }
 
@@ -160,12 +166,6 @@ public final class ControllerServer: Sendable {
                 member.controller.transferLeadership(to: nil) { _ in done.resume() }
                 member.scheduleTurn()
             }
-        }
-    }
-
-    private func onLoop<Value: Sendable>(_ body: @escaping @Sendable (ControllerLoop) -> Value) async -> Value {
-        await withCheckedContinuation { done in
-            member.loop.execute { [member] in done.resume(returning: body(member)) }
         }
     }
 
@@ -180,22 +180,41 @@ public final class ControllerServer: Sendable {
             }
         }
         guard let original else { return }
-        await withCheckedContinuation { (done: CheckedContinuation<Void, Never>) in
-            member.loop.execute {
-                member.close()
-                done.resume()
-            }
-        }
+        await member.run { $0.close() }
         throw ControllerStartFailure.folderCopied(path: path, original: original)
     }
 
-    private static func disk(_ path: String, _ preference: DiskPreference) throws -> FileDisk {
+    /// The voters that a recovery has discarded could elect a second active controller among themselves.
+    private static func refuseFormerVoter(
+        _ member: ControllerLoop, _ folder: DataFolderIdentity, _ own: Controller.ControllerEndpoint,
+        _ settings: BrokerSettings, _ path: String
+    ) async throws {
+        let (term, voters, isVoter) = await member.run {
+            ($0.controller.term, $0.controller.voters, $0.controller.isVoter)
+        }
+        guard isVoter else { return }
+        let others = (voters.voters.map(Controller.ControllerEndpoint.init) + settings.bootstrapEndpoints)
+            .filter { !$0.isSamePlace(as: own) }
+        let answers = await member.loop.askEach(
+            others.map(\.address), as: member.hello, Controller.quorumInfo, .init(),
+            withinMilliseconds: ControllerLoop.lookMilliseconds)
+        let size = RecoveryPlan.termCountPerGeneration
+        for case (let address, .success(let info)) in answers
+        where info.term.rawValue / size > term.rawValue / size
+            && !info.voters.contains(where: { $0.directory == TopicID(folder.directory) })
+        {
+            await member.run { $0.close() }
+            throw ControllerStartFailure.quorumRebuilt(path: path, leader: "\(address)")
+        }
+    }
+
+    static func disk(_ path: String, _ preference: DiskPreference) throws -> FileDisk {
         do throws(DiskFault) { return try FileDisk.open(at: path, preferring: preference) } catch {
             throw ControllerStartFailure.folderUnusable(path: path, error)
         }
     }
 
-    private static func lock(_ path: String) throws -> DirectoryLock {
+    static func lock(_ path: String) throws -> DirectoryLock {
         do throws(DirectoryLockRefusal) { return try DirectoryLock(path) } catch {
             switch error {
             case .held(let processID): throw ControllerStartFailure.folderInUse(path: path, processID: processID)
@@ -204,7 +223,7 @@ public final class ControllerServer: Sendable {
         }
     }
 
-    private static func identity(on disk: FileDisk, node: NodeID, _ path: String) throws -> DataFolderIdentity {
+    static func identity(on disk: FileDisk, node: NodeID, _ path: String) throws -> DataFolderIdentity {
         do throws(DataFolderRefusal) {
             guard let known = try DataFolderIdentity.existing(on: disk, node: node, role: .controller) else {
                 throw .unformatted
@@ -271,7 +290,7 @@ public struct ControllerStatus: Sendable {
 
 extension BrokerSettings {
     /// The controller's advertised address: its entry in the initial voter list, unless it now advertises another host.
-    fileprivate func ownEndpoint(of node: NodeID) -> Controller.ControllerEndpoint {
+    func ownEndpoint(of node: NodeID) -> Controller.ControllerEndpoint {
         let first = self[.quorumVoters]?.voters.first { $0.id == node }?.endpoint
         let advertised = self[.rpcAdvertisedHost]
         if let first, advertised == nil || advertised == first.host {
@@ -281,7 +300,7 @@ extension BrokerSettings {
         return Controller.ControllerEndpoint(node, host: host, port: Int32(self[.rpcPort]))
     }
 
-    fileprivate var bootstrapEndpoints: [Controller.ControllerEndpoint] {
+    var bootstrapEndpoints: [Controller.ControllerEndpoint] {
         (self[.quorumBootstrapServers]?.endpoints ?? []).map {
             Controller.ControllerEndpoint(.none, host: $0.host, port: Int32($0.port))
         }

@@ -24,6 +24,27 @@ extension RPCClient {
     }
 }
 
+extension ShardLoop {
+    /// Asks several nodes at once, each over a connection of its own. The answers are in the order of the addresses.
+    func askEach<Request, Response>(
+        _ addresses: [NetworkAddress], as hello: Hello, _ method: UnaryMethod<Request, Response>, _ request: Request,
+        withinMilliseconds milliseconds: Int64
+    ) async -> [(address: NetworkAddress, answer: Result<Response, RPCError>)] {
+        let clients = addresses.map {
+            RPCClient(address: $0, hello: hello, connectMilliseconds: milliseconds, loop: self)
+        }
+        let calls = clients.map { $0.open(method, request, deadlineMilliseconds: milliseconds) }
+        var answers: [(NetworkAddress, Result<Response, RPCError>)] = []
+        for (client, call) in zip(clients, calls) {
+            do throws(RPCError) { answers.append((client.address, .success(try await call.response()))) } catch {
+                answers.append((client.address, .failure(error)))
+            }
+            await client.close()
+        }
+        return answers
+    }
+}
+
 extension RPCLimits {
     /// Limits for connections between nodes that monitor each other: silence is detected within seconds.
     static var betweenControllers: RPCLimits {
