@@ -204,12 +204,14 @@ class _Relay(BaseHTTPRequestHandler):
             if bucket.fault == "loses answers":
                 self.close_connection = True
             else:
-                self.answer(answer.status, content)
+                self.answer(answer.status, content, answer.getheader("etag"))
 
     do_GET = do_PUT = do_DELETE = relay
 
-    def answer(self, status: int, content: bytes) -> None:
+    def answer(self, status: int, content: bytes, tag: str | None = None) -> None:
         self.send_response_only(status)
+        if tag:
+            self.send_header("etag", tag)
         self.send_header("content-length", str(len(content)))
         self.end_headers()
         self.wfile.write(content)

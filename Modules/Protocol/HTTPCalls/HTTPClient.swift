@@ -53,7 +53,7 @@ public struct HTTPClient: Sendable {
     /// - Parameters:
     ///   - upload: The parts of the request's body; nil if it has none.
     ///   - byteCount: The likely size of the response's body.
-    /// - Returns: The headers are empty for a success.
+    /// - Returns: The headers are empty for a success without an upload.
     public func exchange(
         _ method: String, _ location: HTTPLocation, headers: [String: String], upload: [SharedBytes]?,
         expecting byteCount: Int
@@ -65,7 +65,8 @@ public struct HTTPClient: Sendable {
                 transfer.announceUpload(ofByteCount: upload.reduce(0) { $0 + $1.count })
             }
         }
-        return (answer.status, answer.status < 300 ? [:] : HTTPResponse(answer, body: []).headers, answer.body)
+        let needsHeaders = answer.status >= 300 || upload != nil
+        return (answer.status, needsHeaders ? HTTPResponse(answer, body: []).headers : [:], answer.body)
     }
 
     /// POSTs a message for which only the status counts. A response body that is too long or breaks off is no failure,

@@ -2,10 +2,20 @@
 
 import HTTPCalls
 import ObjectStorage
+import Primitives
 import TestServer
 import Testing
 
 struct S3FaultTests {
+    private func store(at server: ScriptedServer) throws -> S3Store {
+        let credentials = CredentialChain(
+            variables: ["AWS_ACCESS_KEY_ID": "dummy", "AWS_SECRET_ACCESS_KEY": "dummy"], region: "us-east-1",
+            instanceMetadata: nil, client: HTTPClient())
+        return S3Store(
+            bucket: "b", prefix: "", region: "us-east-1", endpoint: try server.location(), credentials: credentials,
+            client: HTTPClient())
+    }
+
     @Test(
         "a store's answer is told apart by what an operator has to do",
         arguments: [
@@ -18,14 +28,40 @@ struct S3FaultTests {
             answer: ScriptedServer.response(
                 status, "<Error><Code>\(code)</Code></Error>", headers: ["x-amz-bucket-region: eu-west-1"]))
         defer { server.stop() }
-        let credentials = CredentialChain(
-            variables: ["AWS_ACCESS_KEY_ID": "dummy", "AWS_SECRET_ACCESS_KEY": "dummy"], region: "us-east-1",
-            instanceMetadata: nil, client: HTTPClient())
-        let store = S3Store(
-            bucket: "b", prefix: "", region: "us-east-1", endpoint: try server.location(), credentials: credentials,
-            client: HTTPClient())
+        let store = try store(at: server)
         let fault = await #expect(throws: ObjectStoreFault.self) { try await store.get("a", nil) }
         #expect(fault?.kind == kind && fault?.reason.contains(words) == true && server.heads.count == 1)
+    }
+
+    @Test(
+        "an upload counts only with a receipt and without an error",
+        arguments: [
+            ("", "etag: \"a\"", nil), ("", "x-amz-checksum-crc32c: AAAAAA==", nil),
+            ("", "server: proxy", "neither an ETag"),
+            ("", "x-amz-checksum-crc32c: AAAAAQ==", "other bytes"),
+            ("<?xml version=\"1.0\"?> <Error><Code>InternalError</Code></Error>", "etag: \"a\"", "200 InternalError"),
+        ] as [(String, String, String?)])
+    func receipts(body: String, header: String, words: String?) async throws {
+        let server = ScriptedServer(nil) { request in
+            request.contains("checksum-probe")
+                ? ScriptedServer.response(400, "<Error><Code>BadDigest</Code></Error>")
+                : ScriptedServer.response(200, body, headers: [header])
+        }
+        defer { server.stop() }
+        let store = try store(at: server)
+        guard let words else { return try await store.put("a", []) }
+        let fault = await #expect(throws: ObjectStoreFault.self) { try await store.put("a", []) }
+        #expect(fault?.kind == .away && fault?.reason.contains(words) == true)
+    }
+
+    @Test("an error under status 200 fails a deletion, and is only bytes in an object")
+    func hiddenErrors() async throws {
+        let error = "<Error><Code>InternalError</Code></Error>"
+        let server = ScriptedServer(answer: ScriptedServer.response(200, error))
+        defer { server.stop() }
+        let store = try store(at: server)
+        await #expect(throws: ObjectStoreFault.self) { try await store.delete("a") }
+        #expect(try await store.get("a", nil).array == Array(error.utf8))
     }
 
     @Test(

@@ -10,14 +10,19 @@ struct S3Answer {
     /// The method and the address, for messages.
     let request: String
     let status: Int
-    /// Empty for a success.
+    /// Empty for a success without an upload.
     let headers: [String: String]
     let body: SharedBytes
+    /// Whether a success has an object's bytes as its body, which may look like anything.
+    var isOfObject = false
 
     var document: XMLElements { XMLElements(body.array) }
 
     /// Nil for a success.
-    var code: String? { status < 300 ? nil : document["Code"] }
+    var code: String? { status < 300 && !hidesError ? nil : document["Code"] }
+
+    /// A server or a gateway that has already sent its status reports a failure in the body.
+    private var hidesError: Bool { status < 300 && !isOfObject && document.root == "Error" }
 
     /// Whether the server does not understand the request, such as one of its headers.
     var isAboutRequest: Bool {
@@ -25,10 +30,23 @@ struct S3Answer {
     }
 
     func require(_ statuses: [Int]) throws(ObjectStoreFault) {
-        guard !statuses.contains(status) else { return }
+        guard !statuses.contains(status) || hidesError else { return }
         let message = document["Message"].map { ": \($0.prefix(200))" } ?? ""
         let cause = "\(status)\(code.map { " \($0.prefix(60))" } ?? "")\(message)"
         throw ObjectStoreFault(kind, "\(request) was answered with \(cause)\(advice.map { " (\($0))" } ?? "")")
+    }
+
+    /// A proxy's page also has status 200, so an upload counts only with the store's receipt.
+    ///
+    /// - Parameter sent: The header with the upload's checksum.
+    func requireReceipt(for sent: [String: String]) throws(ObjectStoreFault) {
+        try require([200])
+        let echoes = sent.compactMap { name, value in headers[name].map { $0 == value } }
+        guard !echoes.contains(false) else {
+            throw ObjectStoreFault(.away, "\(request) was answered with the checksum of other bytes")
+        }
+        guard echoes.isEmpty, headers["etag"] ?? "" == "" else { return }
+        throw ObjectStoreFault(.away, "\(request) was answered with 200, but with neither an ETag nor a checksum")
     }
 
     private var kind: ObjectStoreFault.Kind {

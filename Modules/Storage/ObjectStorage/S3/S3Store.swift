@@ -54,7 +54,7 @@ public actor S3Store: ObjectStore {
 
     public nonisolated func put(_ name: String, _ object: ChecksummedBytes) async throws(ObjectStoreFault) {
         let header = try await checkedChecksum().header(for: object)
-        try await send("PUT", name, headers: header, body: object.parts).require([200])
+        try await send("PUT", name, headers: header, body: object.parts).requireReceipt(for: header)
     }
 
     public nonisolated func get(_ name: String, _ range: Range<Int>?) async throws(ObjectStoreFault) -> SharedBytes {
@@ -114,15 +114,20 @@ public actor S3Store: ObjectStore {
                     + "s3:GetBucketVersioning and s3:GetLifecycleConfiguration"
             ]
         }
-        return BucketSettings(versioning: versioning, lifecycle: lifecycle).hazards(below: prefix)
+        let settings = BucketSettings(versioning: versioning, lifecycle: lifecycle)
+        // Only a bucket with versions can have a lock, so others need no permission to read it.
+        guard settings.hasVersions else { return settings.hazards(below: prefix) }
+        return settings.hazards(below: prefix) + BucketSettings.hazards(ofLock: try await setting("object-lock"))
     }
 
-    /// Nil if the credentials may not read it.
+    /// Nil if the credentials may not read it. Empty if the bucket has no such setting, or the server does not know it.
     private nonisolated func setting(_ name: String) async throws(ObjectStoreFault) -> [UInt8]? {
         let answer = try await send("GET", nil, query: [name: ""])
         guard answer.code != "AccessDenied" else { return nil }
-        // The bucket has no such setting, or the server does not know it.
-        if answer.code != "NoSuchLifecycleConfiguration" { try answer.require([200, 501]) }
+        let absences: [String?] = ["NoSuchLifecycleConfiguration", "ObjectLockConfigurationNotFoundError"]
+        guard answer.status != 501, !absences.contains(answer.code) else { return [] }
+        // A server that does not know the lock may take the query for a mistake. Its answer then gets a warning.
+        if name != "object-lock" || !answer.isAboutRequest { try answer.require([200]) }
         return answer.body.array
     }
 
@@ -164,7 +169,9 @@ public actor S3Store: ObjectStore {
             let (status, headers, bytes) = try await client.exchange(
                 method, location, headers: signed, upload: body, expecting: byteCount)
             if [400, 403].contains(status) { await credentials.doubt() }
-            return S3Answer(request: request, status: status, headers: headers, body: bytes)
+            return S3Answer(
+                request: request, status: status, headers: headers, body: bytes,
+                isOfObject: method == "GET" && name != nil)
         } catch {
             throw ObjectStoreFault(failureOf: request, error)
         }

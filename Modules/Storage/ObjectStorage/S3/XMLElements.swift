@@ -28,6 +28,17 @@ struct XMLElements {
         }
     }
 
+    /// The name of the outermost element; nil if there is none.
+    var root: String? {
+        var rest = xml.utf8[...]
+        while let opening = rest.firstIndex(of: UInt8(ascii: "<")) {
+            rest = rest[opening...].dropFirst()
+            let name = String(decoding: rest.prefix { !" \t\r\n/>".utf8.contains($0) }, as: UTF8.self)
+            if !name.hasPrefix("?"), !name.hasPrefix("!") { return name }
+        }
+        return nil
+    }
+
     /// The text of the first element of this name.
     subscript(name: String) -> String? { all(name).first?.text }
 
