@@ -37,7 +37,7 @@ struct CredentialChainTests {
         let filed = chain(["AWS_PROFILE": "tier", "AWS_ACCESS_KEY_ID": ""])
         #expect(try await filed.current(at: start) == S3Credentials(keyID: "one", secretKey: "s=1"))
 
-        try save("[tier]\naws_access_key_id=two\naws_secret_access_key=s\n")
+        try save("[tier] # rotated\naws_access_key_id: two\naws_secret_access_key : s=\n")
         #expect(try await filed.renewed(at: start + 10).keyID == "one")
         await filed.doubt()
         #expect(try await filed.renewed(at: start + 10).keyID == "two")

@@ -99,10 +99,13 @@ public struct CredentialChain: Sendable {
         return SavedText.decodeASCII(Array(data)).trimmingCharacters(in: .newlines)
     }
 
-    /// The entries of one section of an INI file, by lowercase name.
+    /// The entries of one section of an INI file, by lowercase name. As in botocore, text may follow a section's name,
+    /// and a colon may stand for the equals sign.
     private static func entries(of profile: String, in text: String) -> [String: String] {
-        let lines = text.split(separator: "\n").drop { $0 != "[\(profile)]" }.dropFirst().prefix { !$0.hasPrefix("[") }
-        let pairs = lines.map { $0.split(separator: "=", maxSplits: 1).map { $0.trimmingCharacters(in: .whitespaces) } }
+        let section = text.split(separator: "\n").drop { !$0.hasPrefix("[\(profile)]") }.dropFirst()
+        let pairs = section.prefix { !$0.hasPrefix("[") }.map { line in
+            line.split(maxSplits: 1) { $0 == "=" || $0 == ":" }.map { $0.trimmingCharacters(in: .whitespaces) }
+        }
         return Dictionary(pairs.filter { $0.count == 2 && !$0[1].isEmpty }.map { ($0[0].lowercased(), $0[1]) }) { $1 }
     }
 
