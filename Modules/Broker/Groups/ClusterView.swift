@@ -12,6 +12,8 @@ public protocol ClusterView: Sendable {
     func mayDescribe(_ topic: String, as principals: [String], from host: String) -> Bool
     /// The settings in effect for a consumer group or share group.
     func settings(of group: GroupID, _ type: GroupType) -> ModernSettings
+    /// The `MirrorMark.cutEpoch` of a partition that a cluster link mirrors; nil for any other partition.
+    func cutEpoch(ofMirror partition: TopicPartition) -> LeaderEpoch?
 }
 
 /// What an assignor needs to know about a topic.
@@ -48,6 +50,8 @@ package struct FixedCluster: ClusterView {
     package var settings = ModernSettings()
     /// For each principal, the topics that it may not describe.
     package var hiddenTopics: [String: Set<String>] = [:]
+    /// The cut epoch of each topic that is a mirror.
+    package var mirrors: [String: LeaderEpoch] = [:]
     private var topics: [TopicID: TopicShape] = [:]
     private var ids: [String: TopicID] = [:]
 
@@ -65,6 +69,7 @@ package struct FixedCluster: ClusterView {
     package func topic(named name: String) -> TopicShape? { ids[name].flatMap { topics[$0] } }
     package func topic(_ id: TopicID) -> TopicShape? { topics[id] }
     package func settings(of group: GroupID, _ type: GroupType) -> ModernSettings { settings }
+    package func cutEpoch(ofMirror partition: TopicPartition) -> LeaderEpoch? { mirrors[partition.topic] }
 
     package func mayDescribe(_ topic: String, as principals: [String], from host: String) -> Bool {
         !principals.contains { hiddenTopics[$0]?.contains(topic) == true }

@@ -32,9 +32,16 @@ extension Group {
                 return PartitionResult(
                     partition: partition.partition, refusal: .offsetMetadataTooLarge(limit: limit))
             }
-            let committed = CommittedOffset(
+            var committed = CommittedOffset(
                 offset: partition.offset, leaderEpoch: partition.leaderEpoch, metadata: metadata,
                 committedAt: context.wall, expiresAt: expiresAt, topicID: partition.topicID)
+            if let cutEpoch = context.cluster.cutEpoch(ofMirror: partition.partition) {
+                let earlier = offsets[partition.partition]?.mirrorMark
+                let copied = request.isCopy ? partition.offset : earlier?.cutEpoch == cutEpoch ? earlier?.copied : nil
+                committed.mirrorMark = MirrorMark(cutEpoch: cutEpoch, copied: copied, isCopy: request.isCopy)
+                // No version of the record has both a mark and an expiry.
+                committed.expiresAt = .none
+            }
             records.append(.offsetCommitted(id, partition.partition, committed))
             return PartitionResult(partition: partition.partition, refusal: nil)
         }

@@ -220,6 +220,11 @@ public struct GroupCoordinator: Sendable {
         groups[group]?.offsets[partition]
     }
 
+    /// Whether `committedOffsets` may still change by commits that wait for the log or for their transaction.
+    public func hasUnsettledOffsets(_ group: GroupID) -> Bool {
+        groups[group].map { $0.offsets.hasAnyInFlight || !$0.pendingOffsets.isEmpty } ?? false
+    }
+
     /// Topics that any group has offsets of.
     public var committedTopics: Set<String> {
         var topics: Set<String> = []

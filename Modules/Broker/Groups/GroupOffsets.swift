@@ -43,6 +43,8 @@ struct GroupOffsets: Sendable {
         partitions.compactMap { partition in self[partition].map { (partition, $0) } }
     }
 
+    var hasAnyInFlight: Bool { topics.values.contains { $0.values.contains { $0.inFlightCount > 0 } } }
+
     func isInFlight(_ partition: TopicPartition) -> Bool {
         topics[partition.topic]?[partition.partition].map { $0.inFlightCount > 0 } ?? false
     }

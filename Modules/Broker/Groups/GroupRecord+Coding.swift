@@ -23,11 +23,13 @@ extension GroupRecord {
 
     /// Tag of the topic id in version 4 of an offset commit.
     private static let topicIDTag: UInt32 = 0
+    /// Far above Kafka's own tags. Readers skip the tags that they do not know.
+    private static let mirrorMarkTag: UInt32 = 1000
 
     /// Key and value as Kafka 4 writes them; a nil value is a tombstone.
     ///
     /// A commit is version 3; version 1 where it has an expiry of its own, which no other version carries; version 4
-    /// where it names its topic by id. A group is version 3.
+    /// where it names its topic by id or has a mirror mark. A group is version 3.
     /// - Precondition: no text is longer than 32,767 bytes; the coordinator refuses those.
     public func encoded() -> (key: SharedBytes, value: SharedBytes?) {
         var key = ByteWriter(capacity: 64)
@@ -91,7 +93,7 @@ extension GroupRecord {
     }
 
     fileprivate static func writeValue(_ committed: CommittedOffset, into writer: inout ByteWriter) {
-        let flexible = committed.topicID != .zero
+        let flexible = committed.topicID != .zero || committed.mirrorMark != nil
         let expires = committed.expiresAt != .none && !flexible
         let version =
             flexible ? Version.offsetValueFlexible : expires ? Version.offsetValueWithExpiry : Version.offsetValue
@@ -102,11 +104,17 @@ extension GroupRecord {
         writer.writeInt64(committed.committedAt.rawValue)
         if version == 1 { writer.writeInt64(committed.expiresAt.rawValue) }
         guard flexible else { return }
-        writer.writeUnsignedVarint32(1)
+        writer.writeUnsignedVarint32(committed.mirrorMark == nil ? 1 : 2)
         writer.writeUnsignedVarint32(topicIDTag)
         writer.writeUnsignedVarint32(16)
         writer.writeInteger(committed.topicID.high)
         writer.writeInteger(committed.topicID.low)
+        guard let mark = committed.mirrorMark else { return }
+        writer.writeUnsignedVarint32(mirrorMarkTag)
+        writer.writeUnsignedVarint32(13)
+        writer.writeInt32(mark.cutEpoch.rawValue)
+        writer.writeInt64(mark.copied?.rawValue ?? -1)
+        writer.writeUInt8(mark.isCopy ? 1 : 0)
     }
 
     fileprivate static func readCommittedOffset(_ reader: inout ByteReader) throws(DecodeError) -> CommittedOffset {
@@ -122,9 +130,17 @@ extension GroupRecord {
             expiresAt: expiresAt)
         if flexible {
             try reader.readTags { tag, field throws(DecodeError) in
-                guard tag == topicIDTag else { return }
                 var field = field
-                committed.topicID = TopicID(high: try field.readInteger(), low: try field.readInteger())
+                switch tag {
+                case topicIDTag:
+                    committed.topicID = TopicID(high: try field.readInteger(), low: try field.readInteger())
+                case mirrorMarkTag:
+                    let (epoch, copied) = (try field.readInt32(), try field.readInt64())
+                    committed.mirrorMark = MirrorMark(
+                        cutEpoch: LeaderEpoch(epoch), copied: copied < 0 ? nil : Offset(copied),
+                        isCopy: try field.readUInt8() != 0)
+                default: return
+                }
                 try field.finish()
             }
         }

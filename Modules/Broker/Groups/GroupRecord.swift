@@ -39,6 +39,8 @@ public struct CommittedOffset: Equatable, Sendable {
     public var expiresAt: Timestamp
     /// The topic the client meant when it named it by id (OffsetCommit 10), `.zero` otherwise.
     public var topicID: TopicID
+    /// Present if the offset was committed while its topic was a mirror.
+    public var mirrorMark: MirrorMark?
 
     public init(
         offset: Offset, leaderEpoch: LeaderEpoch = .none, metadata: String = "", committedAt: Timestamp,
@@ -50,6 +52,21 @@ public struct CommittedOffset: Equatable, Sendable {
         self.committedAt = committedAt
         self.expiresAt = expiresAt
         self.topicID = topicID
+    }
+}
+
+/// Tells the commits of a cluster link from those of clients, so that the link overwrites only its own.
+public struct MirrorMark: Equatable, Sendable {
+    /// The leader epoch of the failback that has made the partition a mirror; `.none` if it began as one. A mark with
+    /// another epoch is from before that failback.
+    public var cutEpoch: LeaderEpoch
+    /// The offset that the link has committed last; nil if it has committed none since `cutEpoch`.
+    public var copied: Offset?
+    /// Whether this commit is the link's.
+    public var isCopy: Bool
+
+    public init(cutEpoch: LeaderEpoch, copied: Offset?, isCopy: Bool) {
+        (self.cutEpoch, self.copied, self.isCopy) = (cutEpoch, copied, isCopy)
     }
 }
 

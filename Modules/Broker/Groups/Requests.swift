@@ -167,6 +167,8 @@ public struct OffsetCommitRequest: Equatable, Sendable {
     /// How long to keep the offsets (OffsetCommit 2 to 4); nil for the broker's retention.
     public var retentionMilliseconds: Int64?
     public var partitions: [Partition]
+    /// Whether a cluster link commits. No client can set it.
+    public var isCopy = false
 
     public init(
         group: GroupID, generation: GenerationID = .none, member: MemberIdentity = MemberIdentity(.unknown),

@@ -48,6 +48,14 @@ struct PublishedCluster: ClusterView {
         return settings
     }
 
+    func cutEpoch(ofMirror partition: TopicPartition) -> LeaderEpoch? {
+        guard let topic = image.topic(named: partition.topic), image.mirror(topic.id)?.state == .mirroring else {
+            return nil
+        }
+        return image.mirrorPartition(PartitionID(topic: topic.id, index: partition.partition)).cut?.epoch
+            ?? LeaderEpoch.none
+    }
+
     private static func shape(of topic: TopicImage) -> TopicShape {
         TopicShape(name: topic.name, id: topic.id, partitionCount: topic.partitions.count)
     }
