@@ -230,8 +230,8 @@ let broker: [Target] = [
         "Linking", .off,
         [
             "Primitives", "Cryptography", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol",
-            "ClusterSecurity", "Governance", "Settings", "Metadata", "ClusterControl", "Groups", "SchemaRegistry",
-            "RegistryClient", "KafkaClient", "BrokerPorts", "Erasing",
+            "ClusterSecurity", "Governance", "Settings", "Metadata", "ClusterControl", "Groups", "ShareGroups",
+            "SchemaRegistry", "RegistryClient", "KafkaClient", "BrokerPorts", "Erasing",
         ]),
     module(
         "AdminFrontEnd", .off,
@@ -265,8 +265,8 @@ let broker: [Target] = [
         "Linking",
         [
             "Primitives", "RecordBatch", "WireProtocol", "AdminProtocol", "ClusterSecurity", "Metadata",
-            "ClusterControl", "Groups", "SchemaRegistry", "RegistryClient", "KafkaClient", "BrokerPorts", "Linking",
-            "FakePorts",
+            "ClusterControl", "Groups", "ShareGroups", "SchemaRegistry", "RegistryClient", "KafkaClient", "BrokerPorts",
+            "Linking", "FakePorts",
         ]),
     tests(
         "BrokerNode",

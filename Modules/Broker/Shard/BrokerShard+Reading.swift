@@ -343,9 +343,8 @@ extension BrokerShard {
     }
 
     private func divergence(of target: FetchTarget, in partition: Partition) -> EpochEnd? {
-        guard target.lastFetchedEpoch != .none, let end = partition.log.endOffset(of: target.lastFetchedEpoch) else {
-            return nil
-        }
+        guard target.lastFetchedEpoch != .none, let end = lookup.endBound(of: target.lastFetchedEpoch, in: partition)
+        else { return nil }
         let diverges = end.epoch < target.lastFetchedEpoch || end.endOffset < target.fetchOffset
         return diverges ? end : nil
     }

@@ -30,17 +30,13 @@ public struct ShareRecord: Equatable, Sendable {
 
     /// Nil for a record of another type.
     public init?(key: SharedBytes, value: SharedBytes?) throws(DecodeError) {
-        var reader = ByteReader(key)
-        guard try reader.readInt16() == Self.keyType else { return nil }
-        let group = ShareGroupID(try reader.readText(flexible: false))
-        let topic = TopicID(high: try reader.readInteger(), low: try reader.readInteger())
-        self.key = ShareKey(group, PartitionID(topic: topic, index: PartitionIndex(try reader.readInt32())))
-        try reader.finish()
+        guard let key = try ShareKey(decoding: key, type: Self.keyType) else { return nil }
+        self.key = key
         guard let value else {
             stored = nil
             return
         }
-        reader = ByteReader(value)
+        var reader = ByteReader(value)
         _ = try reader.readVersion(upTo: Self.version)
         let (epoch, lease, revision) = (try reader.readInt32(), try reader.readInt64(), try reader.readInt64())
         var stored = StoredShare(try ShareState(decoding: reader.readBytes(count: reader.remaining)))
@@ -50,20 +46,36 @@ public struct ShareRecord: Equatable, Sendable {
 
     /// - Precondition: The group's name has at most 32,767 bytes, as that of every group has.
     public func encoded() -> (key: SharedBytes, value: SharedBytes?) {
-        var name = ByteWriter(capacity: 64)
-        name.writeInt16(Self.keyType)
-        name.writeText(key.group.rawValue, flexible: false)
-        name.writeInteger(key.partition.topic.high)
-        name.writeInteger(key.partition.topic.low)
-        name.writeInt32(key.partition.index.rawValue)
-        guard let stored else { return (name.shared, nil) }
+        guard let stored else { return (key.encoded(type: Self.keyType), nil) }
         var value = ByteWriter(capacity: 64)
         value.writeInt16(Self.version)
         value.writeInt32(stored.leaderEpoch.rawValue)
         value.writeInt64(stored.lease.rawValue)
         value.writeInt64(stored.revision)
         value.writeBytes(stored.state.encoded())
-        return (name.shared, value.shared)
+        return (key.encoded(type: Self.keyType), value.shared)
+    }
+}
+
+extension ShareKey {
+    /// Nil for a key of another type.
+    init?(decoding bytes: SharedBytes, type: Int16) throws(DecodeError) {
+        var reader = ByteReader(bytes)
+        guard try reader.readInt16() == type else { return nil }
+        let group = ShareGroupID(try reader.readText(flexible: false))
+        let topic = TopicID(high: try reader.readInteger(), low: try reader.readInteger())
+        self.init(group, PartitionID(topic: topic, index: PartitionIndex(try reader.readInt32())))
+        try reader.finish()
+    }
+
+    func encoded(type: Int16) -> SharedBytes {
+        var writer = ByteWriter(capacity: 64)
+        writer.writeInt16(type)
+        writer.writeText(group.rawValue, flexible: false)
+        writer.writeInteger(partition.topic.high)
+        writer.writeInteger(partition.topic.low)
+        writer.writeInt32(partition.index.rawValue)
+        return writer.shared
     }
 }
 

@@ -28,7 +28,7 @@ public struct ShareState: Equatable, Sendable {
     public var runs: [Run]
     /// The first offset that the group has never read.
     public var end: Offset
-    /// The leader epoch of the log that the offsets refer to; `.none` if an operator has chosen them.
+    /// The leader epoch of the log that the offsets refer to; `.none` if an operator or a link has set them.
     public var logEpoch: LeaderEpoch
 
     public init(end: Offset, runs: [Run] = [], logEpoch: LeaderEpoch = .none) {
@@ -44,6 +44,21 @@ public struct ShareState: Equatable, Sendable {
     /// The offsets below `highWatermark` that are not finished (KIP-1226).
     public func lag(below highWatermark: Offset) -> Int64 {
         inFlightCount + max(0, highWatermark.distance(from: end))
+    }
+
+    /// Whether every record that `other` has finished is finished here too.
+    public func covers(_ other: ShareState) -> Bool {
+        var rest = other.runs[...]
+        let unread = end < other.end ? [end..<other.end] : []
+        for open in runs.map(\.offsets) + unread {
+            var next = open.lowerBound
+            while next < min(open.upperBound, other.end) {
+                rest = rest.drop { $0.offsets.upperBound <= next }
+                guard let run = rest.first, run.offsets.contains(next) else { return false }
+                next = run.offsets.upperBound
+            }
+        }
+        return true
     }
 
     /// Forgets the offsets from `logEnd` on, which the log does not have or has given to other records.

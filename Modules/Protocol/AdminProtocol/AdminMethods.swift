@@ -139,6 +139,8 @@ public enum Admin {
     public static let copyAnnounce =
         UnaryMethod<CopyAnnounceRequest, CopyAnnounceResponse>(0x01c4, "CopyAnnounce", isMutating: true)
     public static let portalReport = UnaryMethod<PortalReportRequest, PortalReportResponse>(0x01c5, "PortalReport")
+    /// What the keeper of a link asks the coordinators of its source.
+    public static let shareExport = UnaryMethod<ShareExportRequest, ShareExportResponse>(0x01c6, "ShareExport")
 
     public static let linkTakeOver =
         UnaryMethod<LinkTakeOverRequest, LinkSwitchResponse>(0x01b8, "LinkTakeOver", isMutating: true)
@@ -182,7 +184,7 @@ public enum Admin {
         tierStatus, tierFlush, tierCheck, tierVerify, restorableList, topicRestore, tierPurge,
         linkStatus, linkCreate, linkAlter, linkDelete, linkForget, mirrorProgress,
         linkTakeOver, linkFailback, successionList, linkSupersede,
-        linkDuties, linkDrill, linkOffsets, userExport, copyAnnounce, portalReport,
+        linkDuties, linkDrill, linkOffsets, userExport, copyAnnounce, portalReport, shareExport,
         erasureStart, erasureRepeat, erasureList, erasureCertificate, erasureOrders, erasureConfirm,
     ]
     public static let methods = catalogue.map(\.descriptor)

@@ -199,6 +199,9 @@ extension Admin {
         public var validateOnly = false  // field 4
         /// Whether the broker handles only its own part, without asking other brokers.
         public var localOnly = false  // field 5
+        /// `share` or `consumer`: what the group must be, and becomes if it does not exist. Empty takes the group as it
+        /// is, and makes a new one a share group only if all its settings are those of share groups.
+        public var groupType = ""  // field 6
         public init() {}
     }
 
@@ -241,6 +244,10 @@ extension Admin {
     public struct GroupOffsetResetResponse: Message {
         /// By topic, then index.
         public var partitions: [OffsetReset] = []  // field 1
+        /// `share` or `consumer`; empty from an older broker, which ignores the type in the request.
+        public var groupType = ""  // field 2
+        /// Whether the reset creates the group.
+        public var isNew = false  // field 3
         public init() {}
     }
 

@@ -14,11 +14,24 @@ extension Admin {
         public init() {}
     }
 
+    /// Where a share group stands in one partition.
+    public struct MirroredShare: Message {
+        public var topic = ""  // field 1
+        public var partition = PartitionIndex(0)  // field 2
+        /// As in docs/formats/share-state.md.
+        public var state = SharedBytes.empty  // field 3
+        public init() {}
+    }
+
     public struct MirroredGroup: Message {
         public var groupID = ""  // field 1
         public var offsets: [MirroredOffset] = []  // field 2
-        /// Whether the keeper has just seen one of these offsets move backward at the source.
+        /// Set by keepers below metadata level 12, and no longer read.
         public var wasRewound = false  // field 3
+        /// Whether the source has a share group of this name, or is known to have none any more. It has no other
+        /// states than `shares`.
+        public var isShare = false  // field 4
+        public var shares: [MirroredShare] = []  // field 5
         public init() {}
     }
 
@@ -31,6 +44,8 @@ extension Admin {
         public var comparesOnly = false  // field 3
         /// How far the keeper's metadata is. The coordinator waits for it, so that it knows the newest mirrors.
         public var metadataOffset = Offset.zero  // field 4
+        /// The mirrors that the keeper has asked the source about. In these, what `groups` leaves out does not exist.
+        public var topics: [String] = []  // field 5
         public init() {}
     }
 
@@ -43,9 +58,39 @@ extension Admin {
         public var behindCount: Int32 = 0  // field 3
         /// The offsets that were above the source's, or had other metadata.
         public var otherCount: Int32 = 0  // field 4
-        /// The offsets that stay, because members on the standby have read further.
+        /// The offsets that stay, because the group has moved on the standby.
         public var keptCount: Int32 = 0  // field 5
         public var error: RPCError?  // field 6
+        /// The partitions in which the group has moved in both clusters, and stands at different places.
+        public var conflictCount: Int32 = 0  // field 7
+        /// The first of them, as `orders-0: 9 here, 4 at the source`.
+        public var conflict = ""  // field 8
+        /// The type of the standby's group of this name, if that cannot take the source's progress.
+        public var otherType = ""  // field 9
+        /// The share states that the link has copied, in a group that the source has not listed.
+        public var orphanCount: Int32 = 0  // field 10
+        /// False from a coordinator that is too old to look at `MirroredGroup.shares`.
+        public var knowsShares = false  // field 11
+        public init() {}
+    }
+
+    /// Asks a broker for the whole states of share groups that it coordinates.
+    public struct ShareExportRequest: Message {
+        public var groupIDs: [String] = []  // field 1
+        public init() {}
+    }
+
+    public struct ExportedShares: Message {
+        /// In the topics that the caller may describe. Empty if there is no such group.
+        public var shares: [MirroredShare] = []  // field 1
+        /// Kafka's error code.
+        public var errorCode: Int16 = 0  // field 2
+        public init() {}
+    }
+
+    public struct ShareExportResponse: Message {
+        /// In the order of the request.
+        public var groups: [ExportedShares] = []  // field 1
         public init() {}
     }
 

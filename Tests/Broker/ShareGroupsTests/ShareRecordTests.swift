@@ -31,6 +31,30 @@ import Testing
         #expect(try ShareRecord(key: name, value: nil) == ShareRecord(key, nil))
     }
 
+    @Test("a link's copy has a key of its own, which readers of states skip")
+    func copy() throws {
+        let record = ShareCopyRecord(key, ShareCopy(ShareState(end: Offset(9)), cutEpoch: LeaderEpoch(2)))
+        let (name, value) = record.encoded()
+        #expect(hex(name) == "03e9" + "000167" + "00000000000000010000000000000002" + "00000003")
+        #expect(value.map(hex) == "0000" + "00000002" + "0000" + "ffffffff" + "0000000000000009")
+        #expect(try ShareCopyRecord(key: name, value: value) == record)
+        #expect(try ShareRecord(key: name, value: value) == nil)
+    }
+
+    @Test("a state covers another if it has finished all that the other has")
+    func covering() {
+        // Every state of four offsets, as its end and the bits of its unfinished offsets.
+        let all = (0...Int64(4)).flatMap { end in
+            (0..<Int64(1) << end).map { bits in
+                let runs = (0..<end).filter { bits >> $0 & 1 == 1 }.map { ShareState.Run(Offset($0)..<Offset($0 + 1)) }
+                return (state: ShareState(end: Offset(end), runs: runs), finished: ~bits & (1 << end - 1))
+            }
+        }
+        for one in all {
+            #expect(all.allSatisfy { one.state.covers($0.state) == ($0.finished & ~one.finished == 0) })
+        }
+    }
+
     @Test("the records of consumer groups are not share state")
     func foreign() throws { #expect(try ShareRecord(key: [0, 2, 0, 1, 103], value: nil) == nil) }
 

@@ -31,6 +31,27 @@ import Testing
         #expect(store.answer(.open(key(1), LeaderEpoch(1), initial: start)).refusal == .notLeader)
     }
 
+    @Test("an opening without a first state creates none, and gets the one that is stored")
+    mutating func openingOnly() throws {
+        #expect(store.answer(.open(key(1), LeaderEpoch(1), initial: nil)) == .success(nil) && store.count == 0)
+        _ = try open(key(1))
+        #expect(try store.answer(.open(key(1), LeaderEpoch(2), initial: nil)).get()?.state == start)
+    }
+
+    @Test("a link's copy counts once the log has it, outlasts the saves of a leader, and goes with its state")
+    mutating func copies() throws {
+        let (id, copy) = (key(1).partition, ShareCopy(start, cutEpoch: LeaderEpoch(2)))
+        let request = ShareStore.Request.replace("g", [.init(id, start, cutEpoch: copy.cutEpoch)])
+        store.answer(request, isDurable: false)
+        #expect(store.standings(of: "g")[id]?.isConfirmed == false)
+        store.answer(request)
+        #expect(store.standings(of: "g") == [id: ShareStanding(StoredShare(start), copy: copy)])
+        #expect(save(try open(key(1)).lease, revision: 1, end: 9) == nil)
+        #expect(store.standings(of: "g")[id]?.copy == copy)
+        let removal = store.step(.requested(RequestToken(1), .remove("g", topics: nil)))
+        #expect(removal == [.append([ShareRecord(key(1), nil)], [ShareCopyRecord(key(1), nil)], AppendTicket(5))])
+    }
+
     @Test("a delayed save does not replace a later one, and a repeated one succeeds")
     mutating func order() throws {
         let lease = try open(key(1)).lease
@@ -61,8 +82,8 @@ import Testing
         for key in [key(1), key(2), key(1, group: "other")] { _ = try open(key) }
         let request = ShareStore.Request.remove("g", topics: [key(1).partition.topic])
         #expect(store.answer(request, isDurable: false).refusal == .unavailable)
-        #expect(
-            store.step(.requested(RequestToken(1), request)) == [.append([ShareRecord(key(1), nil)], AppendTicket(5))])
+        let repeated = store.step(.requested(RequestToken(1), request))
+        #expect(repeated == [.append([ShareRecord(key(1), nil)], [], AppendTicket(5))])
         _ = store.step(.appended(AppendTicket(5), isDurable: true))
         #expect(store.step(.requested(RequestToken(2), request)) == [.reply(RequestToken(2), .success(nil))])
         #expect(store.states(of: "g") == [key(2).partition: start])

@@ -153,6 +153,12 @@ extension Result where Success == StoredShare {
     fileprivate var state: ShareState { (try? get().state) ?? ShareState(end: .zero) }
 }
 
+extension ShareStore.Request {
+    static func reset(_ group: ShareGroupID, _ starts: [PartitionID: Offset]) -> Self {
+        .replace(group, starts.map { ShareStore.Replacement($0.key, ShareState(end: $0.value)) })
+    }
+}
+
 extension ShareStore {
     mutating func step(_ event: Event) -> [Effect] {
         var effects: [Effect] = []
@@ -167,7 +173,7 @@ extension ShareStore {
         while let effect = effects.popFirst() {
             switch effect {
             case .reply(_, let reply): return reply
-            case .append(_, let ticket): effects += step(.appended(ticket, isDurable: isDurable))
+            case .append(_, _, let ticket): effects += step(.appended(ticket, isDurable: isDurable))
             }
         }
         preconditionFailure("\(request) has no reply")

@@ -34,6 +34,7 @@ func checkTransactionRecord(_ bytes: SharedBytes) {
 
 func checkShareRecord(_ bytes: SharedBytes) {
     roundTrip(bytes.record, read: { try ShareRecord(key: $0.key, value: $0.value) }, write: { $0.encoded() })
+    roundTrip(bytes.record, read: { try ShareCopyRecord(key: $0.key, value: $0.value) }, write: { $0.encoded() })
 }
 
 func checkRaftMessage(_ bytes: SharedBytes) {

@@ -28,7 +28,7 @@ struct LinkRoutes: RPCSubject {
     /// to far more clients than the RPC port.
     static let carriedMethods: [MethodID] = [
         Admin.copyAnnounce.id, Admin.successionList.id, Admin.linkSupersede.id, Admin.linkFailback.id,
-        Admin.quotaList.id, Admin.userExport.id,
+        Admin.quotaList.id, Admin.userExport.id, Admin.shareExport.id,
         Admin.registry.id, Admin.erasureList.id, Admin.erasureOrders.id, Admin.erasureConfirm.id,
     ]
 
@@ -63,6 +63,10 @@ struct LinkRoutes: RPCSubject {
         methods.on(Admin.copyAnnounce, .nothing) { try await standby.copyAnnounce($0, by: $1) }
         // A caller with this right could set any user's password anyway.
         methods.on(Admin.userExport, .cluster(.alter)) { await standby.userExport($0, to: $1.client) }
+        methods.on(Admin.shareExport, .nothing) { request, access in
+            try RequestLimits.check(request.groupIDs, "group")
+            return await ShareExportService(node: adapter.node).export(request, to: access)
+        }
 
         // What the other brokers call.
         methods.on(Admin.mirrorProgress, .cluster(.clusterAction)) { request, _ in

@@ -23,13 +23,21 @@ struct ShareOffsets {
 
     /// Has a group without members go on at `starts`, creating it if necessary. `reply` gets nil once it is durable.
     func set(_ starts: [PartitionID: Offset], of group: GroupID, reply: @escaping (ErrorCode?) -> Void) {
+        set(starts.mapValues { ShareState(end: $0) }, of: group, reply: reply)
+    }
+
+    /// The same with whole states.
+    func set(_ states: [PartitionID: ShareState], of group: GroupID, reply: @escaping (ErrorCode?) -> Void) {
         guard shard.image.allowsNewGroups else { return reply(.unsupportedVersion) }
         shard.groups.ask(group, .createShareGroup(group)) { answer in
             guard case .createShareGroup(let refusal) = answer else {
                 preconditionFailure("the creation of a share group was answered with \(answer)")
             }
             if let refusal { return reply(refusal.kafkaCode) }
-            change(group, by: .reset(ShareGroupID(group.rawValue), starts), reply: reply)
+            let replacements = states.map { id, state in
+                ShareStore.Replacement(id, state, leaderEpoch: shard.image.partition(id)?.leaderEpoch ?? .none)
+            }
+            change(group, by: .replace(ShareGroupID(group.rawValue), replacements), reply: reply)
         }
     }
 
@@ -53,7 +61,8 @@ struct ShareOffsets {
         }
     }
 
-    private func onCoordinator<Answer: Sendable>(
+    /// Runs `work` on the shard of the group's coordinator, once that is loaded.
+    func onCoordinator<Answer: Sendable>(
         of group: GroupID, _ reply: @escaping (Result<Answer, ErrorCode>) -> Void,
         _ work:
             @escaping @Sendable (BrokerShard, GroupCoordinatorDriver, @escaping (Result<Answer, ErrorCode>) -> Void)

@@ -57,8 +57,9 @@ struct OffsetForLeaderEpochHandler {
         // An epoch later than the last record's ends at the log end, whether it is current or ended without any writes.
         // With no answer, or with the high watermark, which lags after an election, a consumer would conclude that
         // records were lost.
-        shard.lookup.endOffset(of: question.asked, in: partition) {
-            reply(.success($0 ?? EpochEnd(epoch: question.asked, endOffset: partition.log.logEndOffset)))
+        shard.lookup.endOffset(of: question.asked, in: partition) { found in
+            let unwritten = EpochEnd(epoch: question.asked, endOffset: partition.log.logEndOffset)
+            reply(found.map { $0 ?? unwritten }.mapError(\.kafkaCode))
         }
     }
 }

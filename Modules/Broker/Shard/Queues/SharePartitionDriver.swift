@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ClusterSecurity
+internal import Metadata
 internal import Primitives
 internal import Replication
 internal import Settings
 internal import ShareGroups
 internal import StorageEngine
+internal import WireProtocol
 
 /// Drives one share partition while this shard leads its partition and a session uses it.
 ///
@@ -190,9 +192,8 @@ final class SharePartitionDriver {
         switch effect {
         case .open: open()
         case .save(let lease, let revision, let state):
-            var stored = StoredShare(state)
-            (stored.lease, stored.revision) = (lease, revision)
-            shard.queues.keep(stored, of: key) { [self] reply in
+            shard.queues.keep(.init(key, state, in: core.leaderEpoch, lease: lease, revision: revision)) {
+                [self] reply in
                 let refusal: ShareRefusal? = if case .failure(let refusal) = reply { refusal } else { nil }
                 change { $0.saved(revision: revision, refusal, at: shard.now) }
             }
@@ -205,12 +206,18 @@ final class SharePartitionDriver {
     // MARK: Opening
 
     private func open() {
-        let epoch = partition.leaderEpoch
+        // A search by time may need the object store, which a group that has a state must not wait for.
+        guard case .byDuration = settings.offsetReset, shard.image.allowsRecovery else { return openOrCreate() }
+        shard.queues.keep(.init(key, nil, in: core.leaderEpoch)) { [self] reply in
+            if case .success(nil) = reply, !isStopped { openOrCreate() } else { opened(reply) }
+        }
+    }
+
+    private func openOrCreate() {
+        let epoch = core.leaderEpoch
         findFirstOffset { [self] first in
             guard let first, !isStopped else { return opened(.failure(.unavailable)) }
-            var initial = StoredShare(ShareState(end: first, logEpoch: epoch))
-            initial.leaderEpoch = epoch
-            shard.queues.keep(initial, of: key) { [self] in opened($0) }
+            shard.queues.keep(.init(key, ShareState(end: first, logEpoch: epoch), in: epoch)) { [self] in opened($0) }
         }
     }
 
@@ -229,14 +236,23 @@ final class SharePartitionDriver {
 
     private func opened(_ reply: ShareStore.Reply) {
         guard !isStopped else { return }
-        let result = reply.flatMap { stored -> Result<StoredShare, ShareRefusal> in
-            guard var stored else { return .failure(.unavailable) }
-            // After an unclean election the log has other records where the state's epoch has lost its own.
-            let (log, epoch) = (partition.log, stored.state.logEpoch)
-            let epochEnd = epoch == .none ? nil : log.endOffset(of: epoch)?.endOffset
-            stored.state.truncate(to: min(epochEnd ?? log.writtenOffset, log.writtenOffset))
-            return .success(stored)
+        guard case .success(let stored?) = reply else { return begin(reply.flatMap { _ in .failure(.unavailable) }) }
+        // After an unclean election or a failback, the partition has other records where the state's epoch has lost
+        // its own. The end is taken now, because records that arrive during the look are new to the group.
+        let written = partition.log.writtenOffset
+        let cut = { [self] (epochEnd: EpochEnd?) in
+            var stored = stored
+            stored.state.truncate(to: min(epochEnd?.endOffset ?? written, written))
+            begin(.success(stored))
         }
+        guard stored.state.logEpoch != .none else { return cut(nil) }
+        shard.lookup.endOffset(of: stored.state.logEpoch, in: partition) { [self] found in
+            if case .success(let end) = found { cut(end) } else { begin(.failure(.unavailable)) }
+        }
+    }
+
+    private func begin(_ result: Result<StoredShare, ShareRefusal>) {
+        guard !isStopped else { return }
         change { $0.opened(result, at: shard.now) }
         catchUp()
     }

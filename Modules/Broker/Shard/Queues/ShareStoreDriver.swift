@@ -27,10 +27,14 @@ extension ShareStore: DrivenCoordinator {
         guard !batch.header.isControl else { return }
         var records = try Records(batch, using: shard.codecs.storedDecompressor)
         // A batch has either share state alone or none.
-        while let record = try records.next(), let key = record.key,
-            let decoded = try ShareRecord(key: key, value: record.value)
-        {
-            replay(decoded)
+        while let record = try records.next(), let key = record.key {
+            if let decoded = try ShareRecord(key: key, value: record.value) {
+                replay(decoded)
+            } else if let decoded = try ShareCopyRecord(key: key, value: record.value) {
+                replay(decoded)
+            } else {
+                return
+            }
         }
     }
 
@@ -42,8 +46,10 @@ extension ShareStore: DrivenCoordinator {
     package static func perform(_ effect: Effect, by driver: CoordinatorDriver<ShareStore>) {
         switch effect {
         case .reply(let token, let reply): driver.deliver(reply, to: token)
-        case .append(let records, let ticket):
-            driver.shard.appendInternal(records.map { $0.encoded() }, in: driver.partition) { [weak driver] failure in
+        case .append(let records, let copies, let ticket):
+            // An older version stops reading a batch at its first copy.
+            let encoded = records.map { $0.encoded() } + copies.map { $0.encoded() }
+            driver.shard.appendInternal(encoded, in: driver.partition) { [weak driver] failure in
                 driver?.step(.appended(ticket, isDurable: failure == nil))
             }
         }
@@ -74,6 +80,11 @@ extension Queues {
     package func progress(of group: ShareGroupID) -> [(partition: PartitionID, state: ShareState)] {
         let states = store(of: group)?.coordinator.states(of: group) ?? [:]
         return states.map { (partition: $0.key, state: $0.value) }.sorted { $0.partition < $1.partition }
+    }
+
+    /// Like `progress(of:)`, with what a link needs to know.
+    package func standings(of group: ShareGroupID) -> [PartitionID: ShareStanding] {
+        store(of: group)?.coordinator.standings(of: group) ?? [:]
     }
 
     /// Passes a request to the store of `group`, which this shard must coordinate.
@@ -114,50 +125,54 @@ extension Queues {
     private static let shareStateMilliseconds: Int64 = 6_000
 
     /// Opens or saves the state of a share partition, on whichever broker coordinates its group.
-    ///
-    /// - Parameter stored: Without a lease, it asks for an opening.
-    func keep(_ stored: StoredShare, of key: ShareKey, reply: @escaping (ShareStore.Reply) -> Void) {
-        let id = shard.groups.coordinatorPartition(of: GroupID(key.group.rawValue))
+    func keep(_ request: Replicas.KeepShareStateRequest, reply: @escaping (ShareStore.Reply) -> Void) {
+        let id = shard.groups.coordinatorPartition(of: GroupID(request.group))
         guard let leader = id.flatMap(shard.image.partition)?.leader else { return reply(.failure(.unavailable)) }
-        guard leader != shard.node.id else { return keepHere(stored, of: key, reply: reply) }
+        guard leader != shard.node.id else { return keepHere(request, reply: reply) }
         guard let peerCalls = shard.peerCalls, let endpoint = shard.image.broker(leader)?.rpc else {
             return reply(.failure(.unavailable))
-        }
-        let request = Replicas.KeepShareStateRequest.with {
-            ($0.group, $0.topicID, $0.partitionIndex) = (key.group.rawValue, key.partition.topic, key.partition.index)
-            ($0.leaderEpoch, $0.lease, $0.revision) = (stored.leaderEpoch, stored.lease.rawValue, stored.revision)
-            $0.state = stored.state.encoded()
         }
         peerCalls.call(
             leader, at: endpoint, Replicas.keepShareState, request, withinMilliseconds: Self.shareStateMilliseconds
         ) { reply((try? $0.get())?.reply ?? .failure(.unavailable)) }
     }
 
-    private func keepHere(_ stored: StoredShare, of key: ShareKey, reply: @escaping (ShareStore.Reply) -> Void) {
-        guard let id = shard.groups.coordinatorPartition(of: GroupID(key.group.rawValue)) else {
+    private func keepHere(_ message: Replicas.KeepShareStateRequest, reply: @escaping (ShareStore.Reply) -> Void) {
+        let group = ShareGroupID(message.group)
+        let key = ShareKey(group, PartitionID(topic: message.topicID, index: message.partitionIndex))
+        let request: ShareStore.Request
+        if let state = try? ShareState(decoding: message.state) {
+            request =
+                message.lease == 0
+                ? .open(key, message.leaderEpoch, initial: state)
+                : .save(key, Lease(message.lease), revision: message.revision, state)
+        } else if message.state.isEmpty, message.lease == 0 {
+            request = .open(key, message.leaderEpoch, initial: nil)
+        } else {
+            shard.logger.error("another broker sends share state that this one cannot read", limitedBy: "share state")
             return reply(.failure(.unavailable))
         }
-        let request: ShareStore.Request =
-            stored.lease == .none
-            ? .open(key, stored.leaderEpoch, initial: stored.state)
-            : .save(key, stored.lease, revision: stored.revision, stored.state)
-        shard.ask(shard.shard(of: id), { $0.queues.submit(request, of: key.group, reply: $1) }, then: reply)
+        guard let id = shard.groups.coordinatorPartition(of: GroupID(message.group)) else {
+            return reply(.failure(.unavailable))
+        }
+        shard.ask(shard.shard(of: id), { $0.queues.submit(request, of: group, reply: $1) }, then: reply)
     }
 
     /// The coordinator's end of `Replicas.keepShareState`.
     package func serve(
         _ request: Replicas.KeepShareStateRequest, reply: @escaping (Replicas.KeepShareStateResponse) -> Void
     ) {
-        guard var stored = (try? ShareState(decoding: request.state)).map(StoredShare.init) else {
-            shard.logger.error("another broker sends share state that this one cannot read", limitedBy: "share state")
-            return reply(Replicas.KeepShareStateResponse(.failure(.unavailable)))
-        }
-        (stored.leaderEpoch, stored.lease) = (request.leaderEpoch, Lease(request.lease))
-        stored.revision = request.revision
-        let partition = PartitionID(topic: request.topicID, index: request.partitionIndex)
-        keepHere(stored, of: ShareKey(ShareGroupID(request.group), partition)) {
-            reply(Replicas.KeepShareStateResponse($0))
-        }
+        keepHere(request) { reply(Replicas.KeepShareStateResponse($0)) }
+    }
+}
+
+extension Replicas.KeepShareStateRequest {
+    /// Without a lease it asks for an opening, and without a state too for one that creates nothing.
+    init(_ key: ShareKey, _ state: ShareState?, in epoch: LeaderEpoch, lease: Lease = .none, revision: Int64 = 0) {
+        self.init()
+        (group, topicID, partitionIndex) = (key.group.rawValue, key.partition.topic, key.partition.index)
+        (leaderEpoch, self.lease, self.revision) = (epoch, lease.rawValue, revision)
+        self.state = state?.encoded() ?? .empty
     }
 }
 

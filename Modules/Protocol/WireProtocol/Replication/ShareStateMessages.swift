@@ -15,7 +15,7 @@ extension Replicas {
         public var lease: Int64 = 0  // field 5
         /// Grows with the changes under one lease.
         public var revision: Int64 = 0  // field 6
-        /// The state to save. An opening gives the state to begin with, in case none is stored.
+        /// The state to save. An opening gives the state to begin with, in case none is stored, or nothing.
         public var state = SharedBytes.empty  // field 7
         public init() {}
     }

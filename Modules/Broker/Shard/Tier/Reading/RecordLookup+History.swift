@@ -82,22 +82,6 @@ extension RecordLookup {
             reply($0.mapError { .log($0) })
         }
     }
-
-    // MARK: Epochs
-
-    /// Where an epoch's records end (KIP-101); nil if it is newer than all records.
-    package func endOffset(of epoch: LeaderEpoch, in partition: Partition, reply: @escaping (EpochEnd?) -> Void) {
-        // The log says that an epoch before its own ends at the local start. That is never too early, so it makes no
-        // consumer reset, and it is also the answer while the store is slow.
-        let local = partition.log.endOffset(of: epoch)
-        guard let pointer = partition.tier.pointer, epoch < pointer.lastEpoch,
-            local?.endOffset ?? .zero <= partition.log.logStartOffset
-        else { return reply(local) }
-        let fallback = local ?? EpochEnd(epoch: epoch, endOffset: partition.log.logStartOffset)
-        let deadline = shard.now.advanced(byMilliseconds: Self.storeMilliseconds)
-        let reply = shard.answering(by: deadline, else: fallback, reply)
-        shard.tierReader.indexes.manifest(of: partition) { reply($0?.endOffset(of: epoch) ?? fallback) }
-    }
 }
 
 /// Searches a tiered partition by time: in the tier up to the local start, and then in the log.

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Metadata
+package import Primitives
+package import StorageEngine
+internal import Tiering
+
+// The one answer to where a leader epoch ends (KIP-101), over the local log, the tier and the cut of a failback. Only
+// replication asks the log itself, because it compares local logs.
+
+extension RecordLookup {
+    /// Where an epoch's records end; nil if it is newer than all records.
+    ///
+    /// It fails if only the object store knows, and does not answer: a guess would let a reader skip the records that
+    /// have replaced those it has read.
+    package func endOffset(
+        of epoch: LeaderEpoch, in partition: Partition, reply: @escaping (Result<EpochEnd?, RecordReadFailure>) -> Void
+    ) {
+        let bound = endBound(of: epoch, in: partition)
+        guard let pointer = partition.tier.pointer, let bound, epoch < pointer.lastEpoch,
+            bound.endOffset > partition.startOffset, !knowsLocally(epoch, in: partition)
+        else { return reply(.success(bound)) }
+        let deadline = shard.now.advanced(byMilliseconds: Self.storeMilliseconds)
+        let reply = shard.answering(by: deadline, else: .failure(.storeIsSlow), reply)
+        shard.tierReader.indexes.manifest(of: partition) { manifest in
+            guard let manifest else { return reply(.failure(.storeIsSlow)) }
+            let tiered = manifest.endOffset(of: epoch) ?? bound
+            reply(.success(EpochEnd(epoch: tiered.epoch, endOffset: min(tiered.endOffset, bound.endOffset))))
+        }
+    }
+
+    /// Like `endOffset(of:in:reply:)` for a caller that cannot wait. An epoch that ends in the tier may end earlier.
+    func endBound(of epoch: LeaderEpoch, in partition: Partition) -> EpochEnd? {
+        var end = partition.log.endOffset(of: epoch)
+        func limit(to offset: Offset) {
+            end = EpochEnd(epoch: end?.epoch ?? epoch, endOffset: min(end?.endOffset ?? offset, offset))
+        }
+        if let pointer = partition.tier.pointer, epoch < pointer.lastEpoch { limit(to: pointer.end) }
+        if let cut = shard.image.mirrorPartition(partition.id).cut, epoch < cut.epoch {
+            limit(to: max(cut.offset, partition.startOffset))
+        }
+        return end
+    }
+
+    /// Whether the local log begins in `epoch` or earlier, and so has its end.
+    private func knowsLocally(_ epoch: LeaderEpoch, in partition: Partition) -> Bool {
+        let first = partition.log.epoch(of: partition.log.logStartOffset)
+        return first != .none && first <= epoch
+    }
+}
