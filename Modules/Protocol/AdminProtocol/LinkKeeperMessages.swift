@@ -49,7 +49,7 @@ extension Admin {
         public var omittedCount: Int32 = 0  // field 7
         /// How many of those are lacks or failures, and no lag.
         public var omittedLossCount: Int32 = 0  // field 8
-        /// If there are any: the name that stands for all losses of this run, and for no other.
+        /// If findings are omitted: the name that stands for all losses of this run, and for no other.
         public var lossSet = ""  // field 9
         /// Whether the duty had no way to look, by the link's own setup. A note says why.
         public var isLeftOut = false  // field 10

@@ -148,6 +148,8 @@ extension Admin {
     public struct LinkSupersedeResponse: Message {
         /// The name of the link back.
         public var link = ""  // field 1
+        /// Whether a failback there takes only a successor's `changedSettings`. Older versions take all.
+        public var keepsOwnSettings = false  // field 2
         public init() {}
     }
 }
