@@ -137,7 +137,7 @@ extension PartitionLog {
         if header.isFiller { producers.hasForgotten = true }
         if header.isProducerReset {
             staging.forgotten.append(producers)
-            producers.reset()
+            producers.reset(by: header)
         }
         staging.entries.append(
             Staging.Entry(

@@ -228,7 +228,7 @@ extension ProducerStates {
     ) -> AbortedTransaction? {
         // A filler means that batches were compacted away, and their producer state with them.
         if header.isFiller { hasForgotten = true }
-        if header.isProducerReset { reset() }
+        if header.isProducerReset { reset(by: header) }
         guard header.hasProducer else { return nil }
         let marker = header.isControl ? EndTransactionMarker(parsing: bytes) : nil
         let aborted = marker.flatMap { PartitionLog.aborted(by: $0, header, in: self) }

@@ -268,7 +268,12 @@ struct ProducerStates: Sendable {
     }
 
     /// Forgets the producers of another cluster. The log knows every producer that comes afterwards.
-    mutating func reset() {
+    mutating func reset(by header: BatchHeader) {
+        for id in transactions.openProducers where header.commitsOpenTransactions {
+            guard var open = state(of: id) else { continue }
+            end(&open, at: header.baseOffset)
+            put(open)
+        }
         evict(downTo: 0)
         hasForgotten = false
     }
