@@ -263,8 +263,10 @@ extension RegistryImage {
             $0.subject.context == context && $0.definition == definition
         }
         if let equal { return equal.id }
-        guard lastID(in: context).rawValue < .max else { throw .notPermitted("Context \(context) has used up its ids") }
-        return lastID(in: context).next
+        // The global context has no schemas. A restore reserves ids in it for all contexts.
+        let last = max(lastID(in: context), lastID(in: .global))
+        guard last.rawValue < .max else { throw .notPermitted("Context \(context) has used up its ids") }
+        return last.next
     }
 
     private func records(adding version: SchemaVersion) -> [RegistryRecord] {
