@@ -150,7 +150,7 @@ package actor TopicFollower {
         let consumer = Consumer(client, settings: reading)
         self.consumer = consumer
         await consumer.assign([partition: start])
-        var next = start
+        var (next, epoch) = (start, LeaderEpoch.none)
         do {
             while true {
                 try checkInterruption(of: topic)
@@ -161,6 +161,10 @@ package actor TopicFollower {
                 }
                 let offsets = next..<max(next, await consumer.position(of: partition) ?? next)
                 next = offsets.upperBound
+                // The consumer asks by name, and a restore replaces the topic by one that begins with a later epoch.
+                if let latest = records.last?.leaderEpoch, exchange(&epoch, with: latest) != latest {
+                    _ = try? await lookUp()
+                }
                 try checkInterruption(of: topic)
                 try await copy.apply(records, covering: offsets, isComplete: next >= end)
                 if next >= end { advance(to: next, in: topic) }
