@@ -19,6 +19,8 @@ package enum RejectReason: String, CaseIterable, Sendable {
     case tooManyLogins = "too_many_logins"
     /// The credential that the client logged in with is no longer valid.
     case revoked
+    /// `myelin cluster restore` has not finished.
+    case restoring
 }
 
 /// Reads the header of each request, and hands the request to the handler of its API.

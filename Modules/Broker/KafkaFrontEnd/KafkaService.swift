@@ -39,6 +39,8 @@ package final class KafkaService: ShardFrontEnd {
     var lastShareSession: Int64 = 0
     /// Whether any user, client id or tenant has a quota. While none has, this check is all that quotas cost.
     var hasQuotas = false
+    /// Whether the cluster is being restored. A client would read erased records, or start a group without offsets.
+    private(set) var refusesClients = false
     /// Incremented whenever quotas change.
     var quotaGeneration: UInt64 = 0
     let quotaWindows: QuotaWindows
@@ -111,6 +113,7 @@ package final class KafkaService: ShardFrontEnd {
 
     package func metadataChanged(_ changes: ClientRuleChanges) {
         routeGeneration += 1
+        refusesClients = shard.image.isRestoring
         if changes.hasMetricsSubscriptions { clientSubscriptions = shard.image.clientMetrics() }
         if changes.hasSecurity {
             securityGeneration += 1

@@ -87,6 +87,7 @@ extension RejectReason {
         case .loginFailed: 5
         case .tooManyLogins: 6
         case .revoked: 7
+        case .restoring: 8
         }
     }
 }

@@ -62,6 +62,7 @@ extension BrokerShard {
             // The data folder is from an earlier run, and the other replicas have moved on since.
             for partition in partitions.values { partition.recovery.mustAskPeers = true }
         }
+        if image.isRestoring { producerIDs.discardUnused() }
         followUsageTopic()
         if !publication.delta.losses.isEmpty { lossReports.becomeDue() }
         follow(

@@ -176,7 +176,8 @@ struct TopicPlan {
 
     /// - Parameter folder: The folder of a restored topic. Any other tiered topic gets a new one.
     mutating func add(
-        _ topic: NewTopic, in folder: TierFolder? = nil, firstEpoch: LeaderEpoch = .zero, using entropy: inout Entropy
+        _ topic: NewTopic, as id: TopicID? = nil, in folder: TierFolder? = nil, firstEpoch: LeaderEpoch = .zero,
+        using entropy: inout Entropy
     ) throws(CreateTopicRefusal) -> CreatedTopic {
         try checkName(topic.name)
         let replicas = try replicas(of: topic, using: &entropy)
@@ -187,7 +188,7 @@ struct TopicPlan {
         let violations = check?.violations(
             topic.name, partitionCount: replicas.count, replicationFactor: replicas[0].count, overrides)
         if let violations, !violations.isEmpty { throw .policies(violations) }
-        let id = state.image.freshTopicID(using: &entropy)
+        let id = id ?? state.image.freshTopicID(using: &entropy)
         let own = Dictionary(uniqueKeysWithValues: overrides)
         do { try ResidencyCheck(state.image, topic: topic.name, own: own).checkCreation() } catch {
             throw .config(error)

@@ -120,6 +120,7 @@ extension MetadataImage {
     fileprivate func hasFacts(above level: Int16) -> Bool {
         if level < Features.recoveryLevel, hasMirrorSettings { return true }
         if level < Features.linkLevel, hasLinks || hasErasures || hasPersonalDataSettings { return true }
+        if level < Features.recoveryLevel, restore != nil { return true }
         if level < Features.tierLevel, hasTiers { return true }
         if level < Features.tierLevel, tenantQuotas().keys.contains(where: { $0.key == .tieredBytes }) { return true }
         if level < Features.groupLevel, !configuredGroups().isEmpty { return true }

@@ -23,6 +23,7 @@ public struct RestoreTopic: ControllerCommand {
     /// How far the leader epochs begin above the last known one. Consumers may have seen later epochs than the tier
     /// has, and a cluster that was thought lost may still be raising them.
     public static let epochGap: Int32 = 10_000
+    static let epochMax = LeaderEpoch(1_000_000_000)
 
     public var folder: TierFolder
     /// Whether the folder is that of a topic which this cluster has deleted.
@@ -36,6 +37,9 @@ public struct RestoreTopic: ControllerCommand {
     public var validateOnly = false
     /// Skips the policy checks for an approved exception.
     public var ignoresPolicies = false
+    /// Orders that have not reached the folder, each with one scope. They are placed together with the topic, so no
+    /// consumer gets their records. A controller below `Features.recoveryLevel` ignores them.
+    public var erasures: [ErasureOrder]?
 
     /// - Parameter configs: The topic's own settings, to which the tier is added.
     public init(
@@ -68,7 +72,7 @@ public struct RestoreTopic: ControllerCommand {
             guard !isDeleted else { return Decision(.failure(.discarded)) }
             last = max(last, .zero)
         }
-        guard last.rawValue < 1_000_000_000 else { return Decision(.failure(.noEpochLeft)) }
+        guard last < Self.epochMax else { return Decision(.failure(.noEpochLeft)) }
         let epoch = LeaderEpoch(last.rawValue + Self.epochGap)
         var plan = TopicPlan(state, ignoresPolicies: ignoresPolicies)
         var created: CreatedTopic
@@ -81,10 +85,10 @@ public struct RestoreTopic: ControllerCommand {
             created.id = .zero
             return Decision(.success(created))
         }
-        var records = [MetadataRecord.tierRemoved(folder: folder.id)] + plan.records
-        for case (let index, var pointer?) in pointers.enumerated() {
-            pointer.isAdopted = true
-            records.append(.tierCommitted(folder: folder.id, PartitionIndex(Int32(index)), pointer))
+        var records = [.tierRemoved(folder: folder.id)] + plan.records + folder.adoption(of: pointers)
+        for var order in erasures ?? [] where order.scopes.count == 1 && state.image.erasure(order.id) == nil {
+            (order.scopes[0].id, order.scopes[0].name) = (created.id, created.name)
+            records += [.erasure(.orderSet(order)), .erasure(.progressSet(id: order.id, ErasureProgress()))]
         }
         return Decision(.success(created), records: records)
     }
@@ -92,4 +96,15 @@ public struct RestoreTopic: ControllerCommand {
     /// Not inlined: the optimizer of Swift 6.3 crashes ("Found ownership error") if `decide` reads the `TierImage`.
     @inline(never)
     private func folderState(on image: MetadataImage) -> TierState? { image.tier(inFolder: folder.id)?.state }
+}
+
+extension TierFolder {
+    /// The records that put the manifests of a restored topic into effect.
+    func adoption(of pointers: [TierPointer?]) -> [MetadataRecord] {
+        pointers.enumerated().compactMap { index, pointer in
+            guard var pointer else { return nil }
+            pointer.isAdopted = true
+            return .tierCommitted(folder: id, PartitionIndex(Int32(index)), pointer)
+        }
+    }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// Broker settings of the object store, and of the tier in it.
-let tierSettings: [SettingDefinition] = storeSettings + tierWorkSettings + tierDefaultSettings
+let tierSettings: [SettingDefinition] = storeSettings + snapshotSettings + tierWorkSettings + tierDefaultSettings
 
 private let storeSettings: [SettingDefinition] = [
     SettingDefinition(

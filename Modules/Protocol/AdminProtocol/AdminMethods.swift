@@ -164,6 +164,14 @@ public enum Admin {
     public static let erasureConfirm =
         UnaryMethod<ErasureConfirmRequest, ErasureConfirmResponse>(0x01d5, "ErasureConfirm", isMutating: true)
 
+    public static let clusterSnapshot =
+        UnaryMethod<ClusterSnapshotRequest, ClusterSnapshotResponse>(0x01e0, "ClusterSnapshot", isMutating: true)
+    public static let clusterRestore =
+        UnaryMethod<ClusterRestoreRequest, ClusterRestoreResponse>(0x01e1, "ClusterRestore", isMutating: true)
+    /// What a broker asks the leader of an internal topic, for a snapshot or a restore.
+    public static let stateRead = UnaryMethod<StateReadRequest, StateReadResponse>(0x01e2, "StateRead")
+    public static let stateAppend = UnaryMethod<StateAppendRequest, StateAppendResponse>(0x01e3, "StateAppend")
+
     /// Every method above, ascending by id.
     public static let catalogue: [any DeclaredMethod] = [
         clusterInfo, health, doctor, metrics,
@@ -186,6 +194,7 @@ public enum Admin {
         linkTakeOver, linkFailback, successionList, linkSupersede,
         linkDuties, linkDrill, linkOffsets, userExport, copyAnnounce, portalReport, shareExport,
         erasureStart, erasureRepeat, erasureList, erasureCertificate, erasureOrders, erasureConfirm,
+        clusterSnapshot, clusterRestore, stateRead, stateAppend,
     ]
     public static let methods = catalogue.map(\.descriptor)
 }

@@ -59,6 +59,10 @@ extension Admin {
         public var validateOnly = false  // field 7
         /// Skips the topic policies, for an approved exception. Only nodes and super users may set it.
         public var ignoresPolicies = false  // field 8
+        /// The losses that the operator accepts, by the names in `TopicRestoreResponse.unaccepted`.
+        public var accepted: [String] = []  // field 9
+        /// Leaves the object store to the cluster that owns it. The topic uploads and deletes nothing.
+        public var isReadOnly = false  // field 10
         public init() {}
     }
 
@@ -70,6 +74,9 @@ extension Admin {
         public var partitions: [TierPartition] = []  // field 3
         /// What the operator should know first, as sentences.
         public var warnings: [String] = []  // field 4
+        public var verdict = Verdict()  // field 5
+        /// The flaws that the restore refuses until `accepted` names them. Empty after a real run.
+        public var unaccepted: [String] = []  // field 6
         public init() {}
     }
 

@@ -108,6 +108,9 @@ private let clusterCommands: [any ControllerCommand] = [
         sampleFolder, isDeleted: true, as: "t", replicationFactor: 3, configs: [:], pointers: [nil, samplePointer],
         lastEpoch: .zero),
     RemoveTiers(.discard, [sampleFolder.id]),
+    RestoreCluster(
+        .topics([RestoredTopic(id: topicID, NewTopic(name: "t"), lastEpoch: LeaderEpoch(3))]),
+        of: ClusterRestore(source: "lost", snapshot: "s", attempt: 5)),
 ]
 
 /// Every refusal, and every problem that one can carry.

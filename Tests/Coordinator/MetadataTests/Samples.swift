@@ -141,6 +141,7 @@ private let clusterRecords: [(name: String, record: MetadataRecord)] = [
     ("tier-committed", .tierCommitted(folder: sampleFolder.id, PartitionIndex(2), samplePointer)),
     ("erasure-order-set", .erasure(.orderSet(sampleOrder))),
     ("erasure-progress-set", .erasure(.progressSet(id: sampleOrder.id, sampleProgress))),
+    ("restore-set", .restoreSet(ClusterRestore(source: "lost", snapshot: "snapshots/lost/7.index", attempt: 5))),
     ("erasure-order-removed", .erasure(.orderRemoved(id: sampleOrder.id))),
     ("tier-removed", .tierRemoved(folder: sampleFolder.id)),
 ]

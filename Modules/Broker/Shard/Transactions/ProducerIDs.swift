@@ -13,6 +13,9 @@ package final class ProducerIDs {
 
     func abandon() { waiting = [] }
 
+    /// Drops the rest of the block, because producers of a restored cluster may still have those ids.
+    func discardUnused() { unused = 0..<0 }
+
     /// Fetches a block of producer ids in advance, so that producers can start while no controller is active.
     func prepare() {
         guard unused.isEmpty, waiting.isEmpty else { return }

@@ -62,6 +62,7 @@ extension MetadataImage {
             if let id = record.topic, topic(id) == nil { throw .topicUnknown(id) }
             linkCatalog.replay(record)
         case .erasure(let record): erasureCatalog.replay(record)
+        case .restoreSet(let new): restore = new
         }
     }
 

@@ -94,6 +94,7 @@ public struct MetadataImage: Equatable, Sendable {
     public internal(set) var policies: [TopicPolicy] = []
     /// The first unallocated producer id, and the broker that received the last block.
     public internal(set) var producerIDs = ProducerIDsRecord(broker: .none, next: ProducerID(0))
+    public internal(set) var restore: ClusterRestore?
     /// Partitions of all topics together.
     public internal(set) var partitionCount = 0
 

@@ -47,6 +47,7 @@ private enum RecordType: UInt32 {
     case erasureOrderSet = 38
     case erasureProgressSet = 39
     case erasureOrderRemoved = 40
+    case restoreSet = 43
 }
 
 extension MetadataRecord {
@@ -112,6 +113,7 @@ extension MetadataRecord {
         case .tierSet: .tierSet
         case .tierCommitted: .tierCommitted
         case .tierRemoved: .tierRemoved
+        case .restoreSet: .restoreSet
         case .erasure(.orderSet): .erasureOrderSet
         case .erasure(.progressSet): .erasureProgressSet
         case .erasure(.orderRemoved): .erasureOrderRemoved
@@ -168,6 +170,7 @@ extension MetadataRecord {
         case .security(let record): record.write(into: &fields)
         case .link(let record): record.write(into: &fields)
         case .erasure(let record): record.write(into: &fields)
+        case .restoreSet(let restore): restore?.write(into: &fields)
         case .policySet(let policy): policy.write(into: &fields)
         case .policyRemoved(let name): fields.text(1, name)
         case .tierSet(let folder, let state):
@@ -232,6 +235,7 @@ extension MetadataRecord {
             .tierCommitted(
                 folder: try fields.topicID(1), try fields.partitionID().index, try TierPointer(reading: fields))
         case .tierRemoved: .tierRemoved(folder: try fields.topicID(1))
+        case .restoreSet: .restoreSet(fields.has(1) ? try ClusterRestore(reading: fields) : nil)
         case .erasureOrderSet: .erasure(.orderSet(try ErasureOrder(reading: fields)))
         case .erasureProgressSet: .erasure(.progressSet(id: try fields.text(1), try ErasureProgress(reading: fields)))
         case .erasureOrderRemoved: .erasure(.orderRemoved(id: try fields.text(1)))

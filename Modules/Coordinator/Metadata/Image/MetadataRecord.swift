@@ -46,6 +46,8 @@ public enum MetadataRecord: Hashable, Sendable {
     case link(LinkRecord)
     /// Orders of erasure, which `ErasureCatalog` replays.
     case erasure(ErasureRecord)
+    /// How far the restore of a lost cluster has come; nil when nothing of it is left to do.
+    case restoreSet(ClusterRestore?)
 }
 
 /// A topic's name and id; its partitions follow in records of their own.

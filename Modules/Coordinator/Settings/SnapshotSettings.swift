@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Broker settings of the cluster's snapshots in the object store.
+let snapshotSettings: [SettingDefinition] = [
+    SettingDefinition(
+        "myelin.snapshot.interval.ms", .long, default: "60000", .atLeast(100), .milliseconds, scope: .clusterWide,
+        meaning: "Interval of the snapshots of topics, schemas, ACLs, users, groups and the portal in the object "
+            + "store. A restore can lack that much."),
+    SettingDefinition(
+        "myelin.snapshot.key.file", .string, default: nil, .nonEmpty,
+        meaning: "File with at least 32 random characters, the same on every broker, that encrypts the secrets in "
+            + "snapshots. Not set: passwords, the portal's rows and the keys of erasures are left out."),
+]
+
+extension BrokerKey where Value == Int {
+    public static var snapshotIntervalMilliseconds: Self { Self("myelin.snapshot.interval.ms") }
+}
+
+extension BrokerKey where Value == String? {
+    public static var snapshotKeyFile: Self { Self("myelin.snapshot.key.file") }
+}

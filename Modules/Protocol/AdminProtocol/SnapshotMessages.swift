@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Primitives
+public import WireProtocol
+
+extension Admin {
+    /// Writes a snapshot of the cluster to the object store now.
+    public struct ClusterSnapshotRequest: Message {
+        /// Writes nothing, and describes the last snapshot.
+        public var validateOnly = false  // field 1
+        /// Another broker has forwarded it to the one that takes snapshots.
+        public var localOnly = false  // field 2
+        public init() {}
+    }
+
+    public struct ClusterSnapshotResponse: Message {
+        /// Why this cluster takes no snapshots, as a clause; empty if it does.
+        public var offBecause = ""  // field 1
+        public var parts: [SnapshotPart] = []  // field 2
+        /// Of the objects that the store did not have yet.
+        public var uploadedByteCount: Int64 = 0  // field 3
+        /// Names the parts that are left out, or could not be read.
+        public var verdict = Verdict()  // field 4
+        public init() {}
+    }
+
+    /// One kind of data in a snapshot.
+    public struct SnapshotPart: Message {
+        public var name = ""  // field 1
+        /// When the cluster had exactly this.
+        public var time = Timestamp(0)  // field 2
+        public var entryCount: Int64 = 0  // field 3
+        public var byteCount: Int64 = 0  // field 4
+        public var isEncrypted = false  // field 5
+        public init() {}
+    }
+
+    /// Fills an empty cluster with what its object store has of a lost one, or finishes an interrupted restore.
+    public struct ClusterRestoreRequest: Message {
+        /// The lost cluster's id. It may be empty if the store knows only one.
+        public var sourceClusterID = ""  // field 1
+        /// The losses that the operator accepts, by the names in `ClusterRestoreResponse.unaccepted`.
+        public var accepted: [String] = []  // field 2
+        /// Checks everything, changes nothing.
+        public var validateOnly = false  // field 3
+        public init() {}
+    }
+
+    /// What has come back. Under `validateOnly` it is what would.
+    public struct ClusterRestoreResponse: Message {
+        public var sourceClusterID = ""  // field 1
+        /// The parts of the snapshot that were restored; none if the store has no snapshot.
+        public var parts: [SnapshotPart] = []  // field 2
+        /// Ascending by name.
+        public var topics: [RestoredTopic] = []  // field 3
+        public var verdict = Verdict()  // field 4
+        /// The flaws that the restore refuses until `accepted` names them. Empty after a real run.
+        public var unaccepted: [String] = []  // field 5
+        public init() {}
+    }
+
+    public struct RestoredTopic: Message {
+        public var name = ""  // field 1
+        public var isTiered = false  // field 2
+        /// The earliest of its partitions' last uploads; nil if it has no records.
+        public var uploadedAt: Timestamp?  // field 3
+        /// By partition: where the restored records begin and end. Markers of the restore may follow them.
+        public var startOffsets: [Int64] = []  // field 4
+        public var endOffsets: [Int64] = []  // field 5
+        public var byteCount: Int64 = 0  // field 6
+        public init() {}
+    }
+
+    /// Reads committed batches of `_schemas`, `_portal`, `_portal_usage` or `__erasures` at its leader.
+    public struct StateReadRequest: Message {
+        public var topicID = TopicID.zero  // field 1
+        /// An offset below the log's start stands for the start.
+        public var offset = Offset.zero  // field 2
+        public init() {}
+    }
+
+    public struct StateReadResponse: Message {
+        /// Without markers and aborted batches.
+        public var batches = SharedBytes.empty  // field 1
+        public var nextOffset = Offset.zero  // field 2
+        /// The last stable offset.
+        public var endOffset = Offset.zero  // field 3
+        public init() {}
+    }
+
+    /// Appends one batch to such a topic, if its log ends at `endOffset`.
+    public struct StateAppendRequest: Message {
+        public var topicID = TopicID.zero  // field 1
+        public var endOffset = Offset.zero  // field 2
+        public var batch = SharedBytes.empty  // field 3
+        public init() {}
+    }
+
+    public struct StateAppendResponse: Message {
+        public init() {}
+    }
+}
