@@ -2,6 +2,7 @@
 
 internal import ClusterControl
 internal import KafkaProtocol
+internal import Metadata
 
 extension AlterQuotaRefusal: CodedRefusal {
     var kafkaCode: ErrorCode {
