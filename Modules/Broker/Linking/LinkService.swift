@@ -103,9 +103,9 @@ package struct LinkService: Sendable {
         let image = await host.cluster.image()
         let link = try Link.known(request.name, in: image)
         var response = try Admin.LinkDeleteResponse(deleting: link, in: image)
+        response.verdict = try await TakeoverService(host).release(link, validateOnly: request.validateOnly)
         guard !request.validateOnly else { return response }
 
-        try await TakeoverService(host).release(link)
         if let reason = await withdrawCopies(of: link) {
             response.warnings.append(
                 "The source was not told (\(reason)). If it is Myelin, run 'myelin link forget \(link.name)' there.")

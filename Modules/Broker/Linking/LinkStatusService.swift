@@ -34,6 +34,7 @@ package struct LinkStatusService: Sendable {
         async let duties = dutyReports(ofEach: links)
         let progress = await host.mirrors.progress(of: followers)
         response.add(progress, await duties, includesPartitions: request.includesPartitions)
+        response.judge(progress, in: image, at: host.runtime.wallClock)
         return response
     }
 

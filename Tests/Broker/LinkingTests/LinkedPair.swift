@@ -45,6 +45,10 @@ final class LinkedPair: Sendable {
     var image: MetadataImage { cluster.snapshot.image }
     var round: LinkRound { LinkRound(of: "test", link, .apply, isOnDemand: false, image: image) }
 
+    func drill(_ round: LinkRound) -> Admin.LinkDrillResponse {
+        Admin.LinkDrillResponse(of: LinkInventory(of: link, [round.report(at: Timestamp(1))]), at: .none)
+    }
+
     static func topics(id: TopicID = sourceID, partitionCount: Int32 = 1) -> SourceTopics {
         var found = SourceTopics()
         found.topics["orders"] = SourceTopic(
@@ -80,6 +84,7 @@ private struct Ports: LinkPeers, LocalMirrors, LinkGroups, LinkProcess, SourceCl
     func batchHeader(of partition: TopicPartition, at offset: Offset) -> SharedBytes { .empty }
     func abortTransactions(on topics: Set<String>) {}
     func ensureOffsetsTopic() {}
+    func positions(in topics: [String]) -> [Admin.GroupLag] { [.with { $0.groupID = "billing" }] }
 
     func watchMetadata(_ published: @escaping @Sendable (MetadataImage) -> Void) {
         pair.cluster.state.withLock { $0.published = published }

@@ -57,13 +57,13 @@ struct PlanTests {
     func drill() {
         var (verdict, round) = (RecordsVerdict(), pair.round)
         _ = verdict.add(.success(.equal), at: orders, in: &round)
-        #expect(Admin.LinkDrillResponse(of: [round.report(at: Timestamp(1))], at: .none).hasPassed)
+        #expect(pair.drill(round).hasPassed)
         for offset in [Offset(1), Offset(2)] {
             _ = verdict.add(.success(.different(at: offset)), at: orders, in: &round)
         }
         verdict.conclude(sampleCount: 3, in: &round)
         #expect(kinds(in: round) == [.lack, .note])
-        #expect(!Admin.LinkDrillResponse(of: [round.report(at: Timestamp(1))], at: .none).hasPassed)
+        #expect(!pair.drill(round).hasPassed)
     }
 
     @Test("the status has no lag while that of a partition is unknown")

@@ -11,8 +11,9 @@ struct LinkDelete: ParsableCommand, NodeCommand {
         commandName: "delete", abstract: "Removes a link, and makes its mirrors ordinary topics.",
         discussion: """
             No topic and no record is deleted. The mirrors take writes from then on and cannot become mirrors again, and \
-            no failback can follow. To move clients here, use 'myelin link promote'. At a terminal the command asks. A \
-            script needs --yes only if another cluster has taken over the link's topics.
+            no failback can follow. They lack what they would after a failover, and the command lists that. To move \
+            clients here, use 'myelin link promote'. At a terminal the command asks. A script needs --yes only if \
+            another cluster has taken over the link's topics.
 
             EXAMPLES:
               myelin link delete east --dry-run
@@ -29,8 +30,9 @@ struct LinkDelete: ParsableCommand, NodeCommand {
         if !confirmation.yes, !confirmation.validateOnly {
             let plan = try await node.client.deleteLink(name, validateOnly: true)
             let asks = !plan.warnings.isEmpty || context.terminal.isInteractive && !plan.releasedTopics.isEmpty
+            let losses = context.terminal.isInteractive ? plan.losses(on: context.terminal) : []
             try context.confirm(
-                plan.warnings.map(\.printable) + [
+                losses + plan.warnings.map(\.printable) + [
                     "This ends \(mirrors(plan)). They keep their records, and take writes."
                 ],
                 "Delete link \(name)?", unless: !asks)
@@ -43,13 +45,28 @@ struct LinkDelete: ParsableCommand, NodeCommand {
         let document: JSONValue = [
             "name": .string(name), "deleted": .boolean(!confirmation.validateOnly),
             "releasedTopics": .strings(deletion.releasedTopics), "warnings": .strings(deletion.warnings),
+            "verdict": deletion.verdict.checks.isEmpty ? .null : deletion.verdict.document,
         ]
-        try context.show(Sentence(text, document), as: common.output)
+        let lines = deletion.losses(on: context.terminal) + [text.printable]
+        try context.show(DeletionReport(document: document, text: lines), as: common.output)
         for warning in deletion.warnings { context.console.tell(warning) }
     }
 
     private func mirrors(_ deletion: Admin.LinkDeleteResponse) -> String {
         "\(Units.count(Int64(deletion.releasedTopics.count), "mirror")): \(deletion.releasedTopics.abridged)"
+    }
+}
+
+private struct DeletionReport: Report {
+    let document: JSONValue
+    let text: [String]
+
+    func lines(on terminal: Terminal) -> [String] { text }
+}
+
+extension Admin.LinkDeleteResponse {
+    fileprivate func losses(on terminal: Terminal) -> [String] {
+        verdict.checks.isEmpty ? [] : verdict.lines(on: terminal) + [""]
     }
 }
 

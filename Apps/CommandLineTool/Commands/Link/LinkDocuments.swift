@@ -67,6 +67,7 @@ extension Admin.LinkStatus {
         let rest: [JSONMember] = [
             .init("keeperId", keeper ?? .null), .init("lastDrill", drill ?? .null),
             .init("mirrors", .array(mirrors.map(\.document))), .init("duties", .array(duties.map(\.document))),
+            .init("verdict", state == .idle ? .null : verdict.document),
         ]
         return .object(definition + lag.fields + rest)
     }

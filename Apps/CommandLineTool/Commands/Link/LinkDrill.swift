@@ -11,7 +11,8 @@ struct LinkDrill: ParsableCommand, NodeCommand {
         commandName: "drill", abstract: "Runs a disaster recovery drill, without affecting clients.",
         discussion: """
             Compares records, group offsets, ACLs and schemas with the source, and exits with 1 if the standby lacks \
-            something. The link keeps the result, for 'myelin link status', the metrics and the doctor.
+            something, or if a check cannot be made. The link keeps the result, for 'myelin link status', the metrics \
+            and the doctor.
 
             EXAMPLES:
               myelin link drill east
@@ -53,19 +54,16 @@ private struct DrillReport: Report {
         [
             "name": .string(name), "hasPassed": .boolean(drill.hasPassed), "time": .time(drill.time),
             "durationMilliseconds": .integer(drill.durationMilliseconds), "isKept": .boolean(isKept),
-            "checks": .array(drill.checks.map(\.document)),
+            "checks": .array(drill.checks.map(\.document)), "verdict": drill.verdict.document,
         ]
     }
 
     func lines(on terminal: Terminal) -> [String] {
-        var table = Table([.text("CHECK"), .number("COMPARED"), .text("RESULT")])
-        for check in drill.checks {
-            let result = check.isComplete ? Cell("ok", .good) : Cell("failed", .bad)
-            table.add([Cell(check.duty), Cell(Units.count(Int64(check.checkedCount))), result])
-        }
-        let findings = drill.checks.lines(on: terminal, showsAll: false)
-        let verdict = drill.hasPassed ? "passed: this cluster could take over" : "failed"
-        return table.lines(on: terminal) + (findings.isEmpty ? [] : [""] + findings)
-            + ["", "The drill of link \(name) has \(verdict).".printable]
+        let details =
+            drill.verdict.checks.isEmpty
+            ? drill.checks.lines(on: terminal, showsAll: false) + drill.verdict.lines(on: terminal)
+            : drill.verdict.lines(on: terminal)
+        let outcome = drill.hasPassed ? "passed: this cluster could take over" : "failed"
+        return details + ["", "The drill of link \(name) has \(outcome).".printable]
     }
 }

@@ -38,7 +38,7 @@ private struct LinkListReport: Report {
             let drill = link.lastDrill.map { $0.hasPassed ? Cell("passed", .good) : Cell("failed", .bad) }
             table.add(
                 [Cell(link.name), Cell(link.source.joined(separator: ",")), "\(link.mirrors.count)"]
-                    + link.lag.cells + [drill ?? "-", link.verdict])
+                    + link.lag.cells + [drill ?? "-", link.condition])
         }
         return status.joining(status.links.isEmpty ? [] : [table.lines(on: terminal)], on: terminal)
     }
@@ -50,7 +50,7 @@ struct LinkStatus: ParsableCommand, NodeCommand {
         discussion: """
             LAG counts the offsets that the source had and the mirror has not. BEHIND is the time since the mirror last \
             had everything. Stopped mirrors come first, then those that are furthest behind. The command does not ask \
-            the source, and exits with 0 whatever it shows: 'myelin doctor' and 'myelin link drill' give a verdict.
+            the source, and exits with 0 whatever it shows: 'myelin doctor' and 'myelin link drill' do not.
 
             EXAMPLES:
               myelin link status
@@ -105,7 +105,7 @@ private struct LinkStatusReport: Report {
     private func facts(_ link: Admin.LinkStatus) -> Facts {
         var facts = Facts()
         facts.add("link", Cell(link.name, .bold))
-        facts.add("state", link.verdict)
+        facts.add("state", link.condition)
         facts.add("source", "\(link.source.joined(separator: ",")), cluster \(link.sourceClusterID)")
         if !link.propertiesPath.isEmpty { facts.add("properties", Cell(link.propertiesPath)) }
         let exclusions = link.exclusions.isEmpty ? "" : ", except \(link.exclusions.abridged)"
@@ -157,9 +157,9 @@ private struct LinkStatusReport: Report {
         guard link.state != .idle else { return [] }
         guard link.state == .active else { return ["While the link is paused, the standby lacks all that changes."] }
         let lines = link.duties.lines(on: terminal, showsAll: showsAll)
-        let unchecked = link.duties.filter { $0.time == .none && $0.findings.isEmpty }.map(\.duty)
-        if !unchecked.isEmpty { return lines + ["Not compared yet: \(unchecked.joined(separator: ", "))."] }
-        return link.duties.allSatisfy(\.isComplete) ? ["Besides the lag, the standby lacks nothing."] + lines : lines
+        let lists = [("Not checked", link.checks(.unknown)), ("Left out", link.verdict.leftOut.map(\.name))]
+        return (link.verdict.result == .passed ? ["Besides the lag, the standby lacks nothing."] : []) + lines
+            + lists.filter { !$1.isEmpty }.map { "\($0): \($1.joined(separator: ", ")).".printable }
     }
 }
 
@@ -221,13 +221,18 @@ extension Admin.LinkStatusResponse {
 
 extension Admin.LinkStatus {
     /// The state, and the worst that is wrong.
-    fileprivate var verdict: Cell {
+    fileprivate var condition: Cell {
         let stoppedCount = Int64(mirrors.count { $0.trouble != nil })
         if stoppedCount > 0 { return Cell("\(state), \(Units.count(stoppedCount, "mirror")) stopped", .bad) }
         guard state == .active else { return Cell("\(state)", state == .paused ? .warning : .plain) }
-        let incomplete = duties.filter { !$0.isComplete }.map(\.duty)
-        guard incomplete.isEmpty else { return Cell("active, lacks \(incomplete.joined(separator: ", "))", .warning) }
-        return Cell("active", .good)
+        // An older broker gives no verdict.
+        let lacking = verdict.checks.isEmpty ? duties.filter { !$0.isComplete }.map(\.duty) : checks(.failed)
+        guard lacking.isEmpty else { return Cell("active, lacks \(lacking.joined(separator: ", "))", .warning) }
+        return verdict.result == .passed ? Cell("active", .good) : Cell("active, not all checked", .warning)
+    }
+
+    fileprivate func checks(_ result: Admin.Check.Result) -> [String] {
+        verdict.checks.filter { $0.result == result }.map(\.name)
     }
 }
 

@@ -11,13 +11,15 @@ struct LinkPromote: ParsableCommand, NodeCommand {
         commandName: "promote", abstract: "Planned switchover: moves writes from a running source to its mirrors.",
         discussion: """
             The source stops taking writes, the mirrors and group offsets catch up, and the mirrors become writable. \
-            Nothing is lost. Returns when that is done; then point the clients at this cluster. Asks for confirmation; \
-            without a terminal it needs --yes.
+            Returns when that is done; then point the clients at this cluster. If the standby lacks something, or a \
+            check cannot be made, the command refuses until --accept names that loss. Asks for confirmation; without \
+            a terminal it needs --yes, which accepts no loss.
 
             EXAMPLES:
               myelin link promote east --dry-run
               myelin link promote east --reverse --yes
               myelin link promote old --topics orders --producers-stopped --yes
+              myelin link promote old --accept user:reports --yes
             """)
 
     @OptionGroup var options: SwitchOptions
@@ -28,13 +30,15 @@ struct LinkPromote: ParsableCommand, NodeCommand {
     @Flag(help: "You have stopped the producers of a source that cannot be made to refuse them.")
     var producersStopped = false
 
+    @OptionGroup var losses: LossOptions
     @OptionGroup var wayBack: WayBackOptions
     @OptionGroup var common: CommonOptions
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
-        try await options.perform(.promotion, as: common.output, in: context) { validateOnly in
+        try await options.perform(.promotion, common, in: context) { validateOnly in
             var request = options.takeover(wayBack, validateOnly: validateOnly)
             (request.isPlanned, request.reverse, request.producersAreStopped) = (true, reverse, producersStopped)
+            request.accepted = losses.accept
             return try await node.client.takeOver(request)
         }
     }
@@ -46,7 +50,7 @@ struct LinkFailover: ParsableCommand, NodeCommand {
         discussion: """
             Needs no source. The mirrors continue without the records that they have not copied, and transactions that \
             are open in them are aborted. If the source still runs, use 'myelin link promote', which loses nothing. \
-            Asks for confirmation; without a terminal it needs --yes.
+            It never refuses a loss, and lists them all. Asks for confirmation; without a terminal it needs --yes.
 
             EXAMPLES:
               myelin link failover east --dry-run
@@ -58,7 +62,7 @@ struct LinkFailover: ParsableCommand, NodeCommand {
     @OptionGroup var common: CommonOptions
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
-        try await options.perform(.failover, as: common.output, in: context) { validateOnly in
+        try await options.perform(.failover, common, in: context) { validateOnly in
             try await node.client.takeOver(options.takeover(wayBack, validateOnly: validateOnly))
         }
     }
@@ -70,8 +74,9 @@ struct LinkFailback: ParsableCommand, NodeCommand {
         discussion: """
             The former source copies the committed records that only it has to TOPIC.unmirrored, cuts them from the \
             topic, writes a loss manifest, and then mirrors. Run it against either cluster. To move the clients back \
-            afterwards, promote the link on the former source. Asks for confirmation; without a terminal it needs \
-            --yes.
+            afterwards, promote the link on the former source. If that cluster would lose history, or one of its \
+            groups would skip records, the command refuses until --accept names that loss. Asks for confirmation; \
+            without a terminal it needs --yes, which accepts no loss.
 
             EXAMPLES:
               myelin link failback east --dry-run
@@ -79,18 +84,25 @@ struct LinkFailback: ParsableCommand, NodeCommand {
             """)
 
     @OptionGroup var options: SwitchOptions
+    @OptionGroup var losses: LossOptions
     @OptionGroup var wayBack: WayBackOptions
     @OptionGroup var common: CommonOptions
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
-        try await options.perform(.failback, as: common.output, in: context) { validateOnly in
+        try await options.perform(.failback, common, in: context) { validateOnly in
             try await node.client.failBack(
                 .with {
                     ($0.link, $0.topics, $0.wayBack) = (options.name, options.topics.items, wayBack.message)
                     ($0.timeoutMilliseconds, $0.validateOnly) = (options.timeout.milliseconds, validateOnly)
+                    $0.accepted = losses.accept
                 })
         }
     }
+}
+
+struct LossOptions: ParsableArguments {
+    @Option(help: ArgumentHelp("Accepts one loss, by its name in the plan. May be repeated.", valueName: "loss"))
+    var accept: [String] = []
 }
 
 /// How the former source reaches the cluster that takes over.
@@ -143,16 +155,20 @@ struct SwitchOptions: ParsableArguments {
 
     /// Shows the plan and asks, then switches. With `--yes` there is no dry run first, because every second counts.
     fileprivate func perform(
-        _ kind: SwitchReport.Kind, as format: OutputFormat, in context: CommandEnvironment,
+        _ kind: SwitchReport.Kind, _ common: CommonOptions, in context: CommandEnvironment,
         _ call: (_ validateOnly: Bool) async throws -> Admin.LinkSwitchResponse
     ) async throws {
+        func show(_ report: SwitchReport) throws {
+            try context.show(SuggestingReport(report, common.connection), as: common.output)
+            if !report.outcome.unaccepted.isEmpty { throw UnhealthyResult() }
+        }
         if !confirmation.yes, !confirmation.validateOnly {
             let plan = SwitchReport(kind: kind, link: name, outcome: try await call(true), isDone: false)
+            guard plan.outcome.unaccepted.isEmpty else { return try show(plan) }
             let details = context.terminal.isInteractive ? plan.details(on: context.terminal) : plan.warnings
             try context.confirm(details + [plan.summary], "Continue?", unless: false)
         }
         let outcome = try await call(confirmation.validateOnly)
-        let report = SwitchReport(kind: kind, link: name, outcome: outcome, isDone: !confirmation.validateOnly)
-        try context.show(report, as: format)
+        try show(SwitchReport(kind: kind, link: name, outcome: outcome, isDone: !confirmation.validateOnly))
     }
 }

@@ -27,13 +27,14 @@ struct SwitchReport: Report {
         }
         return [
             "name": .string(link), "changed": .boolean(isDone), "topics": .array(topics),
-            "warnings": .strings(outcome.warnings),
+            "warnings": .strings(outcome.warnings), "verdict": outcome.verdict.document,
+            "unaccepted": .strings(outcome.unaccepted),
         ]
     }
 
     func lines(on terminal: Terminal) -> [String] { details(on: terminal) + [summary.printable] }
 
-    /// The topics, those with the most at stake first, and the warnings.
+    /// The topics, those with the most at stake first, the plan, and the warnings.
     func details(on terminal: Terminal) -> [String] {
         let last: Column = kind == .failback ? .text("SAVED IN") : .number("ABORTED TRANSACTIONS")
         var table = Table([.text("TOPIC"), .number("PARTITIONS"), .number("GENERATION"), .number("UNMIRRORED"), last])
@@ -49,17 +50,26 @@ struct SwitchReport: Report {
         }
         let more = Int64(outcome.topics.count - shown.count)
         let rows = table.lines(on: terminal) + (more > 0 ? ["and \(Units.count(more)) more"] : []) + [""]
-        return (shown.isEmpty ? [] : rows) + warnings.map(\.printable)
+        let plan = shown.isEmpty ? [] : outcome.verdict.lines(on: terminal) + [""]
+        // The broker repeats losses as warnings, for older tools.
+        let told = outcome.verdict.checks.flatMap { [$0.evidence] + $0.flaws.map(\.problem) }
+        let others = outcome.warnings.filter { warning in !told.contains { warning.hasSuffix($0) } }
+        return (shown.isEmpty ? [] : rows) + plan + others.map { Self.sentence($0).printable }
     }
 
-    /// The broker's clauses as sentences.
-    var warnings: [String] { outcome.warnings.map { "Warning: \($0)\($0.hasSuffix(".") ? "" : ".")" } }
+    var warnings: [String] { outcome.warnings.map(Self.sentence) }
+
+    private static func sentence(_ clause: String) -> String { "Warning: \(clause)\(clause.hasSuffix(".") ? "" : ".")" }
 
     var summary: String {
         let topics = "\(Units.count(Int64(outcome.topics.count), "topic")) of link \(link)"
         let count = outcome.topics.reduce(0) { $0 + $1.unmirroredCount }
         let records = Units.count(count, "record")
         switch (kind, isDone) {
+        case (_, false) where !outcome.unaccepted.isEmpty:
+            return "The command refuses these losses. To go on in spite of them: \(outcome.acceptingCommand)"
+        case (.promotion, true) where !outcome.unaccepted.isEmpty:
+            return "Promoted \(topics), with losses that showed too late: \(outcome.unaccepted.abridged)."
         case (.promotion, false):
             return "This would end writes at the source, wait for the mirrors, and make \(topics) writable here."
         case (.promotion, true): return "Promoted \(topics). Point the clients at this cluster."

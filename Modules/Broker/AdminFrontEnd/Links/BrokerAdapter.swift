@@ -129,6 +129,18 @@ extension BrokerAdapter: LinkGroups {
         }
     }
 
+    func positions(in topics: [String]) async throws -> [Admin.GroupLag] {
+        // A listing of lag passes over the brokers that do not answer.
+        let listing = try await GroupService(node: node).groupList(Admin.GroupListRequest())
+        guard listing.unreachable.isEmpty else {
+            throw RPCError(.unavailable, "a broker does not answer, so some groups cannot be listed")
+        }
+        guard !listing.groups.isEmpty else { return [] }
+        let groups = try await LagService(node: node).groupLag(.with { $0.topics = topics }).groups
+        if let error = groups.compactMap(\.error).first(where: { $0.code != .notFound }) { throw error }
+        return groups.filter { $0.partitions.contains { $0.committedOffset != nil } }
+    }
+
     func commit(
         for group: GroupID, _ partitions: @escaping @Sendable (MetadataImage) -> [OffsetCommitRequest.Partition]
     ) async -> Result<Bool, RPCError> {

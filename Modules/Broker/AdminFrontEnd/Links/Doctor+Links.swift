@@ -62,16 +62,21 @@ extension Doctor {
     }
 
     private func lacks(_ link: Admin.LinkStatus) -> [Admin.Finding] {
-        // A source that stops every mirror fails every duty too, and has its finding already.
+        guard link.state == .active else { return [] }
+        // A source that stops every mirror fails every duty too. That and the records have their findings already.
         let isCutOff = !link.mirrors.isEmpty && link.mirrors.allSatisfy { $0.trouble != nil }
-        let incomplete = link.duties.filter { !$0.isComplete && !(isCutOff && $0.findings.first?.kind == .failure) }
-        guard link.state == .active, let first = incomplete.first?.findings.first else { return [] }
-        let parts = incomplete.map(\.duty).joined(separator: ", ")
-        return [
+        let checks = link.verdict.checks.filter { check in link.duties.contains { $0.duty == check.name } }
+        let (failed, unknown) = (checks.filter { $0.result == .failed }, checks.filter { $0.result == .unknown })
+        func warning(_ predicate: String, _ checks: [Admin.Check], _ problem: String, _ remedy: String) -> Admin.Finding
+        {
             finding(
-                .standby, .warning, about: link, "has not copied all of the source's \(parts): \(first.problem)",
-                first.remedy.isEmpty ? "See docs/operations/link-copies.md." : first.remedy)
-        ]
+                .standby, .warning, about: link,
+                "\(predicate) the source's \(checks.map(\.name).joined(separator: ", ")): \(problem)",
+                remedy.isEmpty ? "See docs/operations/link-copies.md." : remedy)
+        }
+        let lack = failed.first?.flaws.first.map { warning("has not copied all of", failed, $0.problem, $0.remedy) }
+        let gap = unknown.first.map { warning("cannot vouch for", unknown, $0.evidence, $0.remedy) }
+        return [lack, isCutOff ? nil : gap].compactMap(\.self)
     }
 
     private func drill(_ link: Admin.LinkStatus) -> [Admin.Finding] {

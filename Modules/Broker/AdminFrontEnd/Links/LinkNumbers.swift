@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminProtocol
+internal import Linking
 internal import Metadata
 internal import Primitives
 internal import Shard
@@ -8,6 +9,7 @@ internal import Telemetry
 
 /// What one shard counts of links.
 struct LinkNumbers: Sendable {
+    private let now: Timestamp
     private let links: [Link]
     private let totals: [String: MirrorTotals]
     /// The partitions that the shard leads, unless they have taken over or are superseded.
@@ -17,7 +19,7 @@ struct LinkNumbers: Sendable {
 
     init(_ shard: BrokerShard) {
         let image = shard.image
-        (links, totals) = (image.links(), shard.mirrors.totals)
+        (now, links, totals) = (shard.wallClock, image.links(), shard.mirrors.totals)
         partitions = shard.mirrors.progress().filter {
             ![nil, .writable, .superseded].contains(image.mirror($0.partition.topic)?.state)
         }
@@ -40,9 +42,10 @@ struct LinkNumbers: Sendable {
             guard let fault = partition.fault else { continue }
             set.add(1, to: MetricCatalogue.stoppedMirrorPartitions, link, fault.cause.rawValue)
         }
-        for link in shards.first?.links ?? [] where link.state == .active {
+        guard let first = shards.first else { return }
+        for link in first.links where link.state == .active {
             for report in duties[link.name] ?? [] {
-                let hasFailed = report.findings.contains { $0.kind == .failure }
+                let hasFailed = report.isUnknown(at: first.now)
                 let lackCount = Int64(report.findings.count { $0.kind == .lack })
                 set.add(hasFailed ? 1 : 0, to: MetricCatalogue.failingLinkDuties, link.name, report.duty)
                 set.add(lackCount, to: MetricCatalogue.linkLacks, link.name, report.duty)

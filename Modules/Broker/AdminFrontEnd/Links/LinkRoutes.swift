@@ -139,12 +139,16 @@ extension Admin.CopyAnnounceRequest: AuditedCall {
 extension Admin.LinkTakeOverRequest: AuditedCall {
     var auditedParts: [AuditedPart] {
         let step = isPlanned ? reverse ? "promote and reverse" : "promote" : "failover"
-        return [AuditedPart("link:\(link)", ([step] + topics).joined(separator: " "))]
+        return [
+            AuditedPart("link:\(link)", ([step] + topics + accepted.map { "--accept \($0)" }).joined(separator: " "))
+        ]
     }
 }
 
 extension Admin.LinkFailbackRequest: AuditedCall {
-    var auditedParts: [AuditedPart] { [AuditedPart("link:\(link)", topics.joined(separator: " "))] }
+    var auditedParts: [AuditedPart] {
+        [AuditedPart("link:\(link)", (topics + accepted.map { "--accept \($0)" }).joined(separator: " "))]
+    }
 }
 
 extension Admin.LinkSupersedeRequest: AuditedCall {

@@ -21,6 +21,8 @@ package struct LinkRound: Sendable {
     let isOnDemand: Bool
     var checkedCount = 0
     var changedCount = 0
+    /// The names of the mirrors that the round is about; empty for all.
+    var scope: Set<String> = []
     private let duty: String
     private var findings: [Admin.LinkFinding] = []
     private var isLeftOut = false
@@ -35,7 +37,7 @@ package struct LinkRound: Sendable {
     /// The link's mirrors that are in the state `mirroring`.
     var mirrors: [(tie: Mirror, topic: TopicImage)] {
         image.mirrors(of: link.name).filter { $0.state == .mirroring }.compactMap { tie in
-            image.topic(tie.topic).map { (tie, $0) }
+            image.topic(tie.topic).flatMap { scope.isEmpty || scope.contains($0.name) ? (tie, $0) : nil }
         }
     }
 
@@ -89,16 +91,28 @@ package struct LinkRound: Sendable {
         fails("", fault.message, remedy: remedy.isEmpty ? "" : remedy + alternative)
     }
 
+    /// If the duty could not run, keeps what it lacked before. A failover has nothing newer to go by.
+    mutating func recall(_ earlier: Admin.LinkDutyReport) {
+        guard findings.contains(where: { $0.kind == .failure && $0.resource.isEmpty }) else { return }
+        let known = Set(findings.map(\.resource))
+        findings += earlier.findings.filter { $0.kind == .lack && !$0.isLag && !known.contains($0.resource) }
+    }
+
     var hasFindings: Bool { !findings.isEmpty }
 
     /// The result so far, with the most serious findings.
     package func report(at now: Timestamp) -> Admin.LinkDutyReport {
+        let (losses, lags) = (findings.filter(\.isLoss), findings.filter(\.isLag))
         let countMax = Admin.LinkDutyReport.findingCountMax
+        // A promotion has to see that there is lag, however many losses there are.
+        let listed = losses.sorted { $0.kind.rawValue < $1.kind.rawValue }.prefix(countMax - min(1, lags.count))
         return .with {
             ($0.duty, $0.time, $0.isLeftOut) = (duty, now, isLeftOut)
             ($0.checkedCount, $0.changedCount) = (Int32(clamping: checkedCount), Int32(clamping: changedCount))
-            $0.findings = Array(findings.sorted { $0.kind.rawValue < $1.kind.rawValue }.prefix(countMax))
+            $0.findings = Array((listed + lags + findings.filter { $0.kind == .note }).prefix(countMax))
             $0.omittedCount = Int32(clamping: max(0, findings.count - countMax))
+            $0.omittedLossCount = Int32(clamping: losses.count - listed.count)
+            if $0.omittedCount > 0 { $0.lossSet = LossSet.name(of: losses.map { $0.lossName(in: link) }, in: duty) }
             if $0.isComplete { $0.successTime = now }
         }
     }
@@ -106,6 +120,17 @@ package struct LinkRound: Sendable {
     /// The link as the audit names it.
     var client: ClientIdentity {
         ClientIdentity(.user(link.principal), host: "127.0.0.1", listener: "LINK", node: .broker)
+    }
+}
+
+extension Admin.LinkDutyReport {
+    /// The report of a check that has its facts already.
+    package init(
+        _ name: String, of link: Link, in image: MetadataImage, at now: Timestamp, _ check: (inout LinkRound) -> Void
+    ) {
+        var round = LinkRound(of: name, link, .compare, isOnDemand: true, image: image)
+        check(&round)
+        self = round.report(at: now)
     }
 }
 

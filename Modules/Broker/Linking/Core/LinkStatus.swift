@@ -29,6 +29,24 @@ extension Admin.LinkStatusResponse {
         }
     }
 
+    /// Gives each link that copies its verdict, from the keeper's reports and these partitions.
+    package mutating func judge(_ partitions: [Admin.MirrorPartition], in image: MetadataImage, at now: Timestamp) {
+        let progress = Dictionary(grouping: partitions, by: \.topic)
+        for (place, status) in links.enumerated() {
+            guard let link = image.link(named: status.name), link.state != .idle else { continue }
+            let rows = status.mirrors.filter { $0.state == .mirroring }.flatMap { progress[$0.topic] ?? [] }
+            let records = Admin.LinkDutyReport(RecordsCheck.name, of: link, in: image, at: now) {
+                TakeoverChecks.checkCopying(rows, in: &$0)
+            }
+            let transactions = Admin.LinkDutyReport(TakeoverChecks.transactions, of: link, in: image, at: now) {
+                TakeoverChecks.checkOpenTransactions(rows, in: &$0)
+            }
+            var inventory = LinkInventory(of: link, [records] + status.duties + [transactions])
+            inventory.keptUntil = now
+            links[place].verdict = LinkPlan(inventory).verdict
+        }
+    }
+
     /// Adds what the leaders say, and the keepers' reports by link.
     package mutating func add(
         _ partitions: [Admin.MirrorPartition], _ reports: [String: [Admin.LinkDutyReport]], includesPartitions: Bool
@@ -114,5 +132,8 @@ extension Admin.TopicCopyInfo {
 extension Admin.MirrorTrouble {
     /// The cause of a partition that no leader has reported.
     package static let leaderlessCause = "leaderless"
-    static let unreachableCause = "unreachable"
+    package static let unreachableCause = "unreachable"
+
+    /// Whether the mirror goes on by itself after an election, or when the source is back.
+    var mayPass: Bool { cause == Self.leaderlessCause || cause == Self.unreachableCause }
 }

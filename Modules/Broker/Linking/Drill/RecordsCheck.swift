@@ -24,7 +24,7 @@ enum RecordsCheck {
         RecordsVerdict.checkLink(in: &round)
         _ = try await ends.wait(
             for: .highWatermark, milliseconds: round.link.state == .active ? milliseconds : 0, on: host)
-        for (topic, problem) in ends.obstacles { round.lacks("topic:\(topic)", problem) }
+        for (topic, problem) in ends.obstacles { round.lags("topic:\(topic)", problem) }
         let metadata = await host.cluster.metadata()
         RecordsVerdict.checkReplicas(in: metadata.image, metadata.configs, &round)
         RecordsVerdict.check(await host.mirrors.progress(of: topics.map(\.mirror.name)), in: &round)

@@ -16,19 +16,16 @@ package struct DutyService: Sendable {
 
     package init(_ host: LinkHost) { self.host = host }
 
-    /// Runs duties of a link once, now. Any broker may call it.
+    /// Has the keeper run duties of a link once, now. Any broker may call it.
     ///
     /// - Parameter names: Nil for all duties.
-    /// - Returns: What the standby still lacks, and what could not be looked at.
-    func synchronize(
-        _ link: Link, only names: [String]? = nil, mode: LinkRound.Mode = .apply
-    ) async -> [Admin.LinkFinding] {
-        let reports =
-            switch mode {
-            case .apply: await askKeeper(of: link, for: names, applying: true)
-            case .compare: await compare(link, only: names)
-            }
-        return reports.flatMap(\.findings)
+    func apply(_ link: Link, only names: [String]? = nil) async -> [Admin.LinkDutyReport] {
+        await askKeeper(of: link, for: names, applying: true)
+    }
+
+    /// - Returns: What the standby still lacks after `apply`, and what could not be looked at.
+    func synchronize(_ link: Link, only names: [String]? = nil) async -> [Admin.LinkFinding] {
+        await apply(link, only: names).flatMap(\.findings)
     }
 
     /// The last results of a link's duties, from its keeper. It asks the source nothing.

@@ -60,6 +60,7 @@ final class KeptLink: Sendable {
         }
         var round = LinkRound(of: type.name, link, .apply, isOnDemand: isOnDemand, image: image)
         do { try await duty.run(&round, on: host) } catch { round.fails(with: error) }
+        if let earlier = lastReports.withLock({ $0[type.name] }) { round.recall(earlier) }
         let report = round.report(at: host.runtime.wallClock)
         // A round that was cut short says nothing about the source.
         return Task.isCancelled ? report : await keep(report, on: host)

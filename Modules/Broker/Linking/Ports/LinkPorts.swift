@@ -50,6 +50,11 @@ package protocol LinkGroups: Sendable {
     /// - Returns: An answer for each group in order. A group that does not exist is idle and has no offsets.
     func standings(of groups: [GroupID], in image: MetadataImage) async -> [Result<GroupStanding, RPCError>]
 
+    /// The groups of the whole cluster that have a position in any of the topics, ascending.
+    ///
+    /// - Throws: If a coordinator does not answer.
+    func positions(in topics: [String]) async throws -> [Admin.GroupLag]
+
     /// Commits offsets for a group without members.
     ///
     /// - Parameter partitions: Called with the newest image, which does not change before the commit is on its way.

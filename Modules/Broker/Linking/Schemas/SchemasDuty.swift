@@ -23,9 +23,7 @@ struct SchemasDuty: LinkDuty {
     mutating func run(_ round: inout LinkRound, on host: LinkHost) async throws {
         let cluster = try host.source(of: round.link)
         guard let client = try await cluster.schemaRegistry() else {
-            return round.notes(
-                "", "schemas do not follow, because the link does not know the source's registry",
-                remedy: "If there is one, put schema.registry.url into the file of --source-config.")
+            return try await Self.reportNoRegistry(at: cluster, in: &round)
         }
         let wasSettled = settledGeneration.take()
         let isRead = try await source.update(from: client, at: cluster, isForced: round.isOnDemand, host.runtime)
@@ -39,6 +37,19 @@ struct SchemasDuty: LinkDuty {
         let clashing = try await Self.copyVersions(of: wanted, to: registry, port, in: &round, on: host)
         try await Self.copySettings(of: wanted, except: clashing, to: registry, port, in: &round, on: host)
         if round.changedCount == 0, !round.hasFindings { settledGeneration = generation }
+    }
+
+    /// A registry that keeps its schemas in the source shows by its topic.
+    private static func reportNoRegistry(at source: any SourceCluster, in round: inout LinkRound) async throws {
+        let (topic, remedy) = ("_schemas", "put schema.registry.url into the file of --source-config.")
+        guard try await source.topics(named: [topic]).topics[topic] != nil else {
+            return round.leavesOut(
+                "schemas do not follow, because the link does not know the source's registry",
+                remedy: "If there is one, " + remedy)
+        }
+        round.lacks(
+            "registry:\(topic)", "the source has a schema registry in topic '\(topic)', but the link lacks its address",
+            remedy: "To copy the schemas, " + remedy)
     }
 
     /// The registry starts a moment after its broker has joined the cluster.

@@ -30,22 +30,93 @@ package struct FailbackService: Sendable {
             let ends = try FailbackPlan.ends(of: link, named: request.topics, in: image)
             let known = try await source.successions(of: ends.map(\.sourceTopic))
             let plan = try FailbackPlan(ends, of: link, known, localOnly: request.localOnly, in: image)
-            var response = try await failBack(plan.successors, of: link, request, source)
-            if !plan.predecessors.isEmpty {
-                let there = try await passOn(request, for: plan.predecessors, of: link, to: source)
-                response.topics += there.topics
-                response.warnings += there.warnings
-            }
+            let command = PlannedCommand(request)
+            // Only a topic that takes no more writes has a final plan.
+            try await stopWrites(for: plan, of: link, request)
+            var response = try await rehearse(plan, of: link, known, request, source)
             if response.topics.isEmpty { response.warnings = ["no topic of link '\(link.name)' waits for a failback"] }
+            guard !request.validateOnly else {
+                response.acceptingCommand = command.line(accepting: response.unaccepted)
+                return response
+            }
+            try command.require(response.unaccepted, in: response.verdict)
+            var done = [try await failBack(plan.successors, of: link, request, source)]
+            if !plan.predecessors.isEmpty {
+                done.append(try await passOn(request, for: plan.predecessors, of: link, to: source))
+            }
+            response.topics = done.flatMap(\.topics)
+            response.warnings = (response.warnings + done.flatMap(\.warnings)).distinct
             return response
         }
     }
 
-    /// Has the former source do its failback. It may not know yet that it is superseded, or how to reach this cluster.
+    private func stopWrites(for plan: FailbackPlan, of link: Link, _ request: Admin.LinkFailbackRequest) async throws {
+        if !plan.predecessors.isEmpty, !request.validateOnly {
+            try await SuccessionService(host).supersedeSources(of: link, request.wayBack)
+        }
+        guard !plan.successors.isEmpty else { return }
+        try await host.linkCommand(
+            Supersede(.stopWrites, link: link, plan.successors, validateOnly: request.validateOnly))
+        guard !request.validateOnly else { return }
+        let image = await host.cluster.image()
+        let topics = plan.successors.filter { image.mirror($0.topic)?.state != .mirroring }
+        try await SuccessionService(host).settle(
+            topics.compactMap { image.topic($0.topic)?.name },
+            Patience(milliseconds: request.timeoutMilliseconds, host.runtime))
+    }
+
+    /// What the failback would save, cut and lose, in both clusters.
+    private func rehearse(
+        _ plan: FailbackPlan, of link: Link, _ known: [String: Admin.Succession], _ request: Admin.LinkFailbackRequest,
+        _ source: any SourceCluster
+    ) async throws -> Admin.LinkSwitchResponse {
+        let metadata = await host.cluster.metadata()
+        let image = metadata.image
+        var response = FailbackPlan.rehearsal(
+            of: plan.successors, await progress(of: plan.successors.compactMap { image.topic($0.topic) }, in: image),
+            in: image, metadata.configs)
+        try FailbackPlan.checkRoom(for: response.topics, in: image)
+        var histories: [HistoryService] = []
+        if !plan.successors.isEmpty {
+            let pairs = plan.pairs(known, response.topics, in: image)
+            histories.append(HistoryService(pairs, isFormerSource: true, of: link, source, on: host))
+        }
+        if !plan.predecessors.isEmpty {
+            var inquiry = request
+            inquiry.validateOnly = true
+            let there = try await passOn(inquiry, for: plan.predecessors, of: link, to: source)
+            response.topics += there.topics
+            (response.verdict, response.unaccepted) = (there.verdict, there.unaccepted)
+            response.warnings += there.warnings
+            // An older version makes no plan.
+            if there.verdict.checks.isEmpty {
+                let pairs = try FailbackPlan.pairs(ofPredecessors: there.topics, known, of: link, in: image)
+                histories.append(HistoryService(pairs, isFormerSource: false, of: link, source, on: host))
+            }
+        }
+        var plans: [LinkPlan] = []
+        for history in histories { plans.append(LinkPlan(await history.inventory())) }
+        let command = PlannedCommand(request)
+        if response.verdict.checks.isEmpty { response.warnings += command.warnings(aboutStrangersTo: plans) }
+        for plan in plans { command.state(plan, in: &response) }
+        return response
+    }
+
+    /// In a dry run, a topic may not know yet that it is superseded, and then belongs to no link.
+    private func progress(of topics: [TopicImage], in image: MetadataImage) async -> [Admin.MirrorPartition] {
+        let places = topics.filter { image.mirror($0.id) == nil }.flatMap(\.places)
+        let others = zip(places, await host.cluster.ends(of: places)).map { place, ends in
+            Admin.MirrorPartition.with {
+                ($0.topic, $0.partition, $0.endOffset) = (place.topic, place.partition, try? ends.get().logEndOffset)
+            }
+        }
+        return await host.mirrors.progress(of: topics.filter { image.mirror($0.id) != nil }.map(\.name)) + others
+    }
+
+    /// Has the former source do its failback. It may not know yet how to reach this cluster.
     private func passOn(
         _ request: Admin.LinkFailbackRequest, for topics: [String], of link: Link, to source: any SourceCluster
     ) async throws -> Admin.LinkSwitchResponse {
-        if !request.validateOnly { try await SuccessionService(host).supersedeSources(of: link, request.wayBack) }
         // This call changes nothing, and returns the name of the link back.
         var inquiry = await SuccessionService(host).supersession(
             by: [], of: link, isWhole: link.state == .idle, request.wayBack)
@@ -66,16 +137,7 @@ package struct FailbackService: Sendable {
         let before = await host.cluster.image()
         let topics = successors.compactMap { before.topic($0.topic) }
         let names = topics.map(\.name)
-        try await host.linkCommand(Supersede(.stopWrites, link: link, successors, validateOnly: request.validateOnly))
-        guard !request.validateOnly else {
-            let metadata = await host.cluster.metadata()
-            let progress = await host.mirrors.progress(
-                of: successors.compactMap { metadata.image.topic($0.topic)?.name })
-            return FailbackPlan.rehearsal(of: successors, progress, in: metadata.image, metadata.configs)
-        }
         let patience = Patience(milliseconds: request.timeoutMilliseconds, host.runtime)
-        try await SuccessionService(host).settle(
-            topics.filter { before.mirror($0.id)?.state != .mirroring }.map(\.name), patience)
         try await host.linkCommand(Supersede(.failBack, link: link, successors))
         try await patience.wait(
             remedy: "The failback continues in the background. 'myelin link status \(link.name)' shows it."

@@ -9,12 +9,17 @@ internal import WireProtocol
 
 /// A planned takeover: the source stops taking writes, the mirrors copy the rest, and only then do they take over.
 ///
-/// If that fails before the takeover is submitted, the source takes writes again.
+/// The plan is computed before the source is closed, and again behind it. If a loss is not accepted, or anything fails
+/// before the takeover is submitted, the source takes writes again.
 struct Promotion {
+    /// How long the check of records waits for the mirrors. It samples only those that have caught up.
+    private static let recordsMilliseconds: Int64 = 10_000
+
     private let request: Admin.LinkTakeOverRequest
     private let link: Link
     private let host: LinkHost
     private let patience: Patience
+    private var command: PlannedCommand { PlannedCommand(request) }
 
     init(_ request: Admin.LinkTakeOverRequest, of link: Link, on host: LinkHost) {
         (self.request, self.link, self.host) = (request, link, host)
@@ -28,36 +33,73 @@ struct Promotion {
         let plan = try PromotionPlan(request, of: link, in: await host.cluster.image())
         let source = try host.source(of: link)
         let gate = try await gate(of: plan, at: source)
-        var response = Admin.LinkSwitchResponse()
         let progress = try await checkedProgress(of: plan)
-        try await gate.check()
+        let (keepsSettings, image) = (try await gate.check(), await host.cluster.image())
+        let stock = PromotionInventory(
+            plan: plan, source: source, start: progress, keepsSettings: keepsSettings, host: host)
         guard !request.validateOnly else {
-            response.topics = plan.takeover.switched(after: progress, in: await host.cluster.image())
-            response.warnings = PromotionPlan.warnings(await DutyService(host).synchronize(link, mode: .compare))
+            var inventory = try await stock.inventory { await $0.compare(milliseconds: recordsMilliseconds) }
+            inventory.drains = true
+            var response = response(to: LinkPlan(inventory), plan.takeover.switched(after: progress, in: image))
+            response.acceptingCommand = command.line(accepting: response.unaccepted)
             return response
         }
         try await patience.wait(remedy: "Nothing has changed. Try again when the mirrors have caught up.") {
             PromotionPlan.lag(in: try await checkedProgress(of: plan))
         }
-        let (ends, findings) = try await drain(plan, from: source, behind: gate)
-        let command = plan.takeover.command(sourceGenerations: gate.sourceGenerations)
+        var inventory = try await stock.inventory { await $0.synchronize(milliseconds: recordsMilliseconds) }
+        inventory.drains = true
+        try command.require(LinkPlan(inventory))
+        inventory = try await behind(gate) { [inventory] in
+            try await drain(plan, from: source, behind: gate)
+            let last = try await stock.inventory { try await $0.synchronize(after: inventory) }
+            try command.require(LinkPlan(last))
+            try plan.checkNoNewcomer(in: await host.cluster.image())
+            return last
+        }
+        let takeover = plan.takeover.command(sourceGenerations: gate.sourceGenerations)
         try await TakeoverService(host).takeOver(
-            command, plan.takeover.topics, Patience(milliseconds: request.timeoutMilliseconds, host.runtime))
-        response.topics = plan.takeover.switched(after: [], in: await host.cluster.image())
-        response.warnings = PromotionPlan.warnings(findings) + (await lateWrites(to: source, after: ends))
-        guard request.reverse else { return response }
+            takeover, plan.takeover.topics, Patience(milliseconds: request.timeoutMilliseconds, host.runtime))
+        // An operator may have opened the source again since an earlier promotion.
+        if !plan.promoted.isEmpty, try await source.isMyelin() {
+            try await SuccessionService(host).supersedeSources(of: link, request.wayBack)
+        }
+        // No access rule stops a super user of Kafka, and a mirror may have started at the last moment.
+        let after = await host.cluster.image()
+        inventory.reports.removeAll { $0.duty == TakeoverChecks.handovers }
+        inventory.reports.append(await stock.handovers(of: plan.takeover.topics + plan.newcomers(in: after)))
+        var response = response(to: LinkPlan(inventory), plan.takeover.switched(after: [], in: after))
+        if request.reverse { response.warnings = (response.warnings + (try await reverse(after: inventory))).distinct }
+        return response
+    }
+
+    private var recordsMilliseconds: Int64 { min(Self.recordsMilliseconds, patience.millisecondsLeft) }
+
+    private func response(to plan: LinkPlan, _ topics: [Admin.SwitchedTopic]) -> Admin.LinkSwitchResponse {
+        var response = Admin.LinkSwitchResponse.with { $0.topics = topics }
+        command.state(plan, in: &response)
+        response.warnings += command.warnings(aboutStrangersTo: [plan])
+        return response
+    }
+
+    /// Makes the source mirror the promoted topics, and returns the warnings.
+    private func reverse(after inventory: LinkInventory) async throws -> [String] {
+        // What the operator has accepted of the other checks must not cover a loss of the failback.
+        var history = inventory
+        history.reports.removeAll { $0.duty != HistoryCheck.name }
+        let others = LinkPlan(history).strangers(among: request.accepted)
         let failback = Admin.LinkFailbackRequest.with {
             ($0.link, $0.topics, $0.wayBack) = (link.name, request.topics, request.wayBack)
             $0.timeoutMilliseconds = request.timeoutMilliseconds
+            $0.accepted = request.accepted.filter { !others.contains($0) }
         }
         do {
-            response.warnings += try await FailbackService(host).failBack(failback).warnings
+            return try await FailbackService(host).failBack(failback).warnings
         } catch let error as RPCError {
             throw RPCError(
                 error.code, "the topics are promoted, but the source does not mirror them: \(error.message)",
                 remedy: "Fix that, and run 'myelin link failback \(link.name)'.")
         }
-        return response
     }
 
     private func gate(of plan: PromotionPlan, at source: any SourceCluster) async throws -> any WriteGate {
@@ -74,26 +116,24 @@ struct Promotion {
         return progress
     }
 
-    /// Closes the source, and waits until the mirrors have its records and its groups' offsets.
-    private func drain(
-        _ plan: PromotionPlan, from source: any SourceCluster, behind gate: any WriteGate
-    ) async throws -> (ends: [TopicPartition: Offset], findings: [Admin.LinkFinding]) {
-        guard !plan.mirrors.isEmpty else { return ([:], []) }
+    /// Waits until the mirrors have all records of the closed source.
+    private func drain(_ plan: PromotionPlan, from source: any SourceCluster, behind gate: any WriteGate) async throws {
+        guard !plan.mirrors.isEmpty else { return }
+        let partitions = try plan.partitions(try await source.partitionCounts(of: plan.sourceNames))
+        var ends: [TopicPartition: Offset] = [:]
+        try await patience.wait(remedy: "The source takes writes again. Try again with a longer --timeout.") {
+            let earlier = ends
+            ends = try await source.offsets(of: partitions, .latest)
+            if let obstacle = plan.obstacle(in: try await checkedProgress(of: plan), below: ends) { return obstacle }
+            return try await gate.isShut(ends, after: earlier) ? nil : "the source still takes records"
+        }
+    }
+
+    /// Closes the source for `body`, and opens it again if that fails.
+    private func behind<Value>(_ gate: any WriteGate, _ body: () async throws -> Value) async throws -> Value {
         do {
             try await gate.close(patience)
-            let partitions = try plan.partitions(try await source.partitionCounts(of: plan.sourceNames))
-            var ends: [TopicPartition: Offset] = [:]
-            try await patience.wait(remedy: "The source takes writes again. Try again with a longer --timeout.") {
-                let earlier = ends
-                ends = try await source.offsets(of: partitions, .latest)
-                if let obstacle = plan.obstacle(in: try await checkedProgress(of: plan), below: ends) {
-                    return obstacle
-                }
-                return try await gate.isShut(ends, after: earlier) ? nil : "the source still takes records"
-            }
-            let findings = await DutyService(host).synchronize(link)
-            try PromotionPlan.checkOffsets(findings.filter { $0.duty == GroupsDuty.name })
-            return (ends, findings)
+            return try await body()
         } catch {
             // The caller may be gone, and a cancelled task could not send the request.
             let reopening = host.runtime.spawn { () -> (any Error)? in
@@ -103,22 +143,9 @@ struct Promotion {
             if let fault = await reopening.value {
                 throw RPCError(
                     .refused, "the promotion has failed (\(error)), and the source may still refuse writes: \(fault)",
-                    remedy: "Promote again, or see 'A promotion that fails' in the manual's page on losing a region.")
+                    remedy: "Promote again, or see 'If a promotion fails' in the manual's page on disaster recovery.")
             }
             throw error
-        }
-    }
-
-    /// No access rule stops a super user of Kafka, so the promotion looks once more.
-    private func lateWrites(to source: any SourceCluster, after ends: [TopicPartition: Offset]) async -> [String] {
-        guard !ends.isEmpty else { return [] }
-        do {
-            guard try await !source.isMyelin() else { return [] }
-            return PromotionPlan.lateWrites(from: ends, to: try await source.offsets(of: Array(ends.keys), .latest))
-        } catch {
-            return [
-                "the source could not be asked whether it has taken records after the mirrors had drained: \(error)"
-            ]
         }
     }
 }

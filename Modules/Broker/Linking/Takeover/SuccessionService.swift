@@ -72,13 +72,14 @@ package struct SuccessionService: Sendable {
         let step: Supersede.Step = request.resumesWrites ? .resumeWrites : .stopWrites
         let successors = request.successors.map(Successor.init)
         try await host.linkCommand(Supersede(step, link: link, successors, validateOnly: request.validateOnly))
-        guard !request.validateOnly, !request.resumesWrites else { return .with { $0.link = link.name } }
+        let response = Admin.LinkSupersedeResponse.with { ($0.link, $0.keepsOwnSettings) = (link.name, true) }
+        guard !request.validateOnly, !request.resumesWrites else { return response }
         try await storeWayBack(of: link)
         if request.drainMilliseconds > 0 {
             let topics = successors.compactMap { image.topic($0.topic)?.name }
             try await settle(topics, Patience(milliseconds: request.drainMilliseconds, host.runtime))
         }
-        return .with { $0.link = link.name }
+        return response
     }
 
     /// The client of the cluster that takes over, once it has logged in there.

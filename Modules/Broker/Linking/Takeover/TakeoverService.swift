@@ -4,6 +4,7 @@ package import AdminProtocol
 internal import BrokerPorts
 internal import ClusterControl
 internal import Metadata
+internal import Primitives
 internal import WireProtocol
 
 /// Promotes mirrors, or fails over to them.
@@ -32,12 +33,22 @@ package struct TakeoverService: Sendable {
     }
 
     /// Makes the mirrors of a link that is to be deleted writable. The source is not told.
-    func release(_ link: Link) async throws {
+    ///
+    /// - Returns: What the mirrors lack; empty if none was copying.
+    func release(_ link: Link, validateOnly: Bool) async throws -> Admin.Verdict {
         let topics = try LinkedTopic.all(of: link, in: await host.cluster.image()).filter {
             $0.mirror.state != .superseded
         }
-        try await takeOver(
-            TakeOver(link: link.name, topics: nil, supersedes: false), topics, Patience(milliseconds: 0, host.runtime))
+        let copying = topics.filter { $0.mirror.state == .mirroring }.map(\.name)
+        let plan = copying.isEmpty ? nil : try TakeoverPlan(of: link, named: copying, in: await host.cluster.image())
+        let (before, duties) = await lastLook(at: copying, of: link)
+        if !validateOnly {
+            try await takeOver(
+                TakeOver(link: link.name, topics: nil, supersedes: false), topics,
+                Patience(milliseconds: 0, host.runtime))
+        }
+        guard let plan else { return Admin.Verdict() }
+        return await losses(of: plan, named: [], before, duties).verdict
     }
 
     /// Submits the takeover, and waits until every leader takes writes.
@@ -54,29 +65,77 @@ package struct TakeoverService: Sendable {
     private func failOver(_ request: Admin.LinkTakeOverRequest, _ link: Link) async throws -> Admin.LinkSwitchResponse {
         let plan = try TakeoverPlan(of: link, named: request.topics, in: await host.cluster.image())
         let topics = plan.topics
-        let before = await host.mirrors.progress(of: topics.map(\.name))
+        let (before, duties) = await lastLook(at: topics.map(\.name), of: link)
         var response = Admin.LinkSwitchResponse()
         if topics.allSatisfy({ $0.mirror.state == .writable }) {
             response.warnings = ["the topics have taken over already"]
         }
-        guard !request.validateOnly else {
-            response.topics = plan.switched(after: before, in: await host.cluster.image())
+        if request.validateOnly {
             response.warnings += await doubts(aboutFailoverOf: link, before.filter { !$0.isWritable })
-            return response
+        } else {
+            try await takeOver(
+                plan.command(), topics, Patience(milliseconds: request.timeoutMilliseconds, host.runtime))
+            response.warnings += await tellSource(of: link, request.wayBack)
         }
-
-        try await takeOver(plan.command(), topics, Patience(milliseconds: request.timeoutMilliseconds, host.runtime))
         response.topics = plan.switched(after: before, in: await host.cluster.image())
+        response.verdict = await losses(of: plan, named: request.topics, before, duties).verdict
+        // Older tools show only the warnings.
+        response.warnings += duties.flatMap(\.findings).filter { $0.kind == .lack }.map {
+            "the standby lacks something: \($0.problem)"
+        }
+        return response
+    }
+
+    /// - Returns: A warning if the source cannot be told that it is superseded.
+    private func tellSource(of link: Link, _ wayBack: Admin.WayBack) async -> [String] {
         do {
             let whole = try Link.known(link.name, in: await host.cluster.image())
             try await SuccessionService(host).supersedeSources(
-                of: whole, request.wayBack, withinMilliseconds: Self.farewellMilliseconds)
+                of: whole, wayBack, withinMilliseconds: Self.farewellMilliseconds)
+            return []
         } catch {
-            response.warnings.append(
+            return [
                 "the source has not been told (\(error)). If it comes back, it takes writes until the link reaches it; "
-                    + "Kafka takes them until you stop it")
+                    + "Kafka takes them until you stop it"
+            ]
         }
-        return response
+    }
+
+    /// What the leaders and the keeper know of the source. They forget it in the takeover.
+    private func lastLook(
+        at topics: [String], of link: Link
+    ) async -> (progress: [Admin.MirrorPartition], duties: [Admin.LinkDutyReport]) {
+        guard !topics.isEmpty else { return ([], []) }
+        async let duties = link.state == .idle ? [] : DutyService(host).dutyReports(of: link)
+        return (await host.mirrors.progress(of: topics), await duties)
+    }
+
+    /// The plan of a takeover that does not ask the source.
+    private func losses(
+        of plan: TakeoverPlan, named names: [String], _ before: [Admin.MirrorPartition],
+        _ duties: [Admin.LinkDutyReport]
+    ) async -> LinkPlan {
+        let switched = plan.switched(after: before, in: await host.cluster.image())
+        let copying = plan.topics.filter { $0.mirror.state == .mirroring }.map(\.name)
+        let checks = InventoryService(of: plan.link, on: host)
+        var inventory = LinkInventory(
+            of: plan.link,
+            [
+                await checks.report(RecordsCheck.name) { TakeoverChecks.checkUncopied(switched, before, in: &$0) },
+                await checks.report(TakeoverChecks.transactions) {
+                    TakeoverChecks.checkCutTransactions(switched, before, in: &$0)
+                },
+            ])
+        if plan.link.parts.contains(.groups), !copying.isEmpty {
+            let offsets = await checks.report(TakeoverChecks.offsets) { round in
+                let groups = try await host.groups.positions(in: copying)
+                TakeoverChecks.checkCopiedOffsets(of: groups.map(\.groupID), in: &round)
+            }
+            inventory.reports.append(offsets)
+        }
+        inventory.reports += duties
+        (inventory.keptUntil, inventory.topics) = (host.runtime.wallClock, Set(names))
+        return LinkPlan(inventory)
     }
 
     /// What an operator should know before the mirrors with this progress fail over.
@@ -86,7 +145,6 @@ package struct TakeoverService: Sendable {
         if (try? await host.source(of: link).clusterID(withinMilliseconds: Self.farewellMilliseconds)) != nil {
             doubts.append("the source answers, so 'myelin link promote \(link.name)' could switch without a loss")
         }
-        let lacks = await DutyService(host).dutyReports(of: link).flatMap(\.findings).filter { $0.kind == .lack }
-        return doubts + lacks.map { "the standby lacks something: \($0.problem)" }
+        return doubts
     }
 }

@@ -12,7 +12,9 @@ protocol WriteGate: Sendable {
     var sourceGenerations: [TopicID: Int32] { get }
 
     /// Changes nothing, and throws if it can tell that `close` would fail.
-    func check() async throws
+    ///
+    /// - Returns: Whether the source would keep its own settings as a mirror.
+    func check() async throws -> Bool
     func close(_ patience: Patience) async throws
     /// Whether the source's ends are final, given those of the look before.
     func isShut(_ ends: [TopicPartition: Offset], after earlier: [TopicPartition: Offset]) async throws -> Bool
@@ -37,7 +39,9 @@ struct MyelinWriteGate: WriteGate {
             by: successors, of: link, isWhole: promotion.topics.isEmpty, promotion.wayBack)
     }
 
-    func check() async throws { try await send { ($0.validateOnly, $0.triesWayBack) = (true, reverses) } }
+    func check() async throws -> Bool {
+        try await send { ($0.validateOnly, $0.triesWayBack) = (true, reverses) }?.keepsOwnSettings ?? false
+    }
 
     func close(_ patience: Patience) async throws {
         try await send { $0.drainMilliseconds = patience.millisecondsLeft }
@@ -47,11 +51,13 @@ struct MyelinWriteGate: WriteGate {
 
     func reopen() async throws { try await send { $0.resumesWrites = true } }
 
-    private func send(_ change: (inout Admin.LinkSupersedeRequest) -> Void) async throws {
-        guard !request.successors.isEmpty else { return }
+    @discardableResult
+    private func send(_ change: (inout Admin.LinkSupersedeRequest) -> Void) async throws -> Admin.LinkSupersedeResponse?
+    {
+        guard !request.successors.isEmpty else { return nil }
         var request = request
         change(&request)
-        _ = try await source.call(
+        return try await source.call(
             Admin.linkSupersede, request,
             withinMilliseconds: request.drainMilliseconds + RemoteCluster.millisecondsDefault)
     }
@@ -75,7 +81,7 @@ struct KafkaWriteGate: WriteGate {
     }
 
     /// The source has just listed its rules, and tells nothing else in advance.
-    func check() {}
+    func check() -> Bool { false }
 
     func close(_ patience: Patience) async throws {
         if !topics.isEmpty { try await source.fence(topics) }

@@ -36,6 +36,7 @@ extension SourceGroups {
             return await tasks.reduce(into: SourceGroups()) { all, part in
                 all.offsets.merge(part.offsets) { first, _ in first }
                 all.shareGroups += part.shareGroups
+                all.active.formUnion(part.active)
                 all.faults += part.faults
             }
         }
@@ -48,6 +49,7 @@ extension SourceGroups {
         guard listing.errorCode == 0 else {
             throw RemoteFault(code: listing.errorCode, "to list the groups of broker \(broker)")
         }
+        active = Set(listing.groups.filter { !["Empty", "Dead"].contains($0.groupState) }.map { GroupID($0.groupID) })
         shareGroups = listing.groups.filter { $0.protocolType == "share" }.map(\.groupID)
         let groups = listing.groups.filter { $0.protocolType != "share" }.map(\.groupID)
         for batch in groups.batches(of: Self.batchCount) {

@@ -24,10 +24,12 @@ extension Admin.LinkDrillRequest {
 }
 
 extension Admin.LinkDrillResponse {
-    /// A drill passes if no check has found a lack, or failed to look.
-    package init(of checks: [Admin.LinkDutyReport], at time: Timestamp) {
+    /// A drill passes only if its verdict does.
+    package init(of inventory: LinkInventory, at time: Timestamp) {
         self.init()
-        (self.checks, self.time, hasPassed) = (checks, time, checks.allSatisfy(\.isComplete))
+        (verdict, self.time) = (LinkPlan(inventory).verdict, time)
+        hasPassed = verdict.result == .passed
+        checks = inventory.reports.filter { $0.duty != TakeoverChecks.transactions }
     }
 }
 
@@ -35,19 +37,12 @@ extension LinkDrill {
     /// Keeps the link's record small, whatever names the source uses.
     private static let lineByteCountMax = 300
 
-    init(_ response: Admin.LinkDrillResponse) {
-        let flaws = response.checks.flatMap(\.findings).filter { $0.kind != .note }
-        // Notes come last, so a report that ends with one has omitted nothing else.
-        let omittedCount = response.checks.filter { $0.findings.last?.kind != .note }.reduce(0) {
-            $0 + Int($1.omittedCount)
-        }
+    init(_ verdict: Admin.Verdict, at time: Timestamp) {
+        let problems = verdict.checks.flatMap { ($0.result == .unknown ? [$0.evidence] : []) + $0.flaws.map(\.problem) }
         self.init(
-            time: response.time,
-            checks: response.checks.map {
-                "\($0.duty): \($0.checkedCount) compared, \($0.isComplete ? "ok" : "failed")"
-            },
-            findings: flaws.map { String(decoding: $0.problem.utf8.prefix(Self.lineByteCountMax), as: UTF8.self) },
-            findingCount: flaws.count + omittedCount)
+            time: time, checks: verdict.checks.map { "\($0.name): \($0.comparedCount) compared, \($0.result)" },
+            findings: problems.map { String(decoding: $0.utf8.prefix(Self.lineByteCountMax), as: UTF8.self) },
+            findingCount: verdict.checks.reduce(problems.count) { $0 + Int($1.omittedCount) })
     }
 
     /// The first finding; empty if the drill has passed.

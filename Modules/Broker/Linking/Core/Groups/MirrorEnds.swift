@@ -66,13 +66,7 @@ struct MirrorEnds: Sendable {
             "They follow once the mirror has caught up and the transaction has ended. Delete a mirror that has stopped "
             + "permanently, and take its topic out of the link."
         for (topic, obstacle) in obstacles {
-            let (resource, problem) = ("topic:\(topic)", "the offsets of all groups are held back: \(obstacle)")
-            // A promotion asks for the offsets, and must not go on without them.
-            if round.isOnDemand {
-                round.fails(resource, problem, remedy: remedy)
-            } else {
-                round.lacks(resource, problem, remedy: remedy)
-            }
+            round.lags("topic:\(topic)", "the offsets of all groups are held back: \(obstacle)", remedy: remedy)
         }
     }
 }

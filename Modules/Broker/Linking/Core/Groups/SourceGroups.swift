@@ -13,6 +13,8 @@ package struct SourceGroups: Sendable {
     package var offsets: [GroupID: [Admin.MirroredOffset]] = [:]
     /// The source keeps the progress of a share group in another form, which a link does not copy.
     package var shareGroups: [String] = []
+    /// Those that have members, or may have: before Kafka 2.6 a listing does not tell.
+    package var active: Set<GroupID> = []
     /// Why some groups are missing.
     package var faults: [RemoteFault] = []
 
@@ -47,7 +49,7 @@ package struct SourceGroups: Sendable {
                 continue
             }
             let count = outcome.behindCount + outcome.otherCount
-            round.lacks(
+            round.lags(
                 "group:\(id)", "group '\(id)' lacks the source's offset in \(count) partition\(count == 1 ? "" : "s")",
                 remedy: "'myelin link status \(round.link.name)' tells what holds the offsets back.")
         }

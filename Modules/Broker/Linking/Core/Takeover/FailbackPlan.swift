@@ -94,6 +94,50 @@ package struct FailbackPlan {
         return response
     }
 
+    /// - Throws: If records have to be saved in a topic that a link has made read-only.
+    static func checkRoom(for topics: [Admin.SwitchedTopic], in image: MetadataImage) throws(RPCError) {
+        for topic in topics {
+            guard let saved = image.topic(named: topic.savedIn), let mirror = image.mirror(saved.id),
+                mirror.state != .writable
+            else { continue }
+            throw RPCError(
+                .refused, "the former source cannot save records in '\(saved.name)', which \(mirror.state.predicate)",
+                remedy: "Delete that topic at the former source, once you have what you need of it.")
+        }
+    }
+
+    /// The topics here that the failback has yet to cut.
+    ///
+    /// - Parameter rehearsed: What `rehearsal` says of them.
+    func pairs(
+        _ known: [String: Admin.Succession], _ rehearsed: [Admin.SwitchedTopic], in image: MetadataImage
+    ) -> [HistoryCheck.Pair] {
+        let results = Dictionary(rehearsed.map { ($0.name, $0) }) { $1 }
+        return successors.compactMap { successor in
+            guard let topic = image.topic(successor.topic), let there = known[successor.name],
+                ![.mirroring, .savingTail].contains(image.mirror(topic.id)?.state)
+            else { return nil }
+            var pair = HistoryCheck.Pair(topic.name, successor.name, results[topic.name], after: successor)
+            // If the successor cannot tell what was changed, the link takes no setting that keeps less.
+            pair.travelling = Set(there.changedSettings)
+            return pair
+        }
+    }
+
+    /// The topics that a former source of an older version has yet to cut. It takes all settings of their successors.
+    static func pairs(
+        ofPredecessors rehearsed: [Admin.SwitchedTopic], _ known: [String: Admin.Succession], of link: Link,
+        in image: MetadataImage
+    ) throws(RPCError) -> [HistoryCheck.Pair] {
+        let results = Dictionary(rehearsed.map { ($0.name, $0) }) { $1 }
+        let begun = [Mirror.State.mirroring, .savingTail].map(\.rawValue)
+        return try LinkedTopic.all(of: link, in: image).compactMap { linked in
+            let name = linked.mirror.sourceTopic
+            guard let result = results[name], !begun.contains(known[name]?.state ?? "") else { return nil }
+            return HistoryCheck.Pair(linked.name, name, result, after: Successor(.init(of: linked.topic, in: image)))
+        }
+    }
+
     /// What the last failback of a topic has done.
     static func result(of topic: TopicImage, in image: MetadataImage) -> Admin.SwitchedTopic {
         var result = Admin.SwitchedTopic()
@@ -109,6 +153,18 @@ package struct FailbackPlan {
         }
         if result.unmirroredCount > 0 { result.savedIn = Mirror.unmirroredName(of: topic.name) }
         return result
+    }
+}
+
+extension HistoryCheck.Pair {
+    fileprivate init(_ name: String, _ otherName: String, _ result: Admin.SwitchedTopic?, after successor: Successor) {
+        self.init(name, otherName)
+        guard let result else { return }
+        isCopiedAnew = result.isCopiedAnew
+        guard result.unmirroredCount > 0 else { return }
+        cuts = (0..<max(0, Int(result.partitionCount))).map {
+            successor.handovers.dropFirst($0).first?.stableEnd ?? .zero
+        }
     }
 }
 

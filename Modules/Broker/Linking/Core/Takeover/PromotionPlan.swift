@@ -13,7 +13,7 @@ package struct PromotionPlan: Sendable {
     package let takeover: TakeoverPlan
     /// The topics that still copy. An earlier attempt has promoted the others.
     let mirrors: [LinkedTopic]
-    private let request: Admin.LinkTakeOverRequest
+    let request: Admin.LinkTakeOverRequest
 
     package init(_ request: Admin.LinkTakeOverRequest, of link: Link, in image: MetadataImage) throws(RPCError) {
         self.request = request
@@ -28,20 +28,23 @@ package struct PromotionPlan: Sendable {
 
     var sourceNames: [String] { mirrors.map(\.mirror.sourceTopic) }
 
-    /// The topics whose producers a source that is not Myelin has to refuse.
+    /// The topics that an earlier promotion or failover has made writable.
+    var promoted: [LinkedTopic] { takeover.topics.filter(\.mirror.hasTakenOver) }
+
+    /// The topics whose producers a source that is not Myelin has to refuse. Those that are promoted already count,
+    /// because an operator may have opened them again.
     func topicsToFence() throws(RPCError) -> [String] {
         guard !request.reverse else {
             throw RPCError(
                 .refused, "only a Myelin source can mirror the promoted topics", remedy: "Leave out --reverse.")
         }
-        return request.producersAreStopped ? [] : sourceNames
+        return request.producersAreStopped ? [] : takeover.topics.map(\.mirror.sourceTopic)
     }
 
     /// - Throws: If a mirror has stopped, since it could never catch up.
     package func check(_ progress: [Admin.MirrorPartition]) throws(RPCError) {
-        let passing = [Admin.MirrorTrouble.leaderlessCause, Admin.MirrorTrouble.unreachableCause]
         for row in progress {
-            guard let trouble = row.trouble, request.validateOnly || !passing.contains(trouble.cause) else { continue }
+            guard let trouble = row.trouble, request.validateOnly || !trouble.mayPass else { continue }
             throw RPCError(.refused, row.obstacle("has stopped"), remedy: trouble.remedy)
         }
     }
@@ -79,20 +82,25 @@ package struct PromotionPlan: Sendable {
         return nil
     }
 
-    /// - Parameter findings: Of the last copy of the groups' offsets.
-    static func checkOffsets(_ findings: [Admin.LinkFinding]) throws(RPCError) {
-        guard let failure = findings.first(where: { $0.kind == .failure }) else { return }
-        throw RPCError(.refused, "the groups' offsets cannot be copied: \(failure.problem)", remedy: failure.remedy)
+    /// - Parameter reports: Of the duties, behind the closed source.
+    static func checkDrained(_ reports: [Admin.LinkDutyReport]) throws(RPCError) {
+        guard let lag = reports.flatMap(\.findings).first(where: \.isLag) else { return }
+        throw RPCError(.refused, "the \(lag.duty) have not caught up: \(lag.problem)", remedy: lag.remedy)
     }
 
-    static func warnings(_ findings: [Admin.LinkFinding]) -> [String] {
-        findings.filter { $0.kind != .note }.map(\.problem)
+    /// - Throws: If a mirror has started since the plan was made.
+    package func checkNoNewcomer(in image: MetadataImage) throws(RPCError) {
+        guard let new = newcomers(in: image).first else { return }
+        throw RPCError(
+            .refused, "topic '\(new.name)' has got its mirror during the promotion", remedy: "Promote again.")
     }
 
-    /// A warning for each topic whose ends at the source have moved since the mirrors had drained.
-    static func lateWrites(from drained: [TopicPartition: Offset], to ends: [TopicPartition: Offset]) -> [String] {
-        Set(ends.filter { drained[$0.key] != $0.value }.keys.map(\.topic)).sorted().map {
-            "the source has taken records of '\($0)' after the mirror had drained, and this cluster lacks them"
+    /// The topics that a takeover of the whole link would take along, although their sources are not closed.
+    package func newcomers(in image: MetadataImage) -> [LinkedTopic] {
+        guard request.topics.isEmpty else { return [] }
+        let known = Set(takeover.topics.map(\.topic.id))
+        return ((try? LinkedTopic.all(of: takeover.link, in: image)) ?? []).filter {
+            $0.mirror.state != .superseded && !known.contains($0.topic.id)
         }
     }
 }

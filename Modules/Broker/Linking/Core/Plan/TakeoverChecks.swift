@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import AdminProtocol
+internal import Metadata
+package import Primitives
+
+/// The checks of an inventory that no duty makes. They conclude from what the mirrors' leaders have said.
+package enum TakeoverChecks {
+    static let transactions = "transactions"
+    static let clients = "clients"
+    static let offsets = "offsets"
+    static let handovers = "handovers"
+
+    // MARK: While the source runs
+
+    /// The records check of a status, which does not ask the source.
+    static func checkCopying(_ progress: [Admin.MirrorPartition], in round: inout LinkRound) {
+        round.checkedCount = progress.count
+        RecordsVerdict.checkLink(in: &round)
+        RecordsVerdict.check(progress, in: &round)
+        if let row = progress.first(where: { $0.trouble == nil && $0.sourceEndOffset == nil }) {
+            round.fails("", "the source has not answered for \(row.name) yet")
+        }
+    }
+
+    /// An open transaction is no loss in a promotion: it ends at the source first, and its producer learns how.
+    package static func checkOpenTransactions(_ progress: [Admin.MirrorPartition], in round: inout LinkRound) {
+        round.checkedCount = progress.count { $0.stableOffset != nil }
+        if let row = progress.first(where: { $0.stableOffset == nil }) {
+            round.lags("", row.obstacle("has no leader that could tell its transactions"))
+        }
+        for row in progress.filter(\.hasOpenTransaction).firstOfEachTopic {
+            round.notes(
+                "transaction:\(row.topic)",
+                "\(row.name) has an open transaction. A promotion has a Myelin source abort it, and waits for Kafka "
+                    + "to end it")
+        }
+    }
+
+    /// Clients at the source are no loss either: producers are refused and know it, and consumers miss nothing.
+    ///
+    /// - Parameter groups: Those that read the mirrors' topics and have members at the source.
+    static func checkClients(
+        groups: [String], from earlier: [Admin.MirrorPartition], to later: [Admin.MirrorPartition],
+        in round: inout LinkRound
+    ) {
+        for group in groups {
+            round.notes(
+                "group:\(group)",
+                "group '\(group)' has members at the source. Here it reads again what they commit after the promotion",
+                remedy: "Stop them first.")
+        }
+        let ends = Dictionary(earlier.map { ($0.name, $0.sourceEndOffset) }) { $1 }
+        let written = later.filter { row in
+            guard let before = ends[row.name] ?? nil, let end = row.sourceEndOffset else { return false }
+            return end > before
+        }
+        for row in written.firstOfEachTopic {
+            round.notes(
+                "producers:\(row.topic)",
+                "producers of '\(row.topic)' are at work at the source, and a promotion makes it refuse them")
+        }
+    }
+
+    /// Finds the records that the source has beyond the offsets at which topics here have taken over.
+    ///
+    /// - Parameter ends: The source's, now.
+    package static func checkHandovers(
+        of topics: [LinkedTopic], against ends: [TopicPartition: Offset], isMyelin: Bool, in round: inout LinkRound
+    ) {
+        let link = round.link.name
+        let remedy =
+            isMyelin
+            ? "'myelin link failback \(link)' saves them at the source."
+            : "To try again, delete the link and its topics here, and create the link again."
+        let bySource = Dictionary(grouping: ends, by: \.key.topic)
+        for linked in topics {
+            var count: Int64 = 0
+            for (place, end) in bySource[linked.mirror.sourceTopic] ?? [] {
+                let id = PartitionID(topic: linked.topic.id, index: place.partition)
+                let handover = round.image.mirrorPartition(id).handover?.end ?? .zero
+                count = count.clampedPlus(max(end, handover).distance(from: handover))
+                round.checkedCount += 1
+            }
+            guard count > 0 else { continue }
+            round.lacks(
+                "records:\(linked.name)",
+                "the source has taken \(count) offset\(count == 1 ? "" : "s") of '\(linked.name)' beyond where this "
+                    + "cluster has taken over", remedy: remedy)
+        }
+    }
+
+    // MARK: Without the source
+
+    /// - Parameter progress: The partitions before the takeover.
+    static func checkUncopied(
+        _ topics: [Admin.SwitchedTopic], _ progress: [Admin.MirrorPartition], in round: inout LinkRound
+    ) {
+        let age = progress.compactMap(\.lagMilliseconds).max().map { ", at least \($0 / 1_000) s ago" } ?? ""
+        round.fails("", "the source may have taken records since the mirrors last had all of them\(age)")
+        for topic in topics where topic.unmirroredCount > 0 {
+            round.lacks(
+                "records:\(topic.name)",
+                "'\(topic.name)' lacks at least \(topic.unmirroredCount) of the offsets that the source has")
+        }
+        for row in progress.filter({ $0.trouble?.mayPass == false }).firstOfEachTopic {
+            round.lacks("records:\(row.topic)", row.obstacle("had stopped copying"))
+        }
+    }
+
+    static func checkCutTransactions(
+        _ topics: [Admin.SwitchedTopic], _ progress: [Admin.MirrorPartition], in round: inout LinkRound
+    ) {
+        round.checkedCount = progress.count
+        if progress.count > 1 {
+            round.fails(
+                "",
+                "partitions are copied independently, so a transaction may be committed in one and missing in another")
+        }
+        let open = Set(progress.filter { $0.hasOpenTransaction && !$0.isWritable }.map(\.topic))
+        for topic in topics where topic.abortedTransactionCount > 0 || open.contains(topic.name) {
+            round.lacks(
+                "transaction:\(topic.name)",
+                "the open transactions in '\(topic.name)' are aborted here, although the source may have committed them"
+            )
+        }
+    }
+
+    /// - Parameter groups: Those that have a position in the mirrors here.
+    static func checkCopiedOffsets(of groups: [String], in round: inout LinkRound) {
+        round.fails("", "groups may have committed at the source since their offsets were last copied")
+        for group in groups {
+            round.lacks("group:\(group)", "group '\(group)' reads again what it has read at the source since that copy")
+        }
+    }
+}
+
+extension Admin.MirrorPartition {
+    var hasOpenTransaction: Bool { stableOffset != highWatermark }
+}
+
+extension [Admin.MirrorPartition] {
+    fileprivate var firstOfEachTopic: Self {
+        var seen: Set<String> = []
+        return filter { seen.insert($0.topic).inserted }
+    }
+}
