@@ -392,7 +392,10 @@ let clients: [Target] = [
         ]),
     module(
         "KafkaClient", .on,
-        ["Primitives", "Text", "KafkaProtocol", "WireProtocol", "ClusterSecurity", "Transport", "DequeModule"]),
+        [
+            "Primitives", "Text", "KafkaProtocol", "WireProtocol", "ClusterSecurity", "Transport", "HTTPCalls",
+            "DequeModule",
+        ]),
     module("TopicLog", .off, ["Primitives", "MyelinClient"]),
 
     tests("AdminClient", ["Primitives", "WireProtocol", "AdminProtocol", "Transport", "AdminClient", "TestNode"]),
@@ -402,7 +405,8 @@ let clients: [Target] = [
             "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol", "AdminClient",
             "MyelinClient", "TestNode",
         ]),
-    tests("KafkaClient", ["ClusterSecurity", "Transport", "KafkaClient"]),
+    tests(
+        "KafkaClient", ["Primitives", "Text", "ClusterSecurity", "Transport", "HTTPCalls", "KafkaClient", "TestServer"]),
     tests("TopicLog", ["Primitives", "AdminClient", "MyelinClient", "TopicLog", "TestNode"]),
 ]
 
@@ -474,7 +478,7 @@ let apps: [Target] = [
         "RemoteCalls", in: "Apps",
         [
             "Primitives", "Tenancy", "SchemaRegistry", "Transport", "HTTPCalls", "ObjectStorage", "RegistryClient",
-            "KafkaFrontEnd", "PortalService", "CommandLineTool", "TestServer", "Logging",
+            "KafkaClient", "KafkaFrontEnd", "PortalService", "CommandLineTool", "TestServer", "Logging",
         ]),
     tests(
         "CLI", in: "Apps",

@@ -3,6 +3,7 @@
 internal import KafkaClient
 internal import KafkaProtocol
 package import Metadata
+package import NodeRuntime
 internal import Primitives
 package import Shard
 package import Transport
@@ -11,12 +12,18 @@ package import Transport
 package final class NetworkMirrorSource: MirrorSource {
     private let loop: ShardLoop
     private let region: String?
+    private let log: EventLog?
 
-    package init(on loop: ShardLoop, region: String?) { (self.loop, self.region) = (loop, region) }
+    package init(on loop: ShardLoop, region: String?, log: EventLog? = nil) {
+        (self.loop, self.region, self.log) = (loop, region, log)
+    }
 
     package func connection(to address: String, of link: Link) -> any SourceConnection {
         NetworkSourceConnection(
-            to: address, propertiesPath: link.sourceConfig ?? "", clientID: link.clientID(region: region), on: loop)
+            to: address, propertiesPath: link.sourceConfig ?? "", clientID: link.clientID(region: region), on: loop
+        ) { [log, name = link.name] in
+            log?.warning("link '\(name)' cannot renew its token: \($0)", limitedBy: "link token")
+        }
     }
 }
 
@@ -27,20 +34,23 @@ private final class NetworkSourceConnection: SourceConnection, @unchecked Sendab
 
     /// The time for connecting, and for the first bytes of an answer.
     private static let answerMilliseconds: Int64 = 15_000
-    /// From Kafka 1.1, the first with fetch sessions.
-    private static let fetchVersionMin: Int16 = 7
 
     private let address: String
     private let propertiesPath: String
     private let clientID: String
     private let loop: ShardLoop
+    private let renewalFailed: @Sendable (RemoteFault) -> Void
     private var client: (properties: ClientProperties, broker: RemoteBrokers)?
     private var mustRead = true
     /// The requests that wait while the file is read. The shard has only a few in flight.
     private var waiting: [(Result<RemoteBrokers, RemoteFault>) -> Void] = []
     private var isClosed = false
 
-    init(to address: String, propertiesPath: String, clientID: String, on loop: ShardLoop) {
+    init(
+        to address: String, propertiesPath: String, clientID: String, on loop: ShardLoop,
+        renewalFailed: @escaping @Sendable (RemoteFault) -> Void
+    ) {
+        self.renewalFailed = renewalFailed
         (self.address, self.propertiesPath, self.clientID, self.loop) = (address, propertiesPath, clientID, loop)
     }
 
@@ -52,7 +62,8 @@ private final class NetworkSourceConnection: SourceConnection, @unchecked Sendab
         _ request: FetchRequest, versionMax: Int16, then reply: @escaping (Result<FetchResponse, SourceFault>) -> Void
     ) {
         send(
-            request, versions: Self.fetchVersionMin...versionMax, waitMilliseconds: Int64(request.maxWaitMs),
+            request, versions: FetchRequest.linkVersions.lowerBound...versionMax,
+            waitMilliseconds: Int64(request.maxWaitMs),
             then: reply)
     }
 
@@ -116,7 +127,10 @@ private final class NetworkSourceConnection: SourceConnection, @unchecked Sendab
         let properties = try ClientProperties(contentsOf: propertiesPath)
         if let known, known.properties == properties { return known }
         return (
-            properties, try RemoteBrokers(bootstrap: [address], properties: properties, clientID: clientID, loop: loop)
+            properties,
+            try RemoteBrokers(
+                bootstrap: [address], properties: properties, clientID: clientID, loop: loop,
+                renewalFailed: renewalFailed)
         )
     }
 }

@@ -104,8 +104,8 @@ struct NodeStart: Sendable {
         }
         try await shards.start()
         for (index, loop) in shards.loops.enumerated() {
-            try await shards.run(on: index) { [settings] in
-                $0.mirrors.source = NetworkMirrorSource(on: loop, region: settings[.region])
+            try await shards.run(on: index) { [settings, log] in
+                $0.mirrors.source = NetworkMirrorSource(on: loop, region: settings[.region], log: log)
             }
         }
         return shards

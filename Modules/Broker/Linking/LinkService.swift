@@ -61,7 +61,9 @@ package struct LinkService: Sendable {
     private func sourceClusterID(of link: Link) async throws(RPCError) -> String {
         let id: String
         do throws(RemoteFault) {
-            id = try await host.source(of: link).clusterID()
+            let source = try host.source(of: link)
+            try await source.checkUsable()
+            id = try await source.clusterID()
         } catch {
             throw RPCError(reaching: link, error, from: host.broker.id)
         }

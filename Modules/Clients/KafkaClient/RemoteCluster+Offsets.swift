@@ -92,7 +92,9 @@ extension RemoteCluster {
                 group.addTask {
                     do throws(RemoteFault) {
                         return .success(
-                            try await self.send(request, to: leader, versions: 2...7, withinMilliseconds: milliseconds))
+                            try await self.send(
+                                request, to: leader, versions: ListOffsetsRequest.linkVersions,
+                                withinMilliseconds: milliseconds))
                     } catch {
                         return .failure(error)
                     }

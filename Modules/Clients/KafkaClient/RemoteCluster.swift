@@ -24,12 +24,15 @@ public final class RemoteCluster: Sendable {
     /// - Parameters:
     ///   - bootstrap: Addresses as `HOST:PORT`.
     ///   - clusterID: If set, a broker of another cluster is refused.
+    ///   - renewalFailed: Called on any thread when no new token can be had, also while the old one still holds.
     public init(
-        bootstrap: [String], properties: ClientProperties, clientID: String, clusterID: String? = nil, loop: ShardLoop
+        bootstrap: [String], properties: ClientProperties, clientID: String, clusterID: String? = nil, loop: ShardLoop,
+        renewalFailed: @escaping @Sendable (RemoteFault) -> Void = { _ in }
     ) throws(RemoteFault) {
         self.properties = properties
         brokers = try RemoteBrokers(
-            bootstrap: bootstrap, properties: properties, clientID: clientID, clusterID: clusterID, loop: loop)
+            bootstrap: bootstrap, properties: properties, clientID: clientID, clusterID: clusterID, loop: loop,
+            renewalFailed: renewalFailed)
     }
 
     deinit { close() }
@@ -65,6 +68,19 @@ public final class RemoteCluster: Sendable {
         _ make: @escaping @Sendable (_ version: Int16) -> Request
     ) async throws(RemoteFault) -> Request.Response {
         try await onLoop(milliseconds) { $0.send(to: broker, versions: versions, until: $1, make, then: $2) }
+    }
+
+    /// Throws `.unsupported` unless a broker serves the requests without which no record can be mirrored.
+    public func checkVersions() async throws(RemoteFault) {
+        try await onLoop(Self.millisecondsDefault) { brokers, deadline, reply in
+            brokers.connection(to: nil, until: deadline) { result in
+                reply(
+                    Result { () throws(RemoteFault) in
+                        _ = try result.get().version(of: .fetch, in: FetchRequest.linkVersions)
+                        _ = try result.get().version(of: .listOffsets, in: ListOffsetsRequest.linkVersions)
+                    })
+            }
+        }
     }
 
     /// Whether the cluster serves `call`. A Myelin from before links does not, and so counts as Kafka.

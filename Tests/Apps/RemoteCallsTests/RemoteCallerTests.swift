@@ -3,6 +3,7 @@
 import CommandLineTool
 import Foundation
 import HTTPCalls
+import KafkaClient
 import KafkaFrontEnd
 import Logging
 import ObjectStorage
@@ -81,6 +82,17 @@ struct Caller: Sendable, CustomTestStringConvertible {
             let client = RegistryClient(
                 try setup.server.location(), retrier: setup.clock.makeRetrier(), milliseconds: setup.milliseconds)
             return { _ = try await client.contexts() }
+        },
+        Caller(testDescription: "a link's token endpoint", transport: .https, body: #"{"access_token": "a"}"#) {
+            setup in
+            let lines = [
+                "security.protocol=SASL_SSL", "sasl.mechanism=OAUTHBEARER", "sasl.oauthbearer.client.id=dummy",
+                "sasl.oauthbearer.client.secret=dummy",
+                "sasl.oauthbearer.token.endpoint.url=https://\(setup.server.address)",
+            ]
+            let login = try ClientProperties(bytes: Array(lines.joined(separator: "\n").utf8)).tokenLogin
+            guard case .endpoint(let endpoint) = login?.origin else { throw Failed(reason: "no endpoint") }
+            return { _ = try await endpoint.request(by: setup.client()) }
         },
         Caller(testDescription: "the keys of OAUTHBEARER", transport: .https) { setup in
             { _ = try await TokenKeySource("https://\(setup.server.address)").read(by: setup.client()) }

@@ -122,6 +122,8 @@ private struct Ports: LinkPeers, LocalMirrors, LinkGroups, LinkProcess, SourceCl
 
     // MARK: The source
 
+    func checkUsable() {}
+
     func clusterID(withinMilliseconds: Int64) -> String { "there" }
     func isMyelin(withinMilliseconds: Int64) -> Bool { false }
     func topics(named names: [String]?) -> SourceTopics { LinkedPair.topics() }

@@ -33,7 +33,7 @@ struct ClientPropertiesTests {
         #expect(properties.tls?.trustPath == "/etc/kafka/ca.jks.pem")
         #expect(properties.tls?.checksServerName == false)
         #expect(properties.registryURLs == ["https://a:8081", "https://b:8081"])
-        #expect(properties.registryUserInfo == "ann:secret")
+        #expect(try properties.registryUserInfo() == "ann:secret")
     }
 
     @Test("librdkafka's password is taken as it stands")
@@ -51,6 +51,35 @@ struct ClientPropertiesTests {
         #expect(properties.login?.user == "ann")
         #expect(properties.login?.password == #"a\n#=b\"#)
         #expect(properties.tls == TLSSettings(certificatePath: "client.crt", keyPath: "client.key"))
+    }
+
+    @Test(
+        "an old password in a JAAS comment does not count",
+        arguments: [
+            #"password="a//${b" /* password="old"; */;"#, #"password="a//${b"; password="old""#,
+            #"/* password="old" */password='a//${b' // password="old""#, #"password=a//${b; # password=old"#,
+        ])
+    func comments(options: String) throws {
+        let text =
+            "security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nsasl.jaas.config=M required username=ann \(options)"
+        #expect(try read(text).login?.password == "a//${b")
+    }
+
+    @Test(
+        "a file for another program is not taken for plaintext",
+        arguments: [
+            ("KafkaClient {\n a.PlainLoginModule required\n username=\"a\"\n password=\"hunter2\";\n};", "jaas.conf"),
+            ("old.security.protocol=SASL_SSL\nbootstrap.servers=a", "prefix"),
+            ("spring.kafka.properties.security.protocol=SSL", "prefix"), ("KAFKA_SECURITY_PROTOCOL=SSL", "spelling"),
+            ("bootstrap.servers=a\nssl.ca.location=hunter2", "TLS or SASL"), ("hunter2=a", "no name that a link knows"),
+            ("", nil), ("bootstrap.servers=a\nacks=all", nil), ("security.protocol=PLAINTEXT\nssl.ca.location=a", nil),
+            ("schema.registry.url=https://a\nschema.registry.ssl.ca.location=b", nil),
+        ] as [(String, String?)])
+    func plaintext(text: String, cause: String?) throws {
+        let properties = try read(text)
+        guard let cause else { return try properties.checkPlaintextIsMeant() }
+        let fault = try #require(throws: RemoteFault.self) { try properties.checkPlaintextIsMeant() }
+        #expect(fault.message.contains(cause) && !fault.message.contains("hunter2"))
     }
 
     @Test("a file means the same however Windows has saved it")
@@ -117,7 +146,20 @@ struct ClientPropertiesTests {
             ("security.protocol=hunter2", "must be PLAINTEXT, SSL"),
             ("sasl.username=ann\nsasl.password=hunter2", "no security.protocol"),
             ("security.protocol=SASL_SSL\nsasl.mechanism=hunter2", "must be PLAIN, SCRAM"),
-            ("security.protocol=SASL_SSL\nsasl.mechanism=OAUTHBEARER", "must be PLAIN, SCRAM"),
+            ("security.protocol=SASL_SSL\nsasl.mechanism=OAUTHBEARER", "needs sasl.oauthbearer.token.endpoint.url"),
+            (
+                "security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nsasl.jaas.config=${file:hunter2:a}",
+                "sasl.jaas.config has a placeholder"
+            ),
+            (
+                "security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nsasl.username=${hunter2}",
+                "sasl.username has a placeholder"
+            ),
+            (
+                "security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nsasl.jaas.config=M username=a password='${file:hunter2:a}';",
+                "password has a placeholder"
+            ),
+            ("security.protocol=SSL\nssl.keystore.key=${dir:hunter2:a}", "ssl.keystore.key has a placeholder"),
             (
                 "security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nsasl.jaas.config=M password=\"hunter2",
                 "needs sasl.username"

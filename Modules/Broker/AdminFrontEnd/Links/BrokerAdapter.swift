@@ -59,7 +59,14 @@ extension BrokerAdapter: LinkProcess {
 
     func source(of link: Link) throws(RemoteFault) -> any SourceCluster {
         let loop = node.shards.loops[BrokerShard.controllerShard]
-        return KafkaSource(cluster: try sources.client(of: link, region: broker.settings[.region], on: loop))
+        let client = try sources.client(of: link, region: broker.settings[.region], on: loop) {
+            [shards = node.shards, name = link.name] fault in
+            loop.execute {
+                shards[BrokerShard.controllerShard].logger.warning(
+                    "link '\(name)' cannot renew its token: \(fault)", limitedBy: "link token")
+            }
+        }
+        return KafkaSource(cluster: client)
     }
 
     func watchMetadata(_ published: @escaping @Sendable (MetadataImage) -> Void) async {

@@ -43,6 +43,7 @@ extension RPCError {
             case .unreachable, .timedOut, .malformed:
                 "Give --source a Kafka listener that the brokers can reach, and --source-config if it has TLS or SASL."
             case .untrusted, .loginRefused: "Check the file of --source-config."
+            case .unsupported: "Upgrade the source, or move its topics with MirrorMaker 2."
             case .otherCluster: "A link keeps its source. For another cluster, create another link."
             default: ""
             }

@@ -14,6 +14,9 @@ package protocol SourceCluster: Sendable {
     /// As a listener names it, such as `SASL_SSL`.
     var securityProtocol: String { get }
 
+    /// Throws if a new link could copy no records, or would use plaintext that its file does not ask for.
+    func checkUsable() async throws(RemoteFault)
+
     /// Connects and logs in.
     func clusterID(withinMilliseconds: Int64) async throws(RemoteFault) -> String
 

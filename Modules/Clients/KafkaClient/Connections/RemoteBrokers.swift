@@ -40,14 +40,18 @@ public final class RemoteBrokers: @unchecked Sendable {
     /// - Parameters:
     ///   - bootstrap: Addresses as `HOST:PORT`.
     ///   - clusterID: If set, a broker of another cluster is refused.
+    ///   - renewalFailed: Called on any thread when no new token can be had, also while the old one still holds.
     public init(
-        bootstrap: [String], properties: ClientProperties, clientID: String, clusterID: String? = nil, loop: ShardLoop
+        bootstrap: [String], properties: ClientProperties, clientID: String, clusterID: String? = nil, loop: ShardLoop,
+        renewalFailed: @escaping @Sendable (RemoteFault) -> Void = { _ in }
     ) throws(RemoteFault) {
         self.bootstrap = try Self.addresses(in: bootstrap)
         self.loop = loop
         do throws(TLSFault) {
             let tls = try properties.tls.map { settings throws(TLSFault) in try TLSContext(settings) }
-            terms = ConnectionTerms(clientID: clientID, tls: tls, login: properties.login, clusterID: clusterID)
+            terms = ConnectionTerms(
+                clientID: clientID, tls: tls, login: properties.login,
+                tokens: properties.tokenLogin.map { TokenSupply($0, report: renewalFailed) }, clusterID: clusterID)
         } catch {
             throw RemoteFault(.misconfigured, "\(error)")
         }
@@ -179,6 +183,14 @@ public final class RemoteBrokers: @unchecked Sendable {
         let pooled = leastLoaded(at: address)
         guard pooled.load < Self.unansweredCountMax else {
             return reply(.failure(RemoteFault(.timedOut, "too many requests wait for \(address)")))
+        }
+        if let end = pooled.connection.throttledUntil, loop.now < end, pooled.waiting == nil {
+            // Another connection would only evade the quota.
+            _ = loop.schedule(at: min(end, deadline)) { [self] in
+                guard end >= deadline else { return connection(at: address, until: deadline, then: reply) }
+                reply(.failure(RemoteFault(.timedOut, "\(address) throttles the link. Raise its quota at the source.")))
+            }
+            return
         }
         guard pooled.waiting != nil else { return reply(.success(pooled.connection)) }
         let timer = loop.schedule(at: deadline) {

@@ -29,7 +29,8 @@ extension RemoteConnection {
                 isMyelin = response.supportedFeatures.contains {
                     $0.name == CarriedCall.feature.name && $0.maxVersion >= CarriedCall.feature.level
                 }
-                if let login = terms.login { propose(login) } else { checkCluster() }
+                if let tokens = terms.tokens { return logIn(with: tokens) }
+                if let login = terms.login { logIn(with: login) } else { checkCluster() }
             })
     }
 
@@ -49,14 +50,44 @@ extension RemoteConnection {
         }
     }
 
-    private func propose(_ login: ClientProperties.Login) {
+    private func propose(_ mechanism: SaslMechanism, then next: @escaping () -> Void) {
         var request = SaslHandshakeRequest()
-        request.mechanism = login.mechanism.rawValue
+        request.mechanism = mechanism.rawValue
         step(request, versions: 1...1) { [self] response in
             guard response.errorCode == 0 else {
                 let offer = response.mechanisms.isEmpty ? "no login" : response.mechanisms.joined(separator: ", ")
                 return fail(RemoteFault(.loginRefused, "\(address) offers \(offer), not \(request.mechanism)"))
             }
+            next()
+        }
+    }
+
+    private func logIn(with tokens: TokenSupply) {
+        // The token may come from a file or a service, which the loop must not wait for. The task ends by itself.
+        Task { [self, now = loop.wallClock] in
+            do throws(RemoteFault) {
+                let token = try await tokens.token(at: now)
+                loop.execute { [self] in propose(.oauthBearer) { self.present(token, of: tokens) } }
+            } catch {
+                loop.execute { [self] in fail(error) }
+            }
+        }
+    }
+
+    private func present(_ token: AccessToken, of tokens: TokenSupply) {
+        var request = SaslAuthenticateRequest()
+        request.authBytes = SharedBytes(tokens.login.message(with: token))
+        step(request, versions: 0...2) { [self] response in
+            // A broker may refuse without an error code, by a challenge that describes the error (RFC 7628, 3.2.2).
+            guard response.errorCode != 0 || !response.authBytes.isEmpty else { return loggedIn(response) }
+            Task { await tokens.doubt() }
+            let advice = "Check its expiry, issuer, audience and scope, and the extensions."
+            fail(RemoteFault(.loginRefused, "\(address) refuses \(tokens.login). \(advice)"))
+        }
+    }
+
+    private func logIn(with login: ClientProperties.Login) {
+        propose(login.mechanism) { [self] in
             guard login.mechanism != .plain else {
                 return authenticate(Array("\0\(login.user)\0\(login.password)".utf8), login) { self.loggedIn($0) }
             }
@@ -131,4 +162,15 @@ extension MetadataRequest {
             return topic
         }
     }
+}
+
+extension FetchRequest {
+    /// From the first version with record batches and transactions, to the last that names topics. A link uses no fetch
+    /// sessions.
+    public static let linkVersions: ClosedRange<Int16> = 4...12
+}
+
+extension ListOffsetsRequest {
+    /// From the first version with an isolation level.
+    public static let linkVersions: ClosedRange<Int16> = 2...7
 }

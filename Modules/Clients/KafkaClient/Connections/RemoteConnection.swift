@@ -10,6 +10,7 @@ struct ConnectionTerms: Sendable {
     let clientID: String
     let tls: TLSContext?
     let login: ClientProperties.Login?
+    let tokens: TokenSupply?
     /// If set, a broker of another cluster is refused.
     let clusterID: String?
 }
@@ -36,11 +37,16 @@ final class RemoteConnection: FrameHandler, @unchecked Sendable {
     /// How long after its deadline a fetch's answer may still be arriving. A slow network takes minutes for many MiB,
     /// and would never deliver them if each attempt were cut short.
     private static let fetchMillisecondsMax: Int64 = 600_000
+    /// Before version 8 a broker throttles a fetch by holding back its answer (KIP-219). Event Hubs asks its clients to
+    /// wait this long.
+    private static let heldFetchMilliseconds: Int64 = 60_000
+    /// One wrong throttle time must not stop a link for days.
+    private static let throttleMillisecondsMax: Int32 = 600_000
     private static let limits: ConnectionLimits = {
         var limits = ConnectionLimits()
         (limits.frameByteCountMin, limits.frameByteCountMax) = (4, 256 << 20)
-        // Half of Kafka's `connections.max.idle.ms`, so that this end closes first.
-        limits.idleMilliseconds = 300_000
+        // This end has to close first. Azure drops a connection after 240 s, without telling the client.
+        limits.idleMilliseconds = 180_000
         limits.frameMilliseconds = fetchMillisecondsMax
         return limits
     }()
@@ -54,6 +60,8 @@ final class RemoteConnection: FrameHandler, @unchecked Sendable {
     var isMyelin = false
     /// When the login is about to expire. From then on the pool gives new requests to a new connection.
     var retiresAt = Instant.distantFuture
+    /// The pool holds back new requests until then, as the broker has asked.
+    private(set) var throttledUntil: Instant?
     private(set) var fault: RemoteFault?
 
     private let dial: FrameDial
@@ -116,15 +124,17 @@ final class RemoteConnection: FrameHandler, @unchecked Sendable {
         versions wanted: ClosedRange<Int16>, until deadline: Instant, _ make: (_ version: Int16) -> Request,
         then reply: @escaping Reply<Request.Response>
     ) {
-        let (api, wanted) = (Request.apiKey, wanted.clamped(to: Request.validVersions))
-        guard let served = versions[api.rawValue], served.overlaps(wanted) else {
-            let message =
-                "\(address) does not serve \(api.name) in versions \(wanted.lowerBound) to \(wanted.upperBound)"
-            return reply(.failure(RemoteFault(.unsupported, message)))
+        let (api, version): (APIKey, Int16)
+        do throws(RemoteFault) {
+            (api, version) = (
+                Request.apiKey, try self.version(of: Request.apiKey, in: wanted.clamped(to: Request.validVersions))
+            )
+        } catch {
+            return reply(.failure(error))
         }
-        let version = min(served.upperBound, wanted.upperBound)
         var deadline = deadline
         if api == .fetch {
+            if version < 8 { deadline = deadline.advanced(byMilliseconds: Self.heldFetchMilliseconds) }
             // The connection is cut at the deadline only if no byte has come since the last answer.
             frames?.idleMilliseconds = deadline.milliseconds(since: answeredAt)
             deadline = deadline.advanced(byMilliseconds: Self.fetchMillisecondsMax)
@@ -135,7 +145,27 @@ final class RemoteConnection: FrameHandler, @unchecked Sendable {
             decode: { reader throws(DecodeError) in
                 if api.responseHeaderVersion(for: version) >= 1 { try reader.skipTaggedFields() }
                 return try Request.Response(decoding: &reader, version: version)
-            }, then: reply)
+            },
+            then: { [self] result in
+                if let time = ((try? result.get()) as? any ThrottledResponse)?.throttleTimeMs, time > 0 {
+                    throttledUntil = loop.now.advanced(byMilliseconds: Int64(min(time, Self.throttleMillisecondsMax)))
+                }
+                reply(result)
+            })
+    }
+
+    /// The newest of `wanted` that the broker serves.
+    func version(of api: APIKey, in wanted: ClosedRange<Int16>) throws(RemoteFault) -> Int16 {
+        guard let served = versions[api.rawValue] else {
+            throw RemoteFault(.unsupported, "\(address) does not serve \(api.name)")
+        }
+        guard served.overlaps(wanted) else {
+            throw RemoteFault(
+                .unsupported,
+                "\(address) serves \(api.name) only in versions \(served.lowerBound) to \(served.upperBound), "
+                    + "and a link needs one of \(wanted.lowerBound) to \(wanted.upperBound)")
+        }
+        return min(served.upperBound, wanted.upperBound)
     }
 
     /// Sends one frame and decodes its answer. Bytes in the answer share the memory that the socket was read into.
@@ -200,7 +230,7 @@ final class RemoteConnection: FrameHandler, @unchecked Sendable {
         case .frameSizeInvalid where opening != nil:
             fail(RemoteFault(.malformed, "\(address) does not answer in the Kafka protocol. \(advice)"))
         case .frameSizeInvalid(let size): fail(RemoteFault(.malformed, "\(address) sent a frame of \(size) bytes"))
-        case _ where opening != nil && !versions.isEmpty && terms.login == nil:
+        case _ where opening != nil && !versions.isEmpty && terms.login == nil && terms.tokens == nil:
             fail(RemoteFault(.loginRefused, "\(address) closed the connection as if it demanded a login. \(advice)"))
         case _ where opening != nil:
             fail(RemoteFault(.unreachable, "\(address) closed the connection at its start. \(advice)"))

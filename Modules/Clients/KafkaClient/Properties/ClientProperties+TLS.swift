@@ -9,6 +9,13 @@ extension ClientProperties {
         "ssl.engine.factory.class",
     ]
 
+    /// The settings that deployments fill from a config provider.
+    private static let filledNames = [
+        "ssl.ca.location", "ssl.ca.pem", "ssl.truststore.location", "ssl.truststore.certificates",
+        "ssl.certificate.location", "ssl.certificate.pem", "ssl.keystore.location", "ssl.keystore.certificate.chain",
+        "ssl.key.location", "ssl.key.pem", "ssl.keystore.key",
+    ]
+
     /// The TLS settings for the schema registry: the brokers', with those replaced that have the prefix
     /// `schema.registry.`. A registry with an authority of its own gets none of the brokers'.
     ///
@@ -39,6 +46,7 @@ extension ClientProperties {
                 "a link always checks the source's certificate. Remove \(prefix)enable.ssl.certificate.verification, "
                     + "and name the source's authority in \(prefix)ssl.ca.location.")
         }
+        for name in Self.filledNames { _ = try filled(prefix + name) }
         var tls = base
         // `probe` is librdkafka's word for the system's authorities.
         if let path = try pemPath(prefix, "ssl.ca.location", orStore: "truststore") {

@@ -46,26 +46,47 @@ enum PropertiesText {
         return String(decoding: units, as: UTF16.self)
     }
 
-    /// The options of a JAAS login module: `Module required username="a" password='b';`.
-    static func options(ofJAAS text: String) -> [String: String] {
-        var options: [String: String] = [:]
-        var rest = text[...]
-        while let sign = rest.firstIndex(of: "=") {
-            let name = rest[..<sign].split(whereSeparator: \.isWhitespace).last ?? ""
-            rest = rest[sign...].dropFirst().drop(while: \.isWhitespace)
-            var value = ""
-            if let quote = rest.first, quote == "\"" || quote == "'" {
+    /// The options of a JAAS login module, by their names as written: `Module required username="a" password='b';`.
+    /// Comments and all that follows the semicolon are skipped.
+    static func options(ofJAAS text: String) -> [(name: String, value: String)] {
+        var (options, name, rest) = ([(name: String, value: String)](), ""[...], text[...])
+        while let first = rest.first, first != ";" {
+            if first.isWhitespace {
                 rest = rest.dropFirst()
-                while let letter = rest.popFirst(), letter != quote {
-                    value.append(letter == "\\" ? rest.popFirst() ?? letter : letter)
-                }
+            } else if rest.hasPrefix("//") {
+                rest = rest.drop { !$0.isNewline }
+            } else if rest.hasPrefix("/*") {
+                rest = rest.dropFirst(2).firstRange(of: "*/").map { rest[$0.upperBound...] } ?? ""
+            } else if first == "=" {
+                rest = rest.dropFirst().drop(while: \.isWhitespace)
+                options.append((String(name), value(takenFrom: &rest)))
             } else {
-                value = String(rest.prefix { $0 != ";" && !$0.isWhitespace })
-                rest = rest.dropFirst(value.count)
+                name = rest[..<(rest.dropFirst().firstIndex { "=;/".contains($0) || $0.isWhitespace } ?? rest.endIndex)]
+                rest = rest[name.endIndex...]
             }
-            options[name.lowercased()] = value
         }
         return options
+    }
+
+    private static func value(takenFrom rest: inout Substring) -> String {
+        guard let quote = rest.first, quote == "\"" || quote == "'" else {
+            let word = rest.prefix { $0 != ";" && !$0.isWhitespace }
+            rest = rest[word.endIndex...]
+            return String(word)
+        }
+        var value = ""
+        rest = rest.dropFirst()
+        while let letter = rest.popFirst(), letter != quote {
+            value.append(letter == "\\" ? rest.popFirst() ?? letter : letter)
+        }
+        return value
+    }
+
+    /// Whether a config provider, a framework or a deployment tool was meant to fill in the value. A password may
+    /// contain `${`, so only a whole value counts, or a part that names one of Kafka's providers.
+    static func hasPlaceholder(_ value: String) -> Bool {
+        value.hasPrefix("${") && value.hasSuffix("}")
+            || ["file", "env", "dir", "directory"].contains { value.contains("${\($0):") }
     }
 
     /// Puts the line breaks back into PEM text, which loses them when a file continues its lines with backslashes.

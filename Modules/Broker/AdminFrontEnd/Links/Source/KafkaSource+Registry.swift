@@ -25,8 +25,8 @@ extension KafkaSource {
             return try await cluster.isMyelin() ? RegistryClient { try await cluster.call(Admin.registry, $0) } : nil
         }
         let authorization =
-            properties["bearer.auth.token"].map { "Bearer \($0)" }
-            ?? properties.registryUserInfo.map { "Basic \(Base64.encode($0.utf8))" }
+            try properties.filled("bearer.auth.token").map { "Bearer \($0)" }
+            ?? properties.registryUserInfo().map { "Basic \(Base64.encode($0.utf8))" }
         let tls = locations.contains(where: \.usesTLS) ? try properties.registryTLS().map { try TLSContext($0) } : nil
         return RegistryClient(
             first, or: Array(locations.dropFirst()), authorization: authorization, tls: tls, retrier: Self.retrier)

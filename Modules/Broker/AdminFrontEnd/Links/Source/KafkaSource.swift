@@ -17,6 +17,8 @@ struct KafkaSource: SourceCluster {
     private static let topicSource: Int8 = 1
     /// How long the source may take to get an old batch from its tier.
     private static let waitMilliseconds: Int32 = 3_000
+    /// For a managed service that replicates by itself and lists no replicas.
+    private static let hiddenReplicaCount = 3
 
     let cluster: RemoteCluster
 
@@ -25,6 +27,11 @@ struct KafkaSource: SourceCluster {
 
     func clusterID(withinMilliseconds milliseconds: Int64) async throws(RemoteFault) -> String {
         try await cluster.metadata(topics: [], withinMilliseconds: milliseconds).clusterID ?? ""
+    }
+
+    func checkUsable() async throws(RemoteFault) {
+        try cluster.properties.checkPlaintextIsMeant()
+        try await cluster.checkVersions()
     }
 
     func isMyelin(withinMilliseconds milliseconds: Int64) async throws(RemoteFault) -> Bool {
@@ -67,7 +74,7 @@ struct KafkaSource: SourceCluster {
             }
             found.topics[name] = SourceTopic(
                 name: name, id: topic.topicID, partitionCount: Int32(topic.partitions.count),
-                replicationFactor: first.replicaNodes.count,
+                replicationFactor: first.replicaNodes.isEmpty ? Self.hiddenReplicaCount : first.replicaNodes.count,
                 leaders: Dictionary(leaders) { first, _ in first })
         }
         return found

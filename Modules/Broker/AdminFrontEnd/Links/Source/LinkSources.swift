@@ -28,7 +28,9 @@ final class LinkSources: Sendable {
     private let entries = Mutex<[Key: Entry]>([:])
 
     /// Blocks while it reads the link's files, so it must not run on a loop.
-    func client(of link: Link, region: String?, on loop: ShardLoop) throws(RemoteFault) -> RemoteCluster {
+    func client(
+        of link: Link, region: String?, on loop: ShardLoop, renewalFailed: @escaping @Sendable (RemoteFault) -> Void
+    ) throws(RemoteFault) -> RemoteCluster {
         let key = Key(name: link.name, source: link.source, path: link.sourceConfig, cluster: link.sourceCluster)
         let (now, known) = (loop.now, entries.withLock { $0[key] })
         let properties = try ClientProperties(contentsOf: link.sourceConfig ?? "")
@@ -38,7 +40,8 @@ final class LinkSources: Sendable {
             } else {
                 try RemoteCluster(
                     bootstrap: link.source, properties: properties, clientID: link.clientID(region: region),
-                    clusterID: link.sourceCluster.isEmpty ? nil : link.sourceCluster, loop: loop)
+                    clusterID: link.sourceCluster.isEmpty ? nil : link.sourceCluster, loop: loop,
+                    renewalFailed: renewalFailed)
             }
         entries.withLock { entries in
             entries = entries.filter { now.milliseconds(since: $0.value.readAt) < Self.keptMilliseconds }
