@@ -108,7 +108,7 @@ public struct RestoreCluster: ControllerCommand {
             do throws(CreateTopicRefusal) {
                 _ = try plan.add(
                     restored.topic, as: restored.id, in: restored.folder, firstEpoch: epoch, using: &entropy)
-                adoptions += restored.folder?.adoption(of: restored.pointers) ?? []
+                adoptions += restored.folder?.commits(of: restored.pointers) ?? []
             } catch {
                 refusals[restored.topic.name] = .topic(error)
             }

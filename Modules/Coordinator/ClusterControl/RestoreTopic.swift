@@ -40,6 +40,9 @@ public struct RestoreTopic: ControllerCommand {
     /// Orders that have not reached the folder, each with one scope. They are placed together with the topic, so no
     /// consumer gets their records. A controller below `Features.recoveryLevel` ignores them.
     public var erasures: [ErasureOrder]?
+    /// Whether the folder stays another cluster's. Its pointers are then not adopted: if this cluster ever owns the
+    /// store, the other's later commits stop the leaders, and are not taken for garbage.
+    public var isReadOnly: Bool?
 
     /// - Parameter configs: The topic's own settings, to which the tier is added.
     public init(
@@ -85,7 +88,8 @@ public struct RestoreTopic: ControllerCommand {
             created.id = .zero
             return Decision(.success(created))
         }
-        var records = [.tierRemoved(folder: folder.id)] + plan.records + folder.adoption(of: pointers)
+        var records = [.tierRemoved(folder: folder.id)] + plan.records
+        records += folder.commits(of: pointers, isAdopted: isReadOnly != true)
         for var order in erasures ?? [] where order.scopes.count == 1 && state.image.erasure(order.id) == nil {
             (order.scopes[0].id, order.scopes[0].name) = (created.id, created.name)
             records += [.erasure(.orderSet(order)), .erasure(.progressSet(id: order.id, ErasureProgress()))]
@@ -100,10 +104,10 @@ public struct RestoreTopic: ControllerCommand {
 
 extension TierFolder {
     /// The records that put the manifests of a restored topic into effect.
-    func adoption(of pointers: [TierPointer?]) -> [MetadataRecord] {
+    func commits(of pointers: [TierPointer?], isAdopted: Bool = true) -> [MetadataRecord] {
         pointers.enumerated().compactMap { index, pointer in
             guard var pointer else { return nil }
-            pointer.isAdopted = true
+            pointer.isAdopted = isAdopted
             return .tierCommitted(folder: id, PartitionIndex(Int32(index)), pointer)
         }
     }

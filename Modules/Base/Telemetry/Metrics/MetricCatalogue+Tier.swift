@@ -26,8 +26,13 @@ extension MetricCatalogue {
     public static let tierDamagedReads = Metric(
         "myelin_tier_damaged_reads_total", .counter,
         help: "Reads of a piece or manifest that was missing or failed its checksum. The log names the object.")
+    public static let snapshotAge = Metric(
+        "myelin_snapshot_age_seconds", .greatestGauge, .seconds,
+        help: "Age of the oldest part of the cluster's last snapshot in the object store. Only the broker that takes "
+            + "snapshots reports it.")
 
     static let tier = [
+        snapshotAge,
         storeRequests, storeRequestDuration, storeBytes, tierSize, tierPendingBytes, tierUploadDelay,
         tierReadAheadBytes, tierDamagedReads,
     ]
