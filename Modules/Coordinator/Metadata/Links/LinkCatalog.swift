@@ -82,7 +82,7 @@ struct LinkCatalog: Equatable, Sendable {
 
 extension LinkRecord {
     /// The topic that the record is about; nil for a record about a link.
-    var topic: TopicID? {
+    package var topic: TopicID? {
         switch self {
         case .linkSet, .linkRemoved, .itemsCopied: nil
         case .mirrorSet(let mirror): mirror.topic
