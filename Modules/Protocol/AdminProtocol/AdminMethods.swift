@@ -171,6 +171,9 @@ public enum Admin {
     /// What a broker asks the leader of an internal topic, for a snapshot or a restore.
     public static let stateRead = UnaryMethod<StateReadRequest, StateReadResponse>(0x01e2, "StateRead")
     public static let stateAppend = UnaryMethod<StateAppendRequest, StateAppendResponse>(0x01e3, "StateAppend")
+    /// What it asks the coordinators of groups for the same.
+    public static let groupsRead = UnaryMethod<GroupsReadRequest, GroupsReadResponse>(0x01e4, "GroupsRead")
+    public static let groupsPlace = UnaryMethod<GroupsPlaceRequest, GroupsPlaceResponse>(0x01e5, "GroupsPlace")
 
     /// Every method above, ascending by id.
     public static let catalogue: [any DeclaredMethod] = [
@@ -194,7 +197,7 @@ public enum Admin {
         linkTakeOver, linkFailback, successionList, linkSupersede,
         linkDuties, linkDrill, linkOffsets, userExport, copyAnnounce, portalReport, shareExport,
         erasureStart, erasureRepeat, erasureList, erasureCertificate, erasureOrders, erasureConfirm,
-        clusterSnapshot, clusterRestore, stateRead, stateAppend,
+        clusterSnapshot, clusterRestore, stateRead, stateAppend, groupsRead, groupsPlace,
     ]
     public static let methods = catalogue.map(\.descriptor)
 }

@@ -99,4 +99,30 @@ extension Admin {
     public struct StateAppendResponse: Message {
         public init() {}
     }
+
+    /// Reads the progress of the groups in one partition of `__consumer_offsets`, at its coordinator.
+    public struct GroupsReadRequest: Message {
+        public var partition = PartitionIndex(0)  // field 1
+        /// The answer begins after this group.
+        public var after: String?  // field 2
+        public init() {}
+    }
+
+    public struct GroupsReadResponse: Message {
+        /// Ascending by id, each as in docs/formats/snapshots.md.
+        public var groups: [SharedBytes] = []  // field 1
+        /// nil if no group follows.
+        public var nextAfter: String?  // field 2
+        public init() {}
+    }
+
+    /// Gives groups without members their progress, at their coordinator, while the cluster is being restored.
+    public struct GroupsPlaceRequest: Message {
+        public var groups: [SharedBytes] = []  // field 1
+        public init() {}
+    }
+
+    public struct GroupsPlaceResponse: Message {
+        public init() {}
+    }
 }

@@ -194,6 +194,10 @@ extension Admin.StateReadRequest { public mutating func fields(_ visitor: inout 
 extension Admin.StateReadResponse { public mutating func fields(_ visitor: inout some FieldVisitor) throws(DecodeError) { try visitor.field(1, "batches", &batches); try visitor.field(2, "nextOffset", &nextOffset); try visitor.field(3, "endOffset", &endOffset) } }
 extension Admin.StateAppendRequest { public mutating func fields(_ visitor: inout some FieldVisitor) throws(DecodeError) { try visitor.field(1, "topicID", &topicID); try visitor.field(2, "endOffset", &endOffset); try visitor.field(3, "batch", &batch) } }
 extension Admin.StateAppendResponse { public mutating func fields(_ visitor: inout some FieldVisitor) throws(DecodeError) { } }
+extension Admin.GroupsReadRequest { public mutating func fields(_ visitor: inout some FieldVisitor) throws(DecodeError) { try visitor.field(1, "partition", &partition); try visitor.field(2, "after", &after) } }
+extension Admin.GroupsReadResponse { public mutating func fields(_ visitor: inout some FieldVisitor) throws(DecodeError) { try visitor.field(1, "groups", &groups); try visitor.field(2, "nextAfter", &nextAfter) } }
+extension Admin.GroupsPlaceRequest { public mutating func fields(_ visitor: inout some FieldVisitor) throws(DecodeError) { try visitor.field(1, "groups", &groups) } }
+extension Admin.GroupsPlaceResponse { public mutating func fields(_ visitor: inout some FieldVisitor) throws(DecodeError) { } }
 extension Admin.CopyAnnounceRequest { public mutating func fields(_ visitor: inout some FieldVisitor) throws(DecodeError) { try visitor.field(1, "clusterID", &clusterID); try visitor.field(2, "link", &link); try visitor.field(3, "region", &region); try visitor.field(4, "copies", &copies); try visitor.field(5, "validateOnly", &validateOnly) } }
 extension Admin.AnnouncedCopy { public mutating func fields(_ visitor: inout some FieldVisitor) throws(DecodeError) { try visitor.field(1, "topicID", &topicID); try visitor.field(2, "name", &name) } }
 extension Admin.CopyAnnounceResponse { public mutating func fields(_ visitor: inout some FieldVisitor) throws(DecodeError) { try visitor.field(1, "refused", &refused) } }
