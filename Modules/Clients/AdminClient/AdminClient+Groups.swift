@@ -47,6 +47,13 @@ extension AdminClient {
         return try await call(Admin.groupOffsetReset, request).partitions
     }
 
+    /// The same with all fields of the request and the response.
+    public func resetOffsets(_ request: Admin.GroupOffsetResetRequest) async throws(RPCError)
+        -> Admin.GroupOffsetResetResponse
+    {
+        try await call(Admin.groupOffsetReset, request)
+    }
+
     /// Deletes groups that have no members, with their offsets. Each group succeeds or fails independently.
     public func deleteGroups(
         _ ids: [String], validateOnly: Bool = false

@@ -14,13 +14,15 @@ struct GroupResetOffsets: ParsableCommand, NodeCommand {
         discussion: """
             Shows for each partition where the group stands and where it would stand, and asks; without a terminal it needs \
             --yes. Stop the consumers first: a group with members is refused. For a share group it moves the start \
-            offsets, and forgets the delivery counts of the records in flight.
+            offsets, and forgets the delivery counts of the records in flight. With --topic it creates a group that does \
+            not exist; --type says of which kind.
 
             EXAMPLES:
               myelin group reset-offsets billing --to earliest --dry-run
               myelin group reset-offsets billing --to 2026-03-01T12:00:00Z --topic orders
               myelin group reset-offsets billing --to 2h --topic orders:0,1 --yes
               myelin group reset-offsets billing --to -100 --yes
+              myelin group reset-offsets workers --type share --topic jobs --to earliest
             """)
 
     @Argument(help: "Group.", completion: .groups)
@@ -35,10 +37,19 @@ struct GroupResetOffsets: ParsableCommand, NodeCommand {
             valueName: "topic[:set]"))
     var topic: [TopicSelection] = []
 
+    @Option(
+        help: ArgumentHelp(
+            "What the group is, or becomes if it is new: consumer or share. Default for a new group: share if it has only settings of share groups, else consumer.",
+            valueName: "type"))
+    var type: String?
+
     @OptionGroup var confirmation: ConfirmationOptions
     @OptionGroup var common: CommonOptions
 
     func validate() throws {
+        if let type, !["consumer", "share"].contains(type) {
+            throw ValidationError("'\(type)' is not a valid value for --type. Use consumer or share.")
+        }
         if OffsetTargetText.parse(to, now: Date.timestamp) == nil {
             throw ValidationError("'\(to)' is not a valid target for --to. \(OffsetTargetText.help)")
         }
@@ -47,9 +58,14 @@ struct GroupResetOffsets: ParsableCommand, NodeCommand {
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         guard let target = OffsetTargetText.parse(to, now: Date.timestamp) else { return }
         let selection = topic.map(\.message)
-        let plan = try await reset(node, selection, target, validateOnly: true)
+        let planned = try await reset(node, selection, target, validateOnly: true)
+        guard type == nil || planned.groupType == type else {
+            throw Failure("the group's coordinator is too old for --type", advice: ["Finish the upgrade first."])
+        }
+        let plan = planned.partitions
+        let new = planned.isNew && type == nil ? planned.groupType : nil
         if confirmation.validateOnly {
-            return try await show(plan, OffsetResetReport(resets: plan, isPlan: true), node, context)
+            return try await show(plan, OffsetResetReport(resets: plan, isPlan: true, newType: new), node, context)
         }
         for reset in plan { try await node.check(reset, about: .other("\(reset.topic)-\(reset.partition)")) }
         guard !plan.isEmpty else {
@@ -57,14 +73,14 @@ struct GroupResetOffsets: ParsableCommand, NodeCommand {
                 "group '\(id)' has no committed offsets to move",
                 advice: ["Name partitions with --topic to give it some."])
         }
-        let lines = OffsetResetReport(resets: plan, isPlan: true).lines(on: context.terminal)
+        let lines = OffsetResetReport(resets: plan, isPlan: true, newType: new).lines(on: context.terminal)
         let count = Units.count(Int64(plan.count), "partition")
         try context.confirm(
             (context.terminal.isInteractive ? lines : [])
                 + ["This moves the committed offsets of group \(id) in \(count) on \(node.address.text) to \(to)."],
             "Move the offsets?", unless: confirmation.yes)
-        let done = try await reset(node, selection, target, validateOnly: false)
-        try await show(done, OffsetResetReport(resets: done, isPlan: false), node, context)
+        let done = try await reset(node, selection, target, validateOnly: false).partitions
+        try await show(done, OffsetResetReport(resets: done, isPlan: false, newType: new), node, context)
     }
 
     /// How long to retry. A cluster's first group creates its coordinator, which takes a moment.
@@ -73,10 +89,13 @@ struct GroupResetOffsets: ParsableCommand, NodeCommand {
     private func reset(
         _ node: NodeSession, _ selection: [Admin.TopicPartitions], _ target: Admin.OffsetTarget, validateOnly: Bool,
         until deadline: ContinuousClock.Instant = .now + retryTimeout
-    ) async throws -> [Admin.OffsetReset] {
+    ) async throws -> Admin.GroupOffsetResetResponse {
         do {
             return try await node.client.resetOffsets(
-                of: id, selection: selection, to: target, validateOnly: validateOnly)
+                .with {
+                    ($0.groupID, $0.selection, $0.target) = (id, selection, target)
+                    ($0.validateOnly, $0.groupType) = (validateOnly, type ?? "")
+                })
         } catch {
             if error.code == .unavailable, .now < deadline {
                 try await Task.sleep(for: .milliseconds(100))
@@ -98,6 +117,8 @@ struct GroupResetOffsets: ParsableCommand, NodeCommand {
 struct OffsetResetReport: Report {
     let resets: [Admin.OffsetReset]
     let isPlan: Bool
+    /// The type of a group that the reset creates, unless the operator has chosen it.
+    var newType: String?
 
     var document: JSONValue {
         [
@@ -126,6 +147,11 @@ struct OffsetResetReport: Report {
                 "\(reset.newOffset)", Cell(distance.map { ($0 > 0 ? "+" : "") + Units.count($0) } ?? "-"),
             ])
         }
-        return table.lines(on: terminal)
+        guard let newType else { return table.lines(on: terminal) }
+        let other = newType == "share" ? "consumer" : "share"
+        let hint = "For a \(other) group, \(isPlan ? "add" : "delete it and repeat this with") --type \(other)."
+        return table.lines(on: terminal) + [
+            "", "The group is new, and \(isPlan ? "becomes" : "is") a \(newType) group. \(hint)",
+        ]
     }
 }

@@ -60,13 +60,14 @@ struct OffsetResetService: RPCSubject {
         }
         let group = GroupID(request.groupID)
         let type = try await typeOfEmpty(group, mayBeNew: !request.selection.isEmpty)
-        let isShare = type == .share || type == nil && hasOnlyShareSettings(group, in: image)
+        let isShare = try isShare(group, of: type, asked: request.groupType, in: image)
         let previous =
             type == .share
             ? try await groupService.shareProgress(of: group).mapValues(\.offset) : try await committed(by: group)
         let questions = questions(request, from: previous, in: image)
         let answers = await newOffsets(questions)
         var response = Admin.GroupOffsetResetResponse()
+        (response.groupType, response.isNew) = ((isShare ? GroupType.share : .consumer).rawValue, type == nil)
         response.partitions = zip(questions, answers).map { reset($0, $1) }
         guard !request.validateOnly else { return response }
         guard response.partitions.contains(where: { $0.error == nil }) else { return response }
@@ -93,6 +94,22 @@ struct OffsetResetService: RPCSubject {
             if !description.members.isEmpty { throw RPCError(.groupIsNotEmpty, group: group.rawValue) }
         }
         return descriptions.first { $0.refusal == nil }?.type
+    }
+
+    /// - Parameter type: Nil if the group does not exist.
+    private func isShare(_ group: GroupID, of type: GroupType?, asked: String, in image: MetadataImage) throws(RPCError)
+        -> Bool
+    {
+        guard !asked.isEmpty else { return type.map { $0 == .share } ?? hasOnlyShareSettings(group, in: image) }
+        guard let wanted = GroupType(rawValue: asked), wanted != .classic else {
+            throw RPCError(.invalidRequest, "'\(asked)' is not a valid group type", remedy: "Use consumer or share.")
+        }
+        if let type, (type == .share) != (wanted == .share) {
+            throw RPCError(
+                .refused, "group '\(group)' is a \(type.rawValue) group",
+                remedy: "To use its name for a \(asked) group, run 'myelin group delete \(group)' first.")
+        }
+        return wanted == .share
     }
 
     /// Whether a name has settings, and all are for share groups. A deleted share group leaves such settings behind.
