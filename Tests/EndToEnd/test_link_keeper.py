@@ -133,7 +133,7 @@ def test_offsets_follow_with_metadata_and_without_the_leader_epoch(source, targe
     until_found(target, "groups", "groups", "'g.reader' has members here")
     moved.close()
     links.commit(source, "g.reader", "g.in", {0: 4})
-    until_found(target, "groups", "groups", "'g.reader' has read further here")
+    assert until_found(target, "groups", "groups", "offset 9 here, 4 at the source")["kind"] == "lack"
     assert links.committed(target, "g.reader", "dr.g.in") == {0: 9}
     target.myelin("link", "pause", "groups")
 

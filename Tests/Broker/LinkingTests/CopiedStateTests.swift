@@ -2,7 +2,6 @@
 
 import Linking
 import AdminProtocol
-import Groups
 import Metadata
 import Primitives
 import RecordBatch
@@ -56,42 +55,6 @@ struct MirrorSettingsTests {
         #expect(settings.wanted(from: ["retention.ms": own("9")], present: present)["retention.ms"] == "9")
         #expect(
             settings.wanted(from: [:], present: present) { name, _ in name == "segment.ms" } == ["retention.ms": "7"])
-    }
-}
-
-@Suite("Links: offsets of groups")
-struct OffsetComparisonTests {
-    private func compare(
-        here: Int64?, committedAt: Int64 = 100, hadMembers: Bool = false, wasRewound: Bool = false,
-        cutEpoch: Int32? = nil
-    ) -> OffsetComparison {
-        let offset = Admin.MirroredOffset.with { ($0.topic, $0.offset) = ("orders", Offset(10)) }
-        var committed: [TopicPartition: CommittedOffset] = [:]
-        committed[TopicPartition(topic: "orders", partition: PartitionIndex(0))] = here.map {
-            CommittedOffset(offset: Offset($0), leaderEpoch: LeaderEpoch(3), committedAt: Timestamp(committedAt))
-        }
-        return OffsetComparison(
-            .with { ($0.offsets, $0.wasRewound) = ([offset], wasRewound) }, committed: committed,
-            hadMembers: hadMembers,
-            renewal: Timestamp(50), cutEpoch: { _ in cutEpoch.map { LeaderEpoch($0) } })
-    }
-
-    @Test("only what differs is committed, and what would soon expire")
-    func changes() {
-        #expect(compare(here: nil).outcome.isNew && compare(here: nil).commits.count == 1)
-        #expect(compare(here: 9).outcome.behindCount == 1 && compare(here: 11).outcome.otherCount == 1)
-        #expect(compare(here: 10).commits.isEmpty)
-        let renewed = compare(here: 10, committedAt: 49)
-        #expect(renewed.commits.count == 1 && renewed.outcome == Admin.MirroredGroupOutcome())
-    }
-
-    @Test("consumers that have read further here go back only after a reset at the source or a failback")
-    func progressHere() {
-        #expect(compare(here: 11, hadMembers: true).commits.isEmpty)
-        #expect(compare(here: 9, hadMembers: true).commits.count == 1)
-        #expect(compare(here: 11, hadMembers: true, wasRewound: true).commits.count == 1)
-        #expect(compare(here: 11, hadMembers: true, cutEpoch: 4).commits.count == 1)
-        #expect(compare(here: 11, hadMembers: true, cutEpoch: 3).commits.isEmpty)
     }
 }
 

@@ -108,16 +108,16 @@ private struct Ports: LinkPeers, LocalMirrors, LinkGroups, LinkProcess, SourceCl
         return [row]
     }
 
-    func standings(of groups: [GroupID], in image: MetadataImage) -> [Result<GroupStanding, RPCError>] {
-        groups.map { _ in .success(.idle(committed: [:], hadMembers: false)) }
-    }
+    func shareGroups() -> [GroupID] { [] }
 
-    func commit(
-        for group: GroupID, _ partitions: @escaping @Sendable (MetadataImage) -> [OffsetCommitRequest.Partition]
-    ) -> Result<Bool, RPCError> {
-        let offset = partitions(pair.image).first?.offset
-        pair.state.withLock { $0.committed = offset }
-        return .success(true)
+    func revise(
+        _ groups: [GroupID], by decide: @escaping @Sendable (Int, GroupStanding, MetadataImage) -> GroupRevision
+    ) -> [Admin.MirroredGroupOutcome] {
+        groups.indices.map { place in
+            let revision = decide(place, GroupStanding(), pair.image)
+            pair.state.withLock { $0.committed = revision.commits.first?.offset ?? $0.committed }
+            return revision.outcome
+        }
     }
 
     // MARK: The source
@@ -129,7 +129,10 @@ private struct Ports: LinkPeers, LocalMirrors, LinkGroups, LinkProcess, SourceCl
     func topics(named names: [String]?) -> SourceTopics { LinkedPair.topics() }
     func partitionCounts(of topics: [String]) -> [String: Int] { ["orders": 1] }
     func batchHeader(of partition: TopicPartition, at offset: Offset, from leader: NodeID) -> BatchHeader? { nil }
-    func groups(mirrorNames: [String: String]) -> SourceGroups { LinkedPair.groups(at: 7) }
+    func groups(mirrorNames: [String: String], readsOffsets: Bool) -> SourceGroups { LinkedPair.groups(at: 7) }
+    func listsAllGroups() -> Bool { true }
+    func topics(ofShareGroup group: GroupID) -> Set<String> { [] }
+    func groupSettings(including groups: [GroupID]) -> SourceGroupSettings { SourceGroupSettings() }
     func accessRules() -> SourceRules { .listed(pair.state.withLock { $0.rules }, omissions: []) }
     func quotas() -> [SourceQuota] { [] }
     func schemaRegistry() -> RegistryClient? { nil }

@@ -40,19 +40,6 @@ struct PlanTests {
         #expect(other.growth.isEmpty && kinds(in: round) == [.lack])
     }
 
-    @Test("offsets are committed again only if they have changed, were refused, or are due for repair")
-    func commits() {
-        var (copied, round, source) = (CopiedOffsets(), pair.round, LinkedPair.groups(at: 7))
-        let first = copied.commits(for: source, all: false)
-        _ = copied.settle(first.map { ($0, Admin.MirroredGroupOutcome()) }, from: source, in: &round)
-        #expect(copied.commits(for: source, all: false).isEmpty && copied.commits(for: source, all: true).count == 1)
-        source = LinkedPair.groups(at: 5)
-        #expect(copied.commits(for: source, all: false).map(\.wasRewound) == [true])
-        let refused = Admin.MirroredGroupOutcome.with { $0.error = RPCError(.unavailable, "loading") }
-        _ = copied.settle(first.map { ($0, refused) }, from: source, in: &round)
-        #expect(copied.commits(for: LinkedPair.groups(at: 7), all: false).count == 1 && kinds(in: round) == [.failure])
-    }
-
     @Test("a batch that differs fails a drill, once for each partition")
     func drill() {
         var (verdict, round) = (RecordsVerdict(), pair.round)

@@ -120,20 +120,9 @@ extension BrokerAdapter: LinkPeers {
 extension BrokerAdapter: LinkGroups {
     func ensureOffsetsTopic() async throws(RPCError) { try await GroupService(node: node).ensureOffsetsTopic() }
 
-    func standings(of groups: [GroupID], in image: MetadataImage) async -> [Result<GroupStanding, RPCError>] {
-        let described = await GroupService(node: node).describe(groups)
-        let fetched =
-            image.topic(named: OffsetsTopic.name) == nil ? [] : await GroupService(node: node).committedOffsets(groups)
-        return described.enumerated().map { place, facts in
-            let offsets = fetched.dropFirst(place).first
-            if let refusal = offsets?.refusal ?? facts.refusal, refusal != .groupNotFound {
-                return .failure(RPCError(refusal, group: groups[place].rawValue))
-            }
-            guard facts.members.isEmpty else { return .success(.hasMembers) }
-            let pairs = (offsets?.partitions ?? []).compactMap { one in one.committed.map { (one.partition, $0) } }
-            let committed = Dictionary(pairs) { first, _ in first }
-            return .success(.idle(committed: committed, hadMembers: !facts.protocolType.isEmpty))
-        }
+    func shareGroups() async -> [GroupID] {
+        let listing = try? await GroupService(node: node).groupList(.with { $0.types = [GroupType.share.rawValue] })
+        return listing?.groups.map { GroupID($0.groupID) } ?? []
     }
 
     func positions(in topics: [String]) async throws -> [Admin.GroupLag] {
@@ -148,23 +137,16 @@ extension BrokerAdapter: LinkGroups {
         return groups.filter { $0.partitions.contains { $0.committedOffset != nil } }
     }
 
-    func commit(
-        for group: GroupID, _ partitions: @escaping @Sendable (MetadataImage) -> [OffsetCommitRequest.Partition]
-    ) async -> Result<Bool, RPCError> {
-        let refusal: GroupRefusal? = await node.ask { shard, reply in
-            let partitions = partitions(shard.image)
-            guard !partitions.isEmpty else { return reply(nil) }
-            shard.groups.ask(group, .commitOffsets(OffsetCommitRequest(group: group, partitions: partitions))) {
-                answer in
-                switch answer {
-                case .commitOffsets(.success(let results)): reply(results.lazy.compactMap(\.refusal).first)
-                case .commitOffsets(.failure(let refusal)): reply(refusal)
-                default: preconditionFailure("a commit was answered with \(answer)")
-                }
+    func revise(
+        _ groups: [GroupID], by decide: @escaping @Sendable (Int, GroupStanding, MetadataImage) -> GroupRevision
+    ) async -> [Admin.MirroredGroupOutcome] {
+        guard !groups.isEmpty else { return [] }
+        return await node.ask { shard, reply in
+            let gathering = Gathering<Admin.MirroredGroupOutcome>(count: groups.count) { reply($0) }
+            for (place, group) in groups.enumerated() {
+                GroupReviser(group: group) { decide(place, $0, $1) }.revise(on: shard) { gathering.set($0, at: place) }
             }
         }
-        guard let refusal, refusal != .unknownMember else { return .success(refusal == nil) }
-        return .failure(RPCError(refusal, group: group.rawValue))
     }
 }
 

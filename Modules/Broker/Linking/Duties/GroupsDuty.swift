@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminProtocol
 internal import BrokerPorts
+internal import Groups
+internal import KafkaClient
 internal import Metadata
 internal import Primitives
+internal import WireProtocol
 
-/// Gives the groups here the offsets that they have committed at the source.
+/// Gives the groups here the offsets, share states and settings that they have at the source.
 ///
-/// It reads the offsets, then the ends of the source's partitions, and commits the offsets only when every mirror is
+/// It reads the positions, then the ends of the source's partitions, and writes the positions only when every mirror is
 /// stable up to those ends. Whatever a consumer wrote before it committed is thus here before its offset is, so after a
 /// failover no pipeline skips an input whose output was lost.
 struct GroupsDuty: LinkDuty {
@@ -15,49 +19,53 @@ struct GroupsDuty: LinkDuty {
     /// How long offsets may wait for the mirrors, or a comparison for the offsets, before that is a finding.
     static let patienceMilliseconds: Int64 = 10_000
 
-    static func runs(for link: Link) -> Bool { link.state == .active && link.parts.contains(.groups) }
-
-    /// Offsets that wait for the mirrors. Newer ones do not replace them: under constant traffic the mirrors would
+    /// Positions that wait for the mirrors. Newer ones do not replace them: under constant traffic the mirrors would
     /// never reach the newest ends.
     private struct Snapshot {
-        let groups: SourceGroups
-        let mirrors: Set<TopicID>
+        let source: SourceGroups
+        let topics: [FollowedTopic]
+        /// The source's groups, and the share groups that only this cluster has and the link must change.
+        let groups: [Admin.MirroredGroup]
+        /// Those of them that the coordinators are told.
+        let news: [Admin.MirroredGroup]
+        let repairs: Bool
         var ends: MirrorEnds
         let readAt: Instant
     }
 
     private var pending: Snapshot?
     private var copied = CopiedOffsets()
+    private var survey: GroupSurvey?
+    /// The link's mirrors with their generations, as of the last round.
+    private var generations: [TopicID: Int32] = [:]
 
     mutating func run(_ round: inout LinkRound, on host: LinkHost) async throws {
-        guard round.applies else { return try await compare(&round, on: host) }
-        let repairs = round.isOnDemand || copied.isRepairDue(at: host.runtime.now)
-        var kept = round.isOnDemand ? nil : pending
-        // A mirror that has taken over, or whose topic is gone, would never reach its end.
-        if let mirrors = kept?.mirrors,
-            !mirrors.isSubset(of: try await Self.followed(in: round, on: host).map(\.mirror.id))
-        {
-            kept = nil
+        guard round.link.parts.contains(.groups) else {
+            self = GroupsDuty()
+            return try await Self.findQueues(in: &round, on: host)
         }
-        var snapshot: Snapshot
-        if let kept {
-            snapshot = kept
-        } else {
-            let (groups, topics) = try await Self.read(in: round, on: host)
-            let isNews = !copied.commits(for: groups, all: repairs).isEmpty
-            let ends = try await MirrorEnds(of: isNews ? topics : [], at: host.source(of: round.link))
-            snapshot = Snapshot(
-                groups: groups, mirrors: Set(topics.map(\.mirror.id)), ends: ends, readAt: host.runtime.now)
+        guard round.applies else { return try await compare(&round, on: host) }
+        let mirrors = Dictionary(uniqueKeysWithValues: round.mirrors.map { ($0.topic.id, $0.tie.generation) })
+        // Nothing that was read before a takeover is true after the failback.
+        if generations.contains(where: { mirrors[$0.key] != $0.value }) { self = GroupsDuty() }
+        generations = mirrors
+        guard !mirrors.isEmpty else { return }
+        var snapshot = try await snapshot(in: round, on: host)
+        if round.isOnDemand
+            || survey.map({ host.runtime.now.milliseconds(since: $0.takenAt) >= GroupSurvey.intervalMilliseconds })
+                ?? true
+        {
+            survey = try await GroupSurvey(of: snapshot.source, in: &round, on: host)
         }
         let milliseconds = round.isOnDemand ? Self.patienceMilliseconds : Self.intervalMilliseconds / 2
         let isReached = try await snapshot.ends.wait(for: .lastStableOffset, milliseconds: milliseconds, on: host)
         if isReached {
             pending = nil
-            let commits = copied.commits(for: snapshot.groups, all: repairs)
-            let outcomes = try await LinkOffsetsService(host).copy(commits, of: round.link, comparesOnly: false)
-            let created = copied.settle(Array(zip(commits, outcomes)), from: snapshot.groups, in: &round)
+            let outcomes = try await LinkOffsetsService(host).copy(
+                snapshot.news, in: snapshot.topics, of: round.link, comparesOnly: false)
+            let created = copied.settle(Array(zip(snapshot.news, outcomes)), of: snapshot.groups, in: &round)
             await host.record("OffsetCommit", created, in: &round)
-            if repairs { copied.repairedAt = host.runtime.now }
+            if snapshot.repairs { copied.repairedAt = host.runtime.now }
         } else {
             // The older snapshot is reached sooner, so a caller's new one does not replace it.
             pending = round.isOnDemand ? pending ?? snapshot : snapshot
@@ -65,20 +73,72 @@ struct GroupsDuty: LinkDuty {
                 snapshot.ends.reportHeldBack(in: &round)
             }
         }
-        snapshot.groups.report(copied.outcomes, in: &round)
+        GroupInventory.check(snapshot.source, in: &round)
+        copied.report(in: &round)
+        survey?.report(of: snapshot.source, in: &round)
     }
 
-    /// The source's offsets, without those in topics that it has deleted or created anew.
+    private func snapshot(in round: LinkRound, on host: LinkHost) async throws -> Snapshot {
+        if let pending, !round.isOnDemand {
+            // A mirror whose topic is gone would never reach its end.
+            let followed = Set(try await Self.followed(in: round, on: host).map(\.mirror.id))
+            if pending.topics.allSatisfy({ followed.contains($0.mirror.id) }) { return pending }
+        }
+        let (source, topics) = try await Self.read(in: round, on: host)
+        let repairs = round.isOnDemand || copied.isRepairDue(at: host.runtime.now) || copied.missesShares(in: source)
+        let groups = source.messages + (repairs ? try await Self.strays(from: source, in: topics, round, host) : [])
+        let news = repairs ? groups : copied.news(among: groups)
+        let ends = try await MirrorEnds(of: news.isEmpty ? [] : topics, at: host.source(of: round.link))
+        return Snapshot(
+            source: source, topics: topics, groups: groups, news: news, repairs: repairs, ends: ends,
+            readAt: host.runtime.now)
+    }
+
+    /// The source's positions, without those in topics that it has deleted or created anew.
     static func read(
         in round: LinkRound, on host: LinkHost
     ) async throws -> (groups: SourceGroups, topics: [FollowedTopic]) {
         let names = Dictionary(round.mirrors.map { ($0.tie.sourceTopic, $0.topic.name) }) { first, _ in first }
         guard !names.isEmpty else { return (SourceGroups(), []) }
-        var groups = try await host.source(of: round.link).groups(mirrorNames: names)
+        var groups = try await host.source(of: round.link).groups(mirrorNames: names, readsOffsets: true)
         // Only a look after the offsets proves that they are not those of a new topic with an old name.
         let topics = try await followed(in: round, on: host)
         if topics.count < names.count { groups.keep(topics: Set(topics.map(\.mirror.name))) }
         return (groups, topics)
+    }
+
+    /// The share groups here whose states the link has to remove or cut, although the source has sent none.
+    static func strays(
+        from source: SourceGroups, in topics: [FollowedTopic], _ round: LinkRound, _ host: LinkHost
+    ) async throws -> [Admin.MirroredGroup] {
+        guard !topics.isEmpty else { return [] }
+        let known = Set(source.ids).union(source.groupFaults.keys)
+        let others = await host.groups.shareGroups().filter { !known.contains($0) }.map { id in
+            Admin.MirroredGroup.with { $0.groupID = id.rawValue }
+        }
+        let outcomes = try await LinkOffsetsService(host).copy(others, in: topics, of: round.link, comparesOnly: true)
+        var strays: [Admin.MirroredGroup] = []
+        for (var group, outcome) in zip(others, outcomes) {
+            if outcome.orphanCount > 0 {
+                // A listing misses a group whose coordinator is moving, so only that coordinator can say it is gone.
+                let names = try? await host.source(of: round.link).topics(ofShareGroup: group.id)
+                group.isShare = names?.isDisjoint(with: topics.map(\.source.name)) == true
+            }
+            if group.isShare || outcome.otherCount > 0 { strays.append(group) }
+        }
+        return strays
+    }
+
+    private static func findQueues(in round: inout LinkRound, on host: LinkHost) async throws {
+        round.leavesOut(
+            "the link does not replicate them",
+            remedy: "Add them with 'myelin link alter \(round.link.name) --with groups'.")
+        let names = Dictionary(round.mirrors.map { ($0.tie.sourceTopic, $0.topic.name) }) { first, _ in first }
+        guard !names.isEmpty else { return }
+        var groups = try await host.source(of: round.link).groups(mirrorNames: names, readsOffsets: false)
+        // A source that cannot list groups has no share groups.
+        groups.listingFaults.removeAll { $0.kind == .unsupported }
+        GroupInventory.checkUncopied(groups, in: &round)
     }
 
     private static func followed(in round: LinkRound, on host: LinkHost) async throws -> [FollowedTopic] {

@@ -8,10 +8,12 @@ internal import Primitives
 internal import Settings
 internal import WireProtocol
 
-/// Commits the offsets of a link's source, each group at its coordinator.
+/// Writes the offsets and share states of a link's source, each group at its coordinator.
 package struct LinkOffsetsService: Sendable {
     /// The groups in one request to a coordinator. It commits them all at once.
     private static let mirroredGroupCountMax = 500
+    /// A request takes no further group once it has about this many bytes.
+    private static let byteCountMax = 1 << 20
     /// How long a group is offered again to a coordinator that is not ready.
     private static let coordinatorMilliseconds: Int64 = 3_000
 
@@ -20,34 +22,37 @@ package struct LinkOffsetsService: Sendable {
     package init(_ host: LinkHost) { self.host = host }
 
     /// Gives the source's offsets to the groups' coordinators, and returns an outcome for each group in order.
+    ///
+    /// - Parameter topics: Those that the source was asked about.
     func copy(
-        _ groups: [Admin.MirroredGroup], of link: Link, comparesOnly: Bool
+        _ groups: [Admin.MirroredGroup], in topics: [FollowedTopic], of link: Link, comparesOnly: Bool
     ) async throws -> [Admin.MirroredGroupOutcome] {
         if !comparesOnly, !groups.isEmpty { try await host.groups.ensureOffsetsTopic() }
         let deadline = host.runtime.now.advanced(byMilliseconds: Self.coordinatorMilliseconds)
-        var outcomes = try await offer(groups, of: link, comparesOnly: comparesOnly)
+        var outcomes = try await offer(groups, in: topics, of: link, comparesOnly: comparesOnly)
         // Coordinators are loading after the first group has created their topic, and whenever one has moved.
         while case let open = outcomes.indices.filter({ outcomes[$0].error?.isRetryable == true }), !open.isEmpty,
             host.runtime.now < deadline
         {
             try await host.runtime.sleep(milliseconds: 100)
-            let again = try await offer(open.map { groups[$0] }, of: link, comparesOnly: comparesOnly)
+            let again = try await offer(open.map { groups[$0] }, in: topics, of: link, comparesOnly: comparesOnly)
             for (place, outcome) in zip(open, again) { outcomes[place] = outcome }
         }
         return outcomes
     }
 
     private func offer(
-        _ groups: [Admin.MirroredGroup], of link: Link, comparesOnly: Bool
+        _ groups: [Admin.MirroredGroup], in topics: [FollowedTopic], of link: Link, comparesOnly: Bool
     ) async throws -> [Admin.MirroredGroupOutcome] {
         let metadataOffset = await host.cluster.metadata().offset
         var outcomes: [Admin.MirroredGroupOutcome] = []
-        for batch in groups.batches(of: Self.mirroredGroupCountMax) {
+        for batch in Self.batches(of: groups) {
+            let names = batch.contains(where: \.offsets.isEmpty) ? topics.map(\.mirror.name) : []
             let byID = Dictionary(uniqueKeysWithValues: batch.map { (GroupID($0.groupID), $0) })
             let request: @Sendable ([String]) -> Admin.LinkOffsetsRequest = { ids in
                 .with {
                     ($0.name, $0.groups) = (link.name, ids.compactMap { byID[GroupID($0)] })
-                    ($0.comparesOnly, $0.metadataOffset) = (comparesOnly, metadataOffset)
+                    ($0.comparesOnly, $0.metadataOffset, $0.topics) = (comparesOnly, metadataOffset, names)
                 }
             }
             outcomes += try await host.peers.askCoordinators(of: batch.map(\.groupID), request, here: commit)
@@ -55,41 +60,32 @@ package struct LinkOffsetsService: Sendable {
         return outcomes
     }
 
-    /// Commits what differs, for groups that this broker coordinates.
+    private static func batches(of groups: [Admin.MirroredGroup]) -> [[Admin.MirroredGroup]] {
+        var (batches, byteCount) = ([[Admin.MirroredGroup]](), 0)
+        for group in groups {
+            if batches.last?.count ?? .max >= mirroredGroupCountMax || byteCount >= byteCountMax {
+                batches.append([])
+                byteCount = 0
+            }
+            batches[batches.count - 1].append(group)
+            byteCount += group.shares.reduce(0) { $0 + $1.topic.utf8.count + $1.state.count + 16 }
+            byteCount += group.offsets.reduce(0) { $0 + $1.topic.utf8.count + $1.metadata.utf8.count + 24 }
+        }
+        return batches
+    }
+
+    /// Writes what differs, for groups that this broker coordinates.
     package func commit(_ request: Admin.LinkOffsetsRequest) async -> Admin.LinkOffsetsResponse {
-        let image = await host.image(from: request.metadataOffset)
-        let ids = request.groups.map { GroupID($0.groupID) }
-        let standings = await host.groups.standings(of: ids, in: image)
+        _ = await host.image(from: request.metadataOffset)
+        // Without the keeper's mirrors, a group would seem to have nothing to copy.
+        guard await host.cluster.metadata().offset >= request.metadataOffset else {
+            let error = RPCError(.unavailable, "its coordinator lacks the newest metadata", remedy: "Try again.")
+            return .with { $0.groups = request.groups.map { _ in .with { $0.error = error } } }
+        }
         let halfLife = Int64(host.broker.settings[.offsetsRetentionMinutes]) * 60_000 / 2
         let renewal = host.runtime.wallClock.advanced(byMilliseconds: -halfLife)
-        var outcomes = Array(repeating: Admin.MirroredGroupOutcome(), count: ids.count)
-        await withTaskGroup(of: (Int, Result<Bool, RPCError>).self) { commits in
-            for (place, group) in request.groups.enumerated() {
-                switch standings[place] {
-                case .failure(let error): outcomes[place].error = error
-                case .success(.hasMembers): outcomes[place].hasMembers = true
-                case .success(.idle(let committed, let hadMembers)):
-                    let comparison = OffsetComparison(
-                        group, committed: committed, hadMembers: hadMembers, renewal: renewal
-                    ) { OffsetComparison.cutEpoch(of: $0, in: image) }
-                    outcomes[place] = comparison.outcome
-                    guard !request.comparesOnly, !comparison.commits.isEmpty else { continue }
-                    let offsets = comparison.commits
-                    commits.addTask {
-                        let result = await host.groups.commit(for: ids[place]) {
-                            OffsetComparison.partitions(offsets, of: request.name, in: $0)
-                        }
-                        return (place, result)
-                    }
-                }
-            }
-            for await (place, result) in commits {
-                switch result {
-                // A consumer may have joined since the look at the group.
-                case .success(let isCommitted): outcomes[place].hasMembers = !isCommitted
-                case .failure(let error): outcomes[place].error = error
-                }
-            }
+        let outcomes = await host.groups.revise(request.groups.map(\.id)) { place, standing, image in
+            GroupRevision(request.groups[place], standing, by: request, in: image, renewal: renewal)
         }
         return .with { $0.groups = outcomes }
     }

@@ -47,27 +47,20 @@ package protocol LinkGroups: Sendable {
     /// Creates `__consumer_offsets`, unless the cluster has it.
     func ensureOffsetsTopic() async throws(RPCError)
 
-    /// - Returns: An answer for each group in order. A group that does not exist is idle and has no offsets.
-    func standings(of groups: [GroupID], in image: MetadataImage) async -> [Result<GroupStanding, RPCError>]
+    /// The share groups of the whole cluster, ascending, without those whose coordinators do not answer.
+    func shareGroups() async -> [GroupID]
 
     /// The groups of the whole cluster that have a position in any of the topics, ascending.
     ///
     /// - Throws: If a coordinator does not answer.
     func positions(in topics: [String]) async throws -> [Admin.GroupLag]
 
-    /// Commits offsets for a group without members.
+    /// Writes what `decide` asks for, and returns an outcome for each group in order once that is durable.
     ///
-    /// - Parameter partitions: Called with the newest image, which does not change before the commit is on its way.
-    /// - Returns: False if the group has members.
-    func commit(
-        for group: GroupID, _ partitions: @escaping @Sendable (MetadataImage) -> [OffsetCommitRequest.Partition]
-    ) async -> Result<Bool, RPCError>
-}
-
-package enum GroupStanding: Sendable {
-    case hasMembers
-    /// `hadMembers` is whether consumers have used the group in this cluster.
-    case idle(committed: [TopicPartition: CommittedOffset], hadMembers: Bool)
+    /// - Parameter decide: Gets a group's index. No commit, member or metadata comes between it and the writing.
+    func revise(
+        _ groups: [GroupID], by decide: @escaping @Sendable (Int, GroupStanding, MetadataImage) -> GroupRevision
+    ) async -> [Admin.MirroredGroupOutcome]
 }
 
 /// The schema registry of this broker.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminProtocol
+package import Groups
 package import KafkaClient
 package import Primitives
 package import RecordBatch
@@ -46,8 +47,18 @@ package protocol SourceCluster: Sendable {
 
     func settings(_ names: [String], of topics: [String]) async throws(RemoteFault) -> SourceSettings
 
-    /// - Parameter mirrorNames: The topics whose offsets are wanted, with the names of their mirrors.
-    func groups(mirrorNames: [String: String]) async throws(RemoteFault) -> SourceGroups
+    /// - Parameters:
+    ///   - mirrorNames: The topics whose offsets are wanted, with the names of their mirrors.
+    ///   - readsOffsets: If false, only share groups are read.
+    func groups(mirrorNames: [String: String], readsOffsets: Bool) async throws(RemoteFault) -> SourceGroups
+
+    /// False if the link's user may lack the permission to see some groups.
+    func listsAllGroups() async throws(RemoteFault) -> Bool
+
+    /// The topics in which a share group has a start offset, as its coordinator says; none if there is no such group.
+    func topics(ofShareGroup group: GroupID) async throws(RemoteFault) -> Set<String>
+
+    func groupSettings(including groups: [GroupID]) async throws(RemoteFault) -> SourceGroupSettings
 
     func accessRules() async throws(RemoteFault) -> SourceRules
 
@@ -67,6 +78,10 @@ package protocol SourceCluster: Sendable {
 }
 
 extension SourceCluster {
+    func groups(mirrorNames: [String: String]) async throws(RemoteFault) -> SourceGroups {
+        try await groups(mirrorNames: mirrorNames, readsOffsets: true)
+    }
+
     func clusterID() async throws(RemoteFault) -> String {
         try await clusterID(withinMilliseconds: RemoteCluster.millisecondsDefault)
     }

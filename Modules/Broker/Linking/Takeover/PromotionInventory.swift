@@ -73,8 +73,8 @@ struct PromotionInventory: Sendable {
         do throws(RemoteFault) {
             let names = Dictionary(plan.mirrors.map { ($0.mirror.sourceTopic, $0.name) }) { $1 }
             let groups = try await source.groups(mirrorNames: names)
-            let active = groups.offsets.keys.filter(groups.active.contains).map(\.rawValue).sorted()
-            return .success((groups.offsets.count, active))
+            let active = groups.ids.filter(groups.active.contains).map(\.rawValue)
+            return .success((groups.ids.count, active))
         } catch {
             return .failure(error)
         }

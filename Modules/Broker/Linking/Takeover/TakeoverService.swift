@@ -129,7 +129,7 @@ package struct TakeoverService: Sendable {
         if plan.link.parts.contains(.groups), !copying.isEmpty {
             let offsets = await checks.report(TakeoverChecks.offsets) { round in
                 let groups = try await host.groups.positions(in: copying)
-                TakeoverChecks.checkCopiedOffsets(of: groups.map(\.groupID), in: &round)
+                TakeoverChecks.checkCopiedOffsets(of: groups, in: &round)
             }
             inventory.reports.append(offsets)
         }

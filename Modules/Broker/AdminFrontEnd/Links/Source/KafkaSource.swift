@@ -50,10 +50,6 @@ struct KafkaSource: SourceCluster {
         try await cluster.offsets(of: partitions, end, withinMilliseconds: milliseconds)
     }
 
-    func groups(mirrorNames: [String: String]) async throws(RemoteFault) -> SourceGroups {
-        try await SourceGroups.read(from: cluster, mirrorNames: mirrorNames)
-    }
-
     func partitionCounts(of topics: [String]) async throws(RemoteFault) -> [String: Int] {
         Dictionary(try await cluster.metadata(topics: topics).topics.map { ($0.name ?? "", $0.partitions.count) }) {
             $1

@@ -17,42 +17,40 @@ extension SourceGroups {
     /// Asks each broker for the groups that it coordinates, so that no coordinator has to be looked up.
     ///
     /// - Parameter mirrorNames: By the name of the source's topic.
-    static func read(from source: RemoteCluster, mirrorNames: [String: String]) async throws(RemoteFault)
-        -> SourceGroups
-    {
-        let brokers = Set(try await source.metadata(topics: []).brokers.map { NodeID($0.nodeID) }).sorted()
-        return await withTaskGroup(of: SourceGroups.self) { tasks in
-            for broker in brokers {
+    static func read(
+        from source: RemoteCluster, mirrorNames: [String: String], readsOffsets: Bool
+    ) async throws(RemoteFault) -> SourceGroups {
+        let brokers = Set(try await source.metadata(topics: []).brokers.map { NodeID($0.nodeID) })
+        return await withTaskGroup(of: (broker: NodeID, part: SourceGroups).self) { tasks in
+            for broker in brokers.sorted() {
                 tasks.addTask {
                     var part = SourceGroups()
                     do throws(RemoteFault) {
-                        try await part.read(broker, of: source, mirrorNames)
+                        try await part.read(broker, of: source, mirrorNames, readsOffsets: readsOffsets)
                     } catch {
-                        part.faults.append(error)
+                        part.listingFaults.append(error)
                     }
-                    return part
+                    return (broker, part)
                 }
             }
-            return await tasks.reduce(into: SourceGroups()) { all, part in
-                all.offsets.merge(part.offsets) { first, _ in first }
-                all.shareGroups += part.shareGroups
-                all.active.formUnion(part.active)
-                all.faults += part.faults
-            }
+            let parts = await tasks.reduce(into: []) { $0.append($1) }.sorted { $0.broker < $1.broker }
+            return parts.reduce(into: SourceGroups()) { $0.add($1.part) }
         }
     }
 
     private mutating func read(
-        _ broker: NodeID, of source: RemoteCluster, _ mirrorNames: [String: String]
+        _ broker: NodeID, of source: RemoteCluster, _ mirrorNames: [String: String], readsOffsets: Bool
     ) async throws(RemoteFault) {
         let listing = try await source.send(ListGroupsRequest(), to: broker)
         guard listing.errorCode == 0 else {
             throw RemoteFault(code: listing.errorCode, "to list the groups of broker \(broker)")
         }
+        for group in listing.groups { protocols[GroupID(group.groupID)] = group.protocolType }
         active = Set(listing.groups.filter { !["Empty", "Dead"].contains($0.groupState) }.map { GroupID($0.groupID) })
-        shareGroups = listing.groups.filter { $0.protocolType == "share" }.map(\.groupID)
-        let groups = listing.groups.filter { $0.protocolType != "share" }.map(\.groupID)
-        for batch in groups.batches(of: Self.batchCount) {
+        let ids = protocols.keys.sorted()
+        await readShares(of: ids.filter(isShare), from: broker, of: source, mirrorNames)
+        guard readsOffsets else { return }
+        for batch in ids.filter({ !isShare($0) }).map(\.rawValue).batches(of: Self.batchCount) {
             for answer in try await Self.fetch(batch, from: broker, of: source) { add(answer, mirrorNames) }
         }
     }
@@ -114,9 +112,15 @@ extension SourceGroups {
     private mutating func add(_ answer: Answer, _ mirrorNames: [String: String]) {
         // The group was deleted after it was listed.
         guard answer.errorCode != ErrorCode.groupIDNotFound.rawValue else { return }
+        let id = GroupID(answer.groupID)
         var (code, found) = (answer.errorCode, [Admin.MirroredOffset]())
         for topic in answer.topics {
-            guard let name = mirrorNames[topic.name] else { continue }
+            guard let name = mirrorNames[topic.name] else {
+                if topic.partitions.contains(where: { $0.committedOffset >= 0 }) {
+                    otherTopics[id, default: []].append(topic.name)
+                }
+                continue
+            }
             for partition in topic.partitions {
                 if partition.errorCode != 0 { code = partition.errorCode }
                 guard partition.committedOffset >= 0 else { continue }
@@ -127,8 +131,8 @@ extension SourceGroups {
             }
         }
         guard code == 0 else {
-            return faults.append(RemoteFault(code: code, "the offsets of group '\(answer.groupID)'"))
+            return groupFaults[id] = RemoteFault(code: code, "the offsets of group '\(id)'")
         }
-        if !found.isEmpty { offsets[GroupID(answer.groupID)] = found.sorted { $0.place < $1.place } }
+        if !found.isEmpty { offsets[id] = found.sorted { $0.place < $1.place } }
     }
 }

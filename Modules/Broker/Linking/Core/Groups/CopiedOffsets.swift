@@ -5,67 +5,58 @@ internal import Groups
 internal import Primitives
 internal import WireProtocol
 
-/// What a keeper remembers of the offsets that it has copied, and which it has to commit next.
+/// What a keeper remembers of the groups that it has copied, and which it has to send next.
 package struct CopiedOffsets: Sendable {
-    /// How often all groups are compared, which repairs what was changed or deleted here.
+    /// How often all groups are compared, which repairs what was deleted here.
     private static let repairMilliseconds: Int64 = 30_000
 
-    /// The source's offsets that the coordinators here have last taken or declined, with their answers.
-    private var settled: [GroupID: (offsets: [Admin.MirroredOffset], outcome: Admin.MirroredGroupOutcome)] = [:]
+    /// The groups as the coordinators here have last been told them, with their answers.
+    private var answers: [GroupID: (group: Admin.MirroredGroup, outcome: Admin.MirroredGroupOutcome)] = [:]
 
     var repairedAt: Instant?
 
     package init() {}
 
-    var outcomes: [GroupID: Admin.MirroredGroupOutcome] { settled.mapValues(\.outcome) }
-
     func isRepairDue(at now: Instant) -> Bool {
         repairedAt.map { now.milliseconds(since: $0) > Self.repairMilliseconds } ?? true
     }
 
-    /// - Parameter all: If false, only the groups whose offsets have changed at the source.
-    package func commits(for source: SourceGroups, all: Bool) -> [Admin.MirroredGroup] {
-        source.offsets.filter { all || settled[$0.key]?.offsets != $0.value }.sorted { $0.key < $1.key }.map {
-            Admin.MirroredGroup($0, $1, after: settled[$0]?.offsets ?? [])
+    /// Whether a share group that was copied has no state at the source any more.
+    func missesShares(in source: SourceGroups) -> Bool {
+        answers.contains { !$0.value.group.shares.isEmpty && source.shares[$0.key] == nil }
+    }
+
+    /// The groups that have changed at the source, or that did not follow and may now.
+    package func news(among groups: [Admin.MirroredGroup]) -> [Admin.MirroredGroup] {
+        groups.filter { group in
+            guard let (known, outcome) = answers[group.id], known == group else { return true }
+            return outcome.error != nil || outcome.conflictCount > 0 || !outcome.otherType.isEmpty
+                || !group.shares.isEmpty && !outcome.knowsShares
         }
     }
 
-    /// Takes note of the coordinators' answers.
+    /// Takes note of the coordinators' answers, and forgets the groups that are not among `all`.
     ///
     /// - Returns: The groups that are new here.
     package mutating func settle(
-        _ answers: [(Admin.MirroredGroup, Admin.MirroredGroupOutcome)], from source: SourceGroups,
+        _ new: [(Admin.MirroredGroup, Admin.MirroredGroupOutcome)], of all: [Admin.MirroredGroup],
         in round: inout LinkRound
     ) -> [LinkChange] {
         var created: [LinkChange] = []
-        for (group, outcome) in answers {
-            let id = GroupID(group.groupID)
-            if let error = outcome.error {
-                round.fails(
-                    "group:\(id)", "group '\(id)' cannot take its offsets: \(error.message)", remedy: error.remedy)
-                settled[id] = nil
-                continue
-            }
-            settled[id] = (group.offsets, outcome)
+        for (group, outcome) in new {
+            answers[group.id] = (group, outcome)
+            guard outcome.error == nil, outcome.behindCount + outcome.otherCount > 0 else { continue }
             // Like the commits of consumers, the later ones are too many to audit.
-            if outcome.isNew {
-                created.append(LinkChange("group:\(id)"))
-            } else if outcome.behindCount + outcome.otherCount > 0 {
-                round.changedCount += 1
-            }
+            if outcome.isNew { created.append(LinkChange("group:\(group.groupID)")) } else { round.changedCount += 1 }
         }
-
-        if source.faults.isEmpty { settled = settled.filter { source.offsets[$0.key] != nil } }
+        let ids = Set(all.map(\.id))
+        answers = answers.filter { ids.contains($0.key) }
         return created
     }
-}
 
-extension Admin.MirroredGroup {
-    /// - Parameter earlier: What the group had at the source before.
-    init(_ id: GroupID, _ offsets: [Admin.MirroredOffset], after earlier: [Admin.MirroredOffset] = []) {
-        self.init()
-        let before = Dictionary(earlier.map { ($0.place, $0.offset) }) { first, _ in first }
-        (groupID, self.offsets) = (id.rawValue, offsets)
-        wasRewound = offsets.contains { offset in before[offset.place].map { offset.offset < $0 } ?? false }
+    package func report(in round: inout LinkRound) {
+        for (_, answer) in answers.sorted(by: { $0.key < $1.key }) {
+            GroupInventory.check(answer.group, answer.outcome, in: &round)
+        }
     }
 }

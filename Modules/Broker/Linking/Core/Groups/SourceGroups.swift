@@ -3,61 +3,93 @@
 package import AdminProtocol
 package import Groups
 package import KafkaClient
-internal import Metadata
 package import Primitives
 internal import WireProtocol
 
-/// The offsets that the groups of a link's source have committed in the mirrored topics.
+/// Where the groups of a link's source stand in the mirrored topics.
 package struct SourceGroups: Sendable {
+    /// What a source that gives only start offsets leaves open about a share group.
+    package struct Doubt: Sendable {
+        /// At most this many jobs above the start offsets are finished.
+        package var repeatCount: Int64 = 0
+        /// A partition with records that members have been given, and whose start the source has not stored yet.
+        package var unstarted: TopicPartition?
+
+        package init() {}
+    }
+
     /// Sorted, under the names of the mirrors. A group without an offset in any mirror is left out.
     package var offsets: [GroupID: [Admin.MirroredOffset]] = [:]
-    /// The source keeps the progress of a share group in another form, which a link does not copy.
-    package var shareGroups: [String] = []
+    /// The same for share groups. Their states have no leader epoch.
+    package var shares: [GroupID: [Admin.MirroredShare]] = [:]
+    package var doubts: [GroupID: Doubt] = [:]
+    /// The source's other topics in which a group has a position.
+    package var otherTopics: [GroupID: [String]] = [:]
+    /// The protocol type of every group that the source lists.
+    package var protocols: [GroupID: String] = [:]
     /// Those that have members, or may have: before Kafka 2.6 a listing does not tell.
     package var active: Set<GroupID> = []
-    /// Why some groups are missing.
-    package var faults: [RemoteFault] = []
+    /// Why some brokers have not listed their groups.
+    package var listingFaults: [RemoteFault] = []
+    package var groupFaults: [GroupID: RemoteFault] = [:]
 
     package init() {}
 
-    /// Drops the offsets in all other mirrors.
+    /// Why some committed offsets are missing.
+    var faults: [RemoteFault] {
+        listingFaults + groupFaults.filter { !isShare($0.key) }.sorted { $0.key < $1.key }.map(\.value)
+    }
+
+    /// The groups that have a position in a mirror, sorted.
+    var ids: [GroupID] { Set(offsets.keys).union(shares.keys).sorted() }
+
+    /// What the coordinators here are told, in the order of `ids`.
+    package var messages: [Admin.MirroredGroup] {
+        ids.map { id in
+            .with {
+                ($0.groupID, $0.offsets) = (id.rawValue, offsets[id] ?? [])
+                ($0.isShare, $0.shares) = (shares[id] != nil, shares[id] ?? [])
+            }
+        }
+    }
+
+    package func isShare(_ id: GroupID) -> Bool { protocols[id] == "share" }
+
+    /// The group as findings name it.
+    func resource(_ id: GroupID) -> String { "\(isShare(id) ? "queue" : "group"):\(id)" }
+
+    /// Drops the positions in all other mirrors.
     mutating func keep(topics: Set<String>) {
         offsets = offsets.mapValues { $0.filter { topics.contains($0.topic) } }.filter { !$0.value.isEmpty }
+        shares = shares.mapValues { $0.filter { topics.contains($0.topic) } }.filter { !$0.value.isEmpty }
     }
 
-    func report(
-        _ outcomes: [GroupID: Admin.MirroredGroupOutcome], in round: inout LinkRound
-    ) {
-        round.checkedCount = offsets.count
-        for fault in faults {
-            round.fails("", fault.message, remedy: fault.remedy(allowing: "Describe on the group"))
-        }
-        for id in shareGroups.sorted() {
-            round.notes("group:\(id)", "share group '\(id)' does not follow: a link copies only committed offsets")
-        }
-        for (id, outcome) in outcomes.filter({ $1.hasMembers || $1.keptCount > 0 }).sorted(by: { $0.key < $1.key }) {
-            let reason = outcome.hasMembers ? "has members here" : "has read further here than at the source"
-            round.notes("group:\(id)", "group '\(id)' \(reason), so it keeps its own offsets")
-        }
-    }
-
-    /// Reports the groups that a comparison has found behind the source, or could not read.
-    func reportUnsettled(_ outcomes: [GroupID: Admin.MirroredGroupOutcome], in round: inout LinkRound) {
-        for (id, outcome) in outcomes.sorted(by: { $0.key < $1.key }) where !outcome.isSettled {
-            if let error = outcome.error {
-                round.fails("group:\(id)", "group '\(id)' cannot be read here: \(error.message)", remedy: error.remedy)
-                continue
-            }
-            let count = outcome.behindCount + outcome.otherCount
-            round.lags(
-                "group:\(id)", "group '\(id)' lacks the source's offset in \(count) partition\(count == 1 ? "" : "s")",
-                remedy: "'myelin link status \(round.link.name)' tells what holds the offsets back.")
-        }
+    /// Adds the groups of another broker.
+    package mutating func add(_ part: SourceGroups) {
+        offsets.merge(part.offsets) { first, _ in first }
+        shares.merge(part.shares) { first, _ in first }
+        doubts.merge(part.doubts) { first, _ in first }
+        otherTopics.merge(part.otherTopics) { first, _ in first }
+        protocols.merge(part.protocols) { first, _ in first }
+        groupFaults.merge(part.groupFaults) { first, _ in first }
+        active.formUnion(part.active)
+        listingFaults += part.listingFaults
     }
 }
 
 extension Admin.MirroredOffset {
     package var place: TopicPartition { TopicPartition(topic: topic, partition: partition) }
+}
+
+extension Admin.MirroredShare {
+    package var place: TopicPartition { TopicPartition(topic: topic, partition: partition) }
+}
+
+extension Admin.MirroredGroup {
+    var id: GroupID { GroupID(groupID) }
+    /// The keeper sends a group without offsets only for its share states.
+    var resource: String { "\(offsets.isEmpty ? "queue" : "group"):\(groupID)" }
+    var title: String { "\(offsets.isEmpty ? "share group" : "group") '\(groupID)'" }
 }
 
 extension Admin.MirroredGroupOutcome {

@@ -40,6 +40,7 @@ package struct LinkPlan: Sendable {
             }
         }
         for part in Link.Part.usual where inventory.coversParts && !inventory.link.parts.contains(part) {
+            guard !verdict.leftOut.contains(where: { $0.name == part.rawValue }) else { continue }
             verdict.leftOut.append(
                 Admin.Flaw(
                     part.rawValue, "the link does not replicate them",

@@ -127,10 +127,12 @@ package enum TakeoverChecks {
     }
 
     /// - Parameter groups: Those that have a position in the mirrors here.
-    static func checkCopiedOffsets(of groups: [String], in round: inout LinkRound) {
+    static func checkCopiedOffsets(of groups: [Admin.GroupLag], in round: inout LinkRound) {
         round.fails("", "groups may have committed at the source since their offsets were last copied")
         for group in groups {
-            round.lacks("group:\(group)", "group '\(group)' reads again what it has read at the source since that copy")
+            round.lacks(
+                "\(group.groupType == "share" ? "queue" : "group"):\(group.groupID)",
+                "group '\(group.groupID)' reads again what it has read at the source since that copy")
         }
     }
 }
