@@ -15,7 +15,7 @@ public enum ControllerCommands {
         RestoreCluster.self, RestoreTopic.self, RotateScramCredential.self,
         TestPolicies.self, UnregisterBroker.self, UpdateFeatures.self,
         AlterLink.self, AnnounceCopies.self, NoteCopiedItems.self, RaiseGenerations.self, ReportMirrors.self,
-        StartMirrors.self,
+        StartMirrors.self, NoteContinuity.self, AcceptMirrorGaps.self,
         Supersede.self, TakeOver.self,
         OrderErasure.self, ReportErasure.self,
     ]

@@ -54,10 +54,7 @@ public struct DeleteTopics: ControllerCommand {
                 continue
             }
             if let tier = state.image.tier(of: topic.id) {
-                let remains = TopicRemains(
-                    name: topic.name, id: topic.id, partitionCount: Int32(topic.partitions.count),
-                    replicationFactor: Int16(topic.partitions[0].targetReplicas.count),
-                    configs: state.image.ownConfigs(of: topic.name))
+                let remains = state.image.remains(of: topic)
                 decision.records.append(state.retirement(of: tier, from: topic, leaving: remains))
             }
             decision.records.append(.topicRemoved(topic.id))
@@ -81,6 +78,13 @@ extension ControllerState {
 }
 
 extension MetadataImage {
+    /// What a restore needs of a topic that loses its folder.
+    func remains(of topic: TopicImage) -> TopicRemains {
+        TopicRemains(
+            name: topic.name, id: topic.id, partitionCount: Int32(topic.partitions.count),
+            replicationFactor: Int16(topic.partitions[0].targetReplicas.count), configs: ownConfigs(of: topic.name))
+    }
+
     /// - Complexity: O(1).
     public func topic(_ reference: TopicReference) -> TopicImage? {
         switch reference {

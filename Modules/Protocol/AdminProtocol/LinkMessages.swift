@@ -47,6 +47,8 @@ extension Admin {
         /// Topic settings of the mirrors to set, as `NAME=VALUE`, and the names of those to remove.
         public var addedMirrorSettings: [String] = []  // field 12
         public var removedMirrorSettings: [String] = []  // field 13
+        /// What mirrors have missed and the operator accepts, as `records:TOPIC` or `history:TOPIC`.
+        public var accepted: [String] = []  // field 14
         public init() {}
     }
 

@@ -132,8 +132,11 @@ extension Admin {
         public var trouble: MirrorTrouble?  // field 8
         /// Whether the leader takes records from producers.
         public var isWritable = false  // field 9
-        /// The offsets that the source's retention removed before the present leader could copy them.
+        /// The offsets that the source's retention may have removed before the mirror could copy them.
         public var skippedOffsetCount: Int64 = 0  // field 10
+        /// Whether the leader has found its records equal to those of the source's present leader, or has copied them
+        /// from it.
+        public var isVerified = false  // field 11
 
         public init() {}
 

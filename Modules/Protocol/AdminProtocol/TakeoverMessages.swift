@@ -113,6 +113,8 @@ extension Admin {
     public struct Handover: Message {
         public var endOffset = Offset(0)  // field 1
         public var aborted: [HandoverTransaction] = []  // field 2
+        /// When the mirror stopped copying; nil if that is not known.
+        public var time: Timestamp?  // field 3
         public init() {}
     }
 

@@ -70,6 +70,29 @@ public struct ManifestDraft: Sendable {
         trimEpochs()
     }
 
+    /// Drops the offsets from `offset` on, also beyond the start.
+    ///
+    /// - Parameter rest: What remains of `piece(cutBy:)`, if there is such a piece.
+    public mutating func cut(at offset: Offset, keeping rest: PieceEntry?) {
+        precondition(offset < manifest.end, "a cut at \(offset) of a manifest that ends at \(manifest.end)")
+        let keptCount = offset <= manifest.start ? 0 : parts.prefix { $0.offsets.upperBound <= offset }.count
+        replace(keptCount..<parts.count, with: rest.map { [$0] } ?? [])
+        (manifest.start, manifest.end) = (min(manifest.start, offset), offset)
+        (manifest.cleanedOffset, manifest.producers) = (min(manifest.cleanedOffset, offset), .empty)
+        manifest.epochs.removeAll { $0.startOffset >= offset }
+        trimEpochs()
+    }
+
+    /// The piece that a cut at `offset` leaves in part. Its page must be open.
+    public func piece(cutBy offset: Offset) -> PieceEntry? {
+        guard offset > manifest.start else { return nil }
+        for case .piece(let piece) in parts where piece.offsets.lowerBound < offset && offset < piece.offsets.upperBound
+        {
+            return piece
+        }
+        return nil
+    }
+
     /// Puts rewritten pieces in the place of those with the same offsets. The start may have moved since they were
     /// read.
     ///

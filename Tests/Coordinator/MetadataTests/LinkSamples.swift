@@ -40,6 +40,25 @@ private let failbackLoss = {
     return loss
 }()
 
+private let continuityChanges: [Continuity.Change] = [
+    .endsWith(.init(offsets: Offset(88)..<Offset(90), checksum: .max)),
+    .caughtUp(.init(end: Offset(90), time: Timestamp(1_700_000_000_000))), .keepsHistory(below: .zero),
+    .skips(.init(Offset(5)..<Offset(9), isTrim: true)), .skips(.init(Offset(20)..<Offset(30), isTrim: false)),
+    .agreesAgain, .diverged(at: Offset(89)), .mayMissDeletes(from: Offset(40)),
+]
+
+private let continuity = {
+    var continuity = continuityChanges.reduce(into: Continuity()) { $0.apply($1) }
+    (continuity.startMin, continuity.acceptsMissedDeletes) = (Offset(3), true)
+    return continuity
+}()
+
+private let datedHandover = {
+    var handover = Handover(end: Offset(90))
+    (handover.time, handover.start) = (Timestamp(1_700_000_000_000), Offset(7))
+    return handover
+}()
+
 /// The part of `sampleRecords` that is about links.
 let sampleLinkRecords: [(name: String, record: MetadataRecord)] = [
     ("link-set", .link(.linkSet(link))),
@@ -74,6 +93,8 @@ let sampleLinkRecords: [(name: String, record: MetadataRecord)] = [
         .link(.copySet(TopicCopy(topic: topicID, cluster: "c", link: "l", region: "eu-north", name: "west.t")))
     ),
     ("copy-removed", .link(.copyRemoved(topicID, cluster: "c", link: "l"))),
+    ("mirror-partition-dated", .link(.mirrorPartitionSet(partition, MirrorPartition(handover: datedHandover)))),
+    ("continuity-set", .link(.continuitySet(partition, continuity))),
     ("loss-failback", .lossRecorded(failbackLoss)),
 ]
 
@@ -89,6 +110,8 @@ let sampleLinkCommands: [any ControllerCommand] = [
     AnnounceCopies(
         cluster: "c", link: "l", region: "eu", [.init(of: topicID, named: "t")], keeping: [sourceID], validateOnly: true
     ),
+    NoteContinuity([.init(continuityChanges, of: partition, in: LeaderEpoch(2))]),
+    AcceptMirrorGaps(missedDeletes: [topicID], skips: [sourceID]),
     NoteCopiedItems(items), RaiseGenerations([topicID: 4]),
     ReportMirrors(
         [MirrorReport.Step.stopped(handover), .sealed, .saved(tail)].map {

@@ -22,8 +22,8 @@ private struct Linked {
     }
 
     /// `t` is an ordinary topic.
-    init(configs: [String: String]) throws {
-        deciding = try Deciding(stores: ["a"], level: Features.linkLevel)
+    init(configs: [String: String], level: Int16 = Features.linkLevel) throws {
+        deciding = try Deciding(stores: ["a"], level: level)
         id = try deciding.create("t", configs).get().id
     }
 
@@ -231,7 +231,7 @@ struct LinkTests {
     }
 
     @Test(
-        "a tier that reaches past a cut is replaced by an empty one",
+        "below level 12, a tier that reaches past a cut is replaced by an empty one, and can be restored",
         arguments: [(30, "delete", false), (31, "delete", true), (30, "compact", true)] as [(Int64, String, Bool)])
     func tiered(end: Int64, policy: String, isReplaced: Bool) throws {
         var linked = try Linked(configs: ["remote.storage.enable": "true", "cleanup.policy": policy])
@@ -243,6 +243,91 @@ struct LinkTests {
         #expect(linked.cuts == (isReplaced ? [0, 0] : [30, 40]))
         #expect(linked.image.tierPointer(of: commit.partition) == (isReplaced ? nil : commit.pointer))
         #expect(linked.image.tier(of: linked.id) != nil && linked.image.hasRetiredTiers == isReplaced)
+        #expect(linked.image.retiredTiers().allSatisfy { $0.retirement.remains?.name == "t" })
+    }
+
+    @Test(
+        "a failback ends a tier where it cuts the log, and keeps its folder",
+        arguments: [(30, "delete", 30), (55, "delete", 30), (20, "compact", 0)] as [(Int64, String, Int64)])
+    func shortened(end: Int64, policy: String, cut: Int64) throws {
+        let configs = ["remote.storage.enable": "true", "cleanup.policy": policy]
+        var linked = try Linked(configs: configs, level: Features.recoveryLevel)
+        var commit = try linked.deciding.firstCommit()
+        (commit.pointer.start, commit.pointer.end) = (Offset(10), Offset(end))
+        try linked.deciding.run(CommitTier(broker: NodeID(1), commits: [commit]))
+        try linked.supersede(.failBack)
+        try linked.saveTails()
+        #expect(linked.cuts == [cut, 40] && !linked.image.hasRetiredTiers)
+        let pointer = try #require(linked.image.tierPointer(of: commit.partition))
+        #expect(pointer.start == Offset(min(10, cut)) && pointer.end == Offset(cut))
+        #expect(pointer.sequence == commit.pointer.sequence && pointer.epoch == commit.pointer.epoch)
+    }
+
+    @Test("a partition that is copied anew names the history that its successor lacks")
+    func history() throws {
+        let linked = try Linked(configs: ["cleanup.policy": "compact"])
+        var handover = Handover(end: Offset(40))
+        handover.start = Offset(25)
+        let cuts = FailbackCut.cuts(
+            of: try #require(linked.image.topic(linked.id)), after: [handover, handover], in: linked.image,
+            EffectiveConfigs(settings: linked.deciding.settings, image: linked.image, node: .none), shortensTiers: true
+        ) { Offset($0.index.rawValue == 0 ? 41 : 40) }
+        #expect(cuts.map(\.copiesAnew) == [.compactedTail, nil] && cuts[0].savesHistory)
+        #expect(cuts.map { $0.history(from: Offset(5)) } == [Offset(5)..<Offset(25), nil])
+        #expect(cuts[0].history(from: Offset(25)) == nil)
+    }
+
+    @Test(
+        "only the present leader of a mirror changes its continuity, which keeps the level up and ends with the mirror")
+    func continuity() throws {
+        var linked = try Linked()
+        let (id, skip) = (linked.partitions[0], Continuity.Skip(Offset(3)..<Offset(8), isTrim: false))
+        let changes: [Continuity.Change] = [.skips(skip), .mayMissDeletes(from: Offset(9))]
+        try linked.deciding.checked(NoteContinuity([.init(changes, of: id, in: LeaderEpoch(7))]))
+        #expect(!linked.image.hasContinuities)
+        let note = NoteContinuity([.init(changes, of: id, in: linked.deciding[id].leaderEpoch)])
+        for _ in 1...2 { try linked.deciding.checked(note) }
+        #expect(linked.image.continuity(of: id).missedOffsetCount == 5)
+        #expect(linked.image.continuity(of: id).awaitsOperator)
+        let lowering = FeatureUpdate(name: Features.metadata.name, level: 11, direction: .safeDowngrade)
+        #expect(try linked.deciding.run(UpdateFeatures([lowering]))[0].refusal == .factsInUse(current: 12))
+
+        try linked.deciding.checked(AcceptMirrorGaps(missedDeletes: [linked.id], skips: []))
+        let accepted = linked.image.continuity(of: id)
+        #expect(!accepted.awaitsOperator && accepted.missedDeletesStart == Offset(9) && accepted.skips == [skip])
+        #expect(linked.image.continuity(of: linked.partitions[1]) == Continuity())
+        try linked.deciding.checked(AcceptMirrorGaps(missedDeletes: [], skips: [linked.id]))
+        #expect(linked.image.continuity(of: id).skips.isEmpty)
+        try linked.deciding.checked(DeleteTopics([.name("t")]))
+        #expect(!linked.image.hasContinuities)
+    }
+
+    @Test("beyond their bound, skips are joined or trims forgotten, but no missed offset is")
+    func skips() {
+        var continuity = Continuity()
+        let ranges = (Int64(0)..<30).map { Offset(10 * $0)..<Offset(10 * $0 + 5) }
+        for (place, range) in ranges.enumerated() {
+            continuity.apply(.skips(.init(range, isTrim: place % 2 == 1)))
+            #expect(continuity.hasSkipped(range) && continuity.skips.count <= Continuity.skipCountMax)
+        }
+        #expect(stride(from: 0, to: 30, by: 2).allSatisfy { continuity.hasSkipped(ranges[$0]) })
+    }
+
+    @Test("a start that retention can explain is not taken for a trim")
+    func cleanupTerms() throws {
+        func terms(_ policy: String, _ milliseconds: Int, _ bytes: Int = -1) throws -> CleanupTerms {
+            let values = ["cleanup.policy": policy, "retention.ms": "\(milliseconds)", "retention.bytes": "\(bytes)"]
+            return try #require(CleanupTerms { values[$0] })
+        }
+        let (day, now) = (86_400_000, Timestamp(1_700_000_000_000))
+        let times = [now, now.advanced(byMilliseconds: -86_300_000), .none]
+        #expect(try times.map { try terms("compact, delete", day).mayHaveExpired($0, at: now) } == [false, true, true])
+        #expect(try !terms("delete", -1).mayHaveExpired(.none, at: now))
+        #expect(try terms("delete", -1, 1 << 30).mayHaveExpired(now, at: now))
+        #expect(try terms("compact", 1).outlasts(terms("delete", day)))
+        #expect(try terms("delete", 1).outlasts(terms("delete", day, 5)))
+        #expect(try !terms("delete", day).outlasts(terms("delete", day)))
+        #expect(CleanupTerms { _ in nil } == nil)
     }
 
     @Test("the successor lacks the batches after its end, and those of the transactions that it has aborted")

@@ -247,6 +247,11 @@ extension MirrorFault {
         case .malformed(let error): self.init(.unreadable, "the source has sent a corrupt batch: \(error)")
         case .overlap(let offsets):
             self.init(.diverged, "the mirror ends inside the source's batch at offset \(offsets.lowerBound)")
+        case .tooLarge(let offset, let byteCount):
+            self.init(
+                .tooLarge,
+                "the source's batch at offset \(offset) has \(byteCount) bytes, and replication carries at most "
+                    + "\(PartitionLog.batchByteCountMax)")
         case .refused(let refusal): self.init(.notWritable, "the log refuses the records: \(refusal)")
         }
     }

@@ -20,6 +20,10 @@ package struct MirrorFault: Hashable, Sendable {
         case diverged
         /// The source sends batches that are corrupt or of format 0 or 1.
         case unreadable
+        /// The source has a batch that is larger than replication can carry.
+        case tooLarge = "too-large"
+        /// The source may have compacted tombstones or markers away before the mirror saw them.
+        case missedDeletes = "missed-deletes"
         /// This cluster cannot store the records, or cannot finish a step of a takeover or failback.
         case notWritable = "not-writable"
     }

@@ -20,6 +20,8 @@ public struct MirrorReport: Hashable, Sendable, Codable {
     /// The mirror's generation, so that a late report does not count for a later takeover.
     public var generation: Int32
     public var step: Step
+    /// With `.saved`: the partition's log start. Nil from an earlier release.
+    public var start: Offset?
 
     public init(_ step: Step, of partition: PartitionID, in leaderEpoch: LeaderEpoch, generation: Int32) {
         (self.step, self.partition, self.leaderEpoch, self.generation) = (step, partition, leaderEpoch, generation)
@@ -64,46 +66,48 @@ public struct ReportMirrors: ControllerCommand {
         case (.takingOver, .stopped(let handover)) where partition.handover == nil: partition.handover = handover
         case (.takingOver, .sealed) where partition.handover != nil && !partition.isSealed:
             (partition.isSealed, partition.cut) = (true, nil)
-        case (.savingTail, .saved(let account)) where partition.savedTail == nil: partition.savedTail = account
+        case (.savingTail, .saved(let account)) where partition.savedTail == nil:
+            partition.savedTail = account
+            if draft.image.allowsRecovery {
+                draft.changeContinuity(of: report.partition) { $0.startMin = report.start ?? .zero }
+            }
         default: return
         }
         draft.add(.link(.mirrorPartitionSet(report.partition, partition)))
     }
 
     /// Orders every replica to drop its tail, in a new leader epoch, and writes the loss manifests.
-    ///
-    /// A tier cannot be shortened, so a topic whose tier reaches past a cut gets an empty one and is copied anew. The
-    /// cut of a compacted partition may be at offset 0.
     private func cut(
         _ topic: TopicImage, on state: ControllerState, in draft: inout Draft, using entropy: inout Entropy
     ) {
         let before = draft.image
-        let configs = EffectiveConfigs(settings: state.settings, image: before, node: .none)
-        let compacts = configs[.cleanupPolicy, of: topic.name].compacts
-        // Each replica compacts by itself, and any may have dropped records below the cut in favour of the tail.
-        func mayLackRecords(_ id: PartitionID) -> Bool {
-            compacts && before.mirrorPartition(id).savedTail?.end ?? .zero > before.stableHandover(of: id)
-        }
-        let emptiesTier = topic.partitionIDs.contains { id in
-            before.tierPointer(of: id).map { $0.end > before.stableHandover(of: id) || mayLackRecords(id) } ?? false
-        }
-        if emptiesTier, let tier = before.tier(of: topic.id) {
-            draft.add(state.retirement(of: tier, from: topic, leaving: nil))
+        let cuts = FailbackCut.cuts(
+            of: topic, after: topic.partitionIDs.map { before.mirrorPartition($0).handover ?? Handover(end: .zero) },
+            in: before, EffectiveConfigs(settings: state.settings, image: before, node: .none),
+            shortensTiers: before.allowsRecovery
+        ) { before.mirrorPartition($0).savedTail?.end ?? .zero }
+        if let tier = before.tier(of: topic.id), cuts.contains(where: { $0.copiesAnew == .tierIsReplaced }) {
+            draft.add(state.retirement(of: tier, from: topic, leaving: before.remains(of: topic)))
             draft.add(.tierSet(TierFolder(name: topic.name, id: TopicID.random(using: &entropy)), .live(topic.id)))
         }
-        for (id, partition) in zip(topic.partitionIDs, topic.partitions) {
+        for (plan, partition) in zip(cuts, topic.partitions) {
+            let id = plan.partition
             guard let tail = before.mirrorPartition(id).savedTail else {
                 preconditionFailure("\(id) has saved no tail")
             }
-            let end = before.stableHandover(of: id)
-            let copiesAnew = emptiesTier || mayLackRecords(id)
-            let cut = LogCut(offset: copiesAnew ? .zero : end, epoch: partition.leaderEpoch.next)
+            let cut = LogCut(offset: plan.offset, epoch: partition.leaderEpoch.next)
             draft.add(.partitionChanged(PartitionChangeRecord(id: id, leader: partition.leader)))
             draft.add(.link(.mirrorPartitionSet(id, MirrorPartition(cut: cut))))
+            if let tier = draft.image.tier(of: topic.id), let old = tier.pointer(of: id.index), old.end > cut.offset {
+                draft.add(.tierCommitted(folder: tier.folder.id, id.index, old.cut(at: cut.offset)))
+            }
+            if before.allowsRecovery {
+                draft.changeContinuity(of: id) { $0.restart(after: plan, before.mirrorPartition(id).handover) }
+            }
             guard tail.recordCount > 0 else { continue }
             var loss = LossManifest(
                 partition: id, leaderEpoch: cut.epoch, electedLeader: tail.replica, lastKnownLeader: .none,
-                inSyncReplicas: [], eligibleLeaderReplicas: [], time: state.time, logEnd: end)
+                inSyncReplicas: [], eligibleLeaderReplicas: [], time: state.time, logEnd: plan.stableEnd)
             loss.cause = LossManifest.Cause.failback
             loss.add(tail)
             draft.add(.lossRecorded(loss))
@@ -111,6 +115,17 @@ public struct ReportMirrors: ControllerCommand {
     }
 }
 
-extension MetadataImage {
-    fileprivate func stableHandover(of id: PartitionID) -> Offset { mirrorPartition(id).handover?.stableEnd ?? .zero }
+extension Continuity {
+    /// Forgets what the partition knew of an earlier source. Keys that may have outlived their tombstones stay known for
+    /// as long as the log stays.
+    fileprivate mutating func restart(after cut: FailbackCut, _ handover: Handover?) {
+        var new = Continuity()
+        if cut.copiesAnew == nil {
+            new.caughtUp = handover?.time.map { CaughtUp(end: cut.offset, time: $0) }
+            (new.missedDeletesStart, new.acceptsMissedDeletes) = (missedDeletesStart, missedDeletesStart != nil)
+        } else {
+            new.startMin = min(startMin, cut.stableEnd)
+        }
+        self = new
+    }
 }

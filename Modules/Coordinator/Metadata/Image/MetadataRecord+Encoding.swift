@@ -48,6 +48,7 @@ private enum RecordType: UInt32 {
     case erasureProgressSet = 39
     case erasureOrderRemoved = 40
     case restoreSet = 43
+    case continuitySet = 45
 }
 
 extension MetadataRecord {
@@ -121,6 +122,7 @@ extension MetadataRecord {
         case .link(.linkRemoved): .linkRemoved
         case .link(.mirrorSet): .mirrorSet
         case .link(.mirrorPartitionSet): .mirrorPartitionSet
+        case .link(.continuitySet): .continuitySet
         case .link(.mirrorRemoved): .mirrorRemoved
         case .link(.copySet): .copySet
         case .link(.copyRemoved): .copyRemoved
@@ -244,6 +246,7 @@ extension MetadataRecord {
         case .mirrorSet: .link(.mirrorSet(try Mirror(reading: fields)))
         case .mirrorPartitionSet:
             .link(.mirrorPartitionSet(try fields.partitionID(), try MirrorPartition(reading: fields)))
+        case .continuitySet: .link(.continuitySet(try fields.partitionID(), try Continuity(reading: fields)))
         case .mirrorRemoved: .link(.mirrorRemoved(try fields.topicID(1)))
         case .copySet: .link(.copySet(try TopicCopy(reading: fields)))
         case .itemsCopied: .link(.itemsCopied(try CopiedItemsChange(reading: fields)))

@@ -12,6 +12,7 @@ public enum LinkRecord: Hashable, Sendable {
     /// Adds a mirror, or replaces that of its topic. The states of its partitions stay.
     case mirrorSet(Mirror)
     case mirrorPartitionSet(PartitionID, MirrorPartition)
+    case continuitySet(PartitionID, Continuity)
     /// The topic is an ordinary one again.
     case mirrorRemoved(TopicID)
     case copySet(TopicCopy)
@@ -26,6 +27,8 @@ struct LinkCatalog: Equatable, Sendable {
     /// Only the partitions that have a state.
     private(set) var partitions: PersistentDictionary<TopicID, PersistentDictionary<PartitionIndex, MirrorPartition>> =
         [:]
+    /// Only the partitions that have one.
+    private(set) var continuities: PersistentDictionary<TopicID, PersistentDictionary<PartitionIndex, Continuity>> = [:]
     /// Sorted by cluster and link, and never empty.
     private(set) var copies: PersistentDictionary<TopicID, [TopicCopy]> = [:]
     /// What each link has written, by its name. No set and no inner dictionary is empty.
@@ -40,7 +43,11 @@ struct LinkCatalog: Equatable, Sendable {
             var states = partitions[id.topic] ?? [:]
             states[id.index] = state == MirrorPartition() ? nil : state
             partitions[id.topic] = states.isEmpty ? nil : states
-        case .mirrorRemoved(let topic): (mirrors[topic], partitions[topic]) = (nil, nil)
+        case .continuitySet(let id, let continuity):
+            var all = continuities[id.topic] ?? [:]
+            all[id.index] = continuity == Continuity() ? nil : continuity
+            continuities[id.topic] = all.isEmpty ? nil : all
+        case .mirrorRemoved(let topic): (mirrors[topic], partitions[topic], continuities[topic]) = (nil, nil, nil)
         case .copySet(let copy): replaceCopy(of: copy.topic, cluster: copy.cluster, link: copy.link, with: [copy])
         case .copyRemoved(let topic, let cluster, let link):
             replaceCopy(of: topic, cluster: cluster, link: link, with: [])
@@ -57,7 +64,10 @@ struct LinkCatalog: Equatable, Sendable {
         copies[topic] = all.isEmpty ? nil : all.sorted { ($0.cluster, $0.link) < ($1.cluster, $1.link) }
     }
 
-    mutating func remove(topic: TopicID) { (mirrors[topic], partitions[topic], copies[topic]) = (nil, nil, nil) }
+    mutating func remove(topic: TopicID) {
+        replay(.mirrorRemoved(topic))
+        copies[topic] = nil
+    }
 
     /// Links by name, what they have written, mirrors by topic id each with its partitions, copies by topic id.
     func records() -> [LinkRecord] {
@@ -75,6 +85,9 @@ struct LinkCatalog: Equatable, Sendable {
             records += (partitions[mirror.topic] ?? [:]).sorted { $0.key < $1.key }.map {
                 .mirrorPartitionSet(PartitionID(topic: mirror.topic, index: $0.key), $0.value)
             }
+            records += (continuities[mirror.topic] ?? [:]).sorted { $0.key < $1.key }.map {
+                .continuitySet(PartitionID(topic: mirror.topic, index: $0.key), $0.value)
+            }
         }
         return records + copies.sorted { $0.key < $1.key }.flatMap(\.value).map(LinkRecord.copySet)
     }
@@ -86,7 +99,7 @@ extension LinkRecord {
         switch self {
         case .linkSet, .linkRemoved, .itemsCopied: nil
         case .mirrorSet(let mirror): mirror.topic
-        case .mirrorPartitionSet(let id, _): id.topic
+        case .mirrorPartitionSet(let id, _), .continuitySet(let id, _): id.topic
         case .copySet(let copy): copy.topic
         case .mirrorRemoved(let topic), .copyRemoved(let topic, _, _): topic
         }
@@ -125,9 +138,17 @@ extension MetadataImage {
         linkCatalog.partitions[id.topic]?[id.index] ?? MirrorPartition()
     }
 
+    /// - Complexity: O(1).
+    public func continuity(of id: PartitionID) -> Continuity {
+        linkCatalog.continuities[id.topic]?[id.index] ?? Continuity()
+    }
+
+    public var hasContinuities: Bool { !linkCatalog.continuities.isEmpty }
+
     func hasOtherMirror(_ id: TopicID, than other: MetadataImage) -> Bool {
         guard topic(id) != nil else { return false }
         return mirror(id) != other.mirror(id) || linkCatalog.partitions[id] != other.linkCatalog.partitions[id]
+            || linkCatalog.continuities[id] != other.linkCatalog.continuities[id]
     }
 
     /// The topic's generation; 0 if the right to write it has never passed between clusters.

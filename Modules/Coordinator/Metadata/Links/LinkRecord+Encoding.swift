@@ -19,6 +19,9 @@ extension LinkRecord {
         case .mirrorPartitionSet(let id, let state):
             fields.integerUnlessZero(2, id.index.rawValue)
             state.write(into: &fields)
+        case .continuitySet(let id, let continuity):
+            fields.integerUnlessZero(2, id.index.rawValue)
+            continuity.write(into: &fields)
         case .mirrorRemoved: break
         case .itemsCopied(let change): change.write(into: &fields)
         case .copySet(let copy):
@@ -93,9 +96,12 @@ extension MirrorPartition {
         }
         fields.flag(5, isSealed)
         if let savedTail { fields.elements(6, [savedTail]) { $0.write(into: &$1) } }
-        guard let cut else { return }
-        fields.integer(7, cut.offset.rawValue)
-        fields.integer(8, cut.epoch.rawValue)
+        if let cut {
+            fields.integer(7, cut.offset.rawValue)
+            fields.integer(8, cut.epoch.rawValue)
+        }
+        if let time = handover?.time { fields.integer(9, time.rawValue) }
+        if let start = handover?.start { fields.integer(10, start.rawValue) }
     }
 
     init(reading fields: FieldReader) throws(DecodeError) {
@@ -105,8 +111,11 @@ extension MirrorPartition {
                 firstOffset: Offset(try fields.integer(2, default: nil)))
         }
         let epoch = LeaderEpoch(try fields.integer(8))
+        var handover = try fields.optionalOffset(3).map { Handover(end: $0, aborted: aborted) }
+        if fields.has(9) { handover?.time = Timestamp(try fields.integer(9)) }
+        handover?.start = try fields.optionalOffset(10)
         self.init(
-            handover: try fields.optionalOffset(3).map { Handover(end: $0, aborted: aborted) }, isSealed: fields.has(5),
+            handover: handover, isSealed: fields.has(5),
             savedTail: try fields.elements(6, ReplicaAccount.init(reading:)).first,
             cut: try fields.optionalOffset(7).map { LogCut(offset: $0, epoch: epoch) })
     }

@@ -81,6 +81,10 @@ public struct Handover: Hashable, Sendable, Codable {
     /// The first offset that the mirror did not get from the source.
     public var end: Offset
     public var aborted: [Transaction]
+    /// When the mirror stopped copying. Nil from an earlier release.
+    public var time: Timestamp?
+    /// In a failback: where the successor's log begins by now. Nil if it was not asked.
+    public var start: Offset?
 
     public init(end: Offset, aborted: [Transaction] = []) { (self.end, self.aborted) = (end, aborted) }
 

@@ -21,7 +21,7 @@ public enum AppendRefusal: Error, Hashable, Sendable {
     /// The log ends at this offset, not where the producer expects. END_OFFSET_CHANGED, which is not a Kafka error
     /// code.
     case endOffsetChanged(Offset)
-    /// The batch is larger than a segment. Kafka: RECORD_LIST_TOO_LARGE.
+    /// The batch is larger than a segment, or than replication can carry. Kafka: RECORD_LIST_TOO_LARGE.
     case batchTooLarge(byteCount: Int, segmentByteCountMax: Int64)
     /// The log already holds records of a newer leader. Kafka: NOT_LEADER_OR_FOLLOWER.
     case staleLeaderEpoch(current: LeaderEpoch, received: LeaderEpoch)

@@ -51,6 +51,9 @@ struct Staging: Sendable {
 }
 
 extension PartitionLog {
+    /// The largest batch that any writer may add, so that it fits a replication frame of 16 MiB beside other partitions.
+    public static let batchByteCountMax = 14 << 20
+
     /// Stages a batch at the end of the log and gives its records their offsets. No I/O, no copy of the payload.
     ///
     /// Readable after the next `writeStaged`, durable when `durableOffset` passes it.
@@ -96,7 +99,7 @@ extension PartitionLog {
 
     func check(_ header: BatchHeader, epoch: LeaderEpoch) throws(AppendRefusal) {
         try checkWritable(in: epoch)
-        let byteCountMax = min(configuration.segmentByteCountMax, Int64(Int32.max))
+        let byteCountMax = min(configuration.segmentByteCountMax, Int64(Self.batchByteCountMax))
         guard Int64(header.totalByteCount) <= byteCountMax else {
             throw .batchTooLarge(byteCount: header.totalByteCount, segmentByteCountMax: byteCountMax)
         }

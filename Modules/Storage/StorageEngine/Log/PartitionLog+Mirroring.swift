@@ -10,6 +10,8 @@ public enum MirrorAppendRefusal: Error, Sendable {
     case malformed(DecodeError)
     /// A batch has offsets on both sides of the log's end.
     case overlap(Range<Offset>)
+    /// The next batch is larger than replication can carry.
+    case tooLarge(at: Offset, byteCount: Int)
     case refused(AppendRefusal)
 }
 
@@ -29,7 +31,7 @@ extension PartitionLog {
     ///
     /// Gaps become fillers. Batches that the log has already are skipped, as is an incomplete one at the end. Checksums
     /// are verified; records and sequences are not, because the source has validated them. Either all batches are
-    /// staged or none.
+    /// staged or none, except that those before one that is too large are staged alone.
     /// - Parameter start: The source has no records between the log's end and this offset. Transactions that are open
     ///   before such a gap are aborted in it.
     /// - Complexity: O(bytes), for the checksums; no copy.
@@ -92,13 +94,17 @@ extension PartitionLog {
     private func newBatches(in bytes: SharedBytes, from start: Offset) throws(MirrorAppendRefusal) -> [Batch] {
         try checkGap(upTo: start, at: 0)
         var (found, position, next) = ([Batch](), 0, logEndOffset)
-        while let stored = try sourceBatch(in: bytes, at: position) {
+        while let stored = try Self.sourceBatch(in: bytes, at: position) {
             try checkGap(upTo: stored.header.baseOffset, at: position)
             position += stored.bytes.count
             guard stored.header.nextOffset > next else { continue }
             let batch = stored.rest(from: next)
             guard batch.header.baseOffset >= next else {
                 throw .overlap(batch.header.baseOffset..<batch.header.nextOffset)
+            }
+            guard batch.bytes.count <= Self.batchByteCountMax else {
+                guard found.isEmpty else { break }
+                throw .tooLarge(at: batch.header.baseOffset, byteCount: batch.bytes.count)
             }
             found.append(batch)
             next = batch.header.nextOffset
@@ -113,7 +119,7 @@ extension PartitionLog {
     }
 
     /// Returns nil at the end of the bytes, and for a batch that the source has cut off at the size limit of a fetch.
-    private func sourceBatch(in bytes: SharedBytes, at position: Int) throws(MirrorAppendRefusal) -> Batch? {
+    static func sourceBatch(in bytes: SharedBytes, at position: Int) throws(MirrorAppendRefusal) -> Batch? {
         let magicPosition = position + 16
         guard magicPosition < bytes.count else { return nil }
         guard bytes[magicPosition] >= BatchHeader.magic else { throw .oldFormat }

@@ -167,13 +167,6 @@ extension PartitionLog {
     }
 }
 
-extension BatchHeader {
-    /// Whether the batch is untouched by compaction.
-    fileprivate var isOriginal: Bool {
-        deleteHorizon == nil && Int64(recordCount) == Int64(lastOffsetDelta) + 1
-    }
-}
-
 extension Segment {
     /// Updates the largest timestamp for a batch that was restored in the middle of the segment.
     mutating func noteTime(of header: BatchHeader) {

@@ -33,6 +33,7 @@ extension LogFixture {
             case .oldFormat: return "old format"
             case .malformed: return "malformed"
             case .overlap(let offsets): return "overlap \(offsets.lowerBound)-\(offsets.upperBound)"
+            case .tooLarge(let offset, _): return "too large at \(offset)"
             case .refused: return "refused"
             }
         }
@@ -81,6 +82,51 @@ struct LogMirroringTests {
         try fixture.reopen()
         #expect(
             try fixture.layout() == ["filler 0-10", "records 10-12", "filler 12-15", "records 15-17", "filler 17-20"])
+    }
+
+    @Test("no writer can add a batch that replication cannot carry, and a mirror gets all before it")
+    func tooLarge() throws {
+        var fixture = try LogFixture()
+        fixture.log.configuration.segmentByteCountMax = 1 << 30
+        var builder = BatchBuilder()
+        builder.append(
+            timestamp: Timestamp(1), value: SharedBytes([UInt8](repeating: 1, count: PartitionLog.batchByteCountMax)))
+        let (small, large) = (try clientBatch(["a"]), builder.build(using: Compressor()))
+        let answer = fetched([0: small, 1: large, 2: small])
+        #expect(try fixture.mirror(answer).recordCount == 1)
+        #expect(fixture.refusal(of: answer) == "too large at 1")
+        #expect(throws: AppendRefusal.batchTooLarge(byteCount: large.bytes.count, segmentByteCountMax: 14 << 20)) {
+            try fixture.log.append(large, epoch: LeaderEpoch(0), at: Timestamp(1))
+        }
+    }
+
+    @Test("an answer has a hole if offsets or records are missing after the mirror's end")
+    func holes() throws {
+        let batch = try clientBatch(["a", "b"])
+        let thinned = try batch.dropping(below: Offset(1), Decompressor(limits: .stored), Compressor())
+        let filler = Batch.filler(Offset(0)..<Offset(2), leaderEpoch: LeaderEpoch(0))
+        let answers = [
+            fetched([2: thinned, 4: batch, 6: batch]), fetched([5: batch]), fetched([4: batch, 7: batch]),
+            fetched([4: thinned]), fetched([4: filler]), fetched([4: .emptied(batch.header)]),
+        ]
+        #expect(
+            answers.map { SourceBatches.haveHole(in: $0, from: Offset(4)) } == [false, true, true, true, true, true])
+    }
+
+    @Test("batches that were rewritten are compared by the records that both still have")
+    func agreement() throws {
+        let decompressor = Decompressor(limits: .stored)
+        func thinned(_ values: [String], below start: Int64) throws -> Batch {
+            try clientBatch(values).dropping(below: Offset(start), decompressor, Compressor())
+        }
+        let own = try clientBatch(["a", "b", "c"])
+        let cases: [(Batch, BatchAgreement)] = [
+            (own, .same), (try clientBatch(["a", "b", "x"]), .different), (try clientBatch(["a", "b"]), .different),
+            (try thinned(["a", "b", "c"], below: 2), .same), (try thinned(["a", "x", "c"], below: 1), .different),
+            (try thinned(["a", "b", "c"], below: 3), .incomparable),
+            (.filler(Offset(0)..<Offset(9), leaderEpoch: LeaderEpoch(0)), .incomparable),
+        ]
+        for (theirs, expected) in cases { #expect(try own.agreement(with: theirs, using: decompressor) == expected) }
     }
 
     @Test("a gap may be wider than one batch can span, but not absurd")

@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Primitives
+
+/// What one partition of a mirror must remember about its source, and cannot read from its log.
+///
+/// - SeeAlso: docs/internals/links.md#continuity
+public struct Continuity: Hashable, Sendable {
+    /// Identifies the batch at the end of a log that retention is about to empty.
+    public struct LastBatch: Hashable, Sendable, Codable {
+        public var offsets: Range<Offset>
+        /// Nil if the batch is no longer as its producer wrote it, so that the checksum proves nothing.
+        public var checksum: UInt32?
+
+        public init(offsets: Range<Offset>, checksum: UInt32?) { (self.offsets, self.checksum) = (offsets, checksum) }
+    }
+
+    /// At `time` the source had no record from `end` on. It holds for every log that reaches `end`.
+    public struct CaughtUp: Hashable, Sendable, Codable {
+        public var end: Offset
+        public var time: Timestamp
+
+        public init(end: Offset, time: Timestamp) { (self.end, self.time) = (end, time) }
+    }
+
+    /// Offsets that the source deleted before the mirror copied them.
+    public struct Skip: Hashable, Sendable, Codable {
+        public var offsets: Range<Offset>
+        /// Whether a client deleted them on purpose. If false, the source's retention may have.
+        public var isTrim: Bool
+
+        public init(_ offsets: Range<Offset>, isTrim: Bool) { (self.offsets, self.isTrim) = (offsets, isTrim) }
+    }
+
+    /// What a leader has learned. Applying a change twice is the same as applying it once.
+    public enum Change: Hashable, Sendable, Codable {
+        case endsWith(LastBatch)
+        case caughtUp(CaughtUp)
+        case keepsHistory(below: Offset)
+        case skips(Skip)
+        case diverged(at: Offset)
+        case agreesAgain
+        case mayMissDeletes(from: Offset)
+    }
+
+    /// Keeps the record small.
+    public static let skipCountMax = 8
+
+    public var lastBatch: LastBatch?
+    public var caughtUp: CaughtUp?
+    /// The records below this offset are history that the source has given up and the mirror keeps. The mirror follows
+    /// no trim while it has any. Nil until a leader has seen the source's start.
+    public var historyEnd: Offset?
+    /// Where the partition began before a failback emptied it. The new copy begins no earlier.
+    public var startMin = Offset.zero
+    /// Ascending, and without overlaps.
+    public var skips: [Skip] = []
+    /// An offset at which the source was seen to lack the mirror's record.
+    public var divergence: Offset?
+    /// From this offset on, the source may have compacted tombstones or markers away before the mirror saw them.
+    public var missedDeletesStart: Offset?
+    /// Whether an operator has let the mirror go on in spite of that.
+    public var acceptsMissedDeletes = false
+
+    public init() {}
+
+    /// The offsets that the source's retention may have taken from the mirror's consumers.
+    public var missedOffsetCount: Int64 {
+        skips.reduce(0) { $0 + ($1.isTrim ? 0 : $1.offsets.upperBound.distance(from: $1.offsets.lowerBound)) }
+    }
+
+    /// Whether the mirror copies nothing until an operator decides.
+    public var awaitsOperator: Bool { missedDeletesStart != nil && !acceptsMissedDeletes }
+
+    public func hasSkipped(_ offsets: Range<Offset>) -> Bool {
+        skips.contains { $0.offsets.lowerBound <= offsets.lowerBound && offsets.upperBound <= $0.offsets.upperBound }
+    }
+
+    public mutating func apply(_ change: Change) {
+        switch change {
+        case .endsWith(let batch): lastBatch = batch
+        case .caughtUp(let new): caughtUp = new
+        case .keepsHistory(let end): historyEnd = max(end, historyEnd ?? .zero)
+        case .skips(let skip): add(skip)
+        case .diverged(let offset): divergence = divergence ?? offset
+        case .agreesAgain: divergence = nil
+        case .mayMissDeletes(let offset): missedDeletesStart = missedDeletesStart ?? offset
+        }
+    }
+
+    private mutating func add(_ skip: Skip) {
+        let joined = skips.filter { $0.offsets.overlaps(skip.offsets) }.reduce(skip) { $0.joined(with: $1) }
+        skips = skips.filter { !$0.offsets.overlaps(skip.offsets) } + [joined]
+        skips.sort { $0.offsets.lowerBound < $1.offsets.lowerBound }
+        guard skips.count > Self.skipCountMax else { return }
+        // Naming too many offsets is better than forgetting some that nobody meant to delete.
+        if let trim = skips.firstIndex(where: { $0.isTrim && $0 != joined }) {
+            skips.remove(at: trim)
+        } else {
+            skips.replaceSubrange(0...1, with: [skips[0].joined(with: skips[1])])
+        }
+    }
+}
+
+extension Continuity.Skip {
+    fileprivate func joined(with other: Self) -> Self {
+        let start = min(offsets.lowerBound, other.offsets.lowerBound)
+        return Self(start..<max(offsets.upperBound, other.offsets.upperBound), isTrim: isTrim && other.isTrim)
+    }
+}
+
+extension Continuity {
+    func write(into fields: inout FieldWriter) {
+        if let lastBatch {
+            fields.elements(3, [lastBatch]) { batch, fields in
+                fields.offsets(batch.offsets)
+                if let checksum = batch.checksum { fields.integer(3, Int64(checksum)) }
+            }
+        }
+        if let caughtUp {
+            fields.integer(4, caughtUp.end.rawValue)
+            fields.integer(5, caughtUp.time.rawValue)
+        }
+        if let historyEnd { fields.integer(6, historyEnd.rawValue) }
+        fields.integerUnlessZero(7, startMin.rawValue)
+        if !skips.isEmpty {
+            fields.elements(8, skips) { skip, fields in
+                fields.offsets(skip.offsets)
+                fields.flag(3, skip.isTrim)
+            }
+        }
+        if let divergence { fields.integer(9, divergence.rawValue) }
+        if let missedDeletesStart { fields.integer(10, missedDeletesStart.rawValue) }
+        fields.flag(11, acceptsMissedDeletes)
+    }
+
+    init(reading fields: FieldReader) throws(DecodeError) {
+        lastBatch = try fields.elements(3) { fields throws(DecodeError) in
+            let checksum = UInt32(truncatingIfNeeded: try fields.integer(3) as Int64)
+            return LastBatch(offsets: try fields.offsets(), checksum: fields.has(3) ? checksum : nil)
+        }.first
+        let time = Timestamp(try fields.integer(5))
+        caughtUp = try fields.optionalOffset(4).map { CaughtUp(end: $0, time: time) }
+        (historyEnd, startMin) = (try fields.optionalOffset(6), Offset(try fields.integer(7)))
+        skips = try fields.elements(8) { fields throws(DecodeError) in
+            Skip(try fields.offsets(), isTrim: fields.has(3))
+        }
+        (divergence, missedDeletesStart) = (try fields.optionalOffset(9), try fields.optionalOffset(10))
+        acceptsMissedDeletes = fields.has(11)
+    }
+}
+
+extension FieldWriter {
+    fileprivate mutating func offsets(_ range: Range<Offset>) {
+        integer(1, range.lowerBound.rawValue)
+        integer(2, range.upperBound.rawValue)
+    }
+}
+
+extension FieldReader {
+    fileprivate func offsets() throws(DecodeError) -> Range<Offset> {
+        let (start, end) = (Offset(try integer(1)), Offset(try integer(2)))
+        guard start >= .zero, start <= end else { throw invalid(1, start.rawValue) }
+        return start..<end
+    }
+}
