@@ -26,7 +26,9 @@ struct StoreSetup {
             case .bucket(let bucket, let prefix): try s3Store(bucket: bucket, prefix: prefix)
             }
         let bounded = BoundedStore(store, limits: BoundedStore.Limits(milliseconds: milliseconds))
-        return NodeStore(location: location.description, worker: TaskStoreWorker(bounded, for: shards))
+        return NodeStore(
+            location: location.description, isPrivate: settings[.storeURL] == nil,
+            worker: TaskStoreWorker(bounded, for: shards))
     }
 
     private var milliseconds: Int64 { Int64(settings[.storeRequestTimeoutMilliseconds]) }

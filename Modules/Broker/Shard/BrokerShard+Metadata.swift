@@ -40,7 +40,7 @@ extension BrokerShard {
         duties?.metadataTerm = publication.term
         askAll({ shard, reply in reply(shard.apply(publication)) }) { [self] (_: [Void]) in
             if publication.delta.brokers.contains(where: isDeparting) { duties?.membership?.acknowledgeDeparture() }
-            duties?.wakeTierJanitor(on: self)
+            duties?.followStore(publication.delta, on: self)
             if image.hasOpenErasures { duties?.erasuresAreOpen?() }
             duties?.metadataPublished?(image)
         }

@@ -27,6 +27,8 @@ package final class NodeDuties {
     var logDirectory: LogDirectory?
     /// Removes the objects of deleted topics. Made when the first of them appears.
     private var tierJanitor: TierJanitor?
+    /// Made when the object store is first needed.
+    private var lease: LeaseDriver?
     /// Whether a round of the tenants' quotas is scheduled or under way.
     var runsQuotaRounds = false
     /// The deadline of the timer that is set to wake the controller.
@@ -46,14 +48,22 @@ package final class NodeDuties {
     }
 
     /// Call this after new metadata has been applied.
-    func wakeTierJanitor(on shard: BrokerShard) {
+    func followStore(_ delta: MetadataDelta, on shard: BrokerShard) {
+        if shard.image.hasTiers || shard.image.storeOwnership != nil { leaseDriver(on: shard)?.follow(delta) }
         guard shard.image.hasRetiredTiers else { return }
         tierJanitor = tierJanitor ?? TierJanitor(shard: shard)
         tierJanitor?.wake()
     }
 
+    /// nil in a broker without an object store.
+    func leaseDriver(on shard: BrokerShard) -> LeaseDriver? {
+        lease = lease ?? shard.node.store.map { LeaseDriver(shard: shard, node: $0) }
+        return lease
+    }
+
     /// Releases everything that refers to the shard.
     func abandon() {
+        lease.take()?.abandon()
         (cleanerWorker, erasuresAreOpen) = (nil, nil)
         (membership, controllerPort, controller, cleaner, tierJanitor) = (nil, nil, nil, nil, nil)
     }

@@ -12,7 +12,7 @@ public enum ControllerCommands {
         CreateTopics.self, DeleteTopics.self, DescribeSettings.self, DrainBroker.self, ElectLeaders.self,
         EnsureInternalTopic.self, FenceBrokers.self, RaiseInternalReplication.self, RebalanceLeaders.self,
         RegisterBroker.self, RemoveTiers.self, RemoveTopics.self, ReplaceConfigs.self, ReportLoss.self,
-        RestoreCluster.self, RestoreTopic.self, RotateScramCredential.self,
+        RestoreCluster.self, RestoreTopic.self, RotateScramCredential.self, RotateStoreToken.self,
         TestPolicies.self, UnregisterBroker.self, UpdateFeatures.self,
         AlterLink.self, AnnounceCopies.self, NoteCopiedItems.self, RaiseGenerations.self, ReportMirrors.self,
         StartMirrors.self, NoteContinuity.self, AcceptMirrorGaps.self,

@@ -119,6 +119,8 @@ extension MetadataImage {
     /// Whether the image holds anything that metadata level `level` cannot represent.
     fileprivate func hasFacts(above level: Int16) -> Bool {
         if level < Features.recoveryLevel, hasMirrorSettings { return true }
+        // At this level the leaders of any tier may be writing manifests with nonces.
+        if level < Features.recoveryLevel, allowsRecovery, hasTiers || storeOwnership != nil { return true }
         if level < Features.recoveryLevel, hasContinuities { return true }
         if level < Features.linkLevel, hasLinks || hasErasures || hasPersonalDataSettings { return true }
         if level < Features.recoveryLevel, restore != nil { return true }

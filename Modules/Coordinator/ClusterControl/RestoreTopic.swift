@@ -76,6 +76,12 @@ public struct RestoreTopic: ControllerCommand {
             last = max(last, .zero)
         }
         guard last < Self.epochMax else { return Decision(.failure(.noEpochLeft)) }
+        // An older broker would look for the manifest under a name without its nonce.
+        guard state.image.allowsRecovery || pointers.allSatisfy({ $0?.manifestNonce == nil }) else {
+            let (name, level) = (TopicKey<Bool>.isTiered.name, state.image.featureLevel(Features.metadata.name))
+            let error = SettingError.levelTooLow(name: name, level: level, needed: Features.recoveryLevel)
+            return Decision(.failure(.topic(.config(error))))
+        }
         let epoch = LeaderEpoch(last.rawValue + Self.epochGap)
         var plan = TopicPlan(state, ignoresPolicies: ignoresPolicies)
         var created: CreatedTopic

@@ -18,6 +18,11 @@ private let storeSettings: [SettingDefinition] = [
         "myelin.store.request.timeout.ms", .int, default: "60000", .atLeast(100), .milliseconds,
         meaning: "Time after which a request to the object store has failed."),
     SettingDefinition(
+        "myelin.store.lease.ms", .int, default: "12000", .between(100, 3_600_000), .milliseconds,
+        meaning:
+            "Lease of the cluster that owns the object store. Uploads begin this long, and a quarter more, after a "
+            + "restart of the whole cluster. A read and a write of a small object must fit into a fifth of it."),
+    SettingDefinition(
         "myelin.store.instance.metadata.url", .string, default: nil, .nonEmpty,
         meaning: "URL of the machine's instance metadata service, which is asked for credentials if there are no "
             + "others. Not set: it is never asked."),
@@ -97,6 +102,7 @@ extension BrokerKey where Value == String? {
 
 extension BrokerKey where Value == Int {
     public static var storeRequestTimeoutMilliseconds: Self { Self("myelin.store.request.timeout.ms") }
+    public static var storeLeaseMilliseconds: Self { Self("myelin.store.lease.ms") }
     public static var tierTaskIntervalMilliseconds: Self { Self("remote.log.manager.task.interval.ms") }
     /// The largest number means without limit.
     public static var tierCopyBytesPerSecondMax: Self { Self("remote.log.manager.copy.max.bytes.per.second") }

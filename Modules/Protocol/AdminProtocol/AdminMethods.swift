@@ -113,6 +113,8 @@ public enum Admin {
         UnaryMethod<TopicRestoreRequest, TopicRestoreResponse>(0x01a5, "TopicRestore", isMutating: true)
     public static let tierPurge =
         UnaryMethod<TierPurgeRequest, TierPurgeResponse>(0x01a6, "TierPurge", isMutating: true)
+    public static let tierClaim =
+        UnaryMethod<TierClaimRequest, TierClaimResponse>(0x01a7, "TierClaim", isMutating: true)
 
     public static let linkStatus = UnaryMethod<LinkStatusRequest, LinkStatusResponse>(0x01b0, "LinkStatus")
     public static let linkCreate =
@@ -192,7 +194,7 @@ public enum Admin {
         accessList, accessAlter, userList, userAlter,
         roleAlter, userRotate, auditAppend, authenticate, registry,
         usageStart, usageRecount,
-        tierStatus, tierFlush, tierCheck, tierVerify, restorableList, topicRestore, tierPurge,
+        tierStatus, tierFlush, tierCheck, tierVerify, restorableList, topicRestore, tierPurge, tierClaim,
         linkStatus, linkCreate, linkAlter, linkDelete, linkForget, mirrorProgress,
         linkTakeOver, linkFailback, successionList, linkSupersede,
         linkDuties, linkDrill, linkOffsets, userExport, copyAnnounce, portalReport, shareExport,

@@ -34,6 +34,44 @@ extension Admin {
         public var hazards: [String] = []  // field 5
         /// How long a check took to write, read, list and delete an object.
         public var checkMilliseconds: Int64 = 0  // field 6
+        public var owner = StoreOwner()  // field 7
+        public init() {}
+    }
+
+    /// Who owns the object store, as one broker finds it.
+    public struct StoreOwner: Message {
+        public enum Standing: UInt32, MessageEnum {
+            /// The broker has not looked at the store, or runs an older version.
+            case unknown = 0
+            /// Nothing shows another owner, but the broker has no lease at present.
+            case waiting = 1
+            case owner = 2
+            /// The metadata level is below 12, so the cluster writes without an owner record.
+            case unguarded = 3
+            /// The cluster may only read.
+            case reader = 4
+
+            public static let unspecified = unknown
+        }
+
+        public var standing = Standing.unknown  // field 1
+        /// The cluster in the owner record; empty if there is no record. A copy has the id of its original.
+        public var clusterID = ""  // field 2
+        public init() {}
+    }
+
+    /// Makes this cluster the owner of its object store, unless the lease of another lives. That takes about a lease.
+    public struct TierClaimRequest: Message {
+        public var validateOnly = false  // field 1
+        public init() {}
+    }
+
+    /// The claim has succeeded, or would.
+    public struct TierClaimResponse: Message {
+        /// Before the claim.
+        public var former = StoreOwner()  // field 1
+        /// Sentences on what the claim leads to.
+        public var warnings: [String] = []  // field 2
         public init() {}
     }
 
@@ -101,6 +139,8 @@ extension Admin {
         public var flaws: [TierFlaw] = []  // field 3
         /// Where to go on; nil at the end.
         public var nextOffset: Offset?  // field 4
+        /// Of what this call has checked.
+        public var verdict = Verdict()  // field 5
         public init() {}
     }
 

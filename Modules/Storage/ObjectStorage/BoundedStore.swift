@@ -21,23 +21,29 @@ public struct BoundedStore: ObjectStore {
         public init(milliseconds: Int64) { self.milliseconds = milliseconds }
     }
 
+    /// A broker sends 12 requests for the owner record in a lease, and each may hang for several leases.
+    private static let ownerCountMax = 64
+
     private let store: any ObjectStore
-    private let reads, writes: Lane
+    private let reads, writes, owner: Lane
 
     public init(_ store: any ObjectStore, limits: Limits) {
         self.store = store
         reads = Lane(countMax: limits.readCountMax, limits)
         writes = Lane(countMax: limits.writeCountMax, limits)
+        owner = Lane(countMax: Self.ownerCountMax, limits)
     }
 
     public func put(_ name: String, _ object: ChecksummedBytes) async throws(ObjectStoreFault) {
-        try await writes.run("writing \(name)", byteCount: object.count) {
+        try await (name == StoredObject.ownerName ? owner : writes).run("writing \(name)", byteCount: object.count) {
             () throws(ObjectStoreFault) in try await store.put(name, object)
         }
     }
 
     public func get(_ name: String, _ range: Range<Int>?) async throws(ObjectStoreFault) -> SharedBytes {
-        try await reads.run("reading \(name)", byteCount: range?.count ?? 0) { () throws(ObjectStoreFault) in
+        try await (name == StoredObject.ownerName ? owner : reads).run("reading \(name)", byteCount: range?.count ?? 0)
+        {
+            () throws(ObjectStoreFault) in
             try await store.get(name, range)
         }
     }

@@ -23,14 +23,17 @@ public final class FolderStore: ObjectStore {
 
     public func put(_ name: String, _ object: ChecksummedBytes) async throws(ObjectStoreFault) {
         let path = path(of: name)
-        try await run(on: writes) { [self] () throws(ObjectStoreFault) in
+        // Several processes may write the owner record at once, and it must not wait for the syncs of pieces.
+        let isOwner = name == StoredObject.ownerName
+        let draft = path + (isOwner ? ".\(UInt64.random(in: 0 ... .max))" : "") + Self.unfinished
+        try await run(on: isOwner ? reads : writes) { [self] () throws(ObjectStoreFault) in
             if !hasSeenMarker.load(ordering: .relaxed) { try Self.makeFolder("\(root)/\(Self.marker)") }
             try Self.makeFolder(Self.parent(of: path))
             do throws(ObjectStoreFault) {
-                try Self.write(object.parts, to: path + Self.unfinished)
-                try Self.check(unsafe rename(path + Self.unfinished, path), "renamed", path)
+                try Self.write(object.parts, to: draft)
+                try Self.check(unsafe rename(draft, path), "renamed", path)
             } catch {
-                unsafe unlink(path + Self.unfinished)
+                unsafe unlink(draft)
                 // Another broker may have removed the empty folder meanwhile.
                 throw error.kind == .missing ? ObjectStoreFault(.away, error.reason) : error
             }

@@ -2,7 +2,8 @@
 
 public import Primitives
 
-/// A place for objects that are written once, each under a name that is never used again.
+/// A place for objects that are written once, each under a name that is never used again. Only the owner record
+/// is overwritten, and a read returns the latest write that has landed.
 ///
 /// A name is a path of parts with `/` between them, below the store's prefix. Every call has a deadline.
 /// - SeeAlso: docs/operations/object-store.md
@@ -30,6 +31,9 @@ public struct StoredObject: Hashable, Sendable {
     public static let pageCount = 1_000
     /// The largest object that can be read without a range.
     public static let wholeByteCountMax = 256 << 20
+
+    /// The name of the owner record. Its requests do not wait behind others, because a lease depends on their speed.
+    public static let ownerName = "owner"
 
     public let name: String
     public let byteCount: Int

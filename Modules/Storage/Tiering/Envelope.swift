@@ -27,10 +27,17 @@ enum Envelope {
     private static let trailerByteCount = 8
 
     static func write(_ name: ObjectName, fields: (inout ByteWriter) -> Void) -> SharedBytes {
+        write(magic: magic(of: name.kind)) { writer in
+            name.write(to: &writer)
+            fields(&writer)
+        }
+    }
+
+    /// Without a name, for the owner record.
+    static func write(magic: UInt32, fields: (inout ByteWriter) -> Void) -> SharedBytes {
         var writer = ByteWriter()
-        writer.writeInteger(magic(of: name.kind))
+        writer.writeInteger(magic)
         writer.writeInt16(version)
-        name.write(to: &writer)
         fields(&writer)
         writer.writeInt32(Int32(writer.count + trailerByteCount))
         writer.writeInteger(CRC32C.checksum(of: writer.bytes))
@@ -40,6 +47,13 @@ enum Envelope {
     static func read<Value>(
         _ name: ObjectName, from bytes: SharedBytes, fields: (inout ByteReader) throws(DecodeError) -> Value
     ) throws(TierFormatError) -> Value {
+        try read(magic: magic(of: name.kind), named: name, from: bytes, fields: fields)
+    }
+
+    static func read<Value>(
+        magic: UInt32, named name: ObjectName? = nil, from bytes: SharedBytes,
+        fields: (inout ByteReader) throws(DecodeError) -> Value
+    ) throws(TierFormatError) -> Value {
         var reader: ByteReader
         let found: (magic: UInt32, version: Int16)
         do throws(DecodeError) {
@@ -47,9 +61,9 @@ enum Envelope {
             reader = ByteReader(try checked(bytes))
             found = (try reader.readInteger(), try reader.readInt16())
         } catch { throw .damaged(error) }
-        guard found.magic == magic(of: name.kind) else { throw .misplaced }
+        guard found.magic == magic else { throw .misplaced }
         guard found.version == version else { throw .newer(version: found.version) }
-        guard (try? ObjectName(name.kind, from: &reader)) == name else { throw .misplaced }
+        if let name, (try? ObjectName(name.kind, from: &reader)) != name { throw .misplaced }
         do throws(DecodeError) {
             let value = try fields(&reader)
             try reader.finish()

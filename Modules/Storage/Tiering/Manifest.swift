@@ -94,6 +94,11 @@ extension Manifest {
         return ranges.areConsecutive && first.contains(start) && last.upperBound == end
     }
 
+    /// What a pointer keeps of a stored manifest: the checksum in its envelope.
+    public static func checksum(of object: SharedBytes) -> UInt32 {
+        CRC32C.checksum(of: object.slice(from: 0, count: max(0, object.count - 4)))
+    }
+
     public func encoded(as name: ObjectName) -> SharedBytes { Envelope.write(name, fields: write) }
 
     private func write(to writer: inout ByteWriter) {

@@ -51,17 +51,3 @@ public struct Sweep: Sendable {
         garbage.removeAll { $0.isWhole && names.contains($0.name) }
     }
 }
-
-extension ObjectName {
-    /// Whether this object shows that the folder has had commits which the leader's metadata lacks.
-    ///
-    /// A later epoch is that of a cluster which has restored the topic. A piece that follows a later commit is left
-    /// from before a backup of the metadata was restored.
-    /// - Parameters:
-    ///   - sequence: That of the pointer; 0 if there is none. Nil while a restored topic has yet to claim the folder,
-    ///     since its former cluster may still be writing.
-    ///   - epoch: The leader's.
-    public func isAhead(ofSequence sequence: Int64?, epoch: LeaderEpoch) -> Bool {
-        self.epoch > epoch || kind != .manifest && sequence.map { self.sequence > $0 + 1 } == true
-    }
-}

@@ -57,6 +57,7 @@ private let clusterCommands: [any ControllerCommand] = [
                 partition: partitionID, leaderEpoch: LeaderEpoch(2), partitionEpoch: PartitionEpoch(3),
                 inSyncReplicas: [.init(one, epoch: epoch), .init(NodeID(2))])
         ]),
+    RotateStoreToken(seen: .max, claims: true),
     OrderErasure(sampleOrder, validateOnly: true),
     ReportErasure("3f", .confirmed(sampleProgress.confirmations[0], places: sampleProgress.places, limits: ["Disks."])),
     AlterPolicies(setting: [samplePolicy], removing: ["names"], validateOnly: true),

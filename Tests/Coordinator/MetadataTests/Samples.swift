@@ -139,12 +139,21 @@ private let clusterRecords: [(name: String, record: MetadataRecord)] = [
     ("tier-deleted", .tierSet(sampleFolder, retired(leaving: sampleRemains))),
     ("tier-discarded", .tierSet(sampleFolder, retired(leaving: nil))),
     ("tier-committed", .tierCommitted(folder: sampleFolder.id, PartitionIndex(2), samplePointer)),
+    ("tier-committed-with-nonce", .tierCommitted(folder: sampleFolder.id, PartitionIndex(2), pointerWithNonce)),
+    ("store-ownership-set", .storeOwnershipSet(sampleOwnership)),
     ("erasure-order-set", .erasure(.orderSet(sampleOrder))),
     ("erasure-progress-set", .erasure(.progressSet(id: sampleOrder.id, sampleProgress))),
     ("restore-set", .restoreSet(ClusterRestore(source: "lost", snapshot: "snapshots/lost/7.index", attempt: 5))),
     ("erasure-order-removed", .erasure(.orderRemoved(id: sampleOrder.id))),
     ("tier-removed", .tierRemoved(folder: sampleFolder.id)),
 ]
+
+private let sampleOwnership = StoreOwnership(tokens: [.init(0, at: .zero), .init(77, at: Offset(40))], claim: .max)
+private var pointerWithNonce: TierPointer {
+    var pointer = samplePointer
+    (pointer.manifestNonce, pointer.manifestChecksum) = (0xffff_ffff_0000_beef, 0xc0ff_ee00)
+    return pointer
+}
 
 let sampleFolder = TierFolder(name: "payments", id: TopicID(high: 7, low: 8))
 let samplePointer = TierPointer(

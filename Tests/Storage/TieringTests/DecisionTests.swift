@@ -63,8 +63,29 @@ struct DecisionTests {
             name(.piece, at: 0, sequence: 5), .manifest(epoch: LeaderEpoch(3), sequence: 9),
             name(.piece, at: 0, epoch: 2, sequence: 6), .manifest(epoch: LeaderEpoch(4), sequence: 1),
         ]
-        #expect(names.map { $0.isAhead(ofSequence: 4, epoch: LeaderEpoch(3)) } == [false, false, true, true])
-        #expect(names.map { $0.isAhead(ofSequence: nil, epoch: LeaderEpoch(3)) } == [false, false, false, true])
+        let known = ObjectName.manifest(epoch: LeaderEpoch(3), sequence: 4)
+        func exceeding(isAdopted: Bool) -> [Bool] {
+            names.map(CommitHorizon(manifest: known, isAdopted: isAdopted, epoch: LeaderEpoch(3), claim: 0).isExceeded)
+        }
+        #expect(exceeding(isAdopted: false) == [false, false, true, true])
+        #expect(exceeding(isAdopted: true) == [false, false, false, true])
+    }
+
+    @Test("after a claim, a single unknown manifest shows that the folder is ahead, also if it is the first")
+    func aheadAfterClaim() {
+        func manifest(_ sequence: Int64, claim: UInt32, random: UInt64 = 1) -> ObjectName {
+            .manifest(epoch: LeaderEpoch(3), sequence: sequence, nonce: ObjectName.nonce(claim: claim, random: random))
+        }
+        let known = manifest(4, claim: 0)
+        let names = [manifest(3, claim: 0), known, manifest(4, claim: 0, random: 2), manifest(5, claim: 0)]
+        func exceeding(_ pointer: ObjectName?) -> [Bool] {
+            let horizon = CommitHorizon(manifest: pointer, isAdopted: false, epoch: LeaderEpoch(3), claim: 7)
+            return (names + [manifest(5, claim: 7)]).map(horizon.isExceeded)
+        }
+        #expect(exceeding(known) == [false, false, true, true, false])
+        #expect(exceeding(nil) == [true, true, true, true, false])
+        // Once the new owner has committed, what the former one had under way is garbage.
+        #expect(exceeding(manifest(4, claim: 7)) == [false, false, false, false, false])
     }
 
     @Test("garbage waits for its grace, and sweeps recur at growing pauses until more garbage is suspected")

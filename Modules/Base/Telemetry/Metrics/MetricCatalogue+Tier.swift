@@ -8,10 +8,13 @@ extension MetricCatalogue {
         help: "Requests to the object store, by how they ended: done, missing, away, slow, full, refused, cancelled.")
     public static let storeRequestDuration = Metric(
         "myelin_store_request_duration_seconds", .histogram, .seconds, ["operation"],
-        help: "Time of a request to the object store: put, get, list, delete.")
+        help: "Time of a request to the object store: put, get, list, delete; watch and renew for its lease.")
     public static let storeBytes = Metric(
         "myelin_store_transferred_bytes_total", .counter, .bytes, ["operation"],
         help: "Bytes that were written to the object store (put) and read from it (get).")
+    public static let storeReadOnly = Metric(
+        "myelin_store_read_only", .greatestGauge,
+        help: "1 while the object store belongs to another cluster, so that this one may only read it.")
     public static let tierSize = Metric(
         "myelin_tier_size_bytes", .gauge, .bytes, ["topic"],
         help: "Bytes in the object store, of the partitions that this broker leads.")
@@ -33,7 +36,7 @@ extension MetricCatalogue {
 
     static let tier = [
         snapshotAge,
-        storeRequests, storeRequestDuration, storeBytes, tierSize, tierPendingBytes, tierUploadDelay,
+        storeRequests, storeRequestDuration, storeBytes, storeReadOnly, tierSize, tierPendingBytes, tierUploadDelay,
         tierReadAheadBytes, tierDamagedReads,
     ]
 }

@@ -21,6 +21,7 @@ extension TierCounters {
         for operation in [Operation.put, .get] {
             set.add(byteCounts[operation.rawValue], to: MetricCatalogue.storeBytes, "\(operation)")
         }
+        set.add(Int64(isReadOnly ? 1 : 0), to: MetricCatalogue.storeReadOnly)
         set.add(Int64(readAheadByteCount), to: MetricCatalogue.tierReadAheadBytes)
         set.add(Int64(damagedReadCount), to: MetricCatalogue.tierDamagedReads)
     }

@@ -41,7 +41,8 @@ package struct AdminService: Sendable {
             GroupService(node: node), LagService(node: node), OffsetResetService(node: node),
             TransactionService(node: node), AccessService(node: node), AuditService(node: node),
             UsageService(node: node), RegistryService(node: node), TierStatusService(node: node),
-            StoreCheckService(node: node), TierVerifyService(node: node), RestoreService(node: node), links,
+            StoreCheckService(node: node), StoreOwnerService(node: node), TierVerifyService(node: node),
+            RestoreService(node: node), links,
             links.erasures,
         ]
     }

@@ -167,7 +167,7 @@ final class TierCompactor {
 }
 
 extension TierLeader {
-    var mayRewrite: Bool { isActive && isVerified && !shard.isDraining }
+    var mayRewrite: Bool { isActive && isVerified && hasLease && !shard.isDraining }
 
     /// With `remote.log.copy.disable`, the tier is not compacted either.
     var mayCompact: Bool { mayRewrite && hasPieces && policy.copies && partition.settings.compacts }

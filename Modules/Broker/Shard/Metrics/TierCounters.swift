@@ -2,7 +2,8 @@
 
 /// What one shard counts of its use of the object store.
 package struct TierCounters: Sendable {
-    package enum Operation: Int, CaseIterable, Sendable { case put, get, list, delete }
+    /// `watch` and `renew` read and write the owner record.
+    package enum Operation: Int, CaseIterable, Sendable { case put, get, list, delete, watch, renew }
 
     package struct Request: Hashable, Sendable {
         package let operation: Operation
@@ -15,6 +16,8 @@ package struct TierCounters: Sendable {
     package private(set) var latencies = Histograms(count: Operation.allCases.count)
     package private(set) var byteCounts = [Int64](repeating: 0, count: Operation.allCases.count)
     package internal(set) var readAheadByteCount = 0
+    /// Whether another cluster owns the store.
+    package internal(set) var isReadOnly = false
     /// Reads of an object that a committed manifest names, and that was missing or failed its checksum.
     package internal(set) var damagedReadCount = 0
 

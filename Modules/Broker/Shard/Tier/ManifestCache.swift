@@ -32,7 +32,9 @@ package final class ManifestCache {
     ) {
         let name = pointer.manifestName
         let decode = { (bytes: SharedBytes) throws(TierFormatError) in
-            Value.manifest(try Manifest(decoding: bytes, named: name))
+            let manifest = try Manifest(decoding: bytes, named: name)
+            if let checksum = pointer.manifestChecksum, checksum != Manifest.checksum(of: bytes) { throw .misplaced }
+            return Value.manifest(manifest)
         }
         load(folder.path(of: name), byteCount: pointer.manifestByteCount, decode) { result in
             switch result {

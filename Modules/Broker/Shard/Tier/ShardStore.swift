@@ -4,28 +4,62 @@ internal import NodeRuntime
 package import ObjectStorage
 package import Primitives
 internal import Synchronization
+package import Tiering
 
 /// The object store of a broker. All its shards share this value.
 package final class NodeStore: Sendable {
     /// The store's URL, for messages.
     package let location: String
+    /// Whether the store is inside the data folder, so that the node need not wait for a lease.
+    package let isPrivate: Bool
     let worker: any StoreWorker
     fileprivate let health = Mutex(StoreHealth())
+    fileprivate let access = Mutex(StoreAccess())
 
-    package init(location: String, worker: any StoreWorker) { (self.location, self.worker) = (location, worker) }
+    package init(location: String, isPrivate: Bool = false, worker: any StoreWorker) {
+        (self.location, self.isPrivate, self.worker) = (location, isPrivate, worker)
+    }
+
+    func publish(_ new: StoreAccess) { access.withLock { $0 = new } }
 }
 
 /// The object store as one shard uses it. `ObjectStore` says what each request means.
 ///
 /// Each reply runs once, on the shard, in a later round. A request is tried once. The store's faults are logged here,
 /// once for the whole broker, so a caller only has to pause and try again. A caller bounds the memory of its own bytes.
+///
+/// Every write and deletion of the broker passes here, and fails without a request unless the cluster has the lease.
 package struct ShardStore {
+    /// What the names of the objects of `myelin tier check` begin with. They are random, so a probe needs no lease, but
+    /// it is refused where another cluster is the owner.
+    package static let probePrefix = "checks/"
+
     let shard: BrokerShard
     let node: NodeStore
 
     package var location: String { node.location }
     /// The same on all shards; nil while the store works, or is not used. Reading it sends no request.
     package var outage: StoreOutage? { node.health.withLock { $0 }.outage(at: shard.wallClock) }
+
+    package var access: StoreAccess { node.access.withLock { $0 } }
+    /// It can change at any time, so a caller that has waited asks again.
+    package var standing: StoreStanding { access.standing(at: shard.now) }
+
+    /// Why the broker may not write, commit or free its disk at present; nil if it may.
+    package var refusal: StoreRefusal? {
+        let access = access
+        return StoreRefusal(access.standing(at: shard.now), access.sighting)
+    }
+
+    /// Looks at the store's owner, or waits to become it. `standing` and `access` are current when this replies.
+    package func pursue(_ intent: StoreIntent, reply: @escaping (Result<Void, StoreRefusal>) -> Void) {
+        shard.ask(
+            BrokerShard.controllerShard,
+            { shard, reply in
+                guard let driver = shard.duties?.leaseDriver(on: shard) else { return reply(.failure(.noLease)) }
+                driver.request(intent, reply: reply)
+            }, then: reply)
+    }
 
     package func put(
         _ name: String, _ object: ChecksummedBytes, reply: @escaping (Result<Void, ObjectStoreFault>) -> Void
@@ -57,6 +91,26 @@ package struct ShardStore {
     }
 
     func send(_ request: StoreRequest, reply: @escaping (StoreOutcome) -> Void) {
+        guard let refusal = refusal(of: request) else { return transmit(request, reply: reply) }
+        let fault = ObjectStoreFault(refusal == .noLease ? .away : .refused, "\(refusal)")
+        shard.schedule(afterMilliseconds: 0) { reply(.failure(fault)) }
+    }
+
+    /// The one write that needs no lease, because it is how a cluster gets one.
+    func putOwnerRecord(_ bytes: SharedBytes, reply: @escaping (StoreOutcome) -> Void) {
+        transmit(.put(StoredObject.ownerName, [bytes]), reply: reply)
+    }
+
+    private func refusal(of request: StoreRequest) -> StoreRefusal? {
+        switch request {
+        case .get, .list, .hazards: nil
+        case .delete where access.mayDelete(at: shard.now): nil
+        case .put(let name, _), .delete(let name):
+            name.hasPrefix(Self.probePrefix) && standing == .waiting ? nil : refusal
+        }
+    }
+
+    private func transmit(_ request: StoreRequest, reply: @escaping (StoreOutcome) -> Void) {
         let carried = LoopConfined(reply, home: shard.index)
         let (operation, uploadByteCount, begin) = (request.operation, request.uploadByteCount, shard.now)
         node.worker.send(request, for: shard.index) { [node] shard, outcome in

@@ -27,8 +27,8 @@ package enum StoreRequest: Sendable {
     /// Nil for `hazards`, which is not counted, and whose faults do not hinder the tier.
     var operation: TierCounters.Operation? {
         switch self {
-        case .put: .put
-        case .get: .get
+        case .put(let name, _): name == StoredObject.ownerName ? .renew : .put
+        case .get(let name, _): name == StoredObject.ownerName ? .watch : .get
         case .list: .list
         case .delete: .delete
         case .hazards: nil

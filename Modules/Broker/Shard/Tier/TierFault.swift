@@ -9,6 +9,7 @@ package import Tiering
 package enum TierFault: Error, Equatable, Sendable {
     case noStore
     case store(ObjectStoreFault)
+    case notOwner(StoreRefusal)
     /// The store lacks an object that the metadata leads to.
     case missing(String)
     case unreadable(String, TierFormatError)
@@ -29,6 +30,7 @@ package enum TierFault: Error, Equatable, Sendable {
     var isLasting: Bool {
         switch self {
         case .noStore, .missing, .overtaken, .gap, .copyIsDisabled, .notLeader, .unreadable(_, .newer): true
+        case .notOwner(let refusal): refusal != .noLease
         case .store, .unreadable, .log, .unconfirmed, .stale, .timedOut: false
         }
     }
@@ -39,10 +41,11 @@ extension TierFault: CustomStringConvertible {
         switch self {
         case .noStore: "this broker has no myelin.store.url"
         case .store(let fault): fault.sentence
+        case .notOwner(let refusal): "\(refusal)"
         case .missing(let path): "the object \(path) is missing"
         case .unreadable(let path, let error): "the object \(path) \(error)"
         case .overtaken(let path):
-            "the object \(path) is newer than the metadata: another cluster has restored the topic, or the metadata "
+            "the object \(path) is newer than the metadata: another cluster has written the topic, or the metadata "
                 + "is from a backup"
         case .gap(let end, let start): "the remote log ends at offset \(end), but the local log continues at \(start)"
         case .log(.damaged(let damage)): "the local log is damaged at offset \(damage.offsets.lowerBound)"

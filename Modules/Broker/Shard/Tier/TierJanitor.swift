@@ -8,14 +8,14 @@ internal import Primitives
 internal import Settings
 internal import Tiering
 
-/// Removes the objects of deleted topics, and of tiers that were switched off. The active broker with the lowest id
-/// does it. If two brokers believe that they are that one, they only repeat each other's requests.
+/// Removes the objects of deleted topics, and of tiers that were switched off. The broker that keeps the store's
+/// lease does it. If two brokers believe that they are that one, they only repeat each other's requests.
 ///
 /// A folder is discarded in the metadata, then emptied, and forgotten once no late upload can land in it.
 final class TierJanitor {
     private enum Emptying {
         case done, failed
-        /// An object has a later epoch than the topic ever had here.
+        /// The folder has a commit that this cluster's metadata lacks.
         case takenOver
     }
 
@@ -45,8 +45,12 @@ final class TierJanitor {
     }
 
     private func round() {
-        let isResponsible = shard.image.brokers().first(where: \.isActive)?.id == shard.node.id
-        guard isResponsible, let store = shard.store else { return rest() }
+        // Brokers of earlier releases leave the work to the lowest id.
+        let image = shard.image
+        let responsible = image.allowsRecovery ? image.storeKeeper : image.brokers().first(where: \.isActive)?.id
+        guard responsible == shard.node.id, let store = shard.store, store.access.mayDelete(at: shard.now) else {
+            return rest()
+        }
         let (settings, now) = (shard.configs.settings, shard.wallClock)
         let retired = shard.image.retiredTiers()
         emptied.formIntersection(retired.map(\.folder.id))
@@ -57,7 +61,7 @@ final class TierJanitor {
         for (folder, retirement) in retired where retirement.remains == nil {
             let isSettled = retirement.time <= settledBefore
             guard isSettled || !emptied.contains(folder.id) else { continue }
-            return empty(folder, upTo: retirement.leaderEpoch, in: store) { [self] emptying in
+            return empty(folder, in: store) { [self] emptying in
                 finish(folder, emptying, isSettled: isSettled)
             }
         }
@@ -68,7 +72,9 @@ final class TierJanitor {
         switch emptying {
         case .failed: rest()
         case .takenOver:
-            shard.logger.warning("the objects in \(folder.prefix) stay, because another cluster has restored them")
+            shard.logger.warning(
+                "the objects in \(folder.prefix) stay, because they are newer than the metadata: another cluster has "
+                    + "restored or written them; 'myelin tier list' shows them")
             submit(.forget, [folder.id])
         case .done where isSettled: submit(.forget, [folder.id])
         case .done:
@@ -85,21 +91,31 @@ final class TierJanitor {
 
     /// Lists the whole folder before it deletes anything, because another cluster may have written anywhere in it.
     private func empty(
-        _ folder: TierFolder, upTo epoch: LeaderEpoch, in store: ShardStore, deletes: Bool = false,
+        _ folder: TierFolder, in store: ShardStore, deletes: Bool = false,
         after last: String? = nil, then done: @escaping (Emptying) -> Void
     ) {
         store.list(folder.prefix, after: last) { [self] result in
             guard case .success(let objects) = result else { return done(.failed) }
             let names = objects.map(\.name)
             guard let last = names.last else {
-                return deletes ? done(.done) : empty(folder, upTo: epoch, in: store, deletes: true, then: done)
+                return deletes ? done(.done) : empty(folder, in: store, deletes: true, then: done)
             }
-            let isTakenOver = names.contains { PartitionFolder.parse($0)?.object.epoch ?? .zero > epoch }
-            guard !isTakenOver else { return done(.takenOver) }
+            guard let tier = shard.image.tier(inFolder: folder.id) else { return done(.failed) }
+            guard !hasNewer(names, than: tier) else { return done(.takenOver) }
             delete(deletes ? names[...] : [], in: store) { [self] isDeleted in
                 guard isDeleted else { return done(.failed) }
-                empty(folder, upTo: epoch, in: store, deletes: deletes, after: last, then: done)
+                empty(folder, in: store, deletes: deletes, after: last, then: done)
             }
+        }
+    }
+
+    private func hasNewer(_ paths: [String], than tier: TierImage) -> Bool {
+        // A purge of a lost cluster's topic gives it the highest epoch, and means all that the folder has.
+        guard let epoch = tier.retirement?.leaderEpoch, epoch < LeaderEpoch(Int32.max) else { return false }
+        // Earlier releases dropped the pointers of a discarded folder, so the lack of all proves nothing.
+        let knowsCommits = shard.image.storeClaim != 0 || !tier.pointers().isEmpty
+        return paths.compactMap(PartitionFolder.parse).contains { folder, name in
+            knowsCommits ? shard.image.horizon(of: folder.index, in: tier).isExceeded(by: name) : name.epoch > epoch
         }
     }
 

@@ -54,9 +54,10 @@ extension TierLeader {
         (draft.manifest.topic, draft.manifest.writtenAt) = (outline, shard.wallClock)
         let pages = draft.seal(pieceCountMax: shard.tierWriter.pagePieceCountMax) { newName(.page, at: $0) }
         lastSequence += 1
-        let name = ObjectName.manifest(epoch: epoch, sequence: lastSequence)
+        let nonce = shard.image.allowsRecovery ? ObjectName.nonce(claim: claim, random: shard.entropy.next()) : 0
+        let name = ObjectName.manifest(epoch: epoch, sequence: lastSequence, nonce: nonce)
         let bytes = draft.manifest.encoded(as: name)
-        let new = TierPointer(to: draft.manifest, named: name, objectByteCount: bytes.count)
+        let new = TierPointer(to: draft.manifest, named: name, storedAs: bytes)
         put(pages) { [self, draft] in put([(name, bytes)]) { [self] in propose(new, for: draft, confirmed) } }
     }
 

@@ -17,8 +17,9 @@ extension TierLeader {
 
     private func verifyFolder(after last: String?, hasManifest: Bool, _ body: @escaping () -> Void) {
         list(after: last) { [self] listed, last in
-            let sequence = pointer?.isAdopted == true ? nil : pointer?.sequence ?? 0
-            if let ahead = listed.first(where: { $0.name.isAhead(ofSequence: sequence, epoch: epoch) }) {
+            let horizon = CommitHorizon(
+                manifest: pointer?.manifestName, isAdopted: pointer?.isAdopted == true, epoch: epoch, claim: claim)
+            if let ahead = listed.first(where: { horizon.isExceeded(by: $0.name) }) {
                 return endTurn(.overtaken(ahead.path))
             }
             // Epochs repeat after a backup of the metadata is restored, and a name must not.

@@ -62,6 +62,7 @@ extension TierLeader {
         guard isActive, !shard.isDraining else { return request.reply(.failure(.notLeader)) }
         requests.append(request)
         answerFulfilledRequests()
+        if !hasLease { failOverdueRequests() }
         shard.tierWriter.consider(self)
     }
 
@@ -76,7 +77,7 @@ extension TierLeader {
         answerRequests { request in
             switch request.goal {
             case .end(let offset):
-                let isCurrent = isVerified && isOutlineCurrent && !isBusy && pointer != nil
+                let isCurrent = hasLease && isVerified && isOutlineCurrent && !isBusy && pointer != nil
                 return isCurrent && offset <= uploadStart ? .success(()) : nil
             case .start(let offset): return offset <= start ? .success(()) : nil
             case .swap: return nil
@@ -86,7 +87,11 @@ extension TierLeader {
     }
 
     func failOverdueRequests() {
-        answerRequests { $0.deadline <= shard.now ? .failure(fault ?? .timedOut) : nil }
+        guard !requests.isEmpty else { return }
+        if case .notOwner(let refusal) = fault { return answerRequests { _ in .failure(.notOwner(refusal)) } }
+        answerRequests {
+            $0.deadline <= shard.now ? .failure(fault ?? (hasLease ? .timedOut : .notOwner(.noLease))) : nil
+        }
     }
 
     /// Replies to the requests for which `answer` has a result.

@@ -31,6 +31,8 @@ package final class TierLeader {
     let partition: Partition
     let folder: PartitionFolder
     let epoch: LeaderEpoch
+    /// Another cluster may have written before each claim of the store, so a leader does not outlast one.
+    let claim: UInt32
     /// The one in the shard's metadata. Nil before the partition's first commit.
     var pointer: TierPointer?
     /// False once the leadership or the tier has ended. A turn under way then stops at its next step.
@@ -75,13 +77,22 @@ package final class TierLeader {
 
     init(of partition: Partition, in folder: PartitionFolder, at pointer: TierPointer?, on shard: BrokerShard) {
         (self.shard, self.partition, self.folder, self.pointer) = (shard, partition, folder, pointer)
-        epoch = partition.leaderEpoch
+        (epoch, claim) = (partition.leaderEpoch, shard.image.storeClaim)
         lastSequence = pointer?.sequence ?? 0
         garbage = GarbageQueue(graceMilliseconds: partition.settings.log.fileDeleteDelayMilliseconds, at: shard.now)
     }
 
     /// Why the partition's work has stopped; nil while it goes well.
-    package var fault: TierFault? { proposal?.refusal.map(TierFault.unconfirmed) ?? failure?.fault }
+    package var fault: TierFault? {
+        switch shard.store?.refusal {
+        case .noLease: shard.store?.outage.map { .store($0.fault) } ?? failure?.fault
+        case let refusal?: .notOwner(refusal)
+        case nil: proposal?.refusal.map(TierFault.unconfirmed) ?? failure?.fault
+        }
+    }
+
+    /// Whether the cluster may change the store. Without a store, the first turn reports that.
+    var hasLease: Bool { shard.store?.standing.mayWrite ?? true }
 
     var policy: TierPolicy { partition.settings.tier ?? TierPolicy() }
     var hasPieces: Bool { pointer.map { $0.start < $0.end } ?? false }
@@ -90,7 +101,7 @@ package final class TierLeader {
     var isSwapping: Bool { turn?.work == .swap }
 
     /// Whether a turn may begin.
-    var isReady: Bool { isActive && !isBusy && failure.map { $0.retryAt <= shard.now } ?? true }
+    var isReady: Bool { isActive && !isBusy && failure.map { $0.retryAt <= shard.now } ?? true && hasLease }
 
     func stop() {
         isActive = false
@@ -192,7 +203,7 @@ extension TierLeader {
             shard.logger.error(
                 "tiered storage of \(partition.folder) has stopped: \(fault)", limitedBy: "tier has stopped")
         // The store's port and the log report their own faults.
-        case .store, .log, .unconfirmed, .copyIsDisabled, .stale, .notLeader, .timedOut: break
+        case .store, .notOwner, .log, .unconfirmed, .copyIsDisabled, .stale, .notLeader, .timedOut: break
         }
     }
 }

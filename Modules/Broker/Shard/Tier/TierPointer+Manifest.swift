@@ -14,13 +14,27 @@ extension TierFolder {
 }
 
 extension TierPointer {
-    package var manifestName: ObjectName { .manifest(epoch: epoch, sequence: sequence) }
+    package var manifestName: ObjectName { .manifest(epoch: epoch, sequence: sequence, nonce: manifestNonce ?? 0) }
 
-    /// The pointer to a manifest that is stored as an object of `objectByteCount` bytes.
-    package init(to manifest: Manifest, named name: ObjectName, objectByteCount: Int) {
+    /// The pointer to a manifest that is stored as `object`.
+    package init(to manifest: Manifest, named name: ObjectName, storedAs object: SharedBytes) {
         self.init(
-            epoch: name.epoch, sequence: name.sequence, manifestByteCount: objectByteCount, start: manifest.start,
+            epoch: name.epoch, sequence: name.sequence, manifestByteCount: object.count, start: manifest.start,
             end: manifest.end, lastEpoch: manifest.lastEpoch, byteCount: manifest.byteCount,
             newestTime: manifest.largestTimestamp)
+        if name.nonce != 0 { (manifestNonce, manifestChecksum) = (name.nonce, Manifest.checksum(of: object)) }
+    }
+}
+
+extension MetadataImage {
+    /// What marks the manifests that the cluster has written since an operator has claimed the store; 0 if none has.
+    package var storeClaim: UInt32 { storeOwnership?.claim ?? 0 }
+
+    package func horizon(of index: PartitionIndex, in tier: TierImage) -> CommitHorizon {
+        let pointer = tier.pointer(of: index)
+        let live = tier.topic.flatMap { partition(PartitionID(topic: $0, index: index)) }
+        return CommitHorizon(
+            manifest: pointer?.manifestName, isAdopted: pointer?.isAdopted == true,
+            epoch: live?.leaderEpoch ?? tier.retirement?.leaderEpoch ?? .zero, claim: storeClaim)
     }
 }

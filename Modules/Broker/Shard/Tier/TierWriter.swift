@@ -39,6 +39,8 @@ package final class TierWriter {
     private var isStartDue = false
     private var unsent = Deque<TierLeader>()
     private var isSending = false
+    /// That of the store when the leaders were last compared with it.
+    private var claim: UInt32 = 0
     /// Every shard is charged with the uploads of all, so each has its own copy of the broker's debt.
     private var rate: (limit: RateLimit, paidUntil: Instant)?
 
@@ -50,6 +52,10 @@ package final class TierWriter {
     /// Takes note of new folders, pointers, settings and partition counts, after the partitions have their roles.
     func follow(_ delta: MetadataDelta, reconfigured: [Partition]) {
         for partition in delta.tiers.compactMap({ shard.partitions[$0] }) { follow(partition) }
+        if claim != shard.image.storeClaim {
+            claim = shard.image.storeClaim
+            for partition in leaders.keys.sorted().compactMap({ shard.partitions[$0] }) { follow(partition) }
+        }
         guard !leaders.isEmpty else { return }
         let grown = delta.topics.filter { $0.partitions.contains { $0.old == nil } }.map(\.name)
         for partition in reconfigured + shard.partitions(ofTopics: Set(grown)) {
@@ -62,12 +68,25 @@ package final class TierWriter {
         let tier = shard.image.tier(of: partition.id.topic)
         guard partition.isLeader, let tier else { return forget(partition.id) }
         let (folder, pointer) = (tier.folder.partition(partition.id.index), tier.pointer(of: partition.id.index))
-        if let leader = leaders[partition.id], leader.folder == folder, leader.follow(pointer) { return }
+        if let leader = leaders[partition.id], leader.folder == folder, leader.claim == shard.image.storeClaim,
+            leader.follow(pointer)
+        {
+            return
+        }
         forget(partition.id)
         let leader = TierLeader(of: partition, in: folder, at: pointer, on: shard)
         leaders[partition.id] = leader
         consider(leader)
         tickLater()
+    }
+
+    /// Lets the partitions begin at once if the broker has got its lease, and fails their requests if it may only read.
+    func followStanding() {
+        shard.metrics.tier.isReadOnly = shard.store?.standing == .reader
+        for leader in leaders.sorted(by: { $0.key < $1.key }).map(\.value) {
+            leader.failOverdueRequests()
+            consider(leader)
+        }
     }
 
     func forget(_ id: PartitionID) { leaders.removeValue(forKey: id)?.stop() }
@@ -218,7 +237,9 @@ extension TierWriter {
         guard !isSending else { return }
         var batch: [(leader: TierLeader, commit: TierCommit)] = []
         while batch.count < Self.commitCountMax, let leader = unsent.popFirst() {
-            if let commit = leader.proposal?.commit { batch.append((leader, commit)) }
+            guard let commit = leader.proposal?.commit else { continue }
+            // Without a lease, the leader tries again at its next tick.
+            if leader.hasLease { batch.append((leader, commit)) } else { leader.answered(commit, refusal: nil) }
         }
         guard !batch.isEmpty else { return }
         isSending = true

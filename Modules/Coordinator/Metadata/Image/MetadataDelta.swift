@@ -135,7 +135,7 @@ public struct MetadataDeltaRecorder: Sendable {
         case .lossRecorded(let manifest): losses.insert(manifest.partition)
         case .clientQuotaChanged(let entity, _, _): quotas.insert(entity)
         case .security: hasOtherSecurity = true
-        case .policySet, .policyRemoved: break
+        case .policySet, .policyRemoved, .storeOwnershipSet: break
         case .tierSet(let folder, _): folders.insert(folder.id)
         case .tierCommitted(let folder, let index, _): pointers[folder, default: []].insert(index)
         case .tierRemoved(let folder): folders.insert(folder)

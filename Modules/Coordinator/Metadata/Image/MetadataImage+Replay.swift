@@ -58,6 +58,7 @@ extension MetadataImage {
             guard tier(inFolder: folder) != nil else { throw .tierUnknown(folder: folder) }
             tierCatalog.byFolder[folder]?.pointersByIndex[index] = pointer
         case .tierRemoved(let folder): tierCatalog.remove(folder)
+        case .storeOwnershipSet(let ownership): tierCatalog.ownership = ownership
         case .link(let record):
             if let id = record.topic, topic(id) == nil { throw .topicUnknown(id) }
             linkCatalog.replay(record)

@@ -47,6 +47,7 @@ private enum RecordType: UInt32 {
     case erasureOrderSet = 38
     case erasureProgressSet = 39
     case erasureOrderRemoved = 40
+    case storeOwnershipSet = 41
     case restoreSet = 43
     case continuitySet = 45
 }
@@ -114,6 +115,7 @@ extension MetadataRecord {
         case .tierSet: .tierSet
         case .tierCommitted: .tierCommitted
         case .tierRemoved: .tierRemoved
+        case .storeOwnershipSet: .storeOwnershipSet
         case .restoreSet: .restoreSet
         case .erasure(.orderSet): .erasureOrderSet
         case .erasure(.progressSet): .erasureProgressSet
@@ -175,6 +177,7 @@ extension MetadataRecord {
         case .restoreSet(let restore): restore?.write(into: &fields)
         case .policySet(let policy): policy.write(into: &fields)
         case .policyRemoved(let name): fields.text(1, name)
+        case .storeOwnershipSet(let ownership): ownership.write(into: &fields)
         case .tierSet(let folder, let state):
             fields.id(1, high: folder.id.high, low: folder.id.low)
             fields.text(2, folder.name)
@@ -237,6 +240,7 @@ extension MetadataRecord {
             .tierCommitted(
                 folder: try fields.topicID(1), try fields.partitionID().index, try TierPointer(reading: fields))
         case .tierRemoved: .tierRemoved(folder: try fields.topicID(1))
+        case .storeOwnershipSet: .storeOwnershipSet(try StoreOwnership(reading: fields))
         case .restoreSet: .restoreSet(fields.has(1) ? try ClusterRestore(reading: fields) : nil)
         case .erasureOrderSet: .erasure(.orderSet(try ErasureOrder(reading: fields)))
         case .erasureProgressSet: .erasure(.progressSet(id: try fields.text(1), try ErasureProgress(reading: fields)))

@@ -36,12 +36,14 @@ public enum MetadataRecord: Hashable, Sendable {
     case policySet(TopicPolicy)
     /// Removes the policy with this name.
     case policyRemoved(String)
-    /// Adds a folder of the object store, or changes its state. Its pointers stay while its topic can come back.
+    /// Adds a folder of the object store, or changes its state. Its pointers stay until it is removed.
     case tierSet(TierFolder, TierState)
     /// The new pointer of a partition in the folder with this id.
     case tierCommitted(folder: TopicID, PartitionIndex, TierPointer)
     /// The cluster has no more objects in the folder with this id.
     case tierRemoved(folder: TopicID)
+    /// Replaces all that the cluster knows of owning its object store.
+    case storeOwnershipSet(StoreOwnership)
     /// Links, mirrors and copies, which `LinkCatalog` replays.
     case link(LinkRecord)
     /// Orders of erasure, which `ErasureCatalog` replays.

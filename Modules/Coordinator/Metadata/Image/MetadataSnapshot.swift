@@ -101,7 +101,7 @@ public struct MetadataSnapshot: Equatable, Sendable {
 extension MetadataImage {
     /// Records that make this image from an empty one: features, brokers, producer ids, configuration, client
     /// quotas, credentials, roles and access rules, policies, topics by name with their losses, tiers by folder,
-    /// links with their mirrors and copies, erasures by age.
+    /// the store's ownership, links with their mirrors and copies, erasures by age.
     public func records() -> [MetadataRecord] {
         var records: [MetadataRecord] = features().map { .featureLevelSet(name: $0.name, level: $0.level) }
         records += brokers().map { .brokerRegistered($0) }
@@ -124,6 +124,7 @@ extension MetadataImage {
             records.append(.tierSet(tier.folder, tier.state))
             records += tier.pointers().map { .tierCommitted(folder: tier.folder.id, $0.index, $0.pointer) }
         }
+        if let storeOwnership { records.append(.storeOwnershipSet(storeOwnership)) }
         records += linkCatalog.records().map { .link($0) }
         records += erasures().flatMap(\.records).map { .erasure($0) }
         if let restore { records.append(.restoreSet(restore)) }

@@ -26,6 +26,10 @@ public struct TierPointer: Hashable, Sendable, Codable {
     /// Rises with every commit, across epochs. The first is at least 1.
     public var sequence: Int64
     public var manifestByteCount: Int
+    /// The nonce in the manifest's name, and the checksum of its bytes. Both are nil for a manifest that was written
+    /// below metadata level 12.
+    public var manifestNonce: UInt64?
+    public var manifestChecksum: UInt32?
     /// The tier has the offsets from `start` to before `end`.
     public var start: Offset
     public var end: Offset
@@ -123,12 +127,12 @@ struct TierCatalog: Equatable, Sendable {
     var byFolder: PersistentDictionary<TopicID, TierImage> = [:]
     /// The folder of each tiered topic, derived from the states.
     var folderByTopic: PersistentDictionary<TopicID, TopicID> = [:]
+    var ownership: StoreOwnership?
 
     mutating func set(_ state: TierState, of folder: TierFolder) {
         var tier = byFolder[folder.id] ?? TierImage(folder: folder, state: state)
         remove(folder.id)
         tier.state = state
-        if let retirement = tier.retirement, retirement.remains == nil { tier.pointersByIndex = [:] }
         byFolder[folder.id] = tier
         if let topic = tier.topic { folderByTopic[topic] = folder.id }
     }

@@ -44,7 +44,7 @@ extension TopicRemains {
 }
 
 extension TierPointer {
-    /// Fields 3 to 11 of a commit's record.
+    /// Fields 3 to 13 of a commit's record.
     func write(into fields: inout FieldWriter) {
         fields.integerUnlessZero(3, epoch.rawValue)
         fields.integer(4, sequence)
@@ -55,6 +55,8 @@ extension TierPointer {
         fields.integerUnlessZero(9, byteCount)
         if newestTime != .none { fields.integer(10, newestTime.rawValue) }
         fields.flag(11, isAdopted)
+        if let manifestNonce { fields.integer(12, Int64(bitPattern: manifestNonce)) }
+        if let manifestChecksum { fields.integer(13, Int32(bitPattern: manifestChecksum)) }
     }
 
     init(reading fields: FieldReader) throws(DecodeError) {
@@ -64,5 +66,7 @@ extension TierPointer {
             end: Offset(try fields.integer(7)), lastEpoch: LeaderEpoch(try fields.integer(8)),
             byteCount: try fields.integer(9),
             newestTime: Timestamp(try fields.integer(10, default: Timestamp.none.rawValue)), isAdopted: fields.has(11))
+        if fields.has(12) { manifestNonce = UInt64(bitPattern: try fields.integer(12)) }
+        if fields.has(13) { manifestChecksum = UInt32(bitPattern: try fields.integer(13)) }
     }
 }

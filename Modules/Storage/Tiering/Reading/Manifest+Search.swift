@@ -28,6 +28,12 @@ public struct TierQuery: Sendable {
 }
 
 extension Manifest {
+    /// Whether all records that this manifest has below `end` are those of a history whose batch before `end` is of
+    /// `lastEpoch`. As in replication, the same epoch at the same offset means the same records up to there.
+    public func continues(historyEndingAt end: Offset, in lastEpoch: LeaderEpoch) -> Bool {
+        start >= end || self.end >= end && epochs.last { $0.startOffset < end }?.epoch == lastEpoch
+    }
+
     /// Where the largest epoch at or before `epoch` ends (KIP-101); nil if no later epoch begins in the tier.
     public func endOffset(of epoch: LeaderEpoch) -> EpochEnd? {
         guard let later = epochs.firstIndex(where: { $0.epoch > epoch }) else { return nil }

@@ -24,6 +24,7 @@ final class TierAudit {
     init(world: World, store: SimulatedStore) {
         (self.world, self.store) = (world, store)
         store.willWrite = { [unowned self] name, bytes in
+            guard name.hasPrefix(PartitionFolder.root) else { return }
             if let bytes { willPut(name, bytes) } else { willDelete(name) }
         }
     }
@@ -73,7 +74,7 @@ final class TierAudit {
         let bytes = try read(name, in: folder)
         let manifest = try Manifest(decoding: bytes, named: name)
         world.check(
-            pointer == TierPointer(to: manifest, named: name, objectByteCount: bytes.count),
+            pointer == TierPointer(to: manifest, named: name, storedAs: bytes),
             "a pointer sums up its manifest", "\(folder.prefix) \(pointer)")
         var pieces: [PieceEntry] = []
         for page in manifest.pages {
@@ -108,11 +109,15 @@ final class TierAudit {
     /// What the store has besides the objects of the committed manifests; nil if that is nothing.
     var garbage: String? {
         guard store.lateWriteCount == 0 else { return "late writes" }
-        let count = store.objects.count - commits.values.reduce(0) { $0 + $1.objects.count }
+        let count =
+            store.objects.keys.count { $0.hasPrefix(PartitionFolder.root) }
+            - commits.values.reduce(0) { $0 + $1.objects.count }
         guard count > 0 else { return nil }
         return "\(count) objects that no manifest names"
     }
 
     /// Some of those objects, for people.
-    var garbageExamples: [String] { Array(store.objects.keys.filter { !isNamed($0) }.sorted().prefix(4)) }
+    var garbageExamples: [String] {
+        Array(store.objects.keys.filter { $0.hasPrefix(PartitionFolder.root) && !isNamed($0) }.sorted().prefix(4))
+    }
 }

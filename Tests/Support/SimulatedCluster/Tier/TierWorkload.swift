@@ -54,7 +54,7 @@ final class TierWorkload {
     /// Brokers look for work often, and segments roll, so that there is something to free.
     static let flags = [
         "remote.log.manager.task.interval.ms": "400", "log.retention.check.interval.ms": "1000", "log.roll.ms": "2000",
-        "myelin.store.request.timeout.ms": "10000",
+        "myelin.store.request.timeout.ms": "10000", "myelin.store.lease.ms": "3000",
     ]
 
     /// `topics` with the tier's settings, after the archive. One in three gets its tier later.

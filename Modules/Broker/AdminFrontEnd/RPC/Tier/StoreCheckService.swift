@@ -13,7 +13,7 @@ internal import WireProtocol
 struct StoreCheckService: RPCSubject {
     /// How long a broker may take to try the store. Requests of the tier may take longer.
     private static let checkMilliseconds: Int64 = 15_000
-    private static let checkPrefix = "checks/"
+    private static let checkPrefix = ShardStore.probePrefix
 
     let node: NodeHandle
 
@@ -28,7 +28,8 @@ struct StoreCheckService: RPCSubject {
         let (image, probe) = (await node.image(), await freshID())
         let store = try await node.shards.objectStore().map { RetryingStore($0, milliseconds: Self.checkMilliseconds) }
         let written = await Self.within(milliseconds: Self.checkMilliseconds) {
-            try await store?.put(Self.checkPrefix + "\(probe)", [SharedBytes(Array("\(probe)".utf8))])
+            if store != nil { try await checkOwner() }
+            return try await store?.put(Self.checkPrefix + "\(probe)", [SharedBytes(Array("\(probe)".utf8))])
         }
         let shared: TopicID? = if case .success(.some) = written { probe } else { nil }
         async let own = checkHere(finding: shared)
@@ -62,6 +63,7 @@ struct StoreCheckService: RPCSubject {
         let (name, begin) = (await freshID(), ContinuousClock.now)
         let result = await Self.within(milliseconds: Self.checkMilliseconds) {
             let store = try await node.tierObjects(withinMilliseconds: Self.checkMilliseconds).store
+            try await checkOwner()
             try await Self.exercise(store, Self.checkPrefix + "\(name)")
             let time = ContinuousClock.now - begin
             if let probe, try await store.list(Self.checkPrefix + "\(probe)", after: nil).isEmpty {
@@ -77,7 +79,13 @@ struct StoreCheckService: RPCSubject {
             (state.checkMilliseconds, state.hazards) = (Int64(time / .milliseconds(1)), hazards)
         case .failure(let error): state.error = error
         }
+        state.owner = await node.ask { $1(ShardTier(shard: $0).storeState.owner) }
         return .with { $0.brokers = [state] }
+    }
+
+    /// A cluster that may only read writes no probe, and so cannot pass.
+    private func checkOwner() async throws(RPCError) {
+        if let refusal = try await StoreOwnerService(node: node).pursue(.look).refusal { throw refusal }
     }
 
     /// Makes each kind of request that the tier needs.

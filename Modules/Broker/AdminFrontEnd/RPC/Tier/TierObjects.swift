@@ -45,7 +45,7 @@ struct TierObjects: Sendable {
     func manifest(_ name: ObjectName, in folder: PartitionFolder) async throws -> (Manifest, TierPointer) {
         try await read(folder.path(of: name)) { bytes in
             let manifest = try Manifest(decoding: bytes, named: name)
-            return (manifest, TierPointer(to: manifest, named: name, objectByteCount: bytes.count))
+            return (manifest, TierPointer(to: manifest, named: name, storedAs: bytes))
         }
     }
 

@@ -103,6 +103,7 @@ struct ShardTier {
     var storeState: Admin.StoreState {
         .with {
             ($0.nodeID, $0.url) = (shard.node.id, shard.store?.location ?? "")
+            if let store = shard.store { $0.owner = Admin.StoreOwner(of: store) }
             guard let outage = shard.store?.outage else { return }
             ($0.error, $0.failingSince) = (RPCError(outage.fault), outage.since)
         }
@@ -147,6 +148,7 @@ extension RPCError {
     fileprivate init(_ fault: TierFault) {
         switch fault {
         case .store(let fault): self.init(fault)
+        case .notOwner(let refusal): self.init(refusal)
         case .copyIsDisabled, .overtaken, .noStore, .missing, .gap:
             self.init(.refused, "\(fault)", remedy: "See docs/operations/tier.md.", isRetryable: false)
         default: self.init(.storageFault, "\(fault)", remedy: "'myelin doctor' tells more.", isRetryable: true)

@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterControl
+internal import Metadata
+internal import NodeRuntime
+internal import ObjectStorage
+internal import Primitives
+internal import Settings
+internal import Tiering
+
+/// Carries out a broker's `StoreLease` on the controller's shard, and shows its result to all shards.
+///
+/// It runs while the cluster has a tier or a token, or a caller waits. Otherwise the store gets no request.
+/// - SeeAlso: docs/internals/store-ownership.md
+final class LeaseDriver {
+    typealias Reply = (Result<Void, StoreRefusal>) -> Void
+
+    private struct Request {
+        let intent: StoreIntent
+        let since: Instant
+        let reply: Reply
+        /// The store at the first look after `since`.
+        var first: Sighting?
+    }
+
+    /// A watch, a takeover that is too slow, and both again fit into this many leases.
+    private static let requestLeaseCount: Int64 = 4
+    /// Time for a store or a controller that is slow compared with a short lease.
+    private static let requestMillisecondsMin: Int64 = 20_000
+    /// A listing of a store without a record is dear, so a cluster that may only read it repeats that rarely.
+    private static let surveyLeaseCount: Int64 = 50
+
+    private unowned let shard: BrokerShard
+    private let node: NodeStore
+    private let reader: OwnerReader
+    private var lease: StoreLease
+    private var requests: [Request] = []
+    private var timer: TimerID?
+    private var reported = StoreStanding.unknown
+    /// The offset of the latest metadata that has moved a pointer.
+    private var committedAt = Offset.zero
+    /// A broker that has claimed keeps the record until the cluster's keeper has a lease too.
+    private var standsInUntil = Instant(nanoseconds: .min)
+    private var isSubmitting = false
+
+    init(shard: BrokerShard, node: NodeStore) {
+        (self.shard, self.node, reader) = (shard, node, OwnerReader(shard: shard))
+        lease = StoreLease(
+            clusterID: shard.node.clusterID, broker: shard.node.id,
+            leaseMilliseconds: Int64(shard.node.settings[.storeLeaseMilliseconds]), isPrivate: node.isPrivate)
+    }
+
+    private var store: ShardStore { ShardStore(shard: shard, node: node) }
+    private var isInUse: Bool { shard.image.hasTiers || shard.image.storeOwnership != nil }
+
+    /// Call this after new metadata has been applied.
+    func follow(_ delta: MetadataDelta) {
+        if !delta.tiers.isEmpty { committedAt = shard.imageOffset }
+        step(.ticked)
+    }
+
+    func request(_ intent: StoreIntent, reply: @escaping Reply) {
+        guard intent == .look || !store.standing.mayWrite else { return reply(.success(())) }
+        requests.append(Request(intent: intent, since: shard.now, reply: reply))
+        lease.hurry()
+        step(.ticked)
+    }
+
+    func abandon() { requests = [] }
+
+    private var facts: StoreLease.Facts {
+        let image = shard.image
+        var facts = StoreLease.Facts()
+        facts.hasOwners = image.allowsRecovery
+        let tokens = image.storeOwnership?.tokens ?? []
+        facts.known = tokens.map(\.value)
+        guard shard.isRegistered else { return facts }
+        facts.isKeeper = isInUse && (image.storeKeeper == shard.node.id || shard.now < standsInUntil)
+        facts.trusted = tokens.filter { $0.offset.rawValue > shard.brokerEpoch.rawValue }.map(\.value)
+        let newest = tokens.last?.offset ?? .zero
+        facts.isTokenStale = newest < committedAt || image.brokers().contains { $0.epoch.rawValue > newest.rawValue }
+        return facts
+    }
+
+    private func step(_ event: StoreLease.Event) {
+        if let timer = timer.take() { shard.cancel(timer) }
+        guard isInUse || !requests.isEmpty else { return }
+        var effects: [StoreLease.Effect] = []
+        lease.step(event, given: facts, at: shard.now, into: &effects)
+        timer = shard.schedule(at: lease.deadline) { [self] in
+            timer = nil
+            step(.ticked)
+        }
+        node.publish(lease.access)
+        for effect in effects { perform(effect) }
+        report()
+        answerRequests()
+    }
+
+    private func perform(_ effect: StoreLease.Effect) {
+        let sentAt = shard.now
+        switch effect {
+        case .read:
+            let isIdle = requests.isEmpty && reported == .reader
+            let age = isIdle ? Self.surveyLeaseCount * lease.watchMilliseconds : lease.watchMilliseconds / 2
+            let after = requests.map(\.since).reduce(sentAt.advanced(byMilliseconds: -age)) {
+                max($0, Instant(nanoseconds: $1.nanoseconds - 1))
+            }
+            reader.read(store, surveyedAfter: after) { [self] result in
+                if case .failure(.store(let fault)) = result {
+                    answer { $0.intent == .look && $0.since <= sentAt ? .failure(.store(fault)) : nil }
+                }
+                step(.read(try? result.get(), sentAt: sentAt))
+            }
+        case .write(let record):
+            store.putOwnerRecord(record.encoded) { [self] result in
+                guard case .failure(let fault) = result else { return step(.written(record, sentAt: sentAt)) }
+                step(.writeFailed(isFull: fault.kind == .full))
+            }
+        case .rotate(let seen):
+            shard.command(RotateStoreToken(seen: seen)) { [self] _ in
+                shard.schedule(afterMilliseconds: 0) { [self] in step(.rotated) }
+            }
+        }
+    }
+
+    private func report() {
+        let (before, standing) = (reported, store.standing)
+        guard standing != before, isInUse else { return }
+        reported = standing
+        for target in 0..<shard.node.shardCount { shard.tell(target) { $0.tierWriter.followStanding() } }
+        if standing == .reader, let refusal = store.refusal {
+            shard.logger.error(
+                "\(refusal): new records stay on the local disk; give this cluster a myelin.store.url of its own, or "
+                    + "stop the other and run 'myelin tier claim'", limitedBy: "store is read-only")
+        } else if standing == .waiting, before == .owner {
+            shard.logger.warning(
+                "the lease of the object store \(node.location) has run out, so uploads pause until it is renewed",
+                limitedBy: "store lease ran out")
+        } else if standing == .owner, !node.isPrivate {
+            shard.logger.notice("this cluster owns the object store \(node.location)", limitedBy: "store is owned")
+        }
+    }
+}
+
+// MARK: Requests
+
+extension LeaseDriver {
+    private func answerRequests() {
+        for place in requests.indices where requests[place].first == nil && requests[place].since <= lease.lookedAt {
+            requests[place].first = lease.access.sighting
+        }
+        answer { request in
+            if let result = result(of: request) { return result }
+            let patience = Self.requestLeaseCount * lease.watchMilliseconds + Self.requestMillisecondsMin
+            guard request.since.advanced(byMilliseconds: patience) <= shard.now else { return nil }
+            return .failure(store.outage.map { .store($0.fault) } ?? .noLease)
+        }
+        // What is left of these has found the store free, or its owner's lease dead.
+        let takers = requests.filter { $0.first != nil && ($0.intent == .use || $0.intent == .claim) }
+        guard !takers.isEmpty, let sighting = lease.access.sighting else { return }
+        let isForeign = store.standing == .reader
+        guard !isForeign || lease.hasStoodStill else { return }
+        if isForeign || !isInUse || shard.now < standsInUntil {
+            standsInUntil = shard.now.advanced(byMilliseconds: lease.watchMilliseconds)
+        }
+        guard isForeign || !isInUse, !isSubmitting else { return }
+        isSubmitting = true
+        shard.command(RotateStoreToken(seen: sighting.token, claims: isForeign)) { [self] result in
+            isSubmitting = false
+            if case .success(true) = result { shard.schedule(afterMilliseconds: 0) { [self] in step(.rotated) } }
+        }
+    }
+
+    private func result(of request: Request) -> Result<Void, StoreRefusal>? {
+        guard let first = request.first, let sighting = lease.access.sighting else { return nil }
+        let (standing, owner) = (store.standing, sighting.record?.clusterID)
+        guard request.intent != .look, !standing.mayWrite else { return .success(()) }
+        guard standing == .reader else {
+            // A record of a known token that moves is a copy's original, if its next token is unknown.
+            let isFree = sighting == .vacant || lease.hasStoodStill
+            return request.intent == .rehearseClaim && isFree ? .success(()) : nil
+        }
+        guard request.intent != .use else { return .failure(.owned(by: owner)) }
+        guard shard.image.allowsRecovery else { return .failure(.levelTooLow) }
+        guard sighting == first else { return .failure(.ownerIsAlive(owner)) }
+        return request.intent == .rehearseClaim && lease.hasStoodStill ? .success(()) : nil
+    }
+
+    private func answer(with result: (Request) -> Result<Void, StoreRefusal>?) {
+        let judged = requests.map { (request: $0, result: result($0)) }
+        requests = judged.filter { $0.result == nil }.map(\.request)
+        for case (let request, let result?) in judged {
+            shard.schedule(afterMilliseconds: 0) { request.reply(result) }
+        }
+    }
+}

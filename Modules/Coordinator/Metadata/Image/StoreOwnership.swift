@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Primitives
+
+/// The tokens by which a cluster recognizes the object store's owner record as its own.
+/// - SeeAlso: docs/internals/store-ownership.md
+public struct StoreOwnership: Hashable, Sendable {
+    public struct Token: Hashable, Sendable {
+        /// 0 stands for a store that has objects and no record.
+        public var value: Int64
+        /// Where it was committed in the metadata log; 0 for a former owner's token.
+        public var offset: Offset
+
+        public init(_ value: Int64, at offset: Offset) { (self.value, self.offset) = (value, offset) }
+    }
+
+    /// Oldest first. The earlier ones are kept because a write of the record may land late.
+    public var tokens: [Token]
+    /// Random, and new each time that an operator claims the store from another owner; 0 before that.
+    public var claim: UInt32
+
+    public init(tokens: [Token] = [], claim: UInt32 = 0) { (self.tokens, self.claim) = (tokens, claim) }
+}
+
+extension StoreOwnership {
+    func write(into fields: inout FieldWriter) {
+        fields.elements(1, tokens) { token, fields in
+            fields.integerUnlessZero(1, token.value)
+            fields.integerUnlessZero(2, token.offset.rawValue)
+        }
+        fields.integerUnlessZero(2, Int32(bitPattern: claim))
+    }
+
+    init(reading fields: FieldReader) throws(DecodeError) {
+        tokens = try fields.elements(1) { fields throws(DecodeError) in
+            Token(try fields.integer(1), at: Offset(try fields.integer(2)))
+        }
+        claim = UInt32(bitPattern: try fields.integer(2))
+    }
+}
+
+extension MetadataImage {
+    /// nil until the cluster has begun to own its object store.
+    public var storeOwnership: StoreOwnership? { tierCatalog.ownership }
+
+    /// The broker that renews the owner record. The one that has run longest has a lease that outlasts any restart.
+    public var storeKeeper: NodeID? { brokers().filter(\.isActive).min { $0.epoch < $1.epoch }?.id }
+}

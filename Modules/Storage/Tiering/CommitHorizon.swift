@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Primitives
+
+/// How far a cluster's metadata knows the commits in a partition's folder. An object beyond that may be the only copy
+/// of some records, so nothing in such a folder is changed or deleted.
+public struct CommitHorizon: Sendable {
+    /// That of the pointer; nil before the first commit.
+    public let manifest: ObjectName?
+    private let isAdopted: Bool
+    private let epoch: LeaderEpoch
+    private let claim: UInt32
+
+    /// - Parameters:
+    ///   - isAdopted: Whether a restore has set the pointer, and no leader has committed since.
+    ///   - epoch: The highest that the partition has had.
+    ///   - claim: What marks the cluster's names since an operator has claimed the store for it; 0 if none has.
+    public init(manifest: ObjectName?, isAdopted: Bool, epoch: LeaderEpoch, claim: UInt32) {
+        (self.manifest, self.isAdopted, self.epoch, self.claim) = (manifest, isAdopted, epoch, claim)
+    }
+
+    /// Whether the store may have had another owner since the pointer was committed.
+    public var predatesClaim: Bool { claim != 0 && manifest?.claim != claim }
+
+    public func isExceeded(by name: ObjectName) -> Bool {
+        // A restore gives its leaders later epochs.
+        if name.epoch > epoch { return true }
+        // The restore has chosen among the manifests, and the former cluster may have been writing meanwhile.
+        guard !isAdopted else { return false }
+        guard name.kind == .manifest else { return name.sequence > (manifest?.sequence ?? 0) + 1 }
+        // A later manifest is normally a failed attempt. One from before a claim may be a commit of the former owner.
+        guard predatesClaim, name.claim != claim, name != manifest else { return false }
+        return manifest.map { (name.epoch, name.sequence) >= ($0.epoch, $0.sequence) } ?? true
+    }
+}
