@@ -3,6 +3,7 @@
 a failback every committed record is in the topic or in TOPIC.unmirrored."""
 
 import json
+import shlex
 import threading
 from contextlib import closing
 
@@ -15,6 +16,10 @@ from waiting import PATIENCE, briefly, until
 
 def switch(site, verb, name, *flags):
     return links.tool(site, "link", verb, name, "--yes", *flags)
+
+
+def losses(result):
+    return [flaw["name"] for check in result["verdict"]["checks"] for flaw in check["flaws"]]
 
 
 def refuses(site, topic):
@@ -135,8 +140,50 @@ def test_a_promotion_that_cannot_drain_leaves_everything_as_it_was(source, targe
     target.myelin("policy", "set", "narrow", "partitions=1..1", "--topics", "undrained")
     source.myelin("topic", "alter", "undrained", "--partitions", "2", "--yes")
     refusal = target.myelin("link", "promote", "stuck", "--yes", check=False)
+    assert refusal.returncode != 0 and "--accept topic:undrained" in refusal.stderr
+    refusal = target.myelin("link", "promote", "stuck", "--yes", "--accept", "topic:undrained", check=False)
     assert refusal.returncode != 0 and "other partitions" in refusal.stderr
     assert not refuses(source, "undrained") and refuses(target, "undrained")
+
+
+def test_a_loss_is_refused_until_it_is_accepted_by_its_name(source, target):
+    for topic in ("named.a", "named.taken"):
+        links.create(source, topic)
+    links.create(target, "named.taken")
+    links.link(target, source, "named", "named.*")
+    links.until_mirrored(source, target, "named.a")
+    assert losses(links.status(target, "named")) == ["topic:named.taken"]
+    assert "topic:named.taken" in losses(links.tool(target, "link", "delete", "named", "--dry-run"))
+    refusal = target.myelin("link", "promote", "named", "--yes", "--accept", "topic:*", check=False)
+    assert refusal.returncode == 1 and not refuses(source, "named.a") and refuses(target, "named.a")
+    words = shlex.split(refusal.stderr.rpartition("in spite of them: ")[2])
+    done = links.tool(target, *words[words.index("link"):])
+    assert losses(done) == ["topic:named.taken"] and done["unaccepted"] == [] and not refuses(target, "named.a")
+
+
+def test_a_failback_names_what_the_former_source_would_lose(source, target):
+    links.create(source, "long.kept", 1, {"retention.ms": "-1"})
+    links.produce(source, "long.kept", [b"both"])
+    links.link(target, source, "long", "long.*")
+    links.until_mirrored(source, target, "long.kept")
+    target.myelin("link", "pause", "long")
+    links.produce(source, "long.kept", [b"tail"] * 3)
+    links.commit(source, "long.late", "long.kept", {0: 4})
+    switch(target, "failover", "long")
+    again = target.myelin("link", "promote", "long", "--yes", check=False)
+    assert again.returncode == 1 and "records:long.kept" in again.stderr
+    target.myelin("topic", "alter", "long.kept", "--set", "retention.ms=86400000", "--yes")
+    wanted = ["history:long.kept", "group:long.late"]
+    for site in (source, target):
+        plan = site.myelin("link", "failback", "long", "--dry-run", "--output", "json", check=False)
+        assert (plan.returncode, json.loads(plan.stdout)["unaccepted"]) == (1, wanted)
+    refusal = target.myelin("link", "failback", "long", "--yes", "--accept", wanted[0], check=False)
+    assert refusal.returncode == 1 and state(source, "long", "long.kept") == "superseded"
+    assert losses(switch(target, "failback", "long", "--accept", wanted[0], "--accept", wanted[1])) == wanted
+
+    # The pattern must leave long.kept.unmirrored alone, or the next failback could not write to it.
+    switch(source, "promote", "long", "--reverse")
+    assert [one["topic"] for one in links.status(target, "long")["mirrors"]] == ["long.kept"]
 
 
 @pytest.mark.parametrize("asked", ["the new primary", pytest.param("the former source", marks=pytest.mark.long)])
@@ -168,6 +215,7 @@ def test_failback_saves_what_only_the_former_source_has(own_site, asked):
 
     done = switch(new, "failover", "dr")
     assert {one["name"]: one["abortedTransactionCount"] for one in done["topics"]} == {"history": 0, "orders": 1, "state": 0}
+    assert "transaction:orders" in losses(done) and done["verdict"]["checks"][0]["result"] == "unknown"
     assert any("has not been told" in warning for warning in done["warnings"])
     # These get the producer ids that the source has used.
     for number in range(3):

@@ -32,7 +32,13 @@ private func link(_ mirrors: [Admin.MirrorStatus] = [], _ findings: [Admin.LinkF
         ($0.name, $0.state, $0.source, $0.sourceClusterID) = ("east", .active, ["east-1:9092"], "abc")
         ($0.topics, $0.exclusions, $0.parts, $0.mirrors) = (["*"], ["tmp-*"], ["acls", "groups"], mirrors)
         $0.duties = [.with { ($0.duty, $0.time, $0.findings) = ("groups", Timestamp(1), findings) }]
+        $0.verdict = verdict(findings)
     }
+}
+
+private func verdict(_ findings: [Admin.LinkFinding]) -> Admin.Verdict {
+    let flaws = findings.map { Admin.Flaw("group:billing", $0.problem, remedy: $0.remedy) }
+    return Admin.Verdict([Admin.Check("groups", compared: 1, of: 1, "groups", flaws: flaws)])
 }
 
 private let busyGroup = Admin.LinkFinding.with {
@@ -58,6 +64,11 @@ extension SharedState {
             return .with {
                 $0.topics = [.with { ($0.name, $0.partitionCount, $0.unmirroredCount) = ("orders", 3, 1_200) }]
                 $0.warnings = ["the source still answers"]
+                guard request.link == "lossy" else { return }
+                ($0.verdict, $0.warnings) = (verdict([busyGroup]), [busyGroup.problem])
+                if request.accepted.isEmpty {
+                    ($0.unaccepted, $0.acceptingCommand) = (["group:billing"], "myelin link go")
+                }
             }
         }
         service.on(Admin.linkDelete) { request, _ in
@@ -71,6 +82,8 @@ extension SharedState {
                     .with { ($0.duty, $0.checkedCount) = ("records", 3) },
                     .with { ($0.duty, $0.checkedCount, $0.findings) = ("groups", 1, [busyGroup]) },
                 ]
+                $0.verdict = verdict([busyGroup])
+                $0.verdict.leftOut = [Admin.Flaw("acls", "not replicated")]
             }
         }
     }
@@ -208,6 +221,19 @@ struct LinkCommandTests {
         }
     }
 
+    @Test("a plan with a loss tells it once, with the command that accepts it, and goes no further")
+    func losses() async throws {
+        try await ScriptedNode.with { node in
+            let command = ["link", "promote", "lossy", "--cluster", node.address]
+            let plan = await tool(command)
+            #expect(plan.status == .failure && plan.output.hasSuffix("myelin --cluster \(node.address) link go\n"))
+            #expect(plan.output.ranges(of: busyGroup.problem).count == 1)
+            #expect(await tool(command + ["--accept", "group:billing", "--accept", "a,b", "--yes"]).status == .success)
+            #expect(node.read { $0.links.takeovers.map(\.accepted) } == [[], ["group:billing", "a,b"]])
+            #expect(node.read { $0.links.takeovers.map(\.validateOnly) } == [true, false])
+        }
+    }
+
     @Test("a script deletes a link without consent, unless two clusters would then take writes")
     func delete() async throws {
         try await ScriptedNode.with { node in
@@ -225,11 +251,11 @@ struct LinkCommandTests {
             #expect(run.status == .failure)
             #expect(
                 run.output == """
-                    CHECK    COMPARED  RESULT
-                    records         3  ok
-                    groups          1  failed
+                    CHECK   RESULT    EVIDENCE
+                    groups  failed    1 of 1 groups compared
+                    acls    left out  not replicated
 
-                    lacking: group billing has members here
+                    group:billing: group billing has members here
                       Stop them.
 
                     The drill of link east has failed.

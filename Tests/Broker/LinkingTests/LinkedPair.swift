@@ -25,6 +25,10 @@ final class LinkedPair: Sendable {
         var fenced: Set<String> = []
         /// The offset of the group `billing` here. At the source it is 7.
         var committed: Offset?
+        var sourceEnd = Offset(10)
+        /// Whether the source refuses to list its ACLs, given the topics that it has fenced.
+        var withholdsRules: @Sendable (Set<String>) -> Bool = { _ in false }
+        var fenceCount = 0
     }
 
     let cluster: MemoryCluster
@@ -133,12 +137,18 @@ private struct Ports: LinkPeers, LocalMirrors, LinkGroups, LinkProcess, SourceCl
     func listsAllGroups() -> Bool { true }
     func topics(ofShareGroup group: GroupID) -> Set<String> { [] }
     func groupSettings(including groups: [GroupID]) -> SourceGroupSettings { SourceGroupSettings() }
-    func accessRules() -> SourceRules { .listed(pair.state.withLock { $0.rules }, omissions: []) }
     func quotas() -> [SourceQuota] { [] }
     func schemaRegistry() -> RegistryClient? { nil }
     func fencedTopics() -> Set<String> { pair.state.withLock { $0.fenced } }
-    func fence(_ topics: [String]) { pair.state.withLock { $0.fenced.formUnion(topics) } }
+    func fence(_ topics: [String]) {
+        pair.state.withLock { ($0.fenced, $0.fenceCount) = ($0.fenced.union(topics), $0.fenceCount + 1) }
+    }
     func unfence(_ topics: [String]) { pair.state.withLock { $0.fenced.subtract(topics) } }
+
+    func accessRules() throws(RemoteFault) -> SourceRules {
+        if pair.state.withLock({ $0.withholdsRules($0.fenced) }) { throw RemoteFault(.timedOut, "no answer") }
+        return .listed(pair.state.withLock { $0.rules }, omissions: [])
+    }
 
     func call<Request, Response>(_: UnaryMethod<Request, Response>, _: Request, withinMilliseconds: Int64)
         throws(RemoteFault) -> Response
@@ -149,7 +159,7 @@ private struct Ports: LinkPeers, LocalMirrors, LinkGroups, LinkProcess, SourceCl
     func offsets(of partitions: [TopicPartition], _ end: RemoteCluster.End, withinMilliseconds: Int64)
         -> [TopicPartition: Offset]
     {
-        partitions.isEmpty ? [:] : [orders: end == .latest ? Offset(10) : .zero]
+        partitions.isEmpty ? [:] : [orders: end == .latest ? pair.state.withLock { $0.sourceEnd } : .zero]
     }
 
     func settings(_ names: [String], of topics: [String]) -> SourceSettings {

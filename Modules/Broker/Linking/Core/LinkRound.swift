@@ -55,19 +55,21 @@ package struct LinkRound: Sendable {
     // MARK: Findings
 
     /// Reports something that the source has and the standby would miss.
-    mutating func lacks(_ resource: String, _ problem: String, remedy: String = "") {
+    ///
+    /// - Parameter resource: The name by which an operator accepts this loss, such as `group:billing`.
+    package mutating func lacks(_ resource: String, _ problem: String, remedy: String = "") {
         findings.append(Admin.LinkFinding(.lack, of: duty, resource, problem, remedy: remedy))
     }
 
     /// Reports a lack that ends by itself once the source takes no more writes. A promotion waits for that, so it is no
     /// loss that an operator could accept.
-    mutating func lags(_ resource: String, _ problem: String, remedy: String = "") {
+    package mutating func lags(_ resource: String, _ problem: String, remedy: String = "") {
         lacks(resource, problem, remedy: remedy)
         findings[findings.count - 1].isLag = true
     }
 
     /// Reports that the link is not set up to look at this part, so that it does not count as passed.
-    mutating func leavesOut(_ reason: String, remedy: String = "") {
+    package mutating func leavesOut(_ reason: String, remedy: String = "") {
         notes("", reason, remedy: remedy)
         isLeftOut = true
     }
@@ -78,7 +80,7 @@ package struct LinkRound: Sendable {
     }
 
     /// Reports something that the duty could not look at.
-    mutating func fails(_ resource: String, _ problem: String, remedy: String = "") {
+    package mutating func fails(_ resource: String, _ problem: String, remedy: String = "") {
         findings.append(Admin.LinkFinding(.failure, of: duty, resource, problem, remedy: remedy))
     }
 
@@ -92,7 +94,7 @@ package struct LinkRound: Sendable {
     }
 
     /// If the duty could not run, keeps what it lacked before. A failover has nothing newer to go by.
-    mutating func recall(_ earlier: Admin.LinkDutyReport) {
+    package mutating func recall(_ earlier: Admin.LinkDutyReport) {
         guard findings.contains(where: { $0.kind == .failure && $0.resource.isEmpty }) else { return }
         let known = Set(findings.map(\.resource))
         findings += earlier.findings.filter { $0.kind == .lack && !$0.isLag && !known.contains($0.resource) }

@@ -60,14 +60,18 @@ struct Promotion {
         let takeover = plan.takeover.command(sourceGenerations: gate.sourceGenerations)
         try await TakeoverService(host).takeOver(
             takeover, plan.takeover.topics, Patience(milliseconds: request.timeoutMilliseconds, host.runtime))
+        let isMyelin = gate is MyelinWriteGate
         // An operator may have opened the source again since an earlier promotion.
-        if !plan.promoted.isEmpty, try await source.isMyelin() {
+        if isMyelin, !plan.promoted.isEmpty {
             try await SuccessionService(host).supersedeSources(of: link, request.wayBack)
         }
         // No access rule stops a super user of Kafka, and a mirror may have started at the last moment.
         let after = await host.cluster.image()
-        inventory.reports.removeAll { $0.duty == TakeoverChecks.handovers }
-        inventory.reports.append(await stock.handovers(of: plan.takeover.topics + plan.newcomers(in: after)))
+        if case let open = (isMyelin ? plan.promoted : plan.takeover.topics) + plan.newcomers(in: after), !open.isEmpty
+        {
+            inventory.reports.removeAll { $0.duty == TakeoverChecks.handovers }
+            inventory.reports.append(await stock.handovers(of: open))
+        }
         var response = response(to: LinkPlan(inventory), plan.takeover.switched(after: [], in: after))
         if request.reverse { response.warnings = (response.warnings + (try await reverse(after: inventory))).distinct }
         return response

@@ -54,7 +54,9 @@ struct PromotionInventory: Sendable {
             let found = try await source.topics(named: names)
             if let fault = found.faults.min(by: { $0.key < $1.key }) { throw fault.value }
             let ends = try await source.offsets(of: names.flatMap { found.topics[$0]?.partitions ?? [] }, .latest)
-            TakeoverChecks.checkHandovers(of: topics, against: ends, isMyelin: isMyelin, in: &round)
+            let unsettled = topics.filter { round.image.mirror($0.topic.id)?.state != .writable }
+            let progress = await host.mirrors.progress(of: unsettled.map(\.name))
+            TakeoverChecks.checkHandovers(of: topics, against: ends, progress, isMyelin: isMyelin, in: &round)
         }
     }
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import AdminProtocol
+internal import AdminProtocol
 internal import Metadata
-package import Primitives
+internal import Primitives
 
 /// The checks of an inventory that no duty makes. They conclude from what the mirrors' leaders have said.
-package enum TakeoverChecks {
+enum TakeoverChecks {
     static let transactions = "transactions"
     static let clients = "clients"
     static let offsets = "offsets"
@@ -24,7 +24,7 @@ package enum TakeoverChecks {
     }
 
     /// An open transaction is no loss in a promotion: it ends at the source first, and its producer learns how.
-    package static func checkOpenTransactions(_ progress: [Admin.MirrorPartition], in round: inout LinkRound) {
+    static func checkOpenTransactions(_ progress: [Admin.MirrorPartition], in round: inout LinkRound) {
         round.checkedCount = progress.count { $0.stableOffset != nil }
         if let row = progress.first(where: { $0.stableOffset == nil }) {
             round.lags("", row.obstacle("has no leader that could tell its transactions"))
@@ -64,9 +64,12 @@ package enum TakeoverChecks {
 
     /// Finds the records that the source has beyond the offsets at which topics here have taken over.
     ///
-    /// - Parameter ends: The source's, now.
-    package static func checkHandovers(
-        of topics: [LinkedTopic], against ends: [TopicPartition: Offset], isMyelin: Bool, in round: inout LinkRound
+    /// - Parameters:
+    ///   - ends: The source's, now.
+    ///   - progress: Of the topics whose handovers this broker's metadata may not have yet.
+    static func checkHandovers(
+        of topics: [LinkedTopic], against ends: [TopicPartition: Offset], _ progress: [Admin.MirrorPartition],
+        isMyelin: Bool, in round: inout LinkRound
     ) {
         let link = round.link.name
         let remedy =
@@ -74,11 +77,13 @@ package enum TakeoverChecks {
             ? "'myelin link failback \(link)' saves them at the source."
             : "To try again, delete the link and its topics here, and create the link again."
         let bySource = Dictionary(grouping: ends, by: \.key.topic)
+        let own = Dictionary(progress.map { (TopicPartition(topic: $0.topic, partition: $0.partition), $0) }) { $1 }
         for linked in topics {
             var count: Int64 = 0
             for (place, end) in bySource[linked.mirror.sourceTopic] ?? [] {
                 let id = PartitionID(topic: linked.topic.id, index: place.partition)
-                let handover = round.image.mirrorPartition(id).handover?.end ?? .zero
+                let row = own[TopicPartition(topic: linked.name, partition: place.partition)]
+                let handover = round.image.mirrorPartition(id).handover?.end ?? row?.endOffset ?? .zero
                 count = count.clampedPlus(max(end, handover).distance(from: handover))
                 round.checkedCount += 1
             }
