@@ -31,19 +31,29 @@ extension PartitionLog {
     ) throws(ReadRefusal) -> TimestampedOffset? {
         guard state != .closed else { throw .closed }
         let limit = min(bound, writtenOffset)
-        var largest = Timestamp.none
-        for number in segments.indices
-        where segments[number].nextOffset > logStartOffset && segments[number].baseOffset < limit {
-            let segment = segments[number]
-            let isWhole = segment.nextOffset <= limit && segment.baseOffset >= logStartOffset
-            let candidate =
-                isWhole
-                ? segment.largestTimestamp.timestamp : try largestTimestamp(below: limit, inSegment: number, on: disk)
-            largest = max(largest, candidate)
+        // Segments and their indexes also count the times of markers, such as the one that ends a promoted mirror. So the
+        // search goes on below a time that no record has. Each round may read the headers of a segment.
+        var excluded: Timestamp?
+        for _ in 0..<Self.markerRoundCountMax {
+            var largest = Timestamp.none
+            for number in segments.indices
+            where segments[number].nextOffset > logStartOffset && segments[number].baseOffset < limit {
+                let segment = segments[number]
+                let isWhole = segment.nextOffset <= limit && segment.baseOffset >= logStartOffset
+                let candidate =
+                    isWhole && excluded.map({ segment.largestTimestamp.timestamp < $0 }) != false
+                    ? segment.largestTimestamp.timestamp
+                    : try largestTimestamp(below: limit, excluding: excluded, inSegment: number, on: disk)
+                largest = max(largest, candidate)
+            }
+            guard largest != .none else { return nil }
+            if let found = try offset(atOrAfter: largest, below: limit, on: disk) { return found }
+            excluded = largest
         }
-        guard largest != .none else { return nil }
-        return try offset(atOrAfter: largest, below: limit, on: disk)
+        return nil
     }
+
+    private static let markerRoundCountMax = 4
 
     private mutating func firstRecord(
         atOrAfter timestamp: Timestamp, below limit: Offset, inSegment number: Int, on disk: any Disk
@@ -73,14 +83,18 @@ extension PartitionLog {
         return nil
     }
 
+    /// - Parameter excluded: A time from which on the log has only markers.
     private mutating func largestTimestamp(
-        below limit: Offset, inSegment number: Int, on disk: any Disk
+        below limit: Offset, excluding excluded: Timestamp?, inSegment number: Int, on disk: any Disk
     ) throws(ReadRefusal) -> Timestamp {
         var largest = Timestamp.none
         var start = max(logStartOffset, segments[number].baseOffset)
         if start == segments[number].baseOffset {
             try loadIndex(ofSegment: number, on: disk)
-            let known = segments[number].index?.lastTimeEntry(belowOffsetDelta: limit.distance(from: start))
+            var known = segments[number].index?.lastTimeEntry(belowOffsetDelta: limit.distance(from: start))
+            if let excluded, let time = known?.timestamp, time >= excluded {
+                known = segments[number].index?.lastEntry(before: excluded)
+            }
             if let known {
                 largest = known.timestamp
                 start = start + Int64(known.lastOffsetDelta) + 1

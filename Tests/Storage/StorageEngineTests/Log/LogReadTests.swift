@@ -129,6 +129,19 @@ struct LogReadTests {
         #expect(try empty.log.maxTimestamp(below: .zero, on: empty.disk) == nil)
     }
 
+    @Test("markers with later times do not hide the record with the largest timestamp", arguments: [23, 59])
+    func maxTimestampBeforeMarkers(newest: Int) throws {
+        var fixture = try LogFixture(LogFixture.small())
+        for number in 0..<60 {
+            try fixture.write(clientBatch(["value \(number)"], time: number == newest ? 900 : Int64(number)))
+        }
+        for time: Int64 in [1_000, 2_000] {
+            try fixture.log.sealMirror(epoch: .zero, at: Timestamp(time))
+            try fixture.log.writeStaged(on: fixture.disk)
+            #expect(try fixture.log.maxTimestamp(below: Offset(62), on: fixture.disk)?.offset == Offset(Int64(newest)))
+        }
+    }
+
     @Test("an epoch ends where the next one begins (KIP-101), an unknown newer one has no end (KIP-279)")
     func epochEnds() throws {
         var fixture = try LogFixture()
