@@ -17,7 +17,9 @@ extension RecordLookup {
         of epoch: LeaderEpoch, in partition: Partition, reply: @escaping (Result<EpochEnd?, RecordReadFailure>) -> Void
     ) {
         let bound = endBound(of: epoch, in: partition)
-        guard let pointer = partition.tier.pointer, let bound, epoch < pointer.lastEpoch,
+        // The pointer to a tier that a failback has just cut has no last epoch.
+        guard let pointer = partition.tier.pointer, let bound, pointer.start < pointer.end,
+            epoch < pointer.lastEpoch || pointer.lastEpoch == .none,
             bound.endOffset > partition.startOffset, !knowsLocally(epoch, in: partition)
         else { return reply(.success(bound)) }
         let deadline = shard.now.advanced(byMilliseconds: Self.storeMilliseconds)

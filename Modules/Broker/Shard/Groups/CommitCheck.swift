@@ -120,8 +120,11 @@ package final class CommitCheck {
                 guard isEarlier, commit.offset > leadership.replica.epochStart else {
                     return reply(commit.offset.rawValue)
                 }
-                let end = partition.log.startOffset(ofEpochsFrom: LeaderEpoch(commit.leaderEpoch.rawValue + 1))
-                reply(min(end, leadership.replica.epochStart).rawValue)
+                let start = leadership.replica.epochStart
+                shard.lookup.endOffset(of: commit.leaderEpoch, in: partition) { found in
+                    guard case .success(let end) = found else { return reply(-1) }
+                    reply(min(end?.endOffset ?? start, start).rawValue)
+                }
             }, then: { (offsets: [Int64]) in reply(.with { $0.offsets = offsets }) })
     }
 }
