@@ -245,7 +245,8 @@ let broker: [Target] = [
     module(
         "BrokerNode", .off,
         [
-            "Primitives", "Cryptography", "KafkaProtocol", "WireProtocol", "AdminProtocol", "StorageEngine",
+            "Primitives", "Cryptography", "KafkaProtocol", "KafkaAdminProtocol", "WireProtocol", "AdminProtocol",
+            "StorageEngine",
             "ClusterSecurity", "Settings", "Metadata", "ClusterControl", "Transport", "HTTPCalls", "ObjectStorage",
             "Telemetry", "KafkaClient", "NodeRuntime", "ControllerNode", "Shard", "KafkaFrontEnd", "Erasing", "Linking",
             "AdminFrontEnd",

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import KafkaAdminProtocol
 internal import KafkaClient
 internal import KafkaProtocol
 package import Metadata
@@ -34,6 +35,8 @@ private final class NetworkSourceConnection: SourceConnection, @unchecked Sendab
 
     /// The time for connecting, and for the first bytes of an answer.
     private static let answerMilliseconds: Int64 = 15_000
+    /// Kafka's `ConfigResource.Type.TOPIC`.
+    private static let topicResource: Int8 = 2
 
     private let address: String
     private let propertiesPath: String
@@ -71,6 +74,31 @@ private final class NetworkSourceConnection: SourceConnection, @unchecked Sendab
         _ request: ListOffsetsRequest, then reply: @escaping (Result<ListOffsetsResponse, SourceFault>) -> Void
     ) {
         send(request, versions: ListOffsetsRequest.validVersions, waitMilliseconds: 0, then: reply)
+    }
+
+    func settings(
+        _ names: [String], of topics: [String],
+        then reply: @escaping (Result<[String: [String: String]], SourceFault>) -> Void
+    ) {
+        var request = DescribeConfigsRequest()
+        request.resources = topics.map { topic in
+            var resource = DescribeConfigsRequest.DescribeConfigsResource()
+            (resource.resourceType, resource.resourceName) = (Self.topicResource, topic)
+            resource.configurationKeys = names
+            return resource
+        }
+        send(request, versions: 1...4, waitMilliseconds: 0) { result in
+            // The connection has served fetches, so the source has no such request.
+            if case .failure(.misconfigured) = result { return reply(.success([:])) }
+            reply(
+                result.map { response in
+                    let described = response.results.filter { $0.errorCode == 0 }.map { topic in
+                        let values = topic.configs.compactMap { config in config.value.map { (config.name, $0) } }
+                        return (topic.resourceName, Dictionary(values) { $1 })
+                    }
+                    return Dictionary(described) { $1 }
+                })
+        }
     }
 
     func close() {

@@ -31,10 +31,12 @@ package struct LinkService: Sendable {
         let before = await host.cluster.image()
         let old = try Link.known(request.name, in: before)
         let changes = try request.changes(to: old)
+        let acceptance = try AcceptMirrorGaps(request.accepted, of: old, in: before)
         var link = try await alter(request.name, changes, validateOnly: true)
         try link.checkPortal()
         if !request.source.isEmpty || request.propertiesPath != nil { _ = try await sourceClusterID(of: link) }
         if !request.validateOnly { link = try await alter(request.name, changes, validateOnly: false) }
+        if !request.validateOnly, !request.accepted.isEmpty { _ = try await host.cluster.command(acceptance) }
 
         let selectsMore = !(request.addedTopics + request.removedExclusions + request.addedParts).isEmpty
 

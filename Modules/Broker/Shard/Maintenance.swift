@@ -42,8 +42,7 @@ package struct Maintenance {
     }
 
     private func applyRetention(to partition: Partition) {
-        let decision = partition.log.retention(
-            at: shard.wallClock, below: shard.tierWriter.retentionBound(of: partition))
+        let decision = retention(of: partition)
         let start = max(decision.newLogStart, shard.tierWriter[partition.id]?.logStartMin ?? .zero)
         guard !decision.isEmpty || start > partition.log.logStartOffset else { return }
         let disk = shard.disk(toWrite: partition)
@@ -59,6 +58,13 @@ package struct Maintenance {
             guard shard.partitions[partition.id] === partition else { return }
             if isDue { maintainSoon([partition.id]) } else { purge(partition) }
         }
+    }
+
+    private func retention(of partition: Partition) -> RetentionDecision {
+        let bound = shard.tierWriter.retentionBound(of: partition)
+        let decision = partition.log.retention(at: shard.wallClock, below: bound)
+        guard !shard.mirrors.mayRemove(below: decision.newLogStart, from: partition) else { return decision }
+        return partition.log.retention(at: shard.wallClock, below: min(bound, partition.log.logEndOffset - 1))
     }
 
     /// Deletes the files of removed segments once `file.delete.delay.ms` has passed, or at once on a full disk.

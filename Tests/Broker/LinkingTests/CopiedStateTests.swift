@@ -126,7 +126,10 @@ struct BatchSampleTests {
     func thinned() {
         var own = header(["a"])
         own.lastOffsetDelta = 1
+        #expect(BatchSample.compare(own, with: header(["a", "b"]), isThinned: true) == .equal)
+        own.maxTimestamp = Timestamp(0)
         #expect(BatchSample.compare(own, with: header(["a", "b"]), isThinned: true) == .incomparable)
+        #expect(BatchSample.compare(own, with: header(["a", "b", "c"]), isThinned: true) == .different(at: .zero))
         #expect(BatchSample.compare(own, with: header(["a", "b"]), isThinned: false) == .different(at: .zero))
     }
 }

@@ -162,6 +162,10 @@ private struct Ports: LinkPeers, LocalMirrors, LinkGroups, LinkProcess, SourceCl
         partitions.isEmpty ? [:] : [orders: end == .latest ? pair.state.withLock { $0.sourceEnd } : .zero]
     }
 
+    func stableOffsets(of partitions: [TopicPartition]) -> [TopicPartition: Offset] {
+        offsets(of: partitions, .latest, withinMilliseconds: 0)
+    }
+
     func settings(_ names: [String], of topics: [String]) -> SourceSettings {
         ["orders": .success(["retention.ms": .init(text: "5000", isOwn: true)])]
     }

@@ -53,6 +53,32 @@ struct PlanTests {
         #expect(!pair.drill(round).hasPassed)
     }
 
+    @Test(
+        "a partition of which neither the drill nor its leader has compared anything is unknown",
+        arguments: [false, true])
+    func nothingCompared(isVerified: Bool) {
+        var (row, round) = (LinkedPair.progress(end: 10), pair.round)
+        row.isVerified = isVerified
+        var verdict = RecordsVerdict(trusting: [row])
+        _ = verdict.add(.success(.incomparable), at: orders, in: &round)
+        verdict.conclude(sampleCount: 1, in: &round)
+        #expect(kinds(in: round) == (isVerified ? [.note] : [.failure, .note]))
+    }
+
+    @Test(
+        "starts that differ are a loss unless retention explains them", arguments: [(2, 5), (5, 2)] as [(Int64, Int64)])
+    func starts(own: Int64, source: Int64) {
+        let values = ["cleanup.policy": "delete", "retention.ms": "3600000", "retention.bytes": "-1"]
+        let (terms, now) = (CleanupTerms { values[$0] }, Timestamp(1_700_000_000_000))
+        let found = [now, Timestamp(1)].map { newest in
+            var round = pair.round
+            StartDifference(of: orders, own: Offset(own), source: Offset(source))
+                .judge(newest: newest, by: terms, at: now, in: &round)
+            return kinds(in: round)
+        }
+        #expect(found == [[.lack], [.note]])
+    }
+
     @Test("the status has no lag while that of a partition is unknown")
     func status() {
         var response = Admin.LinkStatusResponse(to: .init(), of: [pair.link], in: pair.image, at: pair.cluster.broker)

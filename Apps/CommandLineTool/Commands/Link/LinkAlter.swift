@@ -103,17 +103,20 @@ struct LinkResume: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
         commandName: "resume", abstract: "Resumes a paused cluster link.",
         discussion: """
-            Each mirror continues where its log ends.
+            Each mirror continues where its log ends. One that may have missed tombstones stays stopped until you accept \
+            records:TOPIC. Accepting history:TOPIC ends the reports of offsets that a mirror has skipped.
 
             EXAMPLES:
               myelin link resume east
+              myelin link resume east --accept records:customers
             """)
 
     @OptionGroup var options: PauseOptions
+    @OptionGroup var losses: LossOptions
     @OptionGroup var common: CommonOptions
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
-        try await options.set(isPaused: false, on: node, as: common.output, in: context)
+        try await options.set(isPaused: false, accepting: losses.accept, on: node, as: common.output, in: context)
     }
 }
 
@@ -126,10 +129,11 @@ struct PauseOptions: ParsableArguments {
     var validateOnly = false
 
     fileprivate func set(
-        isPaused: Bool, on node: NodeSession, as format: OutputFormat, in context: CommandEnvironment
+        isPaused: Bool, accepting losses: [String] = [], on node: NodeSession, as format: OutputFormat,
+        in context: CommandEnvironment
     ) async throws {
         let change = try await node.client.alterLink(
-            .with { ($0.name, $0.isPaused, $0.validateOnly) = (name, isPaused, validateOnly) })
+            .with { ($0.name, $0.isPaused, $0.accepted, $0.validateOnly) = (name, isPaused, losses, validateOnly) })
         let verb = isPaused ? ("pause", "paused") : ("resume", "resumed")
         let report = LinkChangeReport(change: change, verb: verb, validateOnly: validateOnly)
         try context.show(SuggestingReport(report, node.connection), as: format)

@@ -56,9 +56,28 @@ extension Doctor {
                 finding(
                     .standby, .warning, about: link,
                     "has missed records of \(skipping.phrase), which the source deleted before they were copied",
-                    "Raise the source's retention above the longest outage that the link must survive."))
+                    "Raise the source's retention above the longest outage that the link must survive. To end this "
+                        + "warning, run 'myelin link resume \(link.name) --accept history:\(skipping[0].topic)'."))
         }
         return findings
+    }
+
+    /// A trim that overtakes a link is no loss, unless a group here had yet to read what it took.
+    func groupsBehindTrims() -> [Admin.Finding] {
+        var named: Set<String> = []
+        return facts.lag.lags.compactMap { position, _ in
+            guard let offset = position.committed,
+                facts.view.image.continuity(of: position.partition).skips.contains(where: {
+                    $0.isTrim && offset < $0.offsets.upperBound
+                }), named.insert(position.group).inserted
+            else { return nil }
+            return finding(
+                .groupLag, .warning, "group \(position.group)",
+                "Group \(position.group) has missed records of \(position.topic), which the source of that mirror "
+                    + "trimmed before they were copied.",
+                "Tell its owners, and move it on with 'myelin group reset-offsets'.",
+                command: "myelin group lag \(position.group)")
+        }
     }
 
     private func lacks(_ link: Admin.LinkStatus) -> [Admin.Finding] {

@@ -109,6 +109,7 @@ extension Admin.LinkAlterRequest: AuditedCall {
                 ("properties", propertiesPath.map { [$0.isEmpty ? "none" : $0] } ?? []), ("topics added", addedTopics),
                 ("topics removed", removedTopics), ("exclusions added", addedExclusions),
                 ("exclusions removed", removedExclusions), ("with", addedParts), ("without", removedParts),
+                ("accepted", accepted),
             ])
     }
 }

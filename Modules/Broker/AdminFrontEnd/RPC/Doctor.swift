@@ -146,7 +146,7 @@ struct Doctor {
         case .syncLatency: syncLatency()
         case .diskMechanism: diskMechanism()
         case .strayFolders: strayFolders()
-        case .groupLag: groupLag()
+        case .groupLag: groupLag() + groupsBehindTrims()
         case .strandedGroups: strandedGroups()
         case .deadLetterTopics: deadLetterTopics()
         case .blockedGroups: blockedGroups()

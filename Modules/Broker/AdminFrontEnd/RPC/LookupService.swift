@@ -35,7 +35,7 @@ struct PartitionAnswer: Sendable {
     var offset: Offset?
     /// The timestamp of the first record at or after the requested offset, or nil if there is none.
     var timestamp: Timestamp?
-    /// The header that was asked for, of a batch with a valid checksum; empty if the disk does not have that offset.
+    /// The header that was asked for, of a batch with a valid checksum; empty if the partition lacks that offset.
     var batchHeader = SharedBytes.empty
 
     init(_ partition: Partition) {
@@ -153,10 +153,10 @@ extension PartitionQuestion {
             return reply(.success(PartitionAnswer(partition)))
         }
         if wantsBatchHeader {
-            guard offset >= partition.log.logStartOffset else { return reply(.success(PartitionAnswer(partition))) }
-            return shard.lookup.readBatch(of: partition, from: offset) { found in
+            guard offset >= partition.startOffset else { return reply(.success(PartitionAnswer(partition))) }
+            return shard.lookup.readHistory(partition, from: offset, byteCountMax: 1) { found in
                 reply(
-                    found.map { bytes in
+                    found.map { bytes, _ in
                         var answer = PartitionAnswer(partition)
                         answer.batchHeader = (try? BatchHeader(parsing: bytes))?.encoded ?? .empty
                         return answer

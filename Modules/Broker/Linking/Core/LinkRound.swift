@@ -13,8 +13,8 @@ package struct LinkRound: Sendable {
     package enum Mode: Sendable { case apply, compare }
 
     let link: Link
-    /// As of the start of the round.
-    let image: MetadataImage
+    /// As of the start of the round, unless the duty has waited for a later one.
+    var image: MetadataImage
     /// If false, the duty changes nothing, and reports as a lack what it would change.
     let applies: Bool
     /// Whether a caller waits for the result. The duty then trusts nothing that it remembers of the source.

@@ -45,10 +45,20 @@ struct InventoryService: Sendable {
     ///
     /// - Throws: If something still lags.
     func synchronize(after earlier: LinkInventory) async throws(RPCError) -> LinkInventory {
+        // The source may have trimmed, or a mirror skipped, while they drained.
+        async let drained = report(RecordsCheck.name) {
+            try await RecordsCheck.run(
+                &$0, on: host, milliseconds: RecordsCheck.followingMilliseconds, takesSamples: false)
+        }
         let duties = await DutyService(host).apply(link)
         try PromotionPlan.checkDrained(duties)
         var reports = earlier.reports.filter { [RecordsCheck.name, TakeoverChecks.transactions].contains($0.duty) }
         for place in reports.indices { reports[place].findings.removeAll(where: \.isLag) }
+        for finding in await drained.findings where finding.kind != .note && !finding.isLag && !reports.isEmpty {
+            guard !reports[0].findings.contains(where: { $0.kind == finding.kind && $0.resource == finding.resource })
+            else { continue }
+            reports[0].findings.insert(finding, at: 0)
+        }
         return inventory(reports.prefix(1) + duties + reports.dropFirst())
     }
 

@@ -35,7 +35,7 @@ package protocol LocalMirrors: Sendable {
     ///   a trouble that says why. Names that belong to no link have no rows.
     func progress(of topics: [String]) async -> [Admin.MirrorPartition]
 
-    /// The header of the batch that holds `offset`; empty if the leader's disk does not have that offset.
+    /// The header of the batch that holds `offset`; empty if neither the log nor the tier has that offset.
     func batchHeader(of partition: TopicPartition, at offset: Offset) async throws(RPCError) -> SharedBytes
 
     /// Aborts the ongoing transactions that have written to any of the topics.

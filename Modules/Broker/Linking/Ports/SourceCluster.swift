@@ -42,6 +42,9 @@ package protocol SourceCluster: Sendable {
         of partitions: [TopicPartition], _ end: RemoteCluster.End, withinMilliseconds: Int64
     ) async throws(RemoteFault) -> [TopicPartition: Offset]
 
+    /// The last stable offsets, likewise.
+    func stableOffsets(of partitions: [TopicPartition]) async throws(RemoteFault) -> [TopicPartition: Offset]
+
     /// The header of the batch at or after `offset`, whose checksum is valid; nil if the source has none any more.
     func batchHeader(of partition: TopicPartition, at offset: Offset, from leader: NodeID) async throws -> BatchHeader?
 

@@ -138,7 +138,7 @@ package struct FailbackService: Sendable {
         let topics = successors.compactMap { before.topic($0.topic) }
         let names = topics.map(\.name)
         let patience = Patience(milliseconds: request.timeoutMilliseconds, host.runtime)
-        try await host.linkCommand(Supersede(.failBack, link: link, successors))
+        try await host.linkCommand(Supersede(.failBack, link: link, try await withStarts(successors, at: source)))
         try await patience.wait(
             remedy: "The failback continues in the background. 'myelin link status \(link.name)' shows it."
         ) {
@@ -157,6 +157,21 @@ package struct FailbackService: Sendable {
             response.warnings.append("the mirrors are still catching up: \(error.message)")
         }
         return response
+    }
+
+    /// A partition that is copied anew first saves the records before its successor's start.
+    private func withStarts(_ successors: [Successor], at source: any SourceCluster) async throws -> [Successor] {
+        func places(of successor: Successor) -> [TopicPartition] {
+            successor.handovers.indices.map {
+                TopicPartition(topic: successor.name, partition: PartitionIndex(Int32($0)))
+            }
+        }
+        let starts = try await source.offsets(of: successors.flatMap(places), .earliest)
+        return successors.map { successor in
+            var known = successor
+            for (index, place) in places(of: successor).enumerated() { known.handovers[index].start = starts[place] }
+            return known
+        }
     }
 
     /// Waits until the new mirrors have what their successors have now.

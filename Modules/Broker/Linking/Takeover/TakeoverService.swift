@@ -117,7 +117,7 @@ package struct TakeoverService: Sendable {
     ) async -> LinkPlan {
         let switched = plan.switched(after: before, in: await host.cluster.image())
         let copying = plan.topics.filter { $0.mirror.state == .mirroring }.map(\.name)
-        let checks = InventoryService(of: plan.link, on: host)
+        let checks = InventoryService(of: plan.link, topics: names, on: host)
         var inventory = LinkInventory(
             of: plan.link,
             [

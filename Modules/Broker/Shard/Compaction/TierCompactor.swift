@@ -179,6 +179,8 @@ extension TierLeader {
         guard let pointer else { return reply(.success((Manifest(of: outline, at: .zero), []))) }
         shard.manifests.manifest(pointer, in: folder) { [self] result in
             switch result {
+            // It has records that a failback has cut off.
+            case .success(let manifest) where manifest.end > pointer.end: reply(.failure(.stale))
             case .success(let manifest): load(manifest.pages[...], after: (manifest, []), reply: reply)
             case .failure(let fault): reply(.failure(fault))
             }

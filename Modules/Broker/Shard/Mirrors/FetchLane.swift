@@ -14,6 +14,8 @@ final class FetchLane {
     private static let uncommittedByteCountMax = 32 << 20
     /// The pause while no partition can take records.
     private static let idleMilliseconds: Int64 = 100
+    /// The topics in one request for settings.
+    private static let settingsTopicCountMax = 500
     /// Later versions name topics by id, which a mirror of a source without ids cannot do.
     private static let versionByName: Int16 = 12
     private static let versionByID: Int16 = 15
@@ -75,6 +77,7 @@ final class FetchLane {
         self.order = order
         let wake = { [self] in fetch(afterMilliseconds: 0) }
         let asked = order.compactMap { leader in leader.fetchOffset(wake: wake).map { (leader: leader, offset: $0) } }
+        if case let waiting = order.filter(\.needsTerms), !waiting.isEmpty { return askForTerms(of: waiting) }
         guard !asked.isEmpty else { return timer == nil ? fetch(afterMilliseconds: Self.idleMilliseconds) : () }
         isBusy = true
         var request = Self.request(for: asked)
@@ -107,8 +110,28 @@ final class FetchLane {
         return request
     }
 
-    private func fail(_ asked: [Asked], _ fault: MirrorFault) {
-        for (leader, _) in asked where isMember(leader) { fetcher?.reroute(leader, because: fault) }
+    /// Takes the place of a fetch, so that no leader's view of the source changes before the answer.
+    private func askForTerms(of waiting: [MirrorLeader]) {
+        isBusy = true
+        let topics = Array(Set(waiting.map(\.mirror.sourceTopic)).sorted().prefix(Self.settingsTopicCountMax))
+        connection.settings(CleanupTerms.settingNames, of: topics) { [self] result in
+            switch result {
+            case .failure(let fault): fail(waiting, MirrorFault(fault))
+            case .success(let settings):
+                let asked = Set(topics)
+                for leader in waiting where isMember(leader) && asked.contains(leader.mirror.sourceTopic) {
+                    leader.take(CleanupTerms { settings[leader.mirror.sourceTopic]?[$0] })
+                }
+                isBusy = false
+                fetch()
+            }
+        }
+    }
+
+    private func fail(_ asked: [Asked], _ fault: MirrorFault) { fail(asked.map(\.leader), fault) }
+
+    private func fail(_ leaders: [MirrorLeader], _ fault: MirrorFault) {
+        for leader in leaders where isMember(leader) { fetcher?.reroute(leader, because: fault) }
         isBusy = false
         fetch(afterMilliseconds: Self.idleMilliseconds)
     }
@@ -153,7 +176,8 @@ final class FetchLane {
         }
         let bytes = if case .inline(let bytes) = data.records { bytes } else { SharedBytes.empty }
         uncommittedByteCount += bytes.count
-        leader.reportedSourceStart = Offset(data.logStartOffset)
+        // Before version 5, a fetch does not tell the start.
+        if data.logStartOffset >= 0 { leader.reportedSourceStart = Offset(data.logStartOffset) }
         let fault = leader.take(bytes, fetchedAt: offset, sourceEnd: Offset(data.highWatermark)) { [self] in
             let wasFull = uncommittedByteCount >= Self.uncommittedByteCountMax
             uncommittedByteCount -= bytes.count

@@ -9,8 +9,9 @@ internal import StorageEngine
 
 /// The leader of one partition of a mirror, for one leader epoch and one state of the mirror.
 ///
-/// Its position in the source is the end of its own log. Before it appends there, it fetches its last batch again and
-/// compares the two, because the source may have lost records and written others since.
+/// Its position in the source is the end of its own log. Before it appends there, it shows that the source's log
+/// continues its own, because the source may have lost records, or compacted tombstones away, since the last fetch.
+/// - SeeAlso: docs/internals/links.md#continuity
 final class MirrorLeader {
     /// The source's leader of the partition.
     struct Route {
@@ -18,16 +19,10 @@ final class MirrorLeader {
         let leaderEpoch: Int32
     }
 
-    /// What the leader knows of the batch at the end of its log.
-    private enum LastBatch {
-        case unknown
-        case beingRead
-        /// Nil if the log is empty.
-        case known(BatchHeader?)
-    }
-
     /// How long mirrored records may wait for the replicas before the leader stops counting them as under way.
     private static let commitMilliseconds: Int64 = 10_000
+    /// The pause after a comparison that has failed.
+    private static let restMilliseconds: Int64 = 2_000
 
     private unowned let shard: BrokerShard
     let partition: Partition
@@ -35,36 +30,66 @@ final class MirrorLeader {
     let principal: String
     /// False once the leadership or the mirror's state has ended. Answers that arrive afterwards are dropped.
     var isCurrent = true
-    var route: Route? { didSet { isMatched = false } }
+    var route: Route? {
+        didSet {
+            sourceStart = .zero
+            matcher.reset()
+            start.reset()
+            deletes.reset()
+        }
+    }
+    let notes: ContinuityNotes
+    let matcher: SourceMatcher
+    private let start: StartFollower
+    private let deletes: DeletesWatch
     /// The source's log start, as far as a fetch below it has made the leader ask.
     private var sourceStart = Offset.zero
     /// The source's log start in its last answer.
     var reportedSourceStart = Offset.zero
-    private var lastBatch = LastBatch.unknown
-    /// Whether the log is known to be a prefix of the log of `route`.
-    private var isMatched = false
+    /// When the fetch that is under way was sent.
+    private var askedAt = Timestamp.none
+    private var restsUntil = Instant(nanoseconds: .min)
     private var fault: MirrorFault?
     private var sourceEnd: Offset?
     private var caughtUpAt: Instant
     private var byteCount: UInt64
-    private var skippedOffsetCount: Int64
 
     /// - Parameter before: The leader in the mirror's earlier state, whose counts go on.
     init(of partition: Partition, _ mirror: Mirror, after before: MirrorLeader?, on shard: BrokerShard) {
         (self.partition, self.mirror, self.shard) = (partition, mirror, shard)
         principal = Link.principalPrefix + mirror.link
         caughtUpAt = shard.now
-        (byteCount, skippedOffsetCount) = (before?.byteCount ?? 0, before?.skippedOffsetCount ?? 0)
+        byteCount = before?.byteCount ?? 0
+        notes = before?.notes ?? ContinuityNotes(of: partition.id, on: shard)
+        matcher = SourceMatcher(of: partition, notes, on: shard)
+        start = StartFollower(of: partition, notes, on: shard)
+        deletes = DeletesWatch(of: partition, notes, on: shard)
     }
 
     private var logEnd: Offset { partition.log.logEndOffset }
+
+    /// What stops the partition until an operator decides, whether or not the source can be reached.
+    private var halt: MirrorFault? {
+        guard mirror.state == .mirroring, notes.known.awaitsOperator, let offset = notes.known.missedDeletesStart
+        else { return nil }
+        return MirrorFault(
+            .missedDeletes,
+            "the source has compacted the records from offset \(offset) on, and the mirror was behind for longer than "
+                + "delete.retention.ms, so it may have missed tombstones or transaction markers")
+    }
+
+    /// Takes note of changed metadata.
+    func refresh() {
+        notes.refresh()
+        if fault?.cause == .missedDeletes, halt == nil { fault = nil }
+    }
 
     func progress(at now: Instant) -> MirrorProgress {
         var progress = MirrorProgress(
             partition: partition.id, topic: partition.topic, link: mirror.link, logEnd: logEnd,
             highWatermark: partition.highWatermark, lastStableOffset: partition.lastStableOffset,
-            isWritable: partition.mirror.readOnlyState == nil, sourceEnd: sourceEnd, fault: fault, byteCount: byteCount,
-            skippedOffsetCount: skippedOffsetCount)
+            isWritable: partition.mirror.readOnlyState == nil, sourceEnd: sourceEnd, fault: halt ?? fault,
+            byteCount: byteCount, skippedOffsetCount: notes.known.missedOffsetCount, isVerified: matcher.isVerified)
         // A source without new records answers only when its wait is over.
         let silence = now.milliseconds(since: caughtUpAt)
         let keepsUp = sourceEnd.map { $0 <= logEnd } == true && silence < 2 * Int64(LinkFetcher.waitMilliseconds)
@@ -102,7 +127,7 @@ final class MirrorLeader {
         let reply = ProduceReply.callback { [self] result in
             guard case .failure(let failure) = result else { return done(true) }
             // A failed write has moved the end of the log back.
-            (lastBatch, isMatched) = (.unknown, false)
+            matcher.forgetLog()
             if isCurrent { note(MirrorFault(.notWritable, failure.message ?? failure.kafkaCode.name)) }
             done(false)
         }
@@ -119,45 +144,38 @@ extension MirrorLeader {
     ///
     /// - Parameter wake: Called when the leader has read its last batch, if it first has to.
     func fetchOffset(wake: @escaping () -> Void) -> Offset? {
-        guard canWrite() else { return nil }
-        switch lastBatch {
-        case .unknown:
-            readLastBatch(then: wake)
-            return nil
-        case .beingRead: return nil
-        case .known(let last): return max(sourceStart, isMatched || last == nil ? logEnd : logEnd - 1)
+        guard !notes.known.awaitsOperator, restsUntil <= shard.now, canWrite() else { return nil }
+        askedAt = shard.roundTime.wall
+        do throws(MirrorFault) {
+            if let probe = try matcher.probe(from: sourceStart, wake: wake) { return probe }
+        } catch {
+            note(error)
+            restsUntil = shard.now.advanced(byMilliseconds: Self.restMilliseconds)
         }
+        guard matcher.isMatched else { return nil }
+        guard !start.isNewCopy else { return max(sourceStart, start.wanted) }
+        guard sourceStart > logEnd else { return logEnd }
+        start.see(sourceStart)
+        return notes.hasStoredSkip(of: logEnd..<sourceStart) ? sourceStart : nil
     }
 
-    private func readLastBatch(then wake: @escaping () -> Void) {
-        let end = logEnd
-        guard end == partition.log.writtenOffset else { return }
-        guard end > partition.log.logStartOffset else {
-            lastBatch = .known(nil)
-            return wake()
-        }
-        lastBatch = .beingRead
-        shard.readChecked(partition, from: end - 1, byteCountMax: 1) { [self] result in
-            lastBatch = .unknown
-            guard isCurrent, logEnd == end else { return }
-            switch result {
-            case .success(let read):
-                lastBatch = .known(try? BatchHeader(parsing: read.bytes))
-                wake()
-            case .failure(let refusal):
-                note(MirrorFault(.notWritable, "the mirror's last batch cannot be read: \(refusal)"))
-            }
-        }
+    /// Whether the leader waits for the settings of the source's topic.
+    var needsTerms: Bool { matcher.isMatched && (deletes.needsTerms || start.needsTerms) }
+
+    /// - Parameter terms: Nil if the source withholds them.
+    func take(_ terms: CleanupTerms?) {
+        deletes.take(terms)
+        guard matcher.isMatched, start.needsTerms else { return }
+        // If the source has deleted all that the mirror has, only the topic's id is left to go by.
+        start.judge(by: terms, isSameLog: matcher.isVerified || mirror.sourceID != .zero)
     }
 
     /// Takes the source's log start, after a fetch at `offset` was out of range.
     ///
     /// - Returns: The fault, if the offset was too high rather than too low.
     func noteSourceStart(_ start: Offset, refused offset: Offset) -> MirrorFault? {
-        guard start > offset else {
-            return MirrorFault(.diverged, "the source's partition ends before offset \(offset), which the mirror has")
-        }
-        sourceStart = start
+        guard start > offset else { return matcher.sourceIsShort() }
+        (sourceStart, reportedSourceStart) = (start, start)
         return nil
     }
 
@@ -170,78 +188,83 @@ extension MirrorLeader {
     ) -> MirrorFault? {
         var isUnderWay = false
         defer { if !isUnderWay { settled() } }
-        // The log has changed since the request, or cannot take the records. The next fetch asks for them again.
-        guard case .known(let last) = lastBatch, offset <= max(logEnd, sourceStart), canWrite() else { return nil }
+        // The next fetch asks for the records again.
+        guard canWrite() else { return nil }
         sourceEnd = max(.zero, end)
-        if !isMatched, offset < logEnd, let last {
-            guard let first = try? BatchHeader(parsing: bytes) else {
-                return end < logEnd
-                    ? MirrorFault(.diverged, "the source ends at offset \(end), before the mirror") : nil
+        do throws(MirrorFault) {
+            try matcher.take(bytes, fetchedAt: offset, sourceEnd: end)
+            guard matcher.isMatched, mayAppend(bytes, from: offset) else { return nil }
+            if start.isNewCopy { start.beginCopy(at: offset) }
+            if !bytes.isEmpty || offset > logEnd && end == offset {
+                try append(withoutTrimmed(bytes, below: offset), from: offset, settled: settled)
+                isUnderWay = true
             }
-            guard first.continues(last) else {
-                return MirrorFault(
-                    .diverged, "the source has other records than the mirror at offset \(last.lastOffset)")
-            }
+        } catch {
+            // Each attempt would transfer the whole batch again.
+            if error.cause == .tooLarge { restsUntil = shard.now.advanced(byMilliseconds: 5 * Self.restMilliseconds) }
+            return error
         }
-        isMatched = true
-        if !bytes.isEmpty || offset > logEnd && end == offset {
-            do { try append(bytes, from: offset, settled: settled) } catch { return MirrorFault(error) }
-            isUnderWay = true
-        }
+        start.see(reportedSourceStart)
+        deletes.see(sourceEnd: end, at: askedAt)
         if logEnd >= end { caughtUpAt = shard.roundTime.now }
         note(nil)
         return nil
     }
 
-    private func append(
-        _ bytes: SharedBytes, from offset: Offset, settled: @escaping () -> Void
-    ) throws(MirrorAppendRefusal) {
-        let (before, epoch, wall) = (logEnd, partition.leaderEpoch, shard.roundTime.wall)
-        let isFirst = before == .zero
-        var last: BatchHeader?
-        try stage { log throws(MirrorAppendRefusal) in
-            let appended = try log.appendMirrored(bytes, from: offset, epoch: epoch, at: wall)
-            (last, byteCount) = (appended.last, byteCount + UInt64(appended.byteCount))
-            shard.mirrors.totals[mirror.link, default: MirrorTotals()].byteCount += Int64(appended.byteCount)
-            return appended
-        } then: { [self] isCommitted in
-            if isCommitted, isFirst, offset > .zero { begin(at: offset) }
-            settled()
+    private func mayAppend(_ bytes: SharedBytes, from offset: Offset) -> Bool {
+        guard max(partition.startOffset, start.wanted) < logEnd else {
+            deletes.beginAfresh(at: askedAt)
+            return true
         }
+        guard SourceBatches.haveHole(in: bytes, from: max(offset, logEnd)) else { return true }
+        if deletes.allowsHole(after: matcher.lastTimestamp) { return true }
+        if let halt { note(halt) }
+        return false
+    }
+
+    /// A mirror never stores the records of a batch that lie before its source's start. It could not hide them in time.
+    private func withoutTrimmed(_ bytes: SharedBytes, below offset: Offset) throws(MirrorFault) -> SharedBytes {
+        guard offset > logEnd else { return bytes }
+        let first: Batch?
+        do { first = try SourceBatches(bytes, upTo: offset + 1).batches.last } catch { throw MirrorFault(error) }
+        guard let first, first.header.baseOffset < offset else { return bytes }
+        do {
+            return try first.dropping(below: offset, shard.codecs.storedDecompressor, shard.codecs.compressor).bytes
+        } catch {
+            throw MirrorFault(.unreadable, "the batch at offset \(first.header.baseOffset) cannot be decoded")
+        }
+    }
+
+    private func append(_ bytes: SharedBytes, from offset: Offset, settled: @escaping () -> Void) throws(MirrorFault) {
+        let (before, epoch, wall) = (logEnd, partition.leaderEpoch, shard.roundTime.wall)
+        var last: BatchHeader?
+        do throws(MirrorAppendRefusal) {
+            try stage { log throws(MirrorAppendRefusal) in
+                let appended = try log.appendMirrored(bytes, from: offset, epoch: epoch, at: wall)
+                (last, byteCount) = (appended.last, byteCount + UInt64(appended.byteCount))
+                shard.mirrors.totals[mirror.link, default: MirrorTotals()].byteCount += Int64(appended.byteCount)
+                return appended
+            } then: { [self] isCommitted in
+                if isCommitted, isCurrent, start.wanted > partition.startOffset {
+                    shard.schedule(afterMilliseconds: 0) { [self] in if isCurrent { start.advance() } }
+                }
+                settled()
+            }
+        } catch { throw MirrorFault(error) }
         guard logEnd > before else { return }
-        lastBatch = .known(last)
-        guard !isFirst, offset > before else { return }
-        skippedOffsetCount += offset.distance(from: before)
+        matcher.appended(last)
+        guard offset > before, notes.known.skips.contains(where: { !$0.isTrim && $0.offsets.contains(before) }) else {
+            return
+        }
         shard.mirrors.totals[mirror.link, default: MirrorTotals()].skippedOffsetCount += offset.distance(from: before)
         shard.logger.warning(
             "link '\(mirror.link)' skips the offsets \(before) to \(offset - 1) of \(partition.folder), which the source has deleted",
             limitedBy: "mirror skips \(mirror.link)")
     }
-
-    /// Gives a new mirror the log start of its source, which drops the fillers before it.
-    private func begin(at start: Offset) {
-        guard isCurrent, start <= partition.highWatermark else { return }
-        shard.checkpointer.advanceStart(of: partition, to: start) { _ in }
-    }
-}
-
-extension BatchHeader {
-    /// Whether a source that answers with this batch has the history that ends with the mirror's batch `last`.
-    ///
-    /// Compaction and erasure, on either side, remove batches and records. They change neither a batch's offsets nor
-    /// its producer.
-    fileprivate func continues(_ last: BatchHeader) -> Bool {
-        if isFiller || last.isFiller || baseOffset > last.lastOffset { return true }
-        guard baseOffset == last.baseOffset, lastOffsetDelta == last.lastOffsetDelta, producerID == last.producerID,
-            producerEpoch == last.producerEpoch, baseSequence == last.baseSequence
-        else { return false }
-        let isWhole = Int64(recordCount) == Int64(lastOffsetDelta) + 1 && deleteHorizon == nil
-        return checksum == last.checksum || !isWhole || recordCount != last.recordCount || last.deleteHorizon != nil
-    }
 }
 
 extension MirrorFault {
-    fileprivate init(_ refusal: MirrorAppendRefusal) {
+    init(_ refusal: MirrorAppendRefusal) {
         switch refusal {
         case .oldFormat: self.init(.unreadable, "the source has records of format 0 or 1, and a mirror needs format 2")
         case .malformed(let error): self.init(.unreadable, "the source has sent a corrupt batch: \(error)")

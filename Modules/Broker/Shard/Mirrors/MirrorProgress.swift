@@ -53,8 +53,10 @@ package struct MirrorProgress: Sendable {
     package var fault: MirrorFault?
     /// Bytes of batches that this leader has copied.
     package var byteCount: UInt64 = 0
-    /// Offsets that the source's retention removed before this leader could copy them.
+    /// Offsets that the source's retention may have removed before the mirror could copy them.
     package var skippedOffsetCount: Int64 = 0
+    /// Whether the leader has found its records equal to those of the source's present leader, or has copied from it.
+    package var isVerified = false
 
     package var lagRecordCount: Int64 { max(0, sourceEnd?.distance(from: highWatermark) ?? 0) }
 }

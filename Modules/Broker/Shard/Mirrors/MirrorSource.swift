@@ -30,6 +30,11 @@ package protocol SourceConnection: AnyObject {
     func listOffsets(
         _ request: ListOffsetsRequest, then reply: @escaping (Result<ListOffsetsResponse, SourceFault>) -> Void)
 
+    /// The effective values of some settings, by topic and name. What the source will not describe is left out.
+    func settings(
+        _ names: [String], of topics: [String],
+        then reply: @escaping (Result<[String: [String: String]], SourceFault>) -> Void)
+
     /// Fails the pending requests.
     func close()
 }

@@ -35,7 +35,10 @@ final class MirrorSwitch {
             case (.mirroring, _), (.writable, _), (.superseded, _): nil
             }
         return step.map {
-            MirrorReport($0, of: partition.id, in: partition.leaderEpoch, generation: leader.mirror.generation)
+            var report = MirrorReport(
+                $0, of: partition.id, in: partition.leaderEpoch, generation: leader.mirror.generation)
+            if case .saved = $0 { report.start = partition.startOffset }
+            return report
         }
     }
 
@@ -55,7 +58,9 @@ final class MirrorSwitch {
         let open = partition.log.openTransactions.map {
             Handover.Transaction(producer: $0.producerID, firstOffset: $0.firstOffset)
         }
-        return .stopped(Handover(end: partition.log.logEndOffset, aborted: open))
+        var handover = Handover(end: partition.log.logEndOffset, aborted: open)
+        if shard.image.allowsRecovery { handover.time = shard.wallClock }
+        return .stopped(handover)
     }
 
     private func sealLog() -> MirrorReport.Step? {

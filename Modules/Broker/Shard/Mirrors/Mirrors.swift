@@ -29,6 +29,11 @@ package final class Mirrors {
     /// The leaders that owe the controller a step of a takeover or failback.
     private var switching: [PartitionID: MirrorSwitch] = [:]
     private var isStepping = false
+    /// The leaders with changes of their continuity that the controller lacks.
+    private var noting: Set<PartitionID> = []
+    private var isSendingNotes = false
+    /// The memory of the pieces that the shard's tier leaders are cutting after a failback.
+    var cuttingByteCount = 0
 
     init(shard: BrokerShard) { self.shard = shard }
 
@@ -42,6 +47,18 @@ package final class Mirrors {
     package func allowsTrim(of partition: Partition, below offset: Offset) -> Bool {
         guard let leader = leaders[partition.id], leader.mirror.state == .mirroring else { return true }
         return offset <= max(leader.reportedSourceStart, partition.startOffset)
+    }
+
+    /// Whether retention or a trim may remove a replica's records before `start`. A mirror keeps its last batch until the
+    /// metadata identifies it, and this call makes the leader store that.
+    func mayRemove(below start: Offset, from partition: Partition) -> Bool {
+        guard partition.mirror.readOnlyState == .mirroring, shard.image.allowsRecovery else { return true }
+        let end = partition.log.logEndOffset
+        guard start >= end, partition.startOffset < end,
+            shard.image.continuity(of: partition.id).lastBatch?.offsets.upperBound != end
+        else { return true }
+        leaders[partition.id]?.matcher.storeLastBatch()
+        return false
     }
 
     /// Takes note of changed links and mirrors, after the partitions have their roles.
@@ -70,6 +87,7 @@ package final class Mirrors {
             leaders[id] = MirrorLeader(of: partition, mirror, after: before, on: shard)
         }
         guard let leader = leaders[id] else { return }
+        leader.refresh()
         switch mirror.state {
         case .mirroring: fetcher(of: mirror.link)?.add(leader)
         case .takingOver, .savingTail:
@@ -101,6 +119,41 @@ package final class Mirrors {
         guard let source, let link = shard.image.link(named: name), link.state == .active else { return nil }
         fetchers[name] = LinkFetcher(link, through: source, on: shard)
         return fetchers[name]
+    }
+
+    // MARK: Continuity
+
+    func sendNotesSoon(of id: PartitionID) {
+        noting.insert(id)
+        sendNotes(afterMilliseconds: Self.stepMilliseconds)
+    }
+
+    private func sendNotes(afterMilliseconds milliseconds: Int64) {
+        guard !isSendingNotes, !noting.isEmpty else { return }
+        isSendingNotes = true
+        shard.schedule(afterMilliseconds: milliseconds) { [self] in sendNotes() }
+    }
+
+    /// One command is under way at a time, so a leader's changes arrive in order.
+    private func sendNotes() {
+        noting = noting.filter { leaders[$0]?.notes.unsent.isEmpty == false }
+        let senders = noting.sorted().prefix(Self.reportCountMax).compactMap { leaders[$0] }
+        guard !senders.isEmpty else { return isSendingNotes = false }
+        let notes = senders.map {
+            NoteContinuity.Note($0.notes.unsent, of: $0.partition.id, in: $0.partition.leaderEpoch)
+        }
+        shard.command(NoteContinuity(notes)) { [self] result in
+            isSendingNotes = false
+            guard case .success = result else { return sendNotes(afterMilliseconds: Self.retryMilliseconds) }
+            for (leader, note) in zip(senders, notes) {
+                leader.notes.refresh(after: note.changes)
+                for case .endsWith(let batch) in note.changes
+                where batch.offsets.upperBound == leader.partition.log.logEndOffset {
+                    shard.maintenance.maintainSoon([note.partition])
+                }
+            }
+            sendNotes(afterMilliseconds: Self.stepMilliseconds)
+        }
     }
 
     // MARK: Takeover and failback

@@ -22,6 +22,10 @@ final class TailSaver {
     private let leader: MirrorLeader
     private let handover: Handover
     private let end: Offset
+    /// A compacted partition with a tail is copied anew, and its successor cannot send the records below this offset.
+    private let historyEnd: Offset
+    /// The first offset that was saved from that history.
+    private var historyStart: Offset?
     private var next: Offset
     private var recordCount: Int64 = 0
     private var account: ReplicaAccount?
@@ -33,7 +37,9 @@ final class TailSaver {
     /// - Precondition: No transaction is open, and the whole log is committed.
     init(_ leader: MirrorLeader, after handover: Handover, on shard: BrokerShard) {
         (self.leader, self.handover, self.shard) = (leader, handover, shard)
-        (next, end) = (handover.stableEnd, leader.partition.highWatermark)
+        (next, end) = (.zero, leader.partition.highWatermark)
+        let savesHistory = leader.partition.settings.compacts && end > handover.stableEnd && shard.image.allowsRecovery
+        historyEnd = savesHistory ? min(handover.start ?? .zero, handover.stableEnd) : .zero
     }
 
     /// Starts on the next piece, unless one is under way.
@@ -42,6 +48,7 @@ final class TailSaver {
     func advance() -> ReplicaAccount? {
         guard account == nil, leader.isCurrent, shard.now >= readyAt else { return account }
         next = max(next, partition.startOffset)
+        if next >= historyEnd { next = max(next, handover.stableEnd) }
         guard next < end else {
             do { account = try makeAccount() } catch { pause(because: "the log cannot be read: \(error)") }
             return account
@@ -64,11 +71,17 @@ final class TailSaver {
         }
         let records: [Record]
         do {
-            records = try read.batches.filter(isUnmirrored).flatMap(shard.codecs.records).filter { $0.offset >= next }
+            records = try read.batches.filter { isUnmirrored($0) || $0.header.baseOffset < historyEnd }.flatMap {
+                batch in
+                try shard.codecs.records(of: batch).filter {
+                    $0.offset >= next && ($0.offset < historyEnd || isUnmirrored(batch))
+                }
+            }
         } catch {
             return pause(because: "a batch after offset \(next) cannot be decoded")
         }
-        guard !records.isEmpty else { return saved(0, upTo: readEnd) }
+        guard let first = records.first else { return saved(0, upTo: readEnd) }
+        if first.offset < historyEnd { historyStart = historyStart ?? first.offset }
         guard shard.image.topic(named: topic) != nil else { return createTopic() }
         var batches = DeadLetterBatches(at: shard.wallClock)
         for record in records { batches.add(labelled(record), using: shard.codecs.compressor) }
@@ -139,7 +152,7 @@ final class TailSaver {
     private func makeAccount() throws(DiskFault) -> ReplicaAccount {
         let start = min(handover.stableEnd, end)
         var account = try partition.account(from: max(start, partition.log.logStartOffset), on: shard.disk)
-        (account.from, account.end, account.recordCount) = (start, end, recordCount)
+        (account.from, account.end, account.recordCount) = (historyStart ?? start, end, recordCount)
         return account
     }
 }

@@ -10,6 +10,9 @@ internal import StorageEngine
 internal import WireProtocol
 
 extension Replicator {
+    /// What fits a frame of its own. Only a mirror of an earlier release can have a larger batch.
+    private static let carriedByteCountMax = RPCLimits().frameBytesMax - (64 << 10)
+
     /// Runs at the end of a round: sends the frames that are due and proposes in-sync set changes to the controller.
     func endRound() {
         for broker in brokers.values where !broker.due.isEmpty || !broker.copies.isEmpty { send(to: broker) }
@@ -116,6 +119,13 @@ extension Replicator {
             }
             if let found = slice, let read = cold?.part(of: found) { slice = read }
             guard let slice else { return nil }
+            guard slice.byteCount <= Self.carriedByteCountMax else {
+                shard.logger.error(
+                    "broker \(broker.id) cannot copy \(partition.folder) from offset \(start) on: the batch there has "
+                        + "\(slice.byteCount) bytes, and replication carries at most \(PartitionLog.batchByteCountMax)",
+                    limitedBy: "replication of a large batch")
+                return nil
+            }
             let cached: SharedBytes?
             do throws(DiskFault) {
                 cached = try disk.readIfCached(slice.file, at: slice.position, count: slice.byteCount)

@@ -29,10 +29,14 @@ extension TierLeader {
             settings: shard.image.ownConfigs(of: partition.topic).filter { !$0.key.hasSuffix(".throttled.replicas") })
     }
 
-    /// Goes on with the committed manifest, or with an empty one before the first commit.
+    /// Goes on with the committed manifest, or with an empty one before the first commit. If a failback has
+    /// lowered the pointer's end, the turn cuts the manifest instead.
     func withManifest(_ body: @escaping (Manifest) -> Void) {
         guard let pointer else { return body(Manifest(of: outline, at: partition.log.logStartOffset)) }
-        shard.manifests.manifest(pointer, in: folder, reply: then(body))
+        let loaded = then { [self] (manifest: Manifest) in
+            if manifest.end > pointer.end { cut(manifest, at: pointer.end) } else { body(manifest) }
+        }
+        shard.manifests.manifest(pointer, in: folder, reply: loaded)
     }
 
     /// Goes on with a draft that can be edited at these offsets.

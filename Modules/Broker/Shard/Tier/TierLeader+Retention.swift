@@ -23,6 +23,7 @@ extension TierLeader {
         guard let pointer else { return nil }
         let byteCount = pointer.byteCount + partition.log.byteCount(from: pointer.end).lowerBound
         return policy.start(afterExpiring: pieces, ofByteCount: byteCount, at: shard.wallClock)
+            .flatMap { shard.mirrors.mayRemove(below: $0, from: partition) ? $0 : nil }
     }
 
     func review() {

@@ -51,6 +51,10 @@ final class LinkAudit {
             let numbers = reading.records.compactMap {
                 ledger.shown($0, at: $0.offset, of: reading.partition.partition, by: reading.name)
             }
+            let trimmed = Set(numbers.filter { ledger.isTrimmed(ledger.entries[$0]) })
+            world.check(
+                trimmed.isEmpty || !scene.isTrimmedBeforeLink, "a trimmed record does not come back",
+                "\(reading.name): \(examples(trimmed))")
             return (reading: reading, numbers: Set(numbers.filter { !ledger.isTrimmed(ledger.entries[$0]) }))
         }
         let saved = readings.filter { $0.partition.topic != LinksScene.topic }.flatMap(savedRecords)

@@ -20,7 +20,8 @@ extension LinksScene {
         story.once("starts producers") { [self] in startProducers(at: first, generation: 0) }
         story.pause(upTo: .seconds(4))
         let trimsLate = world.streams.workload.chance(2, in: 3)
-        if first.has(.trimming), !trimsLate { trim(first, wholly: false) }
+        isTrimmedBeforeLink = first.has(.trimming) && !trimsLate
+        if isTrimmedBeforeLink { trim(first, wholly: false) }
         story.step("creates the link", until: { second.image.link(named: Self.linkName) != nil }) {
             _ = second.submit(AlterLink(Self.linkName, [.create(second.link(Self.linkName, topic: Self.topic))]))
         }
@@ -36,6 +37,7 @@ extension LinksScene {
             story.pause(upTo: .seconds(6))
             trim(first, wholly: world.streams.workload.chance(2, in: 3))
             story.once("reaches the source") { first.isCutOff = false }
+            if world.streams.workload.chance(1, in: 2) { awaitTrim(at: second) }
         }
         for generation in 1...world.streams.workload.pick([1, 1, 2, 2, 3] as [Int32]) {
             let (old, new) = generation.isMultiple(of: 2) ? (second, first) : (first, second)
@@ -90,6 +92,16 @@ extension LinksScene {
             caller.call(DeleteRecordsRequest(partition, below: start), version: 2, at: .leader(partition)) { _ in
                 caller.forget(.leader(partition))
             }
+        }
+    }
+
+    private func awaitTrim(at mirror: LinkedCluster) {
+        let partition = TopicPartition(topic: Self.topic, partition: PartitionIndex(0))
+        story.step("awaits the trim at the mirror") { [ledger] in
+            guard let id = mirror.id(of: partition), let leader = mirror.leader(of: id) else { return false }
+            // A leader that has not seen the source's start before the trim keeps its records.
+            let keepsHistory = mirror.image.continuity(of: id).historyEnd ?? .zero > leader.startOffset
+            return keepsHistory || leader.startOffset >= ledger.trimmed[id.index] ?? .zero
         }
     }
 
@@ -166,7 +178,11 @@ extension LinksScene {
 
     private func supersede(_ step: Supersede.Step, _ old: LinkedCluster, by new: LinkedCluster, in generation: Int32) {
         guard let topic = old.topic, let successor = new.topic else { return }
-        let handovers = successor.partitionIDs.compactMap { new.image.mirrorPartition($0).handover }
+        let handovers = successor.partitionIDs.compactMap { id in
+            var handover = new.image.mirrorPartition(id).handover
+            handover?.start = new.leader(of: id)?.startOffset
+            return handover
+        }
         _ = old.submit(
             Supersede(
                 step, link: old.link(Self.linkName, topic: Self.topic),

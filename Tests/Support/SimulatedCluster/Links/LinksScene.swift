@@ -25,6 +25,8 @@ package final class LinksScene: Scene {
     let compressor = Compressor()
     /// The generations that began with a planned promotion.
     var promotions: Set<Int32> = []
+    /// Whether the only trim came before the link, so that no mirror has ever had a reason to hold its records.
+    var isTrimmedBeforeLink = false
     /// By generation.
     private(set) var producers: [Int32: [LinkProducer]] = [:]
     private var replacedSource: ReplacedSource?

@@ -79,6 +79,10 @@ final class MirrorChecker {
                 before.handover?.aborted.allSatisfy { $0.firstOffset >= cut.offset } ?? true,
                 "a failback cuts off the transactions that the successor has aborted",
                 "\(cluster), partition \(id.index): at \(cut.offset), after \(before.handover?.aborted ?? [])")
+            world.check(
+                image.tier(of: topic.id)?.folder == old.tier(of: topic.id)?.folder
+                    && image.tierPointer(of: id)?.end ?? .zero <= cut.offset,
+                "a failback keeps the tier, and ends it at the cut", "\(cluster), partition \(id.index)")
             cuts[id, default: []].append(cut)
             durability.allow(cut, of: id)
             if cut.offset < before.handover?.stableEnd ?? .zero { world.tally.reach(.copiedAnew) }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import KafkaAdminProtocol
 import KafkaProtocol
 import Metadata
 import Primitives
@@ -43,6 +44,26 @@ private final class SimulatedSourceConnection: SourceConnection {
     func listOffsets(
         _ request: ListOffsetsRequest, then reply: @escaping (Result<ListOffsetsResponse, SourceFault>) -> Void
     ) { send(request, version: 7, then: reply) }
+
+    func settings(
+        _ names: [String], of topics: [String],
+        then reply: @escaping (Result<[String: [String: String]], SourceFault>) -> Void
+    ) {
+        var request = DescribeConfigsRequest()
+        request.resources = topics.map { topic in
+            var resource = DescribeConfigsRequest.DescribeConfigsResource()
+            (resource.resourceType, resource.resourceName, resource.configurationKeys) = (2, topic, names)
+            return resource
+        }
+        send(request, version: 4) { result in
+            let described = result.map { response in
+                response.results.map { topic in
+                    (topic.resourceName, Dictionary(topic.configs.map { ($0.name, $0.value ?? "") }) { $1 })
+                }
+            }
+            reply(described.map { Dictionary($0) { $1 } })
+        }
+    }
 
     func close() { session?.end() }
 

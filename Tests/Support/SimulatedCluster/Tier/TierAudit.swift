@@ -73,8 +73,9 @@ final class TierAudit {
         let (before, name) = (commits[folder], pointer.manifestName)
         let bytes = try read(name, in: folder)
         let manifest = try Manifest(decoding: bytes, named: name)
+        let whole = TierPointer(to: manifest, named: name, storedAs: bytes)
         world.check(
-            pointer == TierPointer(to: manifest, named: name, storedAs: bytes),
+            pointer == whole || pointer.end < whole.end && pointer == whole.cut(at: pointer.end),
             "a pointer sums up its manifest", "\(folder.prefix) \(pointer)")
         var pieces: [PieceEntry] = []
         for page in manifest.pages {

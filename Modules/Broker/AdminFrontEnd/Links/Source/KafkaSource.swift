@@ -50,6 +50,10 @@ struct KafkaSource: SourceCluster {
         try await cluster.offsets(of: partitions, end, withinMilliseconds: milliseconds)
     }
 
+    func stableOffsets(of partitions: [TopicPartition]) async throws(RemoteFault) -> [TopicPartition: Offset] {
+        try await cluster.offsets(of: partitions, .latest, .readCommitted)
+    }
+
     func partitionCounts(of topics: [String]) async throws(RemoteFault) -> [String: Int] {
         Dictionary(try await cluster.metadata(topics: topics).topics.map { ($0.name ?? "", $0.partitions.count) }) {
             $1
@@ -124,7 +128,10 @@ struct KafkaSource: SourceCluster {
         let code = answer?.errorCode ?? response.errorCode
         guard code != ErrorCode.offsetOutOfRange.rawValue else { return nil }
         guard code == 0 else { throw RemoteFault(code: code, "the records of \(source)") }
-        guard case .inline(let bytes)? = answer?.records, !bytes.isEmpty else { return nil }
+        guard case .inline(let bytes)? = answer?.records, !bytes.isEmpty else {
+            guard offset.rawValue < answer?.highWatermark ?? 0 else { return nil }
+            throw RemoteFault(.timedOut, "the source has not sent offset \(offset) of \(source) in time")
+        }
         let batch = try Batch(parsing: bytes)
         try batch.verifyChecksum()
         return batch.header

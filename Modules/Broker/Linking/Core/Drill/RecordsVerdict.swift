@@ -1,42 +1,54 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import AdminProtocol
+package import AdminProtocol
+internal import BrokerPorts
 internal import Metadata
 package import Primitives
-internal import RecordBatch
 internal import Settings
 
 /// What a drill concludes about the records of a link's mirrors. A value adds up the batches that were compared.
 package struct RecordsVerdict {
-    /// The most batches that one drill reads from the source.
+    static let copyingAgain = "Delete the mirror, and the link copies the topic again."
+    /// The most batches that one drill reads from the source, besides those of unverified partitions.
     private static let sampleCountMax = 300
 
     private var equalCount = 0
     private var reported: Set<TopicPartition> = []
+    /// The partitions of which the drill or their leader has found a batch equal.
+    private var shown: Set<TopicPartition>
+    private var incomparable: Set<TopicPartition> = []
 
-    package init() {}
+    package init(trusting progress: [Admin.MirrorPartition] = []) {
+        shown = Set(progress.filter(\.isVerified).map { TopicPartition(topic: $0.topic, partition: $0.partition) })
+    }
 
     /// - Returns: False if the batch could not be read.
     package mutating func add(
         _ result: Result<BatchSample.Verdict, any Error>, at place: TopicPartition, in round: inout LinkRound
     ) -> Bool {
         switch result {
-        case .success(.equal): equalCount += 1
-        case .success(.incomparable): break
+        case .success(.equal):
+            equalCount += 1
+            shown.insert(place)
+        case .success(.noRecords): break
+        case .success(.incomparable): incomparable.insert(place)
         case .success(.different(let offset)):
             guard reported.insert(place).inserted else { break }
             round.lacks(
-                "topic:\(place.topic)", "\(place) has other records at offset \(offset) than the source",
-                remedy: "Delete the mirror, and the link copies the topic again.")
+                "records:\(place.topic)", "\(place) has other records at offset \(offset) than the source",
+                remedy: Self.copyingAgain)
         case .failure(let error):
             round.fails(
-                "topic:\(place.topic)", "\(place) cannot be compared: \(Admin.LinkFinding(error, of: "").problem)")
+                "records:\(place.topic)", "\(place) cannot be compared: \(Admin.LinkFinding(error, of: "").problem)")
             return false
         }
         return true
     }
 
     package func conclude(sampleCount: Int, in round: inout LinkRound) {
+        for place in incomparable.subtracting(shown).subtracting(reported).sorted() {
+            round.fails("records:\(place.topic)", "\(place) has records, and none of them could be compared")
+        }
         guard sampleCount > 0 else { return }
         round.notes("", "\(equalCount) of \(sampleCount) sampled batches could be compared and are equal")
     }
@@ -73,63 +85,55 @@ package struct RecordsVerdict {
         for row in progress {
             guard let trouble = row.trouble, reported.insert(row.topic).inserted else { continue }
             round.lacks(
-                "topic:\(row.topic)", "\(row.topic)-\(row.partition) does not copy: \(trouble.message)",
+                "records:\(row.topic)", "\(row.topic)-\(row.partition) does not copy: \(trouble.message)",
                 remedy: trouble.remedy)
         }
+        MirrorGaps.check(progress, in: &round)
     }
 
-    /// Judges a mirror that begins later than its topic.
-    ///
-    /// - Parameter header: Of the newest batch that only the source has.
-    static func judge(
-        _ mirror: TopicPartition, beginning own: Offset, after start: Offset, lacking header: BatchHeader,
-        _ configs: EffectiveConfigs, at now: Timestamp, in round: inout LinkRound
+    /// A last stable offset only rises, so the mirror's lies between two that the source has had before and after it.
+    static func checkTransactions(
+        of pairs: [PartitionPair], between before: [TopicPartition: Offset], and after: [TopicPartition: Offset],
+        in round: inout LinkRound
     ) {
-        func limit(_ name: String) -> Int64 {
-            configs.topicEntry(name, of: mirror.topic)?.value.flatMap { Int64($0) } ?? -1
-        }
-        let hasExpired =
-            limit("retention.ms") >= 0 && header.maxTimestamp.rawValue < now.rawValue - limit("retention.ms")
-        let problem = "\(mirror) begins at offset \(own), and at the source at \(start)"
-        if hasExpired || limit("retention.bytes") >= 0 {
-            round.notes("topic:\(mirror.topic)", "\(problem), which its retention explains")
-        } else {
+        var reported: Set<String> = []
+        for pair in pairs {
+            let (own, resource) = (max(pair.own.lastStableOffset, pair.commonStart), "records:\(pair.mirror.topic)")
+            guard let low = before[pair.source], let high = after[pair.source] else {
+                round.fails(resource, "the source names no last stable offset of \(pair.source)")
+                continue
+            }
+            // A mirror knows nothing of a transaction that was open before its start.
+            guard own < low || own > high && high > pair.commonStart, reported.insert(resource).inserted else {
+                continue
+            }
             round.lacks(
-                "topic:\(mirror.topic)", problem, remedy: "Delete the mirror, and the link copies the topic again.")
+                resource,
+                "committed reads of \(pair.mirror) end at offset \(pair.own.lastStableOffset), and at the source at "
+                    + "\(high), so the two disagree about a transaction", remedy: copyingAgain)
         }
     }
 
     /// The last batch of each partition, then one at random, then the first, as far as the bound allows. Among too many
-    /// partitions each drill picks others.
-    static func samples(
-        of topics: [FollowedTopic], from starts: [TopicPartition: Offset], below ends: [TopicPartition: Offset],
-        by link: Link, _ configs: EffectiveConfigs, using numbers: inout some RandomNumberGenerator
+    /// partitions each drill picks others, and all whose leaders have compared nothing themselves.
+    func samples(
+        of pairs: [PartitionPair], by link: Link, _ configs: EffectiveConfigs,
+        using numbers: inout some RandomNumberGenerator
     ) -> [BatchSample] {
-        var partitions: [[BatchSample]] = []
-        for topic in topics {
-            func setting(_ name: String) -> String { configs.topicEntry(name, of: topic.mirror.name)?.value ?? "" }
+        var partitions = pairs.filter { $0.commonStart < $0.end }.map { pair in
+            func setting(_ name: String) -> String { configs.topicEntry(name, of: pair.mirror.topic)?.value ?? "" }
             // Without the source's settings, nothing says that it does not compact.
             let isThinned =
                 setting("cleanup.policy").split(separator: ",").contains("compact")
                 || !setting("myelin.erasure.subject").isEmpty || !link.parts.contains(.settings)
-            for place in topic.source.partitions {
-                let mirror = TopicPartition(topic: topic.mirror.name, partition: place.partition)
-                guard let start = starts[place], let end = ends[mirror], start < end,
-                    let leader = topic.source.leaders[place.partition]
-                else { continue }
-                let last = end.rawValue - 1
-                let any = start.rawValue + Int64(numbers.next(upperBound: UInt64(end.distance(from: start))))
-                let offsets = [last] + Set([any, start.rawValue]).subtracting([last]).sorted(by: >)
-                partitions.append(
-                    offsets.map {
-                        BatchSample(
-                            source: place, sourceLeader: leader, mirror: mirror, offset: Offset($0), end: end,
-                            isThinned: isThinned)
-                    })
+            let (start, last) = (pair.commonStart, pair.end - 1)
+            let any = start + Int64(numbers.next(upperBound: UInt64(pair.end.distance(from: start))))
+            return ([last] + Set([any, start]).subtracting([last]).sorted(by: >)).map {
+                BatchSample(pair: pair, offset: $0, isThinned: isThinned)
             }
         }
         partitions.shuffle(using: &numbers)
-        return Array(
-            (0..<3).flatMap { rank in partitions.compactMap { $0.dropFirst(rank).first } }.prefix(sampleCountMax))
+        let ranked = (0..<3).flatMap { rank in partitions.compactMap { $0.dropFirst(rank).first } }
+        return ranked.enumerated().filter { $0 < Self.sampleCountMax || !shown.contains($1.pair.mirror) }.map(\.element)
     }
 }

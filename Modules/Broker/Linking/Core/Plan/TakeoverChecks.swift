@@ -111,6 +111,7 @@ enum TakeoverChecks {
         for row in progress.filter({ $0.trouble?.mayPass == false }).firstOfEachTopic {
             round.lacks("records:\(row.topic)", row.obstacle("had stopped copying"))
         }
+        MirrorGaps.check(progress, in: &round)
     }
 
     static func checkCutTransactions(

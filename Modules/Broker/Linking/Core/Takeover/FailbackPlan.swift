@@ -82,12 +82,13 @@ package struct FailbackPlan {
             for (place, row) in rows.enumerated() {
                 let cut = place < successor.handovers.count ? successor.handovers[place].stableEnd : .zero
                 let count = max(0, row.endOffset?.distance(from: cut) ?? 0)
-                let tierEnd = image.tierPointer(of: PartitionID(topic: topic.id, index: row.partition))?.end ?? .zero
                 result.unmirroredCount = result.unmirroredCount.clampedPlus(count)
-                if tierEnd > cut || count > 0 && configs[.cleanupPolicy, of: topic.name].compacts {
-                    result.isCopiedAnew = true
-                }
             }
+            let ends = Dictionary(rows.map { ($0.partition, $0.endOffset ?? .zero) }) { $1 }
+            let cuts = FailbackCut.cuts(
+                of: topic, after: successor.handovers, in: image, configs, shortensTiers: image.allowsRecovery
+            ) { ends[$0.index] ?? .zero }
+            result.isCopiedAnew = !rows.isEmpty && cuts.contains { $0.copiesAnew != nil }
             if result.unmirroredCount > 0 { result.savedIn = Mirror.unmirroredName(of: topic.name) }
             response.topics.append(result)
         }

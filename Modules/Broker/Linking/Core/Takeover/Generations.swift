@@ -91,7 +91,7 @@ extension Admin.Succession {
                     ($0.producerID, $0.firstOffset) = (open.producer.rawValue, open.firstOffset)
                 }
             }
-            return .with { ($0.endOffset, $0.aborted) = (handover.end, aborted) }
+            return .with { ($0.endOffset, $0.aborted, $0.time) = (handover.end, aborted, handover.time) }
         }
     }
 }
@@ -110,11 +110,13 @@ extension Successor {
     /// Offsets come from another cluster, so a negative one is read as 0.
     init(_ succession: Admin.Succession) {
         let handovers = succession.handovers.map { handover in
-            Handover(
+            var own = Handover(
                 end: max(.zero, handover.endOffset),
                 aborted: handover.aborted.map {
                     .init(producer: ProducerID($0.producerID), firstOffset: max(.zero, $0.firstOffset))
                 })
+            own.time = handover.time
+            return own
         }
         self.init(
             of: succession.predecessor, name: succession.name, id: succession.id, generation: succession.generation,

@@ -11,6 +11,8 @@ package struct ReplicaTier {
     fileprivate var folder: TierFolder?
     /// Present from the partition's first commit to the tier, and only with a folder.
     package fileprivate(set) var pointer: TierPointer?
+    /// Rises when what readers have found out about the tier no longer holds.
+    var revision = 0
     /// Whether the shard has scheduled a restart of the log at the tier's end.
     var isRestarting = false
     /// The latest object that a reader could not get although the store works.
@@ -53,8 +55,12 @@ extension ReplicaRoles {
         let tier = shard.image.tier(of: partition.id.topic)
         let (folder, pointer) = (tier?.folder, tier?.pointer(of: partition.id.index))
         guard folder != partition.tier.folder || pointer != partition.tier.pointer else { return }
-        // After a failback the new folder has other records at the same offsets.
-        if let old = partition.tier.folder, old != folder { shard.tierReader.forget([partition.id.topic]) }
+        // After a failback the tier has other records at the same offsets. A broker may see only a later pointer.
+        if let old = partition.tier.pointer {
+            let mayBeCut = old.lastEpoch == .none || shard.image.generation(of: partition.id.topic) > 0
+            let isReplaced = folder != partition.tier.folder || pointer?.end ?? .zero < old.end
+            if isReplaced || mayBeCut && pointer?.epoch != old.epoch { shard.tierReader.forget(partition) }
+        }
         (partition.tier.folder, partition.tier.pointer) = (folder, pointer)
         // A fetch may be waiting for this pointer.
         partition.wakeWatchers()

@@ -20,7 +20,7 @@ extension RecordLookup {
     /// at the end of the log.
     ///
     /// - Parameter byteCountMax: The first batch is returned even if it is larger.
-    func readHistory(
+    package func readHistory(
         _ partition: Partition, from offset: Offset, byteCountMax: Int,
         reply: @escaping (Result<(bytes: SharedBytes, nextOffset: Offset), RecordReadFailure>) -> Void
     ) {

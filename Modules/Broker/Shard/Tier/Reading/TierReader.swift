@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Metadata
 internal import NodeRuntime
 internal import ObjectStorage
 internal import Primitives
@@ -63,10 +64,17 @@ final class TierReader {
 
     func abandon() { indexes.abandon() }
 
-    /// Drops what is in memory of these topics, because an erasure or a failback has replaced their pieces.
+    /// Drops what is in memory of these topics, because an erasure has replaced their pieces.
     func forget(_ topics: Set<TopicID>) {
         cache.forget(topics)
         for id in shard.partitions.keys where topics.contains(id.topic) { indexes.distrustManifest(of: id) }
+    }
+
+    /// Drops what is in memory of a partition, and what is being looked up, because a failback may have cut its tier.
+    func forget(_ partition: Partition) {
+        partition.tier.revision += 1
+        cache.forget([partition.id.topic])
+        indexes.distrustManifest(of: partition.id)
     }
 
     /// Notes that a consumer reads `offset` from the log, which frees the range that has led it there.
@@ -137,14 +145,21 @@ final class TierReader {
         guard let folder = partition.objectFolder, planning.count < Self.planningCountMax,
             planning.insert(place).inserted
         else { return }
-        let done = { [self] (range: PieceRange?) in
+        let done = { [self, revision = partition.tier.revision] (range: PieceRange?) in
             planning.remove(place)
-            if let range, folder == partition.objectFolder { return use(range, folder) }
+            if let range, folder == partition.objectFolder, revision == partition.tier.revision {
+                return use(range, folder)
+            }
             if !isAhead { shard.schedule(afterMilliseconds: 1) { [self] in wake(place.partition) } }
         }
         indexes.find(TierQuery(from: offset), of: partition, in: folder) { [self] found in
             // The start may have passed the offset meanwhile.
             guard let piece = found?.piece, piece.offsets.contains(offset) else { return done(nil) }
+            // It has records that a failback has cut off. The leader is about to replace it.
+            guard piece.offsets.upperBound <= partition.tier.pointer?.end ?? .zero else {
+                shard.schedule(afterMilliseconds: Self.pauseMilliseconds / 5) { done(nil) }
+                return
+            }
             guard piece.byteCount > cache.rangeByteCount else { return done(PieceRange(whole: piece, from: offset)) }
             indexes.footer(of: piece, of: partition.id, in: folder) { [self] footer in
                 done(footer.map { PieceRange(of: piece, $0, from: offset, byteCount: cache.rangeByteCount) })

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import ClusterControl
+internal import Metadata
+internal import Primitives
+internal import WireProtocol
+
+/// What the metadata says that a link's mirrors have missed. It needs no source, so a failover can name it too.
+enum MirrorGaps {
+    /// - Parameter progress: Below metadata level 12, only a partition's leader knows what it has skipped.
+    static func check(_ progress: [Admin.MirrorPartition], in round: inout LinkRound) {
+        let skipping = Dictionary(grouping: progress.filter { $0.skippedOffsetCount > 0 }, by: \.topic)
+        for (_, topic) in round.mirrors {
+            let known = topic.partitionIDs.map {
+                (name: "\(topic.name)-\($0.index)", continuity: round.image.continuity(of: $0))
+            }
+            // Until it is accepted, the mirror's trouble says this.
+            if let (name, continuity) = known.first(where: { $0.continuity.acceptsMissedDeletes }) {
+                round.lacks(
+                    "records:\(topic.name)",
+                    "\(name) may have missed tombstones or transaction markers from offset "
+                        + "\(continuity.missedDeletesStart ?? .zero) on, and may serve keys that the source has deleted",
+                    remedy: RecordsVerdict.copyingAgain)
+            }
+            let skips = known.flatMap { name, continuity in continuity.skips.map { (name: name, skip: $0) } }
+            let counted = skipping[topic.name]?.first.map { "\($0.skippedOffsetCount) offsets of \($0.name)" }
+            if let missed = phrase(skips.filter { !$0.skip.isTrim }) ?? counted {
+                round.lacks(
+                    "history:\(topic.name)", "the source deleted \(missed) before they were copied",
+                    remedy: "Raise the source's retention. Once the mirror's consumers know, run "
+                        + "'myelin link resume \(round.link.name) --accept history:\(topic.name)'.")
+            } else if let trimmed = phrase(skips) {
+                round.notes("history:\(topic.name)", "the source trimmed \(trimmed) before they were copied")
+            }
+        }
+    }
+
+    /// The mirrors whose source has trimmed records before they were copied.
+    static func trimmedTopics(in round: LinkRound) -> [String] {
+        round.mirrors.map(\.topic).filter { topic in
+            topic.partitionIDs.contains { round.image.continuity(of: $0).skips.contains(where: \.isTrim) }
+        }.map(\.name)
+    }
+
+    /// Finds the groups here that had yet to read such records.
+    static func needs(of groups: [Admin.GroupLag], in image: MetadataImage) -> [(topic: String, String)] {
+        groups.flatMap { group in
+            var topics: Set<String> = []
+            return group.partitions.compactMap { position -> (topic: String, String)? in
+                guard let offset = position.committedOffset, let topic = image.topic(named: position.topic),
+                    let skip = image.continuity(of: PartitionID(topic: topic.id, index: position.partition)).skips
+                        .first(where: { $0.isTrim && offset < $0.offsets.upperBound }),
+                    topics.insert(topic.name).inserted,
+                    let missed = phrase([("\(topic.name)-\(position.partition)", skip)])
+                else { return nil }
+                return (topic.name, "group '\(group.groupID)' misses \(missed), which the source trimmed first")
+            }
+        }
+    }
+
+    private static func phrase(_ skips: [(name: String, skip: Continuity.Skip)]) -> String? {
+        skips.first.map { name, skip in
+            "the offsets \(skip.offsets.lowerBound) to \(skip.offsets.upperBound - 1) of \(name)"
+                + (skips.count > 1 ? " (and \(skips.count - 1) more ranges)" : "")
+        }
+    }
+}
+
+extension AcceptMirrorGaps {
+    /// - Parameter names: `records:TOPIC` or `history:TOPIC`.
+    /// - Throws: If a name is not that of something which a mirror of the link has missed.
+    init(_ names: [String], of link: Link, in image: MetadataImage) throws(RPCError) {
+        self.init(missedDeletes: [], skips: [])
+        for name in names {
+            let parts = name.split(separator: ":", maxSplits: 1).map(String.init)
+            let topic = image.topic(named: parts.last ?? "").flatMap {
+                image.mirror($0.id)?.link == link.name ? $0 : nil
+            }
+            let known = topic?.partitionIDs.map(image.continuity) ?? []
+            if let topic, parts == ["records", topic.name], known.contains(where: { $0.missedDeletesStart != nil }) {
+                missedDeletes.append(topic.id)
+            } else if let topic, parts == ["history", topic.name], known.contains(where: { !$0.skips.isEmpty }) {
+                skips.append(topic.id)
+            } else {
+                throw RPCError(
+                    .invalidRequest, "link '\(link.name)' has no loss '\(name)' that it could go on with",
+                    remedy: image.allowsRecovery
+                        ? "'myelin link status \(link.name)' names the missed deletes and the skipped offsets."
+                        : "Run 'myelin cluster upgrade --finalize' first.")
+            }
+        }
+    }
+}

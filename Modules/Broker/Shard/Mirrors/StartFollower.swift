@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Metadata
+internal import Primitives
+internal import Settings
+internal import StorageEngine
+
+/// Moves a mirror's log start after its source's, unless that would take history which only the mirror keeps.
+///
+/// A fetch does not say whether retention or DeleteRecords has moved a start. The source's settings tell whether
+/// retention can have, so the leader asks for them after each move.
+final class StartFollower {
+    private static let trimMilliseconds: Int64 = 10_000
+    private static let retryMilliseconds: Int64 = 1_000
+
+    private unowned let shard: BrokerShard
+    private let partition: Partition
+    private let notes: ContinuityNotes
+    /// The source's log start, while the logs are matched.
+    private var seen = Offset.zero
+    /// The highest start of the source that was followed or declined.
+    private var judged = Offset.zero
+    /// The next judgement waits until then. It is the distant future while one is under way.
+    private var readyAt = Instant(nanoseconds: .min)
+    private var isMoving = false
+    private var hasBegunCopy = false
+    /// Where the partition is to begin.
+    private(set) var wanted: Offset
+
+    init(of partition: Partition, _ notes: ContinuityNotes, on shard: BrokerShard) {
+        (self.partition, self.notes, self.shard, wanted) = (partition, notes, shard, notes.known.startMin)
+    }
+
+    private var logEnd: Offset { partition.log.logEndOffset }
+
+    /// Whether the mirror has yet to copy anything. What the source has deleted before that is not missed.
+    var isNewCopy: Bool { logEnd == .zero && notes.known.historyEnd == nil }
+
+    /// Whether `judge` has work.
+    var needsTerms: Bool {
+        guard seen > judged && seen > partition.startOffset || isSkipUnnoted else { return false }
+        return notes.known.historyEnd != nil && partition.highWatermark >= min(seen, logEnd) && readyAt <= shard.now
+    }
+
+    private var isSkipUnnoted: Bool { seen > logEnd && !notes.known.hasSkipped(logEnd..<seen) }
+
+    func reset() { seen = .zero }
+
+    func beginCopy(at start: Offset) { (wanted, hasBegunCopy) = (max(wanted, start), true) }
+
+    /// Takes the log start of a source whose log is matched.
+    func see(_ start: Offset) {
+        seen = max(seen, start)
+        // Nothing tells why a start has moved while no leader watched it, as before a failback.
+        if notes.known.historyEnd == nil, !hasBegunCopy || partition.highWatermark >= wanted {
+            notes.note(.keepsHistory(below: hasBegunCopy || seen <= partition.startOffset ? .zero : seen))
+        }
+        advance()
+    }
+
+    /// - Parameters:
+    ///   - terms: The source's, from after its start was seen. Nil if it withholds them.
+    ///   - isSameLog: Whether the source's log is known to be the one that was mirrored.
+    func judge(by terms: CleanupTerms?, isSameLog: Bool) {
+        let (start, own) = (seen, shard.configs.cleanupTerms(of: partition.topic))
+        let hasHistory = partition.startOffset < notes.known.historyEnd ?? .zero
+        let mayFollow = isSameLog && !hasHistory && own.deletes && terms?.deletes == true
+        // The mirror's own retention would soon remove whatever the source's has.
+        let keepsNoMore = terms.map { !own.outlasts($0) } ?? false
+        if mayFollow, keepsNoMore, start <= logEnd { return decide(start, follows: true) }
+        readyAt = .distantFuture
+        shard.lookup.firstRecord(in: partition, from: partition.startOffset, waitsForStore: true) { [self] result in
+            guard case .success(let oldest) = result else {
+                return readyAt = shard.now.advanced(byMilliseconds: Self.retryMilliseconds)
+            }
+            readyAt = shard.now
+            // Retention takes the oldest record first.
+            let isTrim = terms?.mayHaveExpired(oldest?.timestamp ?? .none, at: shard.wallClock) == false
+            if start > logEnd { notes.note(.skips(Continuity.Skip(logEnd..<start, isTrim: isTrim))) }
+            let losesNothing = oldest.map { $0.offset >= start } ?? true
+            decide(start, follows: losesNothing || mayFollow && (keepsNoMore || isTrim))
+        }
+    }
+
+    private func decide(_ start: Offset, follows: Bool) {
+        judged = max(judged, start)
+        if follows { wanted = max(wanted, start) } else { notes.note(.keepsHistory(below: start)) }
+        advance()
+    }
+
+    /// Moves the start if that is due. After a failure the next call tries again.
+    func advance() {
+        guard wanted > partition.startOffset, wanted <= partition.highWatermark, !isMoving, partition.isLeader,
+            partition.mirror.readOnlyState == .mirroring, shard.mirrors.mayRemove(below: wanted, from: partition)
+        else { return }
+        guard partition.isTiered else {
+            isMoving = true
+            return shard.checkpointer.advanceStart(of: partition, to: wanted) { [self] hasMoved in
+                isMoving = false
+                if hasMoved { shard.maintenance.maintainSoon([partition.id]) }
+            }
+        }
+        // The log follows the tier's start. The other way round, an upload could store the records before it.
+        guard let tier = shard.tierWriter[partition.id] else { return }
+        isMoving = true
+        tier.advanceStart(to: wanted, until: shard.now.advanced(byMilliseconds: Self.trimMilliseconds)) { [self] _ in
+            isMoving = false
+        }
+    }
+}
