@@ -89,6 +89,19 @@ struct CryptographyTests {
         }
     }
 
+    // Test case 14 of McGrew and Viega's specification of GCM.
+    @Test("AES-GCM gives the published result, and refuses another key, another context or a changed byte")
+    func authenticatedCipher() {
+        func zeros(_ count: Int) -> [UInt8] { Array(repeating: 0, count: count) }
+        let cipher = AuthenticatedCipher(key: zeros(32))
+        var bytes = cipher.encrypt(zeros(16), context: [], nonce: zeros(12))
+        #expect(bytes.dropFirst(12).hexadecimal == "cea7403d4d606b6e074ec5d3baf39d18d0d1c8a799996bf0265b98b5d48ab919")
+        #expect(cipher.decrypt(bytes, context: []) == zeros(16) && cipher.decrypt(bytes, context: [1]) == nil)
+        #expect(AuthenticatedCipher(key: [1] + zeros(31)).decrypt(bytes, context: []) == nil)
+        bytes[12] ^= 1
+        #expect(cipher.decrypt(bytes, context: []) == nil && cipher.decrypt([], context: []) == nil)
+    }
+
     @Test("secrets are equal only if length and every byte are")
     func comparison() {
         #expect(constantTimeEqual([1, 2], [1, 2]) && constantTimeEqual([], []))

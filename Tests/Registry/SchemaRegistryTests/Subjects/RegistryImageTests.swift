@@ -105,6 +105,14 @@ struct RegistryImageTests {
         #expect(try restarted.register("c", under: "c").id == gone.id.next)
     }
 
+    @Test("no context gives an id that is reserved in the global one")
+    func reservedIDs() throws {
+        var registry = Registry()
+        registry.image.replay(.lastID(.global, SchemaID(1_000)))
+        #expect(try registry.register("a", under: "a").id == SchemaID(1_001))
+        #expect(try registry.register("b", under: ":.other:b").id == SchemaID(1_001))
+    }
+
     @Test("a record that gives an id a second schema is passed over")
     func secondSchema() throws {
         var registry = Registry()

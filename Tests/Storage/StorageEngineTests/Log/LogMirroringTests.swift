@@ -223,6 +223,19 @@ struct LogMirroringTests {
             aborted.map { [$0.producerID.rawValue, $0.firstOffset.rawValue, $0.lastOffset.rawValue] } == [[3, 5, 7]])
     }
 
+    @Test("the reset of a restored source commits what is still open, also after a restart")
+    func committingReset() throws {
+        var fixture = try Self.mirrored()
+        let reset = BatchBuilder.producerReset(timestamp: fixture.now, commitsOpenTransactions: true)
+        try fixture.mirror(fetched([7: reset]), from: 7)
+        fixture.synchronize()
+        for _ in 0..<2 {
+            #expect(fixture.log.lastStableOffset(below: Offset(8)) == Offset(8) && fixture.producerIDs.isEmpty)
+            #expect(try fixture.aborted(from: .zero, to: Offset(8)).isEmpty)
+            try fixture.reopen()
+        }
+    }
+
     @Test("seals that are not written leave the producers and their transactions as they were")
     func undo() throws {
         var fixture = try Self.mirrored()
