@@ -234,13 +234,20 @@ let broker: [Target] = [
             "SchemaRegistry", "RegistryClient", "KafkaClient", "BrokerPorts", "Erasing",
         ]),
     module(
+        "Restoring", .off,
+        [
+            "Primitives", "Text", "Cryptography", "RecordBatch", "WireProtocol", "AdminProtocol", "StorageEngine",
+            "Tiering", "ClusterSecurity", "Settings", "Metadata", "ClusterControl", "ShareGroups", "SchemaRegistry",
+            "ObjectStorage", "BrokerPorts", "Erasing",
+        ]),
+    module(
         "AdminFrontEnd", .off,
         [
             "Primitives", "Text", "RecordBatch", "KafkaProtocol", "KafkaAdminProtocol", "WireProtocol", "AdminProtocol",
             "StorageEngine", "Replication", "Tiering", "ClusterSecurity", "Governance", "Metering", "Settings",
             "Metadata", "ClusterControl", "Groups", "ShareGroups", "Transactions", "SchemaRegistry", "Transport",
             "HTTPCalls", "ObjectStorage", "Telemetry", "RegistryClient", "KafkaClient", "NodeRuntime", "ControllerNode",
-            "Shard", "KafkaFrontEnd", "BrokerPorts", "Erasing", "Linking", "OrderedCollections",
+            "Shard", "KafkaFrontEnd", "BrokerPorts", "Erasing", "Linking", "Restoring", "OrderedCollections",
         ]),
     module(
         "BrokerNode", .off,
@@ -249,7 +256,7 @@ let broker: [Target] = [
             "StorageEngine",
             "ClusterSecurity", "Settings", "Metadata", "ClusterControl", "Transport", "HTTPCalls", "ObjectStorage",
             "Telemetry", "KafkaClient", "NodeRuntime", "ControllerNode", "Shard", "KafkaFrontEnd", "Erasing", "Linking",
-            "AdminFrontEnd",
+            "Restoring", "AdminFrontEnd",
         ]),
 
     tests("Replication", ["Primitives", "Replication"]),
@@ -268,6 +275,13 @@ let broker: [Target] = [
             "Primitives", "RecordBatch", "WireProtocol", "AdminProtocol", "ClusterSecurity", "Metadata",
             "ClusterControl", "Groups", "ShareGroups", "SchemaRegistry", "RegistryClient", "KafkaClient", "BrokerPorts",
             "Linking", "FakePorts",
+        ]),
+    tests(
+        "Restoring",
+        [
+            "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "StorageEngine", "Tiering",
+            "ClusterSecurity", "Settings", "Metadata", "ClusterControl", "ShareGroups", "ObjectStorage", "BrokerPorts",
+            "Restoring", "FakePorts",
         ]),
     tests(
         "BrokerNode",

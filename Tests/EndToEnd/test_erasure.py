@@ -168,7 +168,7 @@ def test_a_header_names_the_subjects_and_a_file_lists_them_and_a_stray_is_reache
 def test_the_tier_is_rewritten_and_a_deleted_namesake_is_named(site, topic, canary):
     tiered = {"remote.storage.enable": "true", "local.retention.ms": "1", "myelin.tier.piece.bytes": "4000", **BY_KEY}
     links.create(site, topic, 1, tiered)
-    links.produce(site, topic, [b"of an earlier topic"])
+    links.produce(site, topic, [b"of an earlier topic", (b"bygone", b"missed by the order")])
     site.myelin("tier", "flush", topic)
     site.myelin("topic", "delete", topic, "--yes")
     links.create(site, topic, 1, tiered)
@@ -183,13 +183,15 @@ def test_the_tier_is_rewritten_and_a_deleted_namesake_is_named(site, topic, cana
     until(lambda: any(name.endswith(".deleted") for name in holders(site.data, canary)), "a segment waits for its deletion")
     assert any(name.endswith(".piece") for name in holders(site.data, canary))
 
-    order = certified(site, erase(site, topic, canary))
+    order = certified(site, erase(site, topic, canary, b"bygone"))
     assert holders(site.data, canary) == [] and erased(order, "tier", topic) == 35
     assert {committed: dump(site, topic, committed) for committed in (False, True)} == before
     assert f"myelin tier purge {topic}" in order["certificate"]
     site.myelin("tier", "verify", topic)
-    restored = site.myelin("topic", "restore", topic, "--as", f"{topic}.old", "--dry-run")
-    assert f"myelin erase repeat {order['id']} --to-end" in restored.stdout + restored.stderr
+    # The deleted namesake has missed the order, which comes back with it.
+    site.myelin("topic", "restore", topic, "--as", f"{topic}.old", "--yes")
+    assert links.values(site, f"{topic}.old") == [b"of an earlier topic"]
+    until(lambda: holders(site.data, b"missed by the order") == [], "the repeated order has rewritten the restored piece")
 
 
 def test_dead_letters_and_the_unmirrored_tail_go_but_letters_of_other_topics_stay(site, topic, canary):

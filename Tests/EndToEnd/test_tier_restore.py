@@ -12,7 +12,7 @@ from node import Node
 from test_released_data import read
 from waiting import PATIENCE, until
 
-QUICK = {"remote.log.manager.task.interval.ms": 50, "log.segment.delete.delay.ms": 100}
+QUICK = {"myelin.store.lease.ms": 1_000, "remote.log.manager.task.interval.ms": 50, "log.segment.delete.delay.ms": 100}
 TIERED = ["--set", "remote.storage.enable=true", "--set", "myelin.tier.piece.bytes=1024"]
 
 
@@ -31,10 +31,13 @@ def node(store):
     yield from node_on(store)
 
 
-@pytest.fixture(scope="module")
-def other(store):
-    """Another cluster with the same store."""
-    yield from node_on(store)
+@pytest.fixture
+def rivals(tmp_path):
+    """Two clusters with the same store, which the first owns."""
+    with closing(Node(settings=QUICK | {"myelin.store.url": f"file://{tmp_path}"})) as first:
+        first.start().myelin("tier", "check")
+        with closing(Node(settings=first.settings)) as second:
+            yield first, second.start()
 
 
 def ask(node, *arguments):
@@ -127,38 +130,50 @@ def test_no_object_stays_after_the_time_is_up_or_the_tier_is_switched_off(node, 
     assert ask(node, "tier", "list", topic)["topics"] == []
 
 
-def test_another_cluster_takes_a_topic_over_and_the_first_leaves_its_objects_alone(node, other, store, topic):
-    # The records are older than the default retention, which the second cluster must not apply unasked.
+def test_another_cluster_reads_a_topic_and_takes_it_over_only_once_its_owner_has_stopped(rivals, tmp_path, topic):
+    node, other = rivals
+    # The records are older than the default retention, which the second cluster must not apply.
     node.myelin("config", "alter", "--broker", "all", "--set", "log.retention.ms=-1")
     fill(node, topic, words("old"), timestamp=1_600_000_000_000)
+    fill(node, "history", words("read"))
     node.myelin("topic", "alter", topic, "--partitions", "3")
     node.myelin("tier", "flush", topic)
-    # A newer manifest that is not whole, as a full disk below a folder may leave it.
-    (objects(store, topic, ".manifest")[0].parent / "0000000007-000000000099.manifest").write_bytes(b"torn")
 
-    assert "--set retention.ms=-1" in refusal(other, "topic", "restore", topic, "--yes")
-    restored = ask(other, "topic", "restore", topic, "--set", "retention.ms=-1", "--yes")
-    assert [part["endOffset"] for part in restored["partitions"]] == [20, 0, 0]
-    assert "must not be running" in restored["warnings"][0] and "is damaged" in restored["warnings"][1]
+    assert "--read-only" in refusal(other, "topic", "restore", topic, "--yes")
+    other.myelin("topic", "restore", "history", "--read-only", "--yes")
+    assert values_in(other, "history") == words("read")
+    write(node, "history", words("later") + words("latest"))
+    node.myelin("tier", "flush", "history")
+    node.kill()
+    history = objects(tmp_path, "history")
+    # A newer manifest that is not whole, as a full disk below a folder may leave it.
+    (objects(tmp_path, topic, ".manifest")[0].parent / "0000000007-000000000099.manifest").write_bytes(b"torn")
+
+    restored = ask(other, "topic", "restore", topic, "--yes")
+    assert [part["endOffset"] for part in restored["partitions"]] == [20, 0, 0] and restored["configs"]["retention.ms"] == "-1"
+    assert "can only read" in restored["warnings"][0] and "is damaged" in restored["warnings"][-1]
     write(other, topic, words("new"))
     other.myelin("tier", "flush", topic)
     assert ask(other, "topic", "describe", topic)["topics"][0]["partitions"][0]["leaderEpoch"] > 7
+    # What the first cluster has uploaded since the read-only restore is not taken for garbage.
+    assert other.myelin("tier", "flush", "history", check=False).returncode == 1 and objects(tmp_path, "history") == history
 
-    node.myelin("topic", "delete", topic, "--yes")
+    node.start().myelin("topic", "delete", topic, "--yes")
     node.myelin("config", "alter", "--broker", "all", "--set", "myelin.tier.deleted.retention.ms=0")
-    try:
-        node.says("another cluster has restored")
-    finally:
-        node.myelin(
-            "config", "alter", "--broker", "all", "--unset", "myelin.tier.deleted.retention.ms", "--unset", "log.retention.ms")
+    assert node.myelin("cluster", "snapshot", check=False).returncode == 1
     assert values_in(other, topic) == words("old") + words("new")
     other.myelin("tier", "verify", topic)
 
-    # To the first cluster the topic now looks lost, and only its id selects it.
-    lost = until(lambda: ask(node, "tier", "list", topic)["topics"])[0]
-    assert "--id" in refusal(node, "tier", "purge", topic, "--yes") and objects(store, topic)
-    node.myelin("tier", "purge", topic, "--id", lost["id"], "--yes")
-    until(lambda: not objects(store, topic))
+
+def test_only_its_id_purges_the_topic_of_a_lost_cluster(rivals, tmp_path, topic):
+    node, other = rivals
+    fill(node, topic, words("old"))
+    node.kill()
+    lost = ask(other, "tier", "list", topic)["topics"][0]
+    other.myelin("tier", "claim", "--yes")
+    assert "--id" in refusal(other, "tier", "purge", topic, "--yes") and objects(tmp_path, topic)
+    other.myelin("tier", "purge", topic, "--id", lost["id"], "--yes")
+    until(lambda: not objects(tmp_path, topic))
 
 
 def test_verify_names_what_is_missing_damaged_or_garbage(node, store, topic):

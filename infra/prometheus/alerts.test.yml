@@ -329,6 +329,18 @@ tests:
           - labels: ALERTS{alertname="MyelinStoreFails",alertstate="firing",instance="b1",severity="critical"}
             value: 1
       - {eval_time: 20m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - name: a snapshot that ages, beside one that is renewed
+    interval: 1m
+    input_series:
+      - {series: 'myelin_snapshot_age_seconds{instance="b1"}', values: '0+60x30'}
+      - {series: 'myelin_snapshot_age_seconds{instance="b2"}', values: '0+60x17 30x12'}
+    promql_expr_test:
+      - {eval_time: 19m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+      - eval_time: 25m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - labels: ALERTS{alertname="MyelinSnapshotOld",alertstate="firing",instance="b1",severity="warning"}
+            value: 1
   - name: uploads that fall behind, beside some that catch up, and a damaged piece
     interval: 1m
     input_series:

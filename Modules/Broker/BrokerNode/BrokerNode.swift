@@ -6,6 +6,7 @@ internal import KafkaFrontEnd
 internal import Linking
 public import NodeRuntime
 public import Primitives
+internal import Restoring
 public import Settings
 public import Shard
 internal import StorageEngine
@@ -124,6 +125,7 @@ public final class BrokerNode: Sendable {
     /// `myelin.controlled.shutdown.timeout.ms`.
     public func leaveCluster() async {
         await observer.linkKeeper.stop()
+        await observer.snapshotKeeper.stop()
         let home = BrokerShard.controllerShard
         await withCheckedContinuation { (done: CheckedContinuation<Void, Never>) in
             shards.loops[home].execute { [shards] in
@@ -140,6 +142,7 @@ public final class BrokerNode: Sendable {
     /// loops.
     public func stop(drainingForMilliseconds milliseconds: Int64 = 5_000) async {
         await observer.linkKeeper.stop()
+        await observer.snapshotKeeper.stop()
         await scrubber.stop()
         await observer.eraser.stop()
         for listener in listeners { await listener.stopAccepting() }

@@ -54,6 +54,22 @@ extension AdminClient {
         try await call(Admin.topicRestore, request, withinMilliseconds: Self.listingMilliseconds)
     }
 
+    /// Writes a snapshot of the cluster's topics, schemas, ACLs, users, groups and portal to the object store.
+    ///
+    /// - Parameter validateOnly: Describes the last snapshot instead.
+    public func snapshotCluster(validateOnly: Bool = false) async throws(RPCError) -> Admin.ClusterSnapshotResponse {
+        try await call(
+            Admin.clusterSnapshot, .with { $0.validateOnly = validateOnly },
+            withinMilliseconds: Self.listingMilliseconds)
+    }
+
+    /// Fills an empty cluster with what its object store has of a lost one.
+    public func restoreCluster(
+        _ request: Admin.ClusterRestoreRequest
+    ) async throws(RPCError) -> Admin.ClusterRestoreResponse {
+        try await call(Admin.clusterRestore, request, withinMilliseconds: 4 * Self.listingMilliseconds)
+    }
+
     /// Removes the objects of deleted topics for good.
     ///
     /// - Parameter folder: Chooses among namesakes; nil takes all of them.

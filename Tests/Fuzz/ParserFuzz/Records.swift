@@ -97,3 +97,15 @@ func checkTier(_ bytes: SharedBytes) {
     _ = manifest.pages.first.map { try? ManifestPage(decoding: objects[1], of: $0) }
     _ = manifest.pieces.first.map { try? PieceFooter(decoding: objects[2], of: $0) }
 }
+
+/// An index without its checksum, or one entry of a part.
+func checkSnapshot(_ bytes: SharedBytes) {
+    var writer = ByteWriter()
+    writer.writeBytes(bytes)
+    writer.writeInteger(CRC32C.checksum(of: bytes))
+    let name = SnapshotName(.index, of: "lost", sequence: 7, nonce: 0xbeef)
+    _ = roundTrip(writer.shared, read: { try SnapshotIndex(decoding: $0, named: name) }, write: { $0.encoded() })
+    _ = roundTrip(bytes, read: { try SavedGroup(decoding: $0) }, write: { $0.encoded() })
+    _ = (try? SavedEnds(decoding: bytes), try? SavedRecord(decoding: bytes))
+    _ = SnapshotName(String(decoding: bytes.array, as: UTF8.self))
+}

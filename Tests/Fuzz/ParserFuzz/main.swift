@@ -15,7 +15,8 @@ let parsers: [String: (SharedBytes) -> Void] = [
     "markdown": checkMarkdown, "metadata": checkMetadata, "names": checkNames, "pattern": checkPattern,
     "properties": checkProperties, "quantities": checkQuantities, "raft": checkRaftMessage,
     "registry-dump": checkRegistryDump, "sasl": checkSASL, "search": checkSearch, "settings": checkSettings,
-    "share": checkShareRecord, "tier": checkTier, "token": checkToken, "transaction": checkTransactionRecord,
+    "share": checkShareRecord, "snapshot": checkSnapshot, "tier": checkTier, "token": checkToken,
+    "transaction": checkTransactionRecord,
     "usage": checkUsage, "xml": checkXML, "yaml": checkYAML,
 ]
 

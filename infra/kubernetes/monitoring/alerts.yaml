@@ -166,6 +166,14 @@ spec:
             summary: >-
               The object store fails for {{ $labels.instance }}: old records cannot be read, or new ones stay on its disk.
               'myelin tier status' and the broker's log give the reason.
+        - alert: MyelinSnapshotOld
+          expr: max by (cluster, instance) (myelin_snapshot_age_seconds) > 900
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: >-
+              A restore would lack the schemas, ACLs and group offsets of the last {{ $value | humanizeDuration }}.
+              'myelin doctor snapshots' tells why {{ $labels.instance }} has taken no snapshot.
         - alert: MyelinTierBehind
           expr: max by (cluster, instance) (myelin_tier_upload_delay_seconds) > 900
           for: 5m

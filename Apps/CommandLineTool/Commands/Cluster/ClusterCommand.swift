@@ -7,6 +7,6 @@ struct ClusterCommand: ParsableCommand {
         commandName: "cluster", abstract: "Inspects the cluster, and manages its brokers and controllers.",
         subcommands: [
             ClusterInfo.self, ClusterHealth.self, ClusterBrokers.self, ClusterControllers.self, ClusterBalance.self,
-            ClusterDrain.self, ClusterFeatures.self, ClusterUpgrade.self,
+            ClusterDrain.self, ClusterFeatures.self, ClusterUpgrade.self, ClusterSnapshot.self, ClusterRestore.self,
         ])
 }

@@ -12,7 +12,8 @@ struct TierFlush: ParsableCommand, NodeCommand {
         commandName: "flush", abstract: "Uploads all stable records of tiered topics now.",
         discussion: """
             Returns when every record that was stable at the start is in the object store. Records from the first open \
-            transaction on are not stable. It follows changes of leaders.
+            transaction on are not stable. It follows changes of leaders. Then it takes a snapshot of the cluster, \
+            if the user may, so that a restore also has the records' schemas.
 
             EXAMPLES:
               myelin tier flush
@@ -31,6 +32,7 @@ struct TierFlush: ParsableCommand, NodeCommand {
         let rows = try await node.client.tierStatus(of: names).partitions.filter { !names.isEmpty || !$0.isPaused }
         var topics: [FlushedTopic] = []
         for name in Set(rows.map(\.topic)).sorted() { topics.append(try await flush(name, on: node, in: context)) }
+        let snapshotFault = topics.allSatisfy { $0.error == nil } ? await snapshot(on: node, in: context) : nil
         let report = OutcomeReport(
             outcomes: topics, listName: "topics",
             line: {
@@ -45,6 +47,26 @@ struct TierFlush: ParsableCommand, NodeCommand {
             })
         try await node.show(topics, report, as: common.output, in: context) { .other("topic '\($0.name)'") }
         if topics.isEmpty { context.console.note("No topic is being uploaded.") }
+        if let snapshotFault { throw snapshotFault }
+    }
+
+    /// - Returns: Why the snapshot is not current, in a cluster that takes them.
+    private func snapshot(on node: NodeSession, in context: CommandEnvironment) async -> RPCError? {
+        var fault: RPCError
+        do {
+            let flaws = try await node.client.snapshotCluster().verdict.checks.flatMap(\.flaws)
+            guard let flaw = flaws.first else { return nil }
+            fault = RPCError(.unavailable, "\(flaw.name): \(flaw.problem)")
+        } catch {
+            guard error.code != .notSupported else { return nil }
+            guard error.code != .unauthorized else {
+                context.console.note("No snapshot of the cluster was taken, because that needs alter on the cluster.")
+                return nil
+            }
+            fault = error
+        }
+        fault.message = "the records are uploaded, but the cluster's snapshot is not: \(fault.message)"
+        return fault
     }
 
     private func flush(_ name: String, on node: NodeSession, in context: CommandEnvironment) async throws

@@ -13,13 +13,15 @@ struct TopicRestore: ParsableCommand, NodeCommand {
         discussion: """
             Makes a topic of what the object store has, with its offsets and settings, and copies nothing. Records \
             that were never uploaded do not come back, nor do ACLs and the offsets of groups. Of several topics of the \
-            name it takes the one deleted last, or else the one written last; 'myelin tier list' shows them. Says what \
-            will come back and asks; without a terminal it needs --yes.
+            name it takes the one deleted last, or else the one written last; 'myelin tier list' shows them. A lost \
+            cluster's topic makes this cluster the owner of the store, and is refused while the other's lease lives. \
+            Says what will come back and asks; without a terminal it needs --yes.
 
             EXAMPLES:
               myelin topic restore orders --dry-run
               myelin topic restore orders --yes
               myelin topic restore orders --as orders-old --set retention.ms=-1
+              myelin topic restore orders --read-only --yes
             """)
 
     @Argument(help: "The name that the topic had.")
@@ -39,6 +41,10 @@ struct TopicRestore: ParsableCommand, NodeCommand {
     @Option(help: ArgumentHelp("Leaves out a setting that the topic had.", valueName: "key"))
     var unset: [String] = []
 
+    @Flag(help: "Reads the records of a cluster that keeps the store, and may be running.")
+    var readOnly = false
+
+    @OptionGroup var losses: LossOptions
     @OptionGroup var confirmation: ConfirmationOptions
     @OptionGroup var common: CommonOptions
 
@@ -52,12 +58,24 @@ struct TopicRestore: ParsableCommand, NodeCommand {
         var request = Admin.TopicRestoreRequest.with {
             ($0.name, $0.newName, $0.folderID) = (name, newName ?? "", namesake.folder)
             ($0.replicationFactor, $0.configs, $0.removedConfigs) = (replicationFactor ?? 0, set.map(\.setting), unset)
+            ($0.accepted, $0.isReadOnly) = (losses.accept, readOnly)
         }
-        if confirmation.validateOnly || !confirmation.yes {
+        if confirmation.validateOnly || !confirmation.yes || readOnly {
             request.validateOnly = true
             let plan = RestoreReport(restore: try await node.client.restoreTopic(request), isDone: false)
-            if confirmation.validateOnly { return try context.show(plan, as: common.output) }
-            try context.confirm(plan.sentences("This restores").map(\.printable), "Restore the topic?", unless: false)
+            // An older broker would ignore the option, and take the topic from its cluster.
+            guard !readOnly || !plan.restore.verdict.checks.isEmpty else {
+                throw RPCError(.notSupported, "the broker runs an older version, which cannot restore read-only")
+            }
+            if confirmation.validateOnly || !plan.restore.unaccepted.isEmpty {
+                try context.show(plan, as: common.output)
+                guard plan.restore.unaccepted.isEmpty else { throw UnhealthyResult() }
+                return
+            }
+            let losses = plan.restore.verdict.checks.flatMap(\.flaws).map { "\($0.name): \($0.problem)." }
+            try context.confirm(
+                (plan.sentences("This restores") + losses).map(\.printable), "Restore the topic?",
+                unless: confirmation.yes)
             (request.folderID, request.validateOnly) = (plan.restore.source.folderID, false)
         }
         let report = RestoreReport(restore: try await node.client.restoreTopic(request), isDone: true)
@@ -74,7 +92,8 @@ private struct RestoreReport: Report {
             restore.topic.fields + [
                 .init("restored", .boolean(isDone)), .init("source", restore.source.document),
                 .init("partitions", .array(restore.partitions.map { .object($0.storedFields) })),
-                .init("warnings", .strings(restore.warnings)),
+                .init("warnings", .strings(restore.warnings)), .init("verdict", restore.verdict.document),
+                .init("unaccepted", .strings(restore.unaccepted)),
             ])
     }
 
@@ -89,7 +108,8 @@ private struct RestoreReport: Report {
                 + "\(TimeText.format(source.time))."
         ]
         if !isDone, let expiry = source.expiresAt { sentences.append("It is kept until \(TimeText.format(expiry)).") }
-        return sentences + restore.warnings
+        let inVerdict = restore.verdict.checks.flatMap(\.flaws).map { "\($0.problem)." }
+        return sentences + restore.warnings.filter { !inVerdict.contains($0) }
     }
 
     func lines(on terminal: Terminal) -> [String] {
@@ -100,6 +120,8 @@ private struct RestoreReport: Report {
             let texts = ["\(row.partition)", "\(row.startOffset)", "\(row.endOffset)", Units.bytes(row.byteCount)]
             table.add((texts + [row.newestTime.map(TimeText.format) ?? "-"]).map { Cell($0) })
         }
+        let verdict = restore.verdict.checks.isEmpty ? [] : [""] + restore.verdict.lines(on: terminal)
         return sentences(isDone ? "restored" : "would restore").map(\.printable) + [""] + table.lines(on: terminal)
+            + verdict + restore.unaccepted.refusalLines
     }
 }

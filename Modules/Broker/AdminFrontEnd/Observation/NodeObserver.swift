@@ -4,6 +4,7 @@ package import Erasing
 package import KafkaFrontEnd
 package import Linking
 internal import Primitives
+package import Restoring
 internal import Settings
 package import Shard
 internal import StorageEngine
@@ -28,6 +29,7 @@ package final class NodeObserver: Sendable {
     package let linkKeeper = LinkKeeper()
     /// Does this broker's part of erasures.
     package let eraser = Eraser()
+    package let snapshotKeeper = SnapshotKeeper()
     private let node: NodeID
     private let shards: ShardSet
     /// Nil in the simulator, which has no threads.
@@ -75,6 +77,10 @@ package final class NodeObserver: Sendable {
         scrub.add(to: &set, at: shards.loops[0].wallClock)
         if let image = await shards.value(of: BrokerShard.controllerShard, by: deadline, { $0.image }) {
             eraser.add(to: &set, from: image, at: shards.loops[0].wallClock)
+        }
+        if let taken = snapshotKeeper.status?.time {
+            let age = max(0, shards.loops[0].wallClock.rawValue.clampedMinus(taken.rawValue))
+            set.add(age.clampedTimes(1_000_000), to: MetricCatalogue.snapshotAge)
         }
         addCertificates(to: &set, at: shards.loops[0].wallClock)
         let unanswered = lag.unansweredShards.union(fresh.indices.filter { fresh[$0] == nil })

@@ -22,6 +22,7 @@ package import WireProtocol
 package struct AdminService: Sendable {
     private let node: NodeHandle
     private let links: LinkRoutes
+    private let restores: RestoreRoutes
     private let subjects: [any RPCSubject]
 
     package init(
@@ -30,6 +31,7 @@ package struct AdminService: Sendable {
     ) {
         node = NodeHandle(shards: shards, identity: identity, peers: observer.peers)
         links = LinkRoutes(adapter: BrokerAdapter(node), observer: observer)
+        restores = RestoreRoutes(links.adapter, keeper: observer.snapshotKeeper)
         subjects = [
             ClusterService(node: node, process: process),
             BrokerService(node: node, process: process, onStopRequest: onStopRequest),
@@ -42,7 +44,7 @@ package struct AdminService: Sendable {
             TransactionService(node: node), AccessService(node: node), AuditService(node: node),
             UsageService(node: node), RegistryService(node: node), TierStatusService(node: node),
             StoreCheckService(node: node), StoreOwnerService(node: node), TierVerifyService(node: node),
-            RestoreService(node: node), links,
+            RestoreService(node: node, host: restores.host), restores, links,
             links.erasures,
         ]
     }
@@ -69,9 +71,10 @@ package struct AdminService: Sendable {
         return service
     }
 
-    /// Starts the background work of links and erasure, once the server listens at `address`.
+    /// Starts the background work of links, erasure and snapshots, once the server listens at `address`.
     package func start(listeningAt address: NetworkAddress) {
         node.address.withLock { $0 = address }
         links.start()
+        restores.start()
     }
 }

@@ -55,6 +55,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
     case objectStore = "object-store"
     case storeSetup = "store-setup"
     case tierUploads = "tier-uploads"
+    case snapshots
     case stoppedMirrors = "stopped-mirrors"
     case standby
 
@@ -69,7 +70,8 @@ enum DoctorCheck: String, CaseIterable, Sendable {
         case .logDirectory, .metadataLog, .unopenedPartitions, .damagedPartitions, .scrub, .uncleanablePartitions,
             .groupCoordinators, .transactionCoordinators, .openTransactions, .diskSpace, .syncLatency, .diskMechanism,
             .strayFolders, .groupLag, .blockedGroups, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl,
-            .loginSettings, .registryLogin, .objectStore, .tierUploads, .failedReads, .readBack, .strandedGroups:
+            .loginSettings, .registryLogin, .objectStore, .tierUploads, .snapshots, .failedReads, .readBack,
+            .strandedGroups:
             false
         }
     }
@@ -94,7 +96,8 @@ enum DoctorCheck: String, CaseIterable, Sendable {
         case .scrub, .uncleanablePartitions, .openTransactions, .syncLatency, .diskMechanism, .strayFolders,
             .groupLag, .blockedGroups, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl, .singleCopies,
             .unevenReplication, .losses, .clockSkew, .leaderBalance, .loginSettings, .registryLogin, .caseTwins,
-            .deadLetterTopics, .objectStore, .storeSetup, .tierUploads, .stoppedMirrors, .standby, .failedReads,
+            .deadLetterTopics, .objectStore, .storeSetup, .tierUploads, .snapshots, .stoppedMirrors, .standby,
+            .failedReads,
             .readBack, .strandedGroups:
             false
         }
@@ -169,6 +172,7 @@ struct Doctor {
         case .objectStore: objectStore()
         case .storeSetup: storeSetup()
         case .tierUploads: tierUploads()
+        case .snapshots: snapshots()
         case .stoppedMirrors: stoppedMirrors()
         case .standby: standby()
         }

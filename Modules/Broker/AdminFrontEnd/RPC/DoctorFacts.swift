@@ -5,6 +5,7 @@ internal import ControllerNode
 internal import Groups
 internal import Metadata
 internal import Primitives
+internal import Restoring
 internal import Shard
 internal import StorageEngine
 internal import Telemetry
@@ -90,6 +91,8 @@ struct DoctorFacts: Sendable {
     var acknowledgedAt: Timestamp?
     /// nil if no topic is tiered, or no check needs it.
     var tier: TierFacts?
+    /// nil unless this broker takes the cluster's snapshots.
+    var snapshots: SnapshotKeeper.Status?
     /// Empty if no check needs them.
     var links: [Admin.LinkStatus] = []
     /// One for each shard. Empty if the check was not asked for.

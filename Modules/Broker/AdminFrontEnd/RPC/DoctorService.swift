@@ -5,6 +5,7 @@ internal import ClusterSecurity
 internal import Linking
 internal import Metadata
 internal import Primitives
+internal import Restoring
 internal import Shard
 internal import WireProtocol
 
@@ -52,6 +53,7 @@ struct DoctorService: RPCSubject {
         var facts = await doctorFacts(deep: checks.contains(where: \.readsRecords), localOnly: localOnly)
         if checks.contains(.blockedGroups) { facts.obstacles = await GroupService(node: node).obstaclesHere() }
         (facts.tier, facts.links, facts.readBacks) = await (tier, links, readBacks)
+        facts.snapshots = observer.snapshotKeeper.status
         let doctor = Doctor(facts: facts, countsByBroker: countsByBroker)
         let wanted = checks.filter { !($0.isOfCluster && localOnly) }
         return Diagnosis(doctor: doctor, checks: wanted, others: await others)
@@ -169,6 +171,7 @@ extension DoctorCheck {
         case .objectStore: "The object store answers."
         case .storeSetup: "The brokers share one object store, which keeps what they write."
         case .tierUploads: "Uploads keep up."
+        case .snapshots: "The cluster's snapshot in the object store is recent."
         case .stoppedMirrors: "No mirror has stopped."
         case .standby: "No link lacks anything of its source."
         }

@@ -36,7 +36,9 @@ extension ReplicaRoles {
         guard !pointer.isAdopted else { return restart(nil) }
         let deadline = shard.now.advanced(byMilliseconds: Self.manifestMilliseconds)
         let reply = shard.answering(by: deadline, else: nil, restart)
-        shard.tierReader.indexes.manifest(of: partition) { reply($0?.producers) }
+        shard.tierReader.indexes.manifest(of: partition) { [own = shard.node.clusterID] manifest in
+            reply(manifest.map { $0.topic.clusterID == own ? $0.producers : .empty })
+        }
     }
 
     private func restart(_ partition: Partition, at pointer: TierPointer, producers: SharedBytes?) {

@@ -3,10 +3,10 @@
 internal import AdminProtocol
 internal import ClusterControl
 internal import ClusterSecurity
-internal import Erasing
 internal import KafkaFrontEnd
 internal import Metadata
 internal import Primitives
+internal import Restoring
 internal import Settings
 internal import Shard
 internal import Tiering
@@ -23,8 +23,8 @@ private struct Restorable: Sendable {
     var expiry: Timestamp?
 
     /// Takes the topic as a manifest describes it.
-    init(_ folder: TierFolder, _ manifest: Manifest) {
-        let outline = manifest.topic
+    init(_ folder: TierFolder, _ manifest: PartitionRemains.Adopted) {
+        let outline = manifest.outline
         topic = TopicRemains(
             name: outline.name, id: .zero, partitionCount: Int32(clamping: outline.partitionCount),
             replicationFactor: Int16(clamping: outline.replicaCount), configs: outline.settings)
@@ -56,6 +56,7 @@ struct RestoreService: RPCSubject {
     private static let purgeMilliseconds: Int64 = 15_000
 
     let node: NodeHandle
+    let host: RestoreHost
 
     func register(in methods: inout GuardedMethods) {
         // The caller needs alter on the cluster, because a deleted topic's rules are gone and another tenant may own
@@ -66,7 +67,7 @@ struct RestoreService: RPCSubject {
         }
         methods.on(Admin.topicRestore, restoration) { request, access in
             guard !request.ignoresPolicies || access.isUnlimited else { throw RPCError.noException(for: access.client) }
-            return try await topicRestore(request)
+            return try await RestoreRoutes.explaining { try await topicRestore(request) }
         }
         methods.on(Admin.tierPurge, .cluster(.alter)) { request, _ in try await tierPurge(request) }
     }
@@ -97,30 +98,66 @@ struct RestoreService: RPCSubject {
         }
         let namesakes = try await restorables(named: request.name, request.folderID)
         var source = namesakes[0]
-        let partitions = try await node.tierObjects().remains(
-            in: source.folder, partitionCount: Int(source.topic.partitionCount), known: source.tier)
-        let manifests = partitions.compactMap(\.adopted?.manifest)
-        if source.tier == nil, let newest = manifests.max(by: { $0.writtenAt < $1.writtenAt }) {
-            source = Restorable(source.folder, newest)
-        }
-        var restore = self.restore(source, partitions, as: name, request, brokerCount: image.brokers().count)
-        var created = try await submit(restore)
-        var warnings = Self.warnings(of: source, among: namesakes.count, partitions, created)
-        if let warning = try await retentionWarning(created, manifests, request) { warnings.append(warning) }
-        let deletedAt = source.tier?.retirement?.time
-        if let warning = image.erasures().warning(ofRestoring: source.topic.name, as: name, deletedAt: deletedAt) {
-            warnings.append(warning)
-        }
+        var warnings = try await checkOwner(for: request, isDeleted: source.tier != nil, in: image)
+        let query = FolderQuery(source.folder, partitionCount: Int(source.topic.partitionCount), known: source.tier)
+        let partitions = try await node.tierObjects().remains(of: [query])[0].get()
+        var topic = RemoteTopic(name, in: source.folder, partitions, configs: [:])
+        if source.tier == nil, let newest = topic.newest { source = Restorable(source.folder, newest) }
+        topic.configs = source.topic.configs.filter { !request.removedConfigs.contains($0.key) }
+        for config in request.configs { topic.configs[config.name] = config.value }
+
+        let service = TopicRestoreService(host)
+        let origin = source.tier?.retirement.map { TopicRestoreService.Origin.deleted(source.topic.name, $0) }
+        let plan = try await service.plan(topic, from: origin ?? .lost(cluster: source.clusterID), request)
+        var created = try await submit(plan, plan.topic, of: source, request, validateOnly: true)
+        try checkRetention(of: plan.topic, as: created, request)
+        warnings += Self.warnings(of: source, among: namesakes.count, created, plan.verdict)
         if !request.validateOnly {
-            restore.validateOnly = false
-            created = try await submit(restore)
+            if let refusal = RPCError(refusing: plan.unaccepted, of: plan.verdict) { throw refusal }
+            if !request.isReadOnly {
+                try await StoreOwnerService(node: node).pursue(source.tier == nil ? .claim : .use)
+            }
+            created = try await submit(plan, try await service.prepare(plan), of: source, request, validateOnly: false)
         }
         return .with {
             ($0.source, $0.topic, $0.warnings) = (source.message, Admin.TopicOutcome(created), warnings)
-            $0.partitions = restore.pointers.enumerated().map {
-                Admin.TierPartition(name, PartitionIndex(Int32($0.offset)), $0.element)
+            ($0.verdict, $0.unaccepted) = (plan.verdict, plan.unaccepted)
+            $0.partitions = partitions.enumerated().map {
+                Admin.TierPartition(name, PartitionIndex(Int32($0.offset)), $0.element.adopted?.pointer)
             }
         }
+    }
+
+    /// Refuses a store whose owner may be running. Undoing a deletion never takes the store from another cluster,
+    /// because any tenant can ask a portal for that.
+    ///
+    /// - Returns: What the restore means for the owner, as sentences.
+    private func checkOwner(
+        for request: Admin.TopicRestoreRequest, isDeleted: Bool, in image: MetadataImage
+    ) async throws(RPCError) -> [String] {
+        let service = StoreOwnerService(node: node)
+        let owner = try await service.pursue(.look)
+        guard !request.isReadOnly else {
+            // In a store without an owner record, the topic would make this cluster take the store for its own.
+            guard owner.standing == .reader, !owner.clusterID.isEmpty, image.allowsRecovery else {
+                throw RPCError(
+                    .refused, "--read-only needs a store whose owner record names another cluster",
+                    remedy: "Leave it out, or finalize the upgrade of both clusters.")
+            }
+            return ["The objects stay those of cluster \(owner.clusterID). New records are not uploaded."]
+        }
+        if isDeleted {
+            if let refusal = owner.refusal { throw refusal }
+            return []
+        }
+        do {
+            try await service.pursue(.rehearseClaim)
+        } catch {
+            var refusal = error
+            if owner.standing == .reader { refusal.remedy += " To read its records meanwhile: --read-only" }
+            throw refusal
+        }
+        return StoreOwnerService.warnings(ofClaimingFrom: owner, in: image)
     }
 
     func tierPurge(_ request: Admin.TierPurgeRequest) async throws -> Admin.TierPurgeResponse {
@@ -162,9 +199,9 @@ struct RestoreService: RPCSubject {
     }
 
     private func lostTopics(below prefix: String) async throws -> [Restorable] {
-        try await node.tierObjects().lostTopics(below: prefix, unknownTo: await node.image()).map {
-            Restorable($0.0, $0.1)
-        }
+        let image = await node.image()
+        let found = try await node.tierObjects().folders(below: prefix) { image.tier(inFolder: $0.id) == nil }
+        return found.map { Restorable($0.folder, $0.manifest) }
     }
 
     /// At least one topic, the newest first. The search widens only while it has found nothing. Its last step finds a
@@ -180,23 +217,18 @@ struct RestoreService: RPCSubject {
 
     // MARK: Restoring
 
-    /// The command, set to validate only.
-    private func restore(
-        _ source: Restorable, _ partitions: [PartitionRemains], as name: String, _ request: Admin.TopicRestoreRequest,
-        brokerCount: Int
-    ) -> RestoreTopic {
-        var configs = source.topic.configs.filter { !request.removedConfigs.contains($0.key) }
-        for config in request.configs { configs[config.name] = config.value }
-        let kept = min(source.topic.replicationFactor, Int16(clamping: brokerCount))
+    private func submit(
+        _ plan: TopicRestorePlan, _ topic: RemoteTopic, of source: Restorable, _ request: Admin.TopicRestoreRequest,
+        validateOnly: Bool
+    ) async throws(RPCError) -> CreatedTopic {
+        let kept = min(source.topic.replicationFactor, Int16(clamping: await node.image().brokers().count))
         var restore = RestoreTopic(
-            source.folder, isDeleted: source.tier != nil, as: name,
-            replicationFactor: request.replicationFactor == 0 ? kept : request.replicationFactor, configs: configs,
-            pointers: partitions.map(\.adopted?.pointer), lastEpoch: partitions.map(\.lastEpoch).max() ?? .zero)
-        (restore.validateOnly, restore.ignoresPolicies) = (true, request.ignoresPolicies)
-        return restore
-    }
-
-    private func submit(_ restore: RestoreTopic) async throws(RPCError) -> CreatedTopic {
+            source.folder, isDeleted: source.tier != nil, as: topic.name,
+            replicationFactor: request.replicationFactor == 0 ? kept : request.replicationFactor,
+            configs: topic.configs, pointers: topic.partitions.map(\.adopted?.pointer),
+            lastEpoch: topic.partitions.map(\.lastEpoch).max() ?? .zero)
+        (restore.validateOnly, restore.ignoresPolicies) = (validateOnly, request.ignoresPolicies)
+        (restore.erasures, restore.isReadOnly) = (plan.erasures, request.isReadOnly)
         switch try await node.command(restore) {
         case .success(let created): return created
         case .failure(.topic(let refusal)): throw RPCError(refusal)
@@ -209,14 +241,11 @@ struct RestoreService: RPCSubject {
         }
     }
 
+    /// An older tool shows no verdict, so these also have the flaws that it has always shown.
     private static func warnings(
-        of source: Restorable, among namesakeCount: Int, _ partitions: [PartitionRemains], _ created: CreatedTopic
+        of source: Restorable, among namesakeCount: Int, _ created: CreatedTopic, _ verdict: Admin.Verdict
     ) -> [String] {
         var warnings: [String] = []
-        if source.tier == nil {
-            warnings.append(
-                "This takes the topic's objects away from cluster \(source.clusterID), which must not be running.")
-        }
         if namesakeCount > 1 {
             warnings.append(
                 "This is the newest of \(namesakeCount) topics of its name; 'myelin tier list' shows them all.")
@@ -225,36 +254,21 @@ struct RestoreService: RPCSubject {
             warnings.append(
                 "Its replication factor is \(created.replicationFactor), and was \(source.topic.replicationFactor).")
         }
-        let sizeLimit = TopicKey<Int>.retentionBytes.name
-        if let limit = created.retention(sizeLimit),
-            partitions.contains(where: { $0.adopted?.pointer.byteCount ?? 0 > limit })
-        {
-            warnings.append("\(sizeLimit)=\(limit) is less than a partition has, so its oldest records may go at once.")
-        }
-        let flaws = partitions.flatMap(\.flaws)
-        if let first = flaws.first {
-            let others = flaws.count > 1 ? " 'myelin tier verify' will show the \(flaws.count - 1) others." : ""
-            warnings.append("Object \(first.object) \(first.detail).\(others)")
-        }
-        return warnings
+        let checks = verdict.checks.filter { $0.name == "pieces" || $0.name == "retention" }
+        return warnings + checks.flatMap(\.flaws).map { "\($0.problem)." }
     }
 
-    /// Says how much retention would delete at once. This cluster's default may be far shorter than that of a lost one,
-    /// so the loss of most records needs the consent of a `retention.ms` in the request.
-    private func retentionWarning(
-        _ created: CreatedTopic, _ manifests: [Manifest], _ request: Admin.TopicRestoreRequest
-    ) async throws(RPCError) -> String? {
+    /// The loss of most records needs the consent of a `retention.ms` in the request.
+    private func checkRetention(
+        of topic: RemoteTopic, as created: CreatedTopic, _ request: Admin.TopicRestoreRequest
+    ) throws(RPCError) {
         let name = TopicKey<Int>.retentionMilliseconds.name
-        guard let retention = created.retention(name) else { return nil }
-        let limit: Timestamp = await node.ask { $1($0.wallClock.advanced(byMilliseconds: -retention)) }
-        let total = Int128(manifests.clampedSum(\.byteCount))
-        let expired = Int128(manifests.clampedSum { $0.byteCount(olderThan: limit) })
-        guard expired > 0, total > 0 else { return nil }
-        let sentence = "\(name)=\(retention) deletes \(max(1, expired * 100 / total)) % of the records at once"
-        guard expired * 2 <= total || request.configs.contains(where: { $0.name == name }) else {
-            throw RPCError(.refused, sentence, remedy: "Say how long they are to stay, such as: --set \(name)=-1")
-        }
-        return sentence + "."
+        guard let retention = created.retention(name), !request.configs.contains(where: { $0.name == name }),
+            case let share = topic.expiredPercentage(after: retention, at: node.runtime.wallClock), share > 50
+        else { return }
+        throw RPCError(
+            .refused, "\(name)=\(retention) deletes \(share) % of the records at once",
+            remedy: "Say how long they are to stay, such as: --set \(name)=-1")
     }
 }
 
@@ -274,16 +288,6 @@ extension CreatedTopic {
     }
 }
 
-extension Manifest {
-    /// Of the oldest pages and pieces, up to the first with a record at or after `limit`.
-    fileprivate func byteCount(olderThan limit: Timestamp) -> Int64 {
-        let parts: [(time: Timestamp, byteCount: Int64)] =
-            pages.map { ($0.largestTimestamp, $0.byteCount) }
-            + pieces.map { ($0.largestTimestamp, Int64($0.byteCount)) }
-        return parts.prefix { $0.time != .none && $0.time < limit }.clampedSum(\.byteCount)
-    }
-}
-
 extension RPCError {
     fileprivate static func notRestorable(_ name: String, _ folder: TopicID?) -> RPCError {
         RPCError(
@@ -298,6 +302,7 @@ extension Admin.TopicRestoreRequest: AuditedCall {
         let details =
             ["from \(name)" + (folderID.map { " (\($0))" } ?? "")] + configs.map { "\($0.name)=\($0.value)" }
             + removedConfigs.map { "without \($0)" } + (ignoresPolicies ? ["policies ignored"] : [])
+            + accepted.map { "accepting \($0)" } + (isReadOnly ? ["read-only"] : [])
         return [AuditedPart("topic:\(newName.isEmpty ? name : newName)", details.joined(separator: ", "))]
     }
 }

@@ -82,12 +82,14 @@ struct TierObjects: Sendable {
         return inventory
     }
 
-    private func read<Value>(_ path: String, _ decode: (SharedBytes) throws -> Value) async throws -> Value {
+    func read<Value>(
+        _ path: String, _ range: Range<Int>? = nil, _ decode: (SharedBytes) throws -> Value
+    ) async throws -> Value {
         var readCount = 0
         while true {
             readCount += 1
             do {
-                return try decode(try await explaining(path) { try await store.get(path, nil) })
+                return try decode(try await explaining(path) { try await store.get(path, range) })
             } catch let error as TierFormatError {
                 if case .newer = error { throw RPCError(.refused, "\(path) \(error)", remedy: "Upgrade the cluster.") }
                 guard readCount < Self.readCountMax else { throw Admin.TierFlaw(.damaged, path, "\(error)") }

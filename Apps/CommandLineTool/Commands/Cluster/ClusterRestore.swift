@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import AdminClient
+import AdminProtocol
+import ArgumentParser
+import Primitives
+import Text
+import WireProtocol
+
+struct ClusterRestore: ParsableCommand, NodeCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "restore", abstract: "Fills an empty cluster with what the object store has of a lost one.",
+        discussion: """
+            Brings back topics with their tiered records, settings, schemas, ACLs, users, groups, erasures, links and \
+            the portal, and lists what is lost. The cluster needs the lost one's myelin.store.url and \
+            myelin.snapshot.key.file, and serves no client until the command has finished. After an interruption, run \
+            it again. A loss that could be avoided is refused until --accept names it. Asks for confirmation; without \
+            a terminal it needs --yes.
+
+            EXAMPLES:
+              myelin cluster restore --dry-run
+              myelin cluster restore --yes
+              myelin cluster restore --accept 'secrets:*' --yes
+            """)
+
+    @Option(help: ArgumentHelp("The lost cluster, if the store has several.", valueName: "cluster-id"))
+    var from: String?
+
+    @OptionGroup var losses: LossOptions
+    @OptionGroup var confirmation: ConfirmationOptions
+    @OptionGroup var common: CommonOptions
+
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        var request = Admin.ClusterRestoreRequest.with {
+            ($0.sourceClusterID, $0.accepted) = (from ?? "", losses.accept)
+        }
+        if confirmation.validateOnly || !confirmation.yes {
+            request.validateOnly = true
+            let plan = ClusterRestoreReport(restore: try await call(request, node, context), isDone: false)
+            if confirmation.validateOnly || !plan.restore.unaccepted.isEmpty {
+                try context.show(plan, as: common.output)
+                guard plan.restore.unaccepted.isEmpty else { throw UnhealthyResult() }
+                return
+            }
+            try context.confirm(
+                (context.terminal.isInteractive ? plan.restore.verdict.lines(on: context.terminal) + [""] : [])
+                    + [plan.sentence("This restores")], "Restore the cluster?", unless: false)
+            (request.sourceClusterID, request.validateOnly) = (plan.restore.sourceClusterID, false)
+        }
+        let report = ClusterRestoreReport(restore: try await call(request, node, context), isDone: true)
+        try context.show(report, as: common.output)
+    }
+
+    private func call(
+        _ request: Admin.ClusterRestoreRequest, _ node: NodeSession, _ context: CommandEnvironment
+    ) async throws -> Admin.ClusterRestoreResponse {
+        let progress = Progress(request.validateOnly ? "reading the object store" : "restoring", on: context)
+        defer { progress.finish() }
+        progress.update(nil, "the lost cluster's lease must run out first")
+        return try await node.client.restoreCluster(request)
+    }
+}
+
+private struct ClusterRestoreReport: Report {
+    let restore: Admin.ClusterRestoreResponse
+    let isDone: Bool
+
+    var document: JSONValue {
+        [
+            "sourceClusterId": .string(restore.sourceClusterID), "restored": .boolean(isDone),
+            "parts": .fields(of: restore.parts), "topics": .fields(of: restore.topics),
+            "verdict": restore.verdict.document, "unaccepted": .strings(restore.unaccepted),
+        ]
+    }
+
+    func sentence(_ verb: String) -> String {
+        let size = Units.bytes(restore.topics.clampedSum(\.byteCount))
+        let time = restore.parts.map(\.time).min().map { "its snapshot of \(TimeText.format($0))" } ?? "no snapshot"
+        return
+            "\(verb) cluster \(restore.sourceClusterID.printable) with \(Units.count(Int64(restore.topics.count), "topic")), "
+            + "\(size) of records and \(time)."
+    }
+
+    func lines(on terminal: Terminal) -> [String] {
+        var table = Table([
+            .text("TOPIC"), .number("PARTITIONS"), .number("OFFSETS"), .number("SIZE"), .text("UPLOADED"),
+        ])
+        for topic in restore.topics {
+            let count = topic.endOffsets.clampedSum().clampedMinus(topic.startOffsets.clampedSum())
+            let time = topic.uploadedAt.map(TimeText.format) ?? (topic.isTiered ? "-" : "not tiered")
+            let texts = [
+                topic.name, "\(topic.endOffsets.count)", Units.count(count), Units.bytes(topic.byteCount), time,
+            ]
+            table.add(texts.map { Cell($0) })
+        }
+        let topics = restore.topics.isEmpty ? [] : table.lines(on: terminal) + [""]
+        return topics + restore.verdict.lines(on: terminal) + ["", sentence(isDone ? "restored" : "would restore")]
+            + restore.unaccepted.refusalLines
+    }
+}
+
+extension [String] {
+    /// What a restore's plan says of the losses that are not accepted.
+    var refusalLines: [String] {
+        let options = map { "--accept \($0.printable)" }.joined(separator: " ")
+        return isEmpty ? [] : ["The command refuses some of these losses. To go on in spite of them: \(options)"]
+    }
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import Metadata
+internal import Primitives
+internal import Restoring
+internal import Settings
+internal import Shard
+internal import WireProtocol
+
+extension Doctor {
+    /// A snapshot is late after three intervals and this long, which covers a restart and its wait for the lease.
+    private static let snapshotGraceMilliseconds: Int64 = 60_000
+
+    /// Only the broker that takes the snapshots has anything to say.
+    func snapshots() -> [Admin.Finding] {
+        if facts.view.image.isRestoring, facts.view.image.storeKeeper == facts.view.node.id {
+            return [
+                finding(
+                    .snapshots, .critical, "cluster", "A restore has not finished, so the brokers serve no client.",
+                    "If the command is not running any more, run it again.", command: "myelin cluster restore --yes")
+            ]
+        }
+        guard let status = facts.snapshots else { return [] }
+        var findings: [Admin.Finding] = []
+        let interval = Int64(facts.view.configs.settings[.snapshotIntervalMilliseconds])
+        let age = facts.view.wallClock.rawValue.clampedMinus(status.time.rawValue)
+        let isLate = age > interval.clampedTimes(3).clampedPlus(Self.snapshotGraceMilliseconds)
+        if isLate || status.fault != nil {
+            let cause = status.fault.map { " The last attempt has failed: \($0)." } ?? ""
+            findings.append(
+                finding(
+                    .snapshots, isLate ? .error : .warning, "snapshots",
+                    "A restore would lack the schemas, ACLs and offsets of at least the last \(max(0, age) / 1_000) s.\(cause)",
+                    "Fix the cause, and take a snapshot.", command: "myelin cluster snapshot"))
+        } else if !status.hasSnapshot {
+            findings.append(
+                .notChecked(
+                    [DoctorCheck.snapshots.rawValue], of: broker, because: "it has not taken its first snapshot yet",
+                    remedy: "Run: myelin cluster snapshot"))
+        }
+        if !status.leftOut.isEmpty {
+            findings.append(
+                finding(
+                    .snapshots, .warning, "snapshots",
+                    "The snapshots have no key, so a restore would lack these parts: \(status.leftOut.joined(separator: ", ")).",
+                    "Give every broker the same myelin.snapshot.key.file, and keep a copy apart from the cluster.",
+                    command: "openssl rand -hex 32 > snapshot.key"))
+        }
+        return findings
+    }
+}

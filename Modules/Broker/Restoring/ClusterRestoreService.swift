@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import AdminProtocol
+internal import BrokerPorts
+internal import ClusterControl
+internal import Metadata
+internal import Primitives
+internal import SchemaRegistry
+internal import Tiering
+package import WireProtocol
+
+/// Fills an empty cluster with what its object store has of a lost one.
+///
+/// The cluster is closed to clients from the first step to the last, and each step can be repeated. So an interrupted
+/// restore is finished by running it again.
+/// - SeeAlso: docs/decisions/0043-cluster-restore.md
+package struct ClusterRestoreService {
+    private static let recordsByteCountMax = 128 << 10
+    private static let groupPositionCountMax = 2_000
+    /// The metadata comes first, because the other parts of it refer to its topics.
+    private static let parts: [SnapshotIndex.Kind] = [
+        .metadata, .uploads, .credentials, .ends, .groups, .schemas, .erasures, .portal, .portalUsage,
+    ]
+
+    private let host: RestoreHost
+
+    package init(_ host: RestoreHost) { self.host = host }
+
+    package func restore(_ request: Admin.ClusterRestoreRequest) async throws -> Admin.ClusterRestoreResponse {
+        let accountCount = try await checkEmptiness()
+        // The store is read only once its owner is seen to have stopped.
+        try await host.store.claimStore(validateOnly: true)
+        var inventory = try await inventory(of: request.sourceClusterID)
+        inventory.accountCount = accountCount
+        let plan = ClusterPlan(inventory, accepting: request.accepted)
+        if !request.validateOnly {
+            if let refusal = RPCError(refusing: plan.consent.unaccepted, of: plan.verdict) { throw refusal }
+            try await host.store.claimStore(validateOnly: false)
+            // Seconds have passed, and what a client has written meanwhile would be replaced.
+            guard try await checkEmptiness() <= accountCount else { throw RPCError.notEmpty("a new portal account") }
+            try await carryOut(plan)
+        }
+        return .with {
+            ($0.sourceClusterID, $0.verdict, $0.unaccepted) = (plan.lost.id, plan.verdict, plan.consent.unaccepted)
+            $0.topics = plan.topics.map(\.remote.message)
+            $0.parts = (plan.lost.index?.messages ?? []).filter { !$0.isEncrypted || plan.lost.isUnlocked }
+        }
+    }
+
+    // MARK: Looking
+
+    /// Users, ACLs, quotas and policies may exist, because a secure cluster needs some for its administrator. So may the
+    /// rows that a portal writes at its first start.
+    ///
+    /// - Returns: The number of accounts in the portal.
+    private func checkEmptiness() async throws -> Int {
+        let image = await host.cluster.image()
+        guard image.allowsRecovery else {
+            throw RPCError(
+                .refused, "a restore needs level \(Features.recoveryLevel) of myelin.metadata",
+                remedy: "Run: myelin cluster upgrade --finalize")
+        }
+        guard !image.isRestoring else { return 0 }
+        guard image.restore == nil else { throw RPCError.notEmpty("been restored") }
+        guard !image.hasWorkload else {
+            let topic = image.topicsByName().first { InternalTopic(rawValue: $0.name) == nil }
+            throw RPCError.notEmpty(topic.map { "the topic '\($0.name)'" } ?? "links, erasures or deleted topics")
+        }
+        if try await StateTopic(.schemas, in: image, on: host)?.schemaIDs().ids.hasGivenIDs == true {
+            throw RPCError.notEmpty("schemas")
+        }
+        var accountCount = 0
+        try await StateTopic(.portal, in: image, on: host)?.forEachLive {
+            if $0.key.array.starts(with: "account/".utf8) { accountCount += 1 }
+        }
+        return accountCount
+    }
+
+    private func inventory(of asked: String) async throws -> ClusterPlan.Inventory {
+        let here = await host.cluster.image()
+        let begun = here.isRestoring ? here.restore : nil
+        if let begun, !asked.isEmpty, asked != begun.source {
+            throw RPCError(.refused, "the restore of cluster \(begun.source) has begun, and must be finished")
+        }
+        let id = try await source(named: begun?.source ?? asked)
+        let lost = try await SnapshotFolder(of: id, on: host).lostCluster(Self.parts, pinned: begun?.snapshot)
+        let found = try await host.store.folders { [image = lost.image] in image.tier(inFolder: $0.id)?.topic == nil }
+        let topics = LostTopics(of: lost, found, here: here)
+        guard lost.index != nil || !topics.topics.isEmpty || begun != nil else {
+            throw RPCError(.notFound, "the object store has nothing of cluster \(id) that can be read")
+        }
+        let queries = topics.queries(of: lost)
+        let remains = zip(queries.map(\.folder.id), try await host.store.remains(of: queries))
+        return ClusterPlan.Inventory(
+            lost: lost, topics: topics, remains: Dictionary(remains) { $1 }, here: here, broker: host.cluster.broker,
+            now: host.runtime.wallClock)
+    }
+
+    /// The one cluster that has left snapshots, or else tiered topics.
+    private func source(named asked: String) async throws -> String {
+        let own = host.cluster.broker.clusterID
+        guard asked.isEmpty else {
+            guard ClusterID(asked) != nil, asked != own else {
+                throw RPCError(.invalidRequest, "'\(asked)' is not the id of another cluster")
+            }
+            return asked
+        }
+        var ids = try await SnapshotFolder.clusters(in: host.store.objectStore()).filter { $0 != own }
+        if ids.isEmpty {
+            let found = try await host.store.folders { _ in true }
+            ids = Set(found.map(\.manifest.outline.clusterID)).filter { $0 != own }.sorted()
+        }
+        guard let id = ids.first else {
+            throw RPCError(
+                .notFound, "the object store has nothing of another cluster",
+                remedy: "Give every broker the lost cluster's myelin.store.url.")
+        }
+        guard ids.count == 1 else {
+            throw RPCError(
+                .refused, "the object store has \(ids.count) clusters: \(ids.prefix(10).joined(separator: ", "))",
+                remedy: "Choose one with --from ID. With --dry-run that shows its time and its topics.")
+        }
+        return id
+    }
+
+    // MARK: Writing
+
+    private func carryOut(_ plan: ClusterPlan) async throws {
+        var numbers = host.runtime.randomNumbers()
+        var restore = ClusterRestore(
+            source: plan.lost.id, snapshot: plan.lost.index?.name.path ?? "", attempt: Int64(numbers.next() >> 12))
+        try await submit(.begin(firstProducerID: plan.firstProducerID), of: restore)
+        do {
+            try await submit(plan.settings, of: restore)
+            try await createTopics(plan, of: restore)
+            try await fillStateTopics(plan)
+            try await submit(plan.records, of: restore)
+            for batch in plan.groups.batches(weighing: Self.groupPositionCountMax, \.positions.count) {
+                // A consumer that had joined before the restore began is a member until its session ends.
+                try await host.patiently(forMilliseconds: 90_000) { try await host.state.place(batch) }
+            }
+            restore.stage = plan.isWhole ? .whole : .partial
+            try await submit(.finish, of: restore)
+        } catch {
+            var failure = error as? RPCError ?? RPCError(.storageFault, "\(error)")
+            failure.remedy = "The cluster serves no client until the command is run again. " + failure.remedy
+            throw failure
+        }
+    }
+
+    private func createTopics(_ plan: ClusterPlan, of restore: ClusterRestore) async throws {
+        let here = await host.cluster.image()
+        var topics = (plan.stateTopics.map(\.topic) + plan.topics).filter { here.topic($0.id) == nil }
+        for (place, sealed) in try await host.store.seal(topics.map(\.remote)).enumerated() {
+            topics[place].remote = sealed
+        }
+        for batch in topics.map({ $0.restored(onBrokerCount: plan.brokerCount) }).commandBatches {
+            try await submit(.topics(batch), of: restore)
+        }
+    }
+
+    /// Nobody else writes meanwhile, so a topic's end tells how many records an interrupted run has written.
+    private func fillStateTopics(_ plan: ClusterPlan) async throws {
+        let folder = try await SnapshotFolder(of: plan.lost.id, on: host)
+        for case (let restored, let kind?) in plan.stateTopics {
+            guard let index = plan.lost.index else { break }
+            let topic = StateTopic(restored.id, on: host)
+            try await host.patiently {
+                let end = try await topic.end()
+                var appender = StateTopic.Appender(to: topic, at: end, skipping: end.rawValue)
+                try await folder.forEachEntry(of: kind, in: index) { try await appender.add(SavedRecord(decoding: $0)) }
+                try await appender.flush()
+            }
+        }
+        if plan.lost.image.hasOpenErasures { _ = try await StateTopic(creating: .erasures, on: host) }
+        let schemas = try await StateTopic(creating: .schemas, on: host)
+        try await host.patiently {
+            var appender = StateTopic.Appender(to: schemas, at: try await schemas.end())
+            try await appender.add(
+                SchemaIDs.record(reserving: plan.lost.schemas.reservation, at: host.runtime.wallClock))
+            try await appender.flush()
+        }
+    }
+
+    private func submit(_ records: [MetadataRecord], of restore: ClusterRestore) async throws {
+        for batch in records.map(\.encoded.array).batches(weighing: Self.recordsByteCountMax, \.count) {
+            try await submit(.records(batch), of: restore)
+        }
+    }
+
+    private func submit(_ step: RestoreCluster.Step, of restore: ClusterRestore) async throws {
+        switch try await host.patiently({ try await host.cluster.command(RestoreCluster(step, of: restore)) }) {
+        case .success(let refusals):
+            guard let (name, refusal) = refusals.min(by: { $0.key < $1.key }) else { return }
+            throw RPCError(
+                .refused, "topic '\(name)' cannot be restored: \(refusal.sentence)",
+                remedy: "To go on without it: --accept topic:\(name)")
+        case .failure(.notEmpty): throw RPCError.notEmpty("a new topic")
+        case .failure(.superseded): throw RPCError(.refused, "another run of the restore has taken over")
+        case .failure(let refusal): throw RPCError(.refused, "the controller refuses the restore: \(refusal)")
+        }
+    }
+}
+
+extension RPCError {
+    fileprivate static func notEmpty(_ what: String) -> RPCError {
+        RPCError(
+            .refused, "this cluster is not empty: it has \(what)",
+            remedy:
+                "Start a new one and keep clients away from it, or restore single topics with 'myelin topic restore'.")
+    }
+
+    /// The refusal of losses that the operator has not accepted; nil if there are none.
+    package init?(refusing names: [String], of verdict: Admin.Verdict) {
+        guard !names.isEmpty else { return nil }
+        let shown = names.prefix(10)
+        let flaws = verdict.checks.flatMap(\.flaws).filter { shown.contains($0.name) }
+        let more = names.count > shown.count ? " --dry-run shows all \(names.count)." : ""
+        let accepting = shown.map { "--accept \($0)" }.joined(separator: " ")
+        self.init(
+            .refused, "nothing was restored: " + flaws.map(\.problem).joined(separator: "; "),
+            remedy: ([flaws.first?.remedy ?? ""].filter { !$0.isEmpty } + [
+                "To go on with the loss: \(accepting)\(more)"
+            ])
+            .joined(separator: " "))
+    }
+}

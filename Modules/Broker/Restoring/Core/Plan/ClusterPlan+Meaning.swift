@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import ClusterSecurity
+internal import Metadata
+internal import Primitives
+internal import SchemaRegistry
+internal import ShareGroups
+
+// What gives the records their meaning: security, groups, erasures, links, schemas and the portal.
+extension ClusterPlan {
+    /// The loss of a secret part; none if it comes back or was empty.
+    private mutating func lostSecret(_ name: String, _ kind: SnapshotIndex.Kind, _ what: String) -> [Admin.Flaw] {
+        guard let part = lost.index?[kind], !lost.has(kind) else { return [] }
+        guard !part.isLeftOut else {
+            let problem = "the lost cluster had no myelin.snapshot.key.file, so its snapshots lack \(what)"
+            return [Admin.Flaw("secrets:\(name)", problem, remedy: "Set that file on this cluster, for the next time.")]
+        }
+        isWhole = false
+        let problem = "this cluster does not have the key that encrypts \(what)"
+        let remedy = "Set myelin.snapshot.key.file to the lost cluster's key, and restart the brokers."
+        return [consent.require(Admin.Flaw("secrets:\(name)", problem, remedy: remedy))]
+    }
+
+    mutating func planSecurity() {
+        let (security, own) = (lost.image.security, inventory.here.security)
+        // A new password for the administrator who runs the restore must not end that login.
+        let kept = security.users().filter { user in
+            let present = own.credentials(of: user)
+            return !present.isEmpty
+                && !present.allSatisfy { security.credential(of: user, $0.mechanism) == $0.credential }
+        }
+        for record in lost.image.records() {
+            switch record {
+            case .security(.scramCredentialChanged(let user, _, _)), .security(.scramCredentialAdded(let user, _, _)):
+                if !kept.contains(user) { records.append(record) }
+            case .security(.entryBound(let entry, let id)):
+                // A topic that may be another one takes over the denials, but no grant.
+                guard let topic = restored[id], topic.id == id || entry.permission == .deny else { continue }
+                records.append(.security(.entryBound(entry, to: topic.id)))
+            case .security, .clientQuotaChanged, .policySet: records.append(record)
+            default: break
+            }
+        }
+        let counts = [security.entryCount.of("ACL"), security.roleMembers().count.of("role member")]
+        verdict.checks.append(lost.check("access", of: .metadata, counts, count: security.entryCount))
+        let flaws =
+            lostSecret("credentials", .credentials, "the passwords of users and the subjects of open erasures")
+            + kept.map {
+                Admin.Flaw(
+                    "user:\($0)", "user '\($0)' exists in this cluster, and keeps the password that it has here",
+                    remedy: "Set the former one again if clients still use it.")
+            }
+        verdict.checks.append(
+            lost.check(
+                "users", of: .credentials, [security.userCount.of("user")], count: security.userCount, flaws: flaws))
+    }
+
+    // MARK: Groups
+
+    mutating func planGroups() {
+        var flaws: [Admin.Flaw] = []
+        for saved in lost.groups {
+            var (group, moved) = (SavedGroup(saved.id, [:]), [String]())
+            var starts: [TopicID: SavedGroup.Position] = [:]
+            for (id, position) in saved.positions.sorted(by: { $0.key < $1.key }) {
+                guard let topic = restored[id.topic], let offsets = topic.remote.offsets(of: id.index) else { continue }
+                let end = topic.id == id.topic ? offsets.upperBound : offsets.lowerBound
+                let new = topic.id == id.topic ? position.ending(at: end) : position.starting(at: end)
+                group.positions[PartitionID(topic: topic.id, index: id.index)] = new
+                starts[id.topic] = position
+                if position.end > end {
+                    moved.append("from offset \(position.end) to \(end) in \(topic.remote.name)-\(id.index)")
+                }
+            }
+            // A consumer would begin a partition that was added after the snapshot at its end, and skip its records.
+            for (id, position) in starts {
+                guard let topic = restored[id], let count = lost.image.topic(id)?.partitions.count else { continue }
+                for (index, partition) in topic.remote.partitions.enumerated().dropFirst(count) {
+                    let added = PartitionID(topic: topic.id, index: PartitionIndex(Int32(index)))
+                    group.positions[added] = position.starting(at: partition.offsets.lowerBound)
+                }
+            }
+            if !group.positions.isEmpty { groups.append(group) }
+            guard let first = moved.first else { continue }
+            let more = moved.count > 1 ? ", and in \((moved.count - 1).of("other partition"))" : ""
+            flaws.append(
+                Admin.Flaw(
+                    "group:\(saved.id)", "group '\(saved.id)' is moved back \(first)\(more)",
+                    remedy: "It had read records that are lost. Restart its consumers."))
+        }
+        verdict.checks.append(
+            lost.check("groups", of: .groups, [groups.count.of("group")], count: groups.count, flaws: flaws))
+    }
+
+    // MARK: Erasures
+
+    /// A certified order has reached the store. An open one runs again from its beginning.
+    mutating func planErasures() {
+        var (flaws, openCount) = (lostSecret("erasures", .erasures, "the orders in __erasures"), 0)
+        for var erasure in lost.image.erasures() {
+            if erasure.progress.stage != .certified {
+                erasure.order.scopes = erasure.order.scopes.map(restoredScope)
+                guard erasure.order.subjects != nil else {
+                    flaws.append(consent.require(.unrepeatable(erasure.order)))
+                    continue
+                }
+                let copies = erasure.progress.copies
+                erasure.progress = ErasureProgress()
+                erasure.progress.copies = copies
+                openCount += 1
+            }
+            records += [
+                .erasure(.orderSet(erasure.order)), .erasure(.progressSet(id: erasure.order.id, erasure.progress)),
+            ]
+        }
+        let count = lost.image.erasures().count
+        let counts = [count.of("order"), "\(openCount) of them to run again,"]
+        verdict.checks.append(lost.check("erasures", of: .metadata, counts, count: count, flaws: flaws))
+    }
+
+    private func restoredScope(_ scope: ErasureScope) -> ErasureScope {
+        guard let topic = restored[scope.id] else { return scope }
+        var scope = scope
+        scope.id = topic.id
+        // A mirror copies the rest of the order's offsets again.
+        if topic.remote.isSealed { scope.clamp(to: topic.remote) }
+        return scope
+    }
+
+    // MARK: Links
+
+    mutating func planLinks() {
+        for case .link(let record) in lost.image.records() {
+            if let restored = restoredLink(record) { records.append(.link(restored)) }
+        }
+        let links = lost.image.links()
+        let copies = Set(lost.image.copies().map { "\($0.cluster)/\($0.link)" }).sorted().map {
+            Admin.Flaw(
+                "copy:\($0)", "the link \($0) mirrored the lost cluster, and does not follow one with another id",
+                remedy:
+                    "Its mirrors may have records that are lost here. Erasures wait for it until 'myelin link forget'.")
+        }
+        var check = lost.check("links", of: .metadata, [links.count.of("link")], count: links.count, flaws: copies)
+        check.notes = links.filter { $0.state == .active }.prefix(Admin.Check.flawCountMax).map {
+            Admin.Flaw("link:\($0.name)", "link '\($0.name)' is paused until 'myelin link resume \($0.name)'")
+        }
+        verdict.checks.append(check)
+    }
+
+    private func restoredLink(_ record: LinkRecord) -> LinkRecord? {
+        guard let id = record.topic else {
+            guard case .linkSet(var link) = record else { return record }
+            (link.state, link.lastDrill) = (link.state == .active ? .paused : link.state, nil)
+            return .linkSet(link)
+        }
+        guard let topic = restored[id], topic.id == id, topic.remote.name != InternalTopic.schemas.name else {
+            return nil
+        }
+        switch record {
+        case .mirrorSet(var mirror) where mirror.state == .savingTail:
+            mirror.state = .superseded
+            return .mirrorSet(mirror)
+        case .mirrorPartitionSet(let partition, let state):
+            // The steps of an unfinished takeover or failback are taken again, on the restored log.
+            guard lost.image.mirror(id)?.state == .writable, var handover = state.handover else { return nil }
+            // A failback keeps what lies below the handover, and the offsets after the restored end get new records.
+            handover.end = min(handover.end, topic.remote.offsets(of: partition.index)?.upperBound ?? .zero)
+            handover.aborted.removeAll { [end = handover.end] in $0.firstOffset >= end }
+            return .mirrorPartitionSet(partition, MirrorPartition(handover: handover, isSealed: state.isSealed))
+        default: return record
+        }
+    }
+
+    // MARK: The registry and the portal
+
+    mutating func planServices() {
+        let counts = [lost.schemas.count.of("schema"), "ids up to \(lost.schemas.reservation) reserved,"]
+        var schemas = lost.check("schemas", of: .schemas, counts, count: lost.schemas.count)
+        if !lost.has(.schemas) {
+            schemas.remedy = "Import them under their ids. The registry gives none up to \(lost.schemas.reservation)."
+        }
+        var flaws = lostSecret("portal", .portal, "the portal's accounts, teams and bills")
+        if inventory.accountCount > 0,
+            stateTopics.contains(where: { $0.topic.remote.name == InternalTopic.portal.name })
+        {
+            let problem = "this cluster's portal has \(inventory.accountCount.of("account")), and loses all its rows"
+            flaws.append(consent.require(Admin.Flaw("portal:accounts", problem)))
+        }
+        let rowCount = Int(clamping: lost.index?[.portal]?.entryCount ?? 0)
+        verdict.checks += [
+            schemas, lost.check("portal", of: .portal, [rowCount.of("row")], count: rowCount, flaws: flaws),
+        ]
+        let leftOut: [(InternalTopic, String)] = [
+            (.audit, "the audit log is not in the store"),
+            (.usage, "usage that the portal had not archived is not in the store"),
+        ]
+        verdict.leftOut = leftOut.filter { lost.image.topic(named: $0.0.name) != nil }.map {
+            Admin.Flaw($0.0.name, $0.1)
+        }
+    }
+}
+
+extension SavedGroup.Position {
+    /// The first offset that the group has not read.
+    fileprivate var end: Offset {
+        switch self {
+        case .committed(let offset, _): offset
+        case .shared(let state): state.end
+        }
+    }
+
+    fileprivate func ending(at end: Offset) -> Self {
+        guard case .shared(var state) = self else { return self.end > end ? starting(at: end) : self }
+        state.truncate(to: end)
+        state.logEpoch = .none
+        return .shared(state)
+    }
+
+    fileprivate func starting(at offset: Offset) -> Self {
+        if case .shared = self { .shared(ShareState(end: offset)) } else { .committed(offset, metadata: "") }
+    }
+}

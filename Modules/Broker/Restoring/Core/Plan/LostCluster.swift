@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import Metadata
+internal import Primitives
+internal import Settings
+internal import Text
+
+/// What a snapshot says of a lost cluster. It is empty if the store has none.
+struct LostCluster: Sendable {
+    let id: String
+    var index: SnapshotIndex?
+    /// Whether this cluster has the key of the snapshot's secrets.
+    var isUnlocked = false
+    /// Without brokers. It has credentials and the subjects of erasures only if `isUnlocked`.
+    var image = MetadataImage()
+    var ends: [TopicID: [Offset?]] = [:]
+    var groups: [SavedGroup] = []
+    var schemas = SchemaIDs()
+    /// Why the newest snapshot was passed over.
+    var damage: String?
+
+    /// Whether the part is in the snapshot, and this cluster can read it.
+    func has(_ kind: SnapshotIndex.Kind) -> Bool {
+        guard let part = index?[kind] else { return false }
+        return !kind.isSecret || part.entryCount == 0 || isUnlocked
+    }
+
+    /// A check of what one part brings back, with the part's time.
+    func check(
+        _ name: String, of kind: SnapshotIndex.Kind, _ counts: [String], count: Int, flaws: [Admin.Flaw] = []
+    ) -> Admin.Check {
+        guard let part = index?[kind], has(kind) else {
+            let reason = index?[kind] == nil ? "no snapshot has them" : "they need the snapshot's key"
+            return Admin.Check(name, unknownBecause: "not restored: \(reason)", flaws: flaws)
+        }
+        var check = Admin.Check(name, compared: count, of: count, name, flaws: flaws)
+        check.evidence = "\(counts.joined(separator: ", ")) as of \(TimeText.format(part.time))"
+        return check
+    }
+
+    /// Takes one entry of a part.
+    mutating func add(_ entry: SharedBytes, of kind: SnapshotIndex.Kind) throws {
+        switch kind {
+        case .metadata, .uploads, .credentials: try image.replay(MetadataRecord(decoding: entry))
+        case .groups: groups.append(try SavedGroup(decoding: entry))
+        case .ends:
+            let saved = try SavedEnds(decoding: entry)
+            ends[saved.topic] = saved.ends
+        case .schemas: schemas.note(try SavedRecord(decoding: entry))
+        case .portal, .portalUsage, .erasures: _ = try SavedRecord(decoding: entry)
+        }
+    }
+
+    /// Gives a topic the lost cluster's defaults where this cluster's would delete other records. Without a snapshot it
+    /// keeps everything.
+    ///
+    /// - Returns: A note, if the topic has got any setting.
+    func pinRetention(
+        of topic: inout RemoteTopic, under defaults: [String: String], except released: [String] = []
+    ) -> Admin.Flaw? {
+        let former = index?.defaults ?? ["retention.ms": "-1", "retention.bytes": "-1", "cleanup.policy": "delete"]
+        let pins = former.filter { name, value in
+            Self.deletes(name) && defaults[name] ?? value != value && topic.configs[name] == nil
+                && !released.contains(name)
+        }.sorted { $0.key < $1.key }
+        for (name, value) in pins { topic.configs[name] = value }
+        guard !pins.isEmpty else { return nil }
+        let reason = index == nil ? "the lost cluster's defaults are not known" : "the lost cluster had other defaults"
+        return Admin.Flaw(
+            "retention:\(topic.name)",
+            "topic '\(topic.name)' gets \(pins.map { "\($0.key)=\($0.value)" }.joined(separator: ", ")), because \(reason)"
+        )
+    }
+
+    /// Whether a topic setting decides which records are deleted.
+    static func deletes(_ name: String) -> Bool {
+        SettingsTable.topic[name] != nil && ["retention.", "compaction.", "cleanup."].contains { name.contains($0) }
+    }
+}
+
+extension EffectiveConfigs {
+    /// What `SnapshotIndex.defaults` keeps.
+    var defaults: [String: String] {
+        let kept = BrokerKey<Int>.tierDeletedRetentionMilliseconds
+        return topicEntries(of: "").reduce(into: [kept.name: "\(settings[kept])"]) { $0[$1.name] = $1.value }
+    }
+}
+
+/// The losses that a restore would cause or make final, and that the operator must therefore accept by name.
+struct Consent {
+    private let accepted: Set<String>
+    private(set) var unaccepted: [String] = []
+
+    init(_ accepted: [String]) { self.accepted = Set(accepted) }
+
+    func names(_ name: String) -> Bool { accepted.contains(name) }
+
+    /// `KIND:*` accepts all of one kind.
+    func has(_ name: String) -> Bool { accepted.contains(name) || accepted.contains(name.prefix { $0 != ":" } + ":*") }
+
+    mutating func require(_ flaw: Admin.Flaw) -> Admin.Flaw {
+        if !has(flaw.name), !unaccepted.contains(flaw.name) { unaccepted.append(flaw.name) }
+        return flaw
+    }
+}

@@ -1,0 +1,217 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import AdminProtocol
+internal import BrokerPorts
+internal import ClusterControl
+internal import ClusterSecurity
+internal import Metadata
+package import Primitives
+internal import Settings
+import Synchronization
+internal import WireProtocol
+
+/// Takes the cluster's snapshots, on the broker that also keeps the store's lease.
+///
+/// One is due after `myelin.snapshot.interval.ms`, and within seconds after a change that records or access depend on.
+/// - SeeAlso: docs/decisions/0043-cluster-restore.md
+package final class SnapshotKeeper: Sendable {
+    /// How this broker's snapshots fare.
+    package struct Status: Sendable {
+        /// Of the oldest part of the last snapshot; before the first, when this broker became the keeper.
+        package var time: Timestamp
+        package var hasSnapshot = false
+        /// Why the last attempt has failed, in whole or in part.
+        package var fault: String?
+        /// The parts that have secrets, and are left out for lack of a key.
+        package var leftOut: [String] = []
+    }
+
+    /// What makes a snapshot due at once when it changes. It is cheap to compare.
+    private struct Meaning: Equatable {
+        let security: SecurityImage
+        let counts: [Int]
+        let erasures: [String]
+        let schemasEnd: Offset?
+    }
+
+    private typealias Attempt = Task<Result<SnapshotWriter.Outcome, any Error>, Never>
+
+    private struct State {
+        var supervisor: Task<Void, Never>?
+        var running: Attempt?
+        /// All callers that come while one snapshot is being taken share the next.
+        var next: Attempt?
+        /// nil unless this broker has to take snapshots.
+        var status: Status?
+        var last: SnapshotWriter.Outcome?
+    }
+
+    private static let turnMilliseconds: Int64 = 5_000
+    /// Snapshots that changes bring on take at most one part in this many of the time.
+    private static let restFactor: Int64 = 20
+
+    private let state = Mutex(State())
+
+    package init() {}
+
+    package var status: Status? { state.withLock { $0.status } }
+
+    package func start(on host: RestoreHost) {
+        let task = host.runtime.spawn { _ = try? await self.supervise(on: host) }
+        state.withLock { $0.supervisor = task }
+    }
+
+    package func stop() async {
+        let (supervisor, attempts) = state.withLock {
+            ($0.supervisor.take(), [$0.running, $0.next].compactMap(\.self))
+        }
+        supervisor?.cancel()
+        for attempt in attempts { attempt.cancel() }
+        await supervisor?.value
+        for attempt in attempts { _ = await attempt.value }
+    }
+
+    private func supervise(on host: RestoreHost) async throws {
+        guard await host.store.storeRole() != .unshared else { return }
+        var taken: (meaning: Meaning?, at: Instant, restsUntil: Instant)?
+        while true {
+            let metadata = await host.cluster.metadata()
+            let (image, role) = (metadata.image, await host.store.storeRole())
+            let interval = Int64(metadata.configs.settings[.snapshotIntervalMilliseconds])
+            let isKeeper =
+                image.storeKeeper == host.cluster.broker.id && host.cluster.broker.isRegistered(in: image)
+                && Self.obstacle(in: image, role) == nil && role != .reader && !image.isRestoring
+            let now = host.runtime.wallClock
+            state.withLock { $0.status = isKeeper ? $0.status ?? Status(time: now) : nil }
+            if isKeeper, role == .owner {
+                let (meaning, start) = (await Self.meaning(of: image, on: host), host.runtime.now)
+                let isDue = taken.map {
+                    $0.at.advanced(byMilliseconds: interval) <= start || $0.meaning != meaning && $0.restsUntil <= start
+                }
+                if isDue ?? true {
+                    try Task.checkCancellation()
+                    let isWhole = (try? await take(on: host).faults.isEmpty) ?? false
+                    let rest = Self.restFactor * host.runtime.now.milliseconds(since: start)
+                    taken = (isWhole ? meaning : nil, start, start.advanced(byMilliseconds: rest))
+                }
+            }
+            try await host.runtime.sleep(milliseconds: min(interval, Self.turnMilliseconds))
+        }
+    }
+
+    private static func meaning(of image: MetadataImage, on host: RestoreHost) async -> Meaning {
+        let hasSchemas = image.topic(named: InternalTopic.schemas.name) != nil
+        let ends = hasSchemas ? await host.cluster.ends(of: [InternalTopic.schemas.firstPartition]) : []
+        return Meaning(
+            security: image.security,
+            counts: [
+                image.topicCount, image.partitionCount, image.tiers().count, image.retiredTiers().count,
+                image.restore == nil ? 0 : 1,
+            ], erasures: image.openErasures().map(\.order.id), schemasEnd: try? ends.first?.get().highWatermark)
+    }
+
+    /// Why the cluster never takes snapshots as it is set up.
+    private static func obstacle(in image: MetadataImage, _ role: StoreRole) -> String? {
+        if role == .unshared { return "it has no object store outside its data folder" }
+        return image.allowsRecovery ? nil : "its metadata level is below \(Features.recoveryLevel)"
+    }
+
+    /// Returns a snapshot that has begun after this call.
+    private func take(on host: RestoreHost) async throws -> SnapshotWriter.Outcome {
+        let attempt = state.withLock { state in
+            let running = state.running
+            let next =
+                state.next
+                ?? host.runtime.spawn {
+                    _ = await running?.value
+                    self.state.withLock { $0.running = $0.next.take() }
+                    return await self.attempt(on: host)
+                }
+            state.next = next
+            return next
+        }
+        return try await attempt.value.get()
+    }
+
+    private func attempt(on host: RestoreHost) async -> Result<SnapshotWriter.Outcome, any Error> {
+        let result: Result<SnapshotWriter.Outcome, any Error>
+        var fault: String?
+        do {
+            let outcome = try await SnapshotWriter.write(on: host)
+            (result, fault) = (.success(outcome), outcome.faults.first.map { "\($0.kind.rawValue): \($0.reason)" })
+        } catch {
+            (result, fault) = (.failure(error), (error as? RPCError)?.message ?? "\(error)")
+        }
+        let now = host.runtime.wallClock
+        let isNew = state.withLock { [fault] state in
+            var status = state.status ?? Status(time: now)
+            defer { state.status = status }
+            if case .success(let outcome) = result {
+                (state.last, status.time) = (outcome, outcome.index.time ?? status.time)
+                status.hasSnapshot = true
+                status.leftOut = outcome.index.parts.filter(\.isLeftOut).map(\.kind.rawValue)
+            }
+            return exchange(&status.fault, with: fault) != fault
+        }
+        if let fault, isNew, !Task.isCancelled { await host.state.warn(fault) }
+        return result
+    }
+
+    // MARK: On demand
+
+    package func snapshot(
+        _ request: Admin.ClusterSnapshotRequest, on host: RestoreHost
+    ) async throws -> Admin.ClusterSnapshotResponse {
+        let image = await host.cluster.image()
+        if let obstacle = Self.obstacle(in: image, await host.store.storeRole()) {
+            return .with { $0.offBecause = obstacle }
+        }
+        guard !image.isRestoring else { throw RPCError.unfinishedRestore }
+        guard let keeper = image.storeKeeper else { throw RPCError(.unavailable, "no broker is active") }
+        guard keeper == host.cluster.broker.id else {
+            guard !request.localOnly else { throw RPCError(.unavailable, "broker \(keeper) takes the snapshots now") }
+            var forwarded = request
+            forwarded.localOnly = true
+            return try await host.state.askKeeper(keeper, forwarded)
+        }
+        guard !request.validateOnly else { return state.withLock { $0.last }.map(Self.response) ?? .init() }
+        try await host.patiently {
+            let role = await host.store.storeRole()
+            guard role != .owner else { return }
+            throw RPCError(
+                .refused, "the cluster does not own its object store at present",
+                remedy: "'myelin tier status' shows the owner.", isRetryable: role == .waiting)
+        }
+        return Self.response(try await take(on: host))
+    }
+
+    private static func response(_ outcome: SnapshotWriter.Outcome) -> Admin.ClusterSnapshotResponse {
+        let count = SnapshotIndex.Kind.allCases.count
+        let flaws = outcome.faults.map { Admin.Flaw("part:\($0.kind.rawValue)", "it is not current: \($0.reason)") }
+        return .with {
+            ($0.parts, $0.uploadedByteCount) = (outcome.index.messages, outcome.uploadedByteCount)
+            $0.verdict = Admin.Verdict([Admin.Check("parts", compared: count, of: count, "parts", flaws: flaws)])
+            $0.verdict.leftOut = outcome.index.parts.filter(\.isLeftOut).map {
+                Admin.Flaw($0.kind.rawValue, "it has secrets, and myelin.snapshot.key.file is not set")
+            }
+        }
+    }
+}
+
+extension SnapshotIndex {
+    var messages: [Admin.SnapshotPart] {
+        parts.filter { !$0.isLeftOut }.map { part in
+            .with {
+                ($0.name, $0.time, $0.entryCount) = (part.kind.rawValue, part.time, part.entryCount)
+                $0.byteCount = part.chunks.reduce(0) { $0 + Int64($1.byteCount) }
+                $0.isEncrypted = part.kind.isSecret && !part.chunks.isEmpty
+            }
+        }
+    }
+}
+
+extension RPCError {
+    static let unfinishedRestore = RPCError(
+        .refused, "the restore of a lost cluster has not finished", remedy: "Run it again: myelin cluster restore --yes"
+    )
+}

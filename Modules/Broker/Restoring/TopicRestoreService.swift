@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import AdminProtocol
+internal import BrokerPorts
+internal import ClusterControl
+internal import Erasing
+package import Metadata
+internal import Primitives
+internal import SchemaRegistry
+internal import WireProtocol
+
+/// Gives the records of one restored topic their meaning: schemas, erasures, and the ends of transactions.
+package struct TopicRestoreService {
+    package enum Origin {
+        /// This cluster has deleted the topic, which had this name.
+        case deleted(String, TierRetirement)
+        case lost(cluster: String)
+    }
+
+    private let host: RestoreHost
+
+    package init(_ host: RestoreHost) { self.host = host }
+
+    package func plan(
+        _ topic: RemoteTopic, from origin: Origin, _ request: Admin.TopicRestoreRequest
+    ) async throws -> TopicRestorePlan {
+        let metadata = await host.cluster.metadata()
+        guard !metadata.image.isRestoring else { throw RPCError.unfinishedRestore }
+        var inventory = TopicRestorePlan.Inventory(topic: topic, now: host.runtime.wallClock)
+        inventory.defaults = metadata.configs.defaults
+        switch origin {
+        case .deleted(let name, let retirement):
+            inventory.orders = try await orders(missedBy: name, deletedAt: retirement.time, in: metadata.image)
+        case .lost(let cluster):
+            let lost = try await SnapshotFolder(of: cluster, on: host).lostCluster([
+                .metadata, .credentials, .ends, .schemas,
+            ])
+            let tier = topic.folder.flatMap { lost.image.tier(inFolder: $0.id) }
+            inventory.topic.knownEnds = tier?.topic.flatMap { lost.ends[$0] } ?? []
+            inventory.orders = lost.orders(missedBy: tier, named: request.name)
+            inventory.schemas =
+                try await StateTopic(.schemas, in: metadata.image, on: host)?.schemaIDs().ids ?? SchemaIDs()
+            inventory.lost = lost
+        }
+        for place in inventory.orders.indices {
+            // An older controller would drop the orders.
+            if !metadata.image.allowsRecovery { inventory.orders[place].subjects = nil }
+            guard inventory.orders[place].subjects != nil else { continue }
+            inventory.orders[place] = repetition(of: inventory.orders[place])
+        }
+        return TopicRestorePlan(inventory, request)
+    }
+
+    /// A certified order has lost its subjects in the metadata, and `__erasures` still has them.
+    private func orders(missedBy name: String, deletedAt: Timestamp, in image: MetadataImage) async throws
+        -> [ErasureOrder]
+    {
+        var orders = image.erasures().compactMap { $0.order(missedBy: name, deletedAt: deletedAt) }
+        guard orders.contains(where: { $0.subjects == nil }) else { return orders }
+        try await StateTopic(.erasures, in: image, on: host)?.forEachLive { record in
+            guard let place = orders.firstIndex(where: { SharedBytes($0.id) == record.key }) else { return }
+            orders[place].subjects = try? ErasureDocument.order(in: String(decoding: record.value.array, as: UTF8.self))
+                .subjects
+        }
+        return orders
+    }
+
+    private func repetition(of earlier: ErasureOrder) -> ErasureOrder {
+        var (order, numbers) = (earlier, host.runtime.randomNumbers())
+        order.id = String(UInt64.random(in: 1 << 44..<1 << 48, using: &numbers), radix: 16)
+        order.orderedBy = "a restore" + ErasureOrder.repetition(of: earlier.id)
+        (order.orderedAt, order.origin) = (host.runtime.wallClock, nil)
+        return order
+    }
+
+    /// Does all that must precede the topic's creation.
+    ///
+    /// - Returns: The topic with the pointers to adopt.
+    package func prepare(_ plan: TopicRestorePlan) async throws -> RemoteTopic {
+        if !plan.erasures.isEmpty { _ = try await StateTopic(creating: .erasures, on: host) }
+        if plan.reservation != nil || plan.schemaSource != nil { try await writeSchemas(of: plan) }
+        return try await host.store.seal([plan.topic])[0]
+    }
+
+    /// The reservation comes first, so a schema that is registered meanwhile takes none of the ids.
+    private func writeSchemas(of plan: TopicRestorePlan) async throws {
+        let topic = try await StateTopic(creating: .schemas, on: host)
+        let (ids, end) = try await topic.schemaIDs()
+        guard ids.count == plan.schemaCount else {
+            throw RPCError(.refused, "a schema was registered a moment ago", remedy: "Run the command again.")
+        }
+        var appender = StateTopic.Appender(to: topic, at: end)
+        if let id = plan.reservation {
+            try await appender.add(SchemaIDs.record(reserving: id, at: host.runtime.wallClock))
+        }
+        if let index = plan.schemaSource {
+            try await SnapshotFolder(of: index.name.cluster, on: host).forEachEntry(of: .schemas, in: index) { entry in
+                let record = try SavedRecord(decoding: entry)
+                // After compaction the lost cluster's own reservation would replace the new one.
+                if !SchemaIDs.isReservation(record) { try await appender.add(record) }
+            }
+        }
+        try await appender.flush()
+    }
+}

@@ -1,0 +1,1 @@
+../../../../Modules/Broker/Restoring/Core/Snapshot/SnapshotName.swift
