@@ -45,53 +45,6 @@ struct CopyPlanTests {
     }
 }
 
-@Suite("Links: access rules")
-struct MirroredRulesTests {
-    private func read(_ name: String, _ match: ResourcePattern.Match = .literal) -> AccessControlEntry {
-        AccessControlEntry(.allow, .read, on: ResourcePattern(.topic, name, match), to: .user("ann"))
-    }
-
-    private func translate(_ rules: [AccessControlEntry], prefix: String = "", others: [String] = []) -> MirroredRules {
-        let mirrors = Dictionary(uniqueKeysWithValues: ["pay.a", "pay.b"].map { ($0, prefix + $0) })
-        return MirroredRules(from: rules, prefix: prefix, mirrors: mirrors, others: others + ["__audit"])
-    }
-
-    @Test("a rule follows under the mirror's name, and only for a mirror")
-    func names() {
-        let rules = [read("pay.a"), read("other"), read("pay.", .prefixed), read("web.", .prefixed)]
-        #expect(translate(rules).entries == [read("pay.a"), read("pay.", .prefixed)])
-        #expect(translate(rules, prefix: "dr.").entries == [read("dr.pay.a"), read("dr.pay.", .prefixed)])
-    }
-
-    @Test("no pattern reaches a topic of the standby's own")
-    func narrowing() {
-        let each: Set = [read("pay.a"), read("pay.b")]
-        #expect(translate([read("*")]).entries == each)
-        #expect(translate([read("*")], prefix: "dr.").entries == [read("dr.", .prefixed)])
-        let narrowed = translate([read("pay.", .prefixed)], others: ["pay.local"])
-        #expect(narrowed.entries == each && narrowed.narrowed == [ResourcePattern(.topic, "pay.", .prefixed)])
-    }
-
-    @Test("the denial with which a promotion stops Kafka's producers does not follow, and other denials do")
-    func fence() {
-        func denial(_ principal: Principal) -> AccessControlEntry {
-            AccessControlEntry(.deny, .write, on: ResourcePattern(.topic, "pay.a"), to: principal)
-        }
-        #expect(translate([denial(.everybody), denial(.user("ann"))]).entries == [denial(.user("ann"))])
-    }
-
-    @Test("an administrator of the source gets neither the cluster nor every group")
-    func administrators() {
-        func groups(_ user: String) -> AccessControlEntry {
-            AccessControlEntry(.allow, .all, on: ResourcePattern(.group, "*"), to: .user(user))
-        }
-        let rules = translate([
-            AccessControlEntry(.allow, .alter, on: .cluster, to: .user("root")), groups("root"), groups("ann"),
-        ])
-        #expect(rules.entries == [groups("ann")] && rules.administrativeCount == 2)
-    }
-}
-
 @Suite("Links: users and roles")
 struct MirroredUsersTests {
     private func exported(_ name: String, roles: [String] = [], key: UInt8 = 1) -> Admin.ExportedUser {

@@ -48,7 +48,8 @@ struct KeeperTests {
 
         pair.cluster.state.withLock { $0.end = Offset(10) }
         let response = try await TakeoverService(pair.host).takeOver(request)
-        #expect(response.topics.map(\.generation) == [1] && response.warnings.isEmpty)
+        #expect(response.topics.map(\.generation) == [1])
+        #expect(response.warnings == [])
         #expect(pair.state.withLock { $0.fenced == ["orders"] && $0.committed == Offset(7) })
     }
 }

@@ -77,7 +77,7 @@ final class LinkedPair: Sendable {
 private struct Ports: LinkPeers, LocalMirrors, LinkGroups, LinkProcess, SourceCluster {
     let pair: LinkedPair
     let registry: (any LocalRegistry)? = nil
-    let hasLogin = false
+    let loginName: String? = nil
     let securityProtocol = "PLAINTEXT"
 
     // MARK: This cluster
@@ -137,6 +137,7 @@ private struct Ports: LinkPeers, LocalMirrors, LinkGroups, LinkProcess, SourceCl
     func listsAllGroups() -> Bool { true }
     func topics(ofShareGroup group: GroupID) -> Set<String> { [] }
     func groupSettings(including groups: [GroupID]) -> SourceGroupSettings { SourceGroupSettings() }
+    func passwordUsers() -> Set<String> { [] }
     func quotas() -> [SourceQuota] { [] }
     func schemaRegistry() -> RegistryClient? { nil }
     func fencedTopics() -> Set<String> { pair.state.withLock { $0.fenced } }

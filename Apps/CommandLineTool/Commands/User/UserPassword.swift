@@ -44,7 +44,7 @@ struct UserCreate: ParsableCommand, NodeCommand {
         commandName: "create", abstract: "Adds a user who logs in with a password.",
         discussion: """
             Asks for the password, which is not shown and never sent. The user can log in with SCRAM-SHA-256, SCRAM-SHA-512 and, \
-            where it is served, PLAIN, and may do nothing yet: see acl allow.
+            where it is served, PLAIN, and may do what the ACLs for that name allow: see acl allow.
 
             EXAMPLES:
               myelin user create orders
@@ -70,14 +70,26 @@ struct UserCreate: ParsableCommand, NodeCommand {
                 advice: ["Give it another password: myelin user password \(name.quoted)"])
         }
         let (password, isNews) = try passwordOptions.read(for: name, in: context)
+        let advice = await advice(for: known, node)
         try await node.setPassword(password, of: name, for: SaslMechanism.scram, validateOnly)
         try context.show(
             PasswordReport(
                 name: name, verb: "created", password: isNews && !validateOnly ? password : nil,
                 validateOnly: validateOnly,
-                advice: node.connection.repeated(
-                    in: "It may do nothing yet: myelin acl allow --user \(name.quoted) --produce --topic TOPIC")),
+                advice: advice.map { node.connection.repeated(in: $0) }),
             as: common.output)
+    }
+
+    /// A link or a portal may have given the name rules before it has a password.
+    ///
+    /// - Returns: nil if the rules cannot be read, which must not keep the user from being created.
+    private func advice(for known: Admin.UserInfo?, _ node: NodeSession) async -> String? {
+        for principal in ["User:\(name)", "User:*"] + (known?.roles ?? []).map({ "Role:\($0)" }) {
+            let filter = Admin.AccessRule.with { ($0.principal, $0.permission) = (principal, "allow") }
+            guard let found = try? await node.client.accessRules(filter) else { return nil }
+            if !found.rules.isEmpty { return "The rules for \(principal) apply to it already: myelin acl list" }
+        }
+        return "It may do nothing yet: myelin acl allow --user \(name.quoted) --produce --topic TOPIC"
     }
 }
 

@@ -20,28 +20,55 @@ struct AccessDuty: LinkDuty {
 
     mutating func run(_ round: inout LinkRound, on host: LinkHost) async throws {
         let policy = host.broker.settings.accessPolicy
-        guard let rules = try await host.source(of: round.link).accessRules().entries(under: policy, in: &round),
-            let plan = AccessPlan(rules, topics: try await host.sourceTopics(of: round), under: policy, in: &round)
-        else { return }
+        let source = try host.source(of: round.link)
+        let rules = try await source.accessRules()
+        rules.checkEnforcement(by: policy, in: &round)
+        switch rules {
+        case .disabled where policy != nil:
+            round.notes("", "the source has no ACLs, and this cluster denies every application that has none")
+        case .disabled: break
+        case .refused(let fault): round.fails(fault, needing: "Describe", for: .acls)
+        case .listed(let entries, let omissions):
+            let (topics, isMyelin) = (try await host.sourceTopics(of: round), try await source.isMyelin())
+            guard
+                let plan = AccessPlan(
+                    entries, besides: omissions, topics: topics, isFromMyelin: isMyelin, under: policy, in: &round)
+            else { return }
+            try await Self.carryOut(plan, in: &round, on: host)
+        }
+    }
+
+    private static func carryOut(_ plan: AccessPlan, in round: inout LinkRound, on host: LinkHost) async throws {
         guard round.applies else { return plan.reportChanges(in: &round) }
         try await host.own(plan.gained, .acls, of: round.link)
-        try await Self.add(plan.additions, in: &round, on: host)
-        try await Self.remove(plan.removals, in: &round, on: host)
+        // No allow comes and no deny goes while a deny is missing.
+        guard try await add(plan.additions.filter { $0.permission == .deny }, in: &round, on: host) else {
+            round.lacks("acl:allows", "the link copies no more allows while this cluster refuses a deny")
+            return try await remove(plan.removals.filter { $0.permission == .allow }, in: &round, on: host)
+        }
+        _ = try await add(plan.additions.filter { $0.permission == .allow }, in: &round, on: host)
+        try await remove(plan.removals, in: &round, on: host)
         try await host.disown(plan.lost, .acls, of: round.link)
     }
 
-    private static func add(_ rules: [AccessControlEntry], in round: inout LinkRound, on host: LinkHost) async throws {
+    /// - Returns: Whether all were added.
+    private static func add(_ rules: [AccessControlEntry], in round: inout LinkRound, on host: LinkHost) async throws
+        -> Bool
+    {
+        var addedCount = 0
         for batch in rules.batches(of: batchCount) {
             var done: [LinkChange] = []
             for (rule, result) in zip(batch, try await host.cluster.command(AlterAccessEntries(adding: batch)).added) {
                 switch result {
                 case .success: done.append(LinkChange(rule.resource, "add: \(rule.told)"))
                 case .failure(let refusal):
-                    round.lacks(rule.resource, "the rule to \(rule.told) is refused: \(refusal)")
+                    round.lacks(rule.findingName, "the rule to \(rule.told) is refused: \(refusal)")
                 }
             }
             await host.record("AccessAlter", done, in: &round)
+            addedCount += done.count
         }
+        return addedCount == rules.count
     }
 
     private static func remove(

@@ -11,40 +11,72 @@ internal import Settings
 internal import WireProtocol
 
 /// Copies the users of a Myelin source with their passwords and roles, so that applications log in to the standby as
-/// they do to the source.
+/// they do to the source. Of any source it names the users who cannot, also if the link copies none.
 struct UsersDuty: LinkDuty {
     static let name = "users"
     static let intervalMilliseconds: Int64 = 3_000
     private static let batchCount = 500
 
-    static func runs(for link: Link) -> Bool { link.state == .active && link.parts.contains(.users) }
-
     /// The last export. The source sends and audits another only when its digest has changed.
     private var export: (users: [Admin.ExportedUser], digest: SharedBytes) = ([], .empty)
+    private var sourceHasOnlyPasswords = false
 
     mutating func run(_ round: inout LinkRound, on host: LinkHost) async throws {
+        let (source, settings) = (try host.source(of: round.link), host.broker.settings)
+        var check = LoginCheck()
+        check.linkUser = source.loginName
+        let copies = try await source.isMyelin() && round.link.parts.contains(.users)
         do throws(RemoteFault) {
-            let source = try host.source(of: round.link)
-            guard try await source.isMyelin() else {
-                guard source.hasLogin else { return }
-                return round.notes(
-                    "", "users do not follow, because only Myelin gives out the keys of passwords",
-                    remedy: "Create them here with 'myelin user create'.")
-            }
-            try await read(from: source)
+            if copies { try await read(from: source) } else { check.passwordUsers = try await source.passwordUsers() }
         } catch {
-            return round.fails(error, needing: "Alter", for: .users)
+            if copies || round.link.parts.contains(.users) && error.kind != .unsupported {
+                return round.fails(error, needing: copies ? "Alter" : "Describe", for: .users)
+            }
+            round.leavesOut("only the users that have ACLs are compared: \(error.message)")
         }
+        let rules = try await Self.rules(of: source)
+        if case .listed(let entries, _) = rules { check.rules = entries }
+        if !round.link.parts.contains(.acls) {
+            // The duty that otherwise reports this does not run.
+            rules.checkEnforcement(by: settings.accessPolicy, in: &round)
+            if case .refused(let fault) = rules {
+                round.notes("", "the source's ACLs are not compared: \(fault.message)")
+            }
+        }
+        if copies {
+            check.take(export.users, hasOnlyPasswords: sourceHasOnlyPasswords)
+            try await copyUsers(in: &round, on: host)
+        }
+        check.report(hasOnlyPasswords: settings.hasOnlyPasswords, in: &round)
+    }
+
+    private static func rules(of source: any SourceCluster) async throws(RemoteFault) -> SourceRules {
+        do throws(RemoteFault) {
+            return try await source.accessRules()
+        } catch {
+            guard error.kind == .unsupported else { throw error }
+            return .refused(error)
+        }
+    }
+
+    private func copyUsers(in round: inout LinkRound, on host: LinkHost) async throws {
         let plan = UsersPlan(export.users, under: host.broker.settings.accessPolicy, in: &round)
         guard round.applies else { return plan.reportChanges(in: &round) }
         try await host.own(plan.gained, .users, of: round.link)
+        // A role may be denied something, so a user has its roles for as long as it has a password.
+        for batch in plan.roles.filter(\.isMember).batches(of: Self.batchCount) {
+            try await Self.apply(batch, in: &round, on: host)
+        }
         for batch in plan.logins.batches(of: Self.batchCount) { try await Self.set(batch, in: &round, on: host) }
-        for batch in plan.roles.batches(of: Self.batchCount) { try await Self.apply(batch, in: &round, on: host) }
+        for batch in plan.roles.filter({ !$0.isMember }).batches(of: Self.batchCount) {
+            try await Self.apply(batch, in: &round, on: host)
+        }
         try await host.disown(plan.lost, .users, of: round.link)
     }
 
     private mutating func read(from source: any SourceCluster) async throws(RemoteFault) {
         var page = try await source.call(Admin.userExport, .with { [export] in $0.knownDigest = export.digest })
+        sourceHasOnlyPasswords = page.hasOnlyPasswords
         guard page.digest != export.digest else { return }
         var fresh = (users: page.users, digest: page.digest)
         while page.hasMore, let last = page.users.last {

@@ -10,8 +10,8 @@ package import WireProtocol
 
 /// The cluster that a link copies from, with the permissions of the link's user. It may be Myelin, Kafka or Redpanda.
 package protocol SourceCluster: Sendable {
-    /// Whether the link logs in with a password.
-    var hasLogin: Bool { get }
+    /// The user as whom the link logs in with a password; nil if it does not.
+    var loginName: String? { get }
     /// As a listener names it, such as `SASL_SSL`.
     var securityProtocol: String { get }
 
@@ -64,6 +64,9 @@ package protocol SourceCluster: Sendable {
     func groupSettings(including groups: [GroupID]) async throws(RemoteFault) -> SourceGroupSettings
 
     func accessRules() async throws(RemoteFault) -> SourceRules
+
+    /// The users that have SCRAM credentials.
+    func passwordUsers() async throws(RemoteFault) -> Set<String>
 
     func quotas() async throws(RemoteFault) -> [SourceQuota]
 

@@ -88,8 +88,9 @@ package struct StandbyService: Sendable {
     package func userExport(
         _ request: Admin.UserExportRequest, to client: ClientIdentity
     ) async -> Admin.UserExportResponse {
-        let response = Admin.UserExportResponse(
+        var response = Admin.UserExportResponse(
             to: request, await host.cluster.image().security, host.broker.settings.accessPolicy)
+        response.hasOnlyPasswords = host.broker.settings.hasOnlyPasswords
         let keyCount = response.users.count { !$0.credentials.isEmpty }
         guard keyCount > 0 else { return response }
         let detail = "the password keys of \(keyCount) user\(keyCount == 1 ? "" : "s")"

@@ -111,7 +111,7 @@ struct Promotion {
             return try await MyelinWriteGate(before: plan.mirrors, of: link, request, at: source, on: host)
         }
 
-        return try await KafkaWriteGate(before: plan.topicsToFence(), at: source, host.runtime)
+        return try await KafkaWriteGate(before: plan.topicsToFence(), of: link, at: source, on: host)
     }
 
     private func checkedProgress(of plan: PromotionPlan) async throws(RPCError) -> [Admin.MirrorPartition] {

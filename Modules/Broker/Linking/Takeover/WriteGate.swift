@@ -71,29 +71,34 @@ struct KafkaWriteGate: WriteGate {
     private let source: any SourceCluster
     /// Only those that lack the rule, so that a promotion that fails leaves its operator's own rules alone.
     private let topics: [String]
-    private let runtime: any TaskRuntime
+    private let link: Link
+    private let host: LinkHost
     var sourceGenerations: [TopicID: Int32] { [:] }
 
     /// - Parameter topics: Empty if the operator has stopped the producers.
-    init(before topics: [String], at source: any SourceCluster, _ runtime: any TaskRuntime) async throws {
+    init(before topics: [String], of link: Link, at source: any SourceCluster, on host: LinkHost) async throws {
         let fenced = topics.isEmpty ? [] : try await source.fencedTopics()
-        (self.source, self.topics, self.runtime) = (source, topics.filter { !fenced.contains($0) }, runtime)
+        (self.source, self.topics, self.link, self.host) = (source, topics.filter { !fenced.contains($0) }, link, host)
     }
 
     /// The source has just listed its rules, and tells nothing else in advance.
     func check() -> Bool { false }
 
     func close(_ patience: Patience) async throws {
+        // The access duty would otherwise take the rules for an operator's, which the standby lacks.
+        try await host.own(topics.map(CopiedItem.init(fenceOf:)), .acls, of: link)
         if !topics.isEmpty { try await source.fence(topics) }
     }
 
     func isShut(_ ends: [TopicPartition: Offset], after earlier: [TopicPartition: Offset]) async throws -> Bool {
         guard ends == earlier else { return false }
-        try await runtime.sleep(milliseconds: Self.quietMilliseconds)
+        try await host.runtime.sleep(milliseconds: Self.quietMilliseconds)
         return try await source.offsets(of: Array(ends.keys), .latest) == ends
     }
 
     func reopen() async throws {
         if !topics.isEmpty { try await source.unfence(topics) }
+        // The source is open whether or not this succeeds, and a mark without its rule does no harm.
+        try? await host.disown(topics.map(CopiedItem.init(fenceOf:)), .acls, of: link)
     }
 }

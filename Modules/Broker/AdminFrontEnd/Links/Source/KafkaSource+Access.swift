@@ -21,7 +21,7 @@ extension KafkaSource {
         guard response.errorCode == 0 else {
             return .refused(RemoteFault(code: response.errorCode, "to list its ACLs"))
         }
-        var (entries, omissions): ([AccessControlEntry], [String]) = ([], [])
+        var (entries, omissions): ([AccessControlEntry], [ForeignRule]) = ([], [])
         for resource in response.resources {
             for rule in resource.acls {
                 var fields = CreateAclsRequest.AclCreation()
@@ -33,11 +33,24 @@ extension KafkaSource {
                     entries.append(try AccessControlEntry(fields))
                 } catch {
                     omissions.append(
-                        "a rule for \(rule.principal) on '\(resource.resourceName)' is left out: \(error.description)")
+                        ForeignRule(
+                            kind: ResourceKind(rawValue: resource.resourceType), name: resource.resourceName,
+                            match: ResourcePattern.Match(rawValue: resource.patternType), principal: rule.principal,
+                            host: rule.host, operation: AccessOperation(rawValue: rule.operation),
+                            isAllow: rule.permissionType == AccessControlEntry.Permission.allow.rawValue,
+                            reason: error.description))
                 }
             }
         }
         return .listed(entries, omissions: omissions)
+    }
+
+    func passwordUsers() async throws(RemoteFault) -> Set<String> {
+        var request = DescribeUserScramCredentialsRequest()
+        request.users = nil
+        let response = try await cluster.send(request)
+        guard response.errorCode == 0 else { throw RemoteFault(code: response.errorCode, "to list its users") }
+        return Set(response.results.filter { !$0.credentialInfos.isEmpty }.map(\.user))
     }
 
     func quotas() async throws(RemoteFault) -> [SourceQuota] {

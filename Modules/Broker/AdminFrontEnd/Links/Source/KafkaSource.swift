@@ -22,7 +22,7 @@ struct KafkaSource: SourceCluster {
 
     let cluster: RemoteCluster
 
-    var hasLogin: Bool { cluster.properties.login != nil }
+    var loginName: String? { cluster.properties.login?.user }
     var securityProtocol: String { cluster.properties["security.protocol"]?.uppercased() ?? "PLAINTEXT" }
 
     func clusterID(withinMilliseconds milliseconds: Int64) async throws(RemoteFault) -> String {

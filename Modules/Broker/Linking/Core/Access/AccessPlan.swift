@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import ClusterSecurity
-package import KafkaClient
-internal import Metadata
+package import Metadata
 internal import Primitives
 
 /// The access rules that a link has to add and remove.
@@ -24,25 +23,28 @@ package struct AccessPlan {
     ///
     /// - Parameter policy: This cluster's; nil if it has no authorizer.
     package init?(
-        _ source: [AccessControlEntry], topics: SourceTopics, under policy: AccessPolicy?, in round: inout LinkRound
+        _ source: [AccessControlEntry], besides omissions: [ForeignRule] = [], topics: SourceTopics,
+        isFromMyelin: Bool = false, under policy: AccessPolicy?, in round: inout LinkRound
     ) {
         let (image, ties) = (round.image, round.image.mirrors(of: round.link.name))
         let names = ties.compactMap { tie in image.topic(tie.topic).map { (tie.sourceTopic, $0.name) } }
-        let (mirrors, followed) = (
-            Set(names.map(\.1)),
-            round.followed(among: topics)
-        )
+        let (mirrors, followed) = (Set(names.map(\.1)), round.followed(among: topics))
         let others = Set(image.topicsByName().map(\.name) + InternalTopic.allCases.map(\.name)).subtracting(mirrors)
-        let rules = MirroredRules(
-            from: source, prefix: round.link.prefix, mirrors: Dictionary(names) { first, _ in first },
-            others: Array(others))
+        var standby = MirroredRules.Standby(
+            prefix: round.link.prefix, mirrors: Dictionary(names) { first, _ in first }, others: Array(others))
         // A mirror that has taken over, or whose topic the source has deleted, keeps the rules that it has.
         let frozen = mirrors.subtracting(followed.map(\.mirror.name))
+        (standby.frozen, standby.has) = (frozen, image.security.contains)
+        if !isFromMyelin || !round.link.parts.contains(.users) {
+            standby.knowsRole = Set(image.security.roleMembers().flatMap(\.roles)).contains
+        }
         func isFrozen(_ rule: AccessControlEntry) -> Bool {
             rule.pattern.kind == .topic && rule.pattern.match == .literal && frozen.contains(rule.pattern.name)
         }
-        let wanted = rules.entries.filter { !isFrozen($0) }
-        guard rules.entries.count <= MirroredRules.countMax else {
+        // A copy of a promotion's fence would stop the producers here. Myelin is closed in another way.
+        let fences = isFromMyelin ? [] : source.filter { $0.isFence && standby.mirrors[$0.pattern.name] != nil }
+        let rules = MirroredRules(from: Array(Set(source).subtracting(fences)), besides: omissions, to: standby)
+        guard !rules.isFull else {
             round.fails(
                 "",
                 "the source's rules would become more than \(MirroredRules.countMax) here, the most that a link copies",
@@ -50,30 +52,72 @@ package struct AccessPlan {
                     "A pattern that covers other topics here becomes a rule for each mirror. Use a link with --prefix.")
             return nil
         }
+        let wanted = rules.entries.filter { !isFrozen($0) }
+        var copied = round.copiedItems(.acls)
+        let ownFences = Set(isFromMyelin ? [] : names.map(\.0).filter { copied.remove(CopiedItem(fenceOf: $0)) != nil })
         let plan = CopyPlan(
             wanted: Dictionary(uniqueKeysWithValues: wanted.map { ($0, true) }),
             present: Dictionary(uniqueKeysWithValues: image.security.entries().map { ($0, true) }),
-            copied: round.copiedItems(.acls), adopts: round.hasSwappedRoles, isFrozen: isFrozen,
+            copied: copied, adopts: round.hasSwappedRoles, isFrozen: isFrozen,
             fingerprint: CopiedItem.init)
-        round.checkedCount = wanted.count
-        Self.report(rules, sharedCount: plan.shared.count, policy: policy, in: &round)
+        round.checkedCount = wanted.count + rules.untranslated.count
+        Self.report(rules, sharedCount: plan.shared.count, in: &round)
+        // The operator may have added such a rule here, knowing that it is safe.
+        for (rule, deny) in rules.withheld
+        where !isFrozen(rule) && (!image.security.contains(rule) || copied.contains(CopiedItem(rule))) {
+            round.lacks(
+                rule.findingName,
+                "the rule to \(rule.told) is not copied, because the rule to \(deny.told) may restrict it",
+                remedy: "Deny the users that the other rule means, and then add this one, with 'myelin acl'.")
+        }
+        for var fence in fences.sorted() where !ownFences.contains(fence.pattern.name) {
+            fence.pattern.name = standby.mirrors[fence.pattern.name] ?? ""
+            guard !isFrozen(fence), !image.security.contains(fence) else { continue }
+            round.lacks(
+                fence.findingName, "the rule to \(fence.told) is not copied, because promotions close a source with it",
+                remedy: "If the topic is to stay read-only, add the rule here with 'myelin acl deny'.")
+        }
+        Self.reportUnruled(followed, by: wanted, under: policy, in: &round)
         // A rule that a portal here has bound since is the portal's.
         (added, removed) = (plan.writes.map(\.key), plan.removals.filter { image.security.topicID(of: $0) == nil })
         (gained, lost) = (plan.gained, plan.lost)
     }
 
     func reportChanges(in round: inout LinkRound) {
-        for rule in added { round.lacks(rule.resource, "the rule to \(rule.told) is missing") }
-        for rule in removed { round.lacks(rule.resource, "the rule to \(rule.told) is gone at the source") }
+        for rule in added { round.lags(rule.findingName, "the rule to \(rule.told) is missing") }
+        for rule in removed { round.lags(rule.findingName, "the rule to \(rule.told) is gone at the source") }
     }
 
-    private static func report(
-        _ rules: MirroredRules, sharedCount: Int, policy: AccessPolicy?, in round: inout LinkRound
+    /// Who may use a topic without rules depends on `allow.everyone.if.no.acl.found`, which Kafka does not tell.
+    private static func reportUnruled(
+        _ followed: [FollowedTopic], by wanted: Set<AccessControlEntry>, under policy: AccessPolicy?,
+        in round: inout LinkRound
     ) {
-        if !rules.entries.isEmpty, policy == nil {
-            round.notes(
-                "", "this cluster does not enforce the source's ACLs, so every client can read the mirrors",
-                remedy: "Set authorizer.class.name on its brokers.")
+        guard let policy else { return }
+        let patterns = Set(wanted.map(\.pattern)).filter { $0.kind == .topic }
+        let wide = patterns.filter { !$0.isOneName }
+        let unruled = followed.map(\.mirror.name).filter { name in
+            !patterns.contains(ResourcePattern(.topic, name)) && !wide.contains { $0.covers(name) }
+                && round.image.security.patterns(AccessFilter(kind: .topic, name: name, match: .covering)).isEmpty
+        }
+        guard let first = unruled.first else { return }
+        let subject = "no ACL covers mirror '\(first)'\(unruled.count > 1 ? " and \(unruled.count - 1) more" : "")"
+        guard policy.allowsWithoutEntries else {
+            return round.notes(
+                "acl:uncovered", "\(subject), so only super users may use it here",
+                remedy: "Add ACLs if the source has allow.everyone.if.no.acl.found.")
+        }
+        round.lacks(
+            "acl:uncovered", "\(subject), and this cluster then allows everyone, which the source may not",
+            remedy: "Add an ACL for each, or turn allow.everyone.if.no.acl.found off.")
+    }
+
+    private static func report(_ rules: MirroredRules, sharedCount: Int, in round: inout LinkRound) {
+        for rule in rules.untranslated {
+            round.lacks(
+                rule.resource, "the rule to \(rule.told) has no effect here: \(rule.reason)",
+                remedy: "Replace it at the source with rules for users and single addresses, or give its users that "
+                    + "effect here with 'myelin acl' or 'myelin role'.")
         }
         if rules.administrativeCount > 0 {
             round.notes("", "the source's rules for administering it do not follow (\(rules.administrativeCount))")
@@ -83,50 +127,19 @@ package struct AccessPlan {
                 "", "rules that this cluster had already stay if the source removes them (\(sharedCount))",
                 remedy: "Remove them here, and the link puts its own in their place.")
         }
-        for pattern in rules.narrowed where !pattern.isWildcard {
+        for pattern in rules.narrowed {
             round.notes(
                 "topic:\(pattern.name)",
-                "the rules for \(pattern.told) follow for each mirror by name, because they would cover other topics here"
-            )
+                "the rules for \(pattern.told) follow for each mirror by name, and allow nothing on topics created here",
+                remedy: "Add rules for such topics after the takeover.")
         }
-    }
-}
-
-/// What a source answers when it is asked for its access rules.
-package enum SourceRules: Sendable {
-    /// It has no authorizer.
-    case disabled
-    case refused(RemoteFault)
-    /// Each omission tells of a rule that Myelin cannot express.
-    case listed([AccessControlEntry], omissions: [String])
-
-    /// nil if there is nothing to copy.
-    func entries(under policy: AccessPolicy?, in round: inout LinkRound) -> [AccessControlEntry]? {
-        switch self {
-        case .disabled:
-            if policy != nil {
-                round.notes("", "the source has no ACLs, and this cluster denies every application that has none")
-            }
-        case .refused(let fault): round.fails(fault, needing: "Describe", for: .acls)
-        case .listed(let entries, let omissions):
-            for omission in omissions { round.notes("", omission) }
-            return entries
-        }
-        return nil
-    }
-}
-
-extension AccessControlEntry {
-    var resource: String { "\(pattern.kind.word):\(pattern.name)" }
-
-    /// Such as `allow User:ann to read topic 'orders'`.
-    var told: String {
-        "\(permission.word) \(principal) to \(operation.word) \(pattern.told)"
-            + (host == Self.everyHost ? "" : " from \(host)")
     }
 }
 
 extension CopiedItem {
+    /// Marks the rule with which a promotion has closed this topic of a source that is not Myelin.
+    package init(fenceOf topic: String) { self.init("fence", topic) }
+
     init(_ rule: AccessControlEntry) {
         let numbers = [
             rule.pattern.kind.rawValue, rule.pattern.match.rawValue, rule.operation.rawValue, rule.permission.rawValue,

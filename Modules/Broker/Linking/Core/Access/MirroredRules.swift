@@ -5,42 +5,107 @@ package import ClusterSecurity
 
 /// Translates the access rules of a link's source into rules for the standby.
 ///
-/// No translated rule about topics reaches further than the link's mirrors, and none is about the cluster.
+/// The translation allows nothing that the source denies, also on topics that do not exist yet. On the mirrors it
+/// allows all that the source allows, but for `withheld` and `untranslated`. No rule reaches a topic that the standby
+/// has of its own, and none is about the cluster.
 package struct MirroredRules {
     /// Half of what a cluster can have, which leaves room for its own rules. With more, `entries` is incomplete.
     static let countMax = AlterAccessEntries.entryCountMax / 2
 
+    /// What the translation has to know of this cluster.
+    package struct Standby {
+        let prefix: String
+        /// The names of the link's mirrors in every state, by the name of the source's topic.
+        let mirrors: [String: String]
+        /// The names of all other topics that this cluster has or may create for itself.
+        let others: [String]
+        /// The mirrors whose rules no longer follow, by their names here.
+        package var frozen: Set<String> = []
+        /// Whether this cluster has a rule already.
+        package var has: (AccessControlEntry) -> Bool = { _ in false }
+        /// Whether a role can have the members that it has at the source.
+        package var knowsRole: (String) -> Bool = { _ in true }
+
+        package init(prefix: String, mirrors: [String: String], others: [String]) {
+            (self.prefix, self.mirrors) = (prefix, mirrors)
+            // A pattern means something else for a mirror whose name is not the prefix and its source's.
+            self.others = others + mirrors.filter { $0.value != prefix + $0.key }.map(\.value).sorted()
+        }
+
+        func covered(by pattern: ResourcePattern) -> [(source: String, mirror: String)] {
+            guard !pattern.isOneName else { return mirrors[pattern.name].map { [(pattern.name, $0)] } ?? [] }
+            return mirrors.filter { pattern.covers($0.key) }.map { ($0.key, $0.value) }.sorted { $0.source < $1.source }
+        }
+
+        /// The pattern of topics here; nil for every topic without a prefix, which would be the standby's own too.
+        fileprivate func counterpart(of pattern: ResourcePattern) -> ResourcePattern? {
+            guard pattern.isWildcard else { return ResourcePattern(.topic, prefix + pattern.name, pattern.match) }
+            return prefix.isEmpty ? nil : ResourcePattern(.topic, prefix, .prefixed)
+        }
+    }
+
     package private(set) var entries: Set<AccessControlEntry> = []
     /// The source's rules about the cluster itself, and those that give its administrators every group.
     package private(set) var administrativeCount = 0
-    /// Patterns of the source that became a rule for each mirror, because they cover other topics here. Sorted.
+    /// Patterns of the source whose allows became a rule for each mirror. Sorted.
     package private(set) var narrowed: [ResourcePattern] = []
+    /// The rules that bear on mirrors, groups or transactional ids, and have no effect here.
+    package private(set) var untranslated: [ForeignRule] = []
+    /// Allows, under their names here, that an untranslated deny may restrict. Sorted.
+    package private(set) var withheld: [(rule: AccessControlEntry, deny: ForeignRule)] = []
 
-    /// - Parameters:
-    ///   - mirrors: The names of the link's mirrors in every state, by the name of the source's topic.
-    ///   - others: The names of all other topics that this cluster has or may create for itself.
-    package init(from source: [AccessControlEntry], prefix: String, mirrors: [String: String], others: [String]) {
+    private let standby: Standby
+    private var foreignDenies: [ForeignRule] = []
+    /// The source's patterns of the allows that stay patterns here.
+    private var wideAllows: Set<ResourcePattern> = []
+
+    package init(from source: [AccessControlEntry], besides omissions: [ForeignRule] = [], to standby: Standby) {
+        self.standby = standby
+        var (known, foreign): ([AccessControlEntry], [ForeignRule]) = ([], omissions)
+        for rule in source.sorted() {
+            do throws(AccessRefusal) {
+                try rule.checkForm()
+                known.append(rule)
+                guard rule.principal.kind == .role, !standby.knowsRole(rule.principal.name) else { continue }
+                foreign.append(ForeignRule(rule, because: "the role has no members here, and the link copies none"))
+            } catch {
+                // Kafka stores a rule whose operation nobody can ask for.
+                if case .operationNotOfKind = error { continue }
+                foreign.append(ForeignRule(rule, because: "\(error)"))
+            }
+        }
+        foreignDenies = foreign.filter { !$0.isAllow }
+        for rule in foreign {
+            switch rule.pattern {
+            case let pattern? where pattern.kind == .topic:
+                if !standby.covered(by: pattern).isEmpty { untranslated.append(rule) }
+            case let pattern? where pattern.kind != .group && pattern.kind != .transactionalID: administrativeCount += 1
+            default: untranslated.append(rule)
+            }
+        }
         let administrators = Self.administrators(by: source)
-        for (pattern, rules) in Dictionary(grouping: source, by: \.pattern).sorted(by: { $0.key < $1.key }) {
+        let byPattern = Dictionary(grouping: known, by: \.pattern).sorted { $0.key < $1.key }
+        // Each rule of a pattern can become a rule for each mirror, so the product is not built to its end.
+        for (pattern, rules) in byPattern where !isFull {
             switch pattern.kind {
-            case .topic:
-                // Each rule of a pattern can become a rule for each mirror, so the product is not built to its end.
-                for here in patterns(for: pattern, prefix, mirrors, others) where entries.count <= Self.countMax {
-                    for var rule in rules where !rule.isFence {
-                        rule.pattern = here
-                        entries.insert(rule)
+            case .topic: addForMirrors(rules, of: pattern)
+            case .group, .transactionalID:
+                for rule in rules {
+                    if rule.permission == .allow, pattern.isWildcard, administrators.contains(rule.principal) {
+                        administrativeCount += 1
+                    } else {
+                        add(rule, on: pattern, unless: restrictions(of: rule).first)
                     }
                 }
-            case .group, .transactionalID:
-                let kept = rules.filter {
-                    !pattern.isWildcard || $0.permission == .deny || !administrators.contains($0.principal)
-                }
-                entries.formUnion(kept)
-                administrativeCount += rules.count - kept.count
             case .cluster, .delegationToken, .user: administrativeCount += rules.count
             }
         }
+        for (pattern, rules) in byPattern where pattern.kind == .topic && !isFull {
+            addBelowAllows(rules.filter { $0.permission == .deny }, of: pattern)
+        }
     }
+
+    var isFull: Bool { entries.count + withheld.count > Self.countMax }
 
     /// The principals that rules allow to change the cluster.
     static func administrators(by rules: [AccessControlEntry]) -> Set<Principal> {
@@ -51,33 +116,59 @@ package struct MirroredRules {
         return Set(granting.map(\.principal)).subtracting([.everybody])
     }
 
-    private mutating func patterns(
-        for pattern: ResourcePattern, _ prefix: String, _ mirrors: [String: String], _ others: [String]
-    ) -> [ResourcePattern] {
-        guard pattern.match == .prefixed || pattern.isWildcard else {
-            return mirrors[pattern.name].map { [ResourcePattern(.topic, $0)] } ?? []
+    private func restrictions(of rule: AccessControlEntry) -> [ForeignRule] {
+        rule.permission == .allow ? foreignDenies.filter { $0.mayRestrict(rule) } : []
+    }
+
+    private mutating func add(_ rule: AccessControlEntry, on pattern: ResourcePattern, unless deny: ForeignRule? = nil)
+    {
+        if let deny { withheld.append((rule.on(pattern), deny)) } else { entries.insert(rule.on(pattern)) }
+    }
+
+    /// A pattern is kept where it can be, since it also lets an application create topics after a takeover.
+    private mutating func addForMirrors(_ rules: [AccessControlEntry], of pattern: ResourcePattern) {
+        let covered = standby.covered(by: pattern)
+        guard !covered.isEmpty else { return }
+        let wide = pattern.isOneName ? nil : standby.counterpart(of: pattern)
+        let coversAll = wide.map { wide in covered.allSatisfy { wide.covers($0.mirror) } } ?? false
+        let coversOthers = wide.map { standby.others.contains(where: $0.covers) } ?? true
+        let coversFrozen = covered.contains { standby.frozen.contains($0.mirror) }
+        for rule in rules where !isFull {
+            let denies = restrictions(of: rule)
+            if let wide, coversAll, denies.isEmpty {
+                // A frozen mirror gets no new rule, since the source's denies of its name do not follow either. Nor may
+                // it lose a deny.
+                let isKept = standby.has(rule.on(wide)) && (rule.permission == .deny || !coversOthers)
+                if coversFrozen ? isKept : !coversOthers {
+                    add(rule, on: wide)
+                    if rule.permission == .allow { wideAllows.insert(pattern) }
+                    continue
+                }
+            }
+            if !pattern.isOneName, rule.permission == .allow, narrowed.last != pattern { narrowed.append(pattern) }
+            for (source, mirror) in covered {
+                add(
+                    rule, on: ResourcePattern(.topic, mirror),
+                    unless: denies.first { $0.pattern?.covers(source) == true })
+            }
         }
-        let covered = mirrors.filter { pattern.covers($0.key) }.map(\.value)
-        guard !covered.isEmpty else { return [] }
-        // The pattern is kept where it can be, since it also lets an application create topics after a takeover.
-        let wide = ResourcePattern(.topic, prefix + (pattern.isWildcard ? "" : pattern.name), .prefixed)
-        if !wide.name.isEmpty, covered.allSatisfy(wide.covers), !others.contains(where: wide.covers) { return [wide] }
-        narrowed.append(pattern)
-        return covered.map { ResourcePattern(.topic, $0) }
+    }
+
+    /// Adds denies wherever an allow that has stayed a pattern reaches, also for names that have no topic yet.
+    private mutating func addBelowAllows(_ denies: [AccessControlEntry], of pattern: ResourcePattern) {
+        let whole = standby.counterpart(of: pattern)
+        let open = denies.filter { deny in whole.map { !entries.contains(deny.on($0)) } ?? true }
+        guard !open.isEmpty else { return }
+        for here in wideAllows.compactMap({ $0.intersection(pattern).flatMap(standby.counterpart) }) {
+            for deny in open { add(deny, on: here) }
+        }
     }
 }
 
-extension ResourcePattern {
-    var isWildcard: Bool { match == .literal && name == Self.wildcard }
-
-    /// Such as `topic 'pay.*'`.
-    var told: String { "\(kind.word) '\(name)\(match == .prefixed ? "*" : "")'" }
-}
-
 extension AccessControlEntry {
-    /// Whether it is the rule with which a promotion stops a Kafka cluster's producers. A copy would stop them here.
-    fileprivate var isFence: Bool {
-        permission == .deny && operation == .write && principal == .everybody && host == Self.everyHost
-            && pattern.match == .literal && !pattern.isWildcard
+    fileprivate func on(_ pattern: ResourcePattern) -> AccessControlEntry {
+        var rule = self
+        rule.pattern = pattern
+        return rule
     }
 }

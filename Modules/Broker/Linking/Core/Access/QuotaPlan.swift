@@ -22,18 +22,23 @@ struct QuotaPlan {
 
     init(_ source: [SourceQuota], in round: inout LinkRound) {
         let wanted = Self.limits(in: source, &round)
-        let present = round.image.quotas().flatMap { entity, limits in
+        let own = round.image.quotas().flatMap { entity, limits in
             limits.map { (Key(entity: entity, name: $0.key.rawValue), $0.limit) }
         }
+        let present = Dictionary(uniqueKeysWithValues: own)
         let plan = CopyPlan(
-            wanted: wanted, present: Dictionary(uniqueKeysWithValues: present), copied: round.copiedItems(.quotas),
+            wanted: wanted, present: present, copied: round.copiedItems(.quotas),
             adopts: round.hasSwappedRoles
         ) { CopiedItem("quota", $0.entity.words, $0.name) }
         round.checkedCount = wanted.count
         for key in plan.clashes {
-            round.notes(
-                key.resource, "this cluster has its own \(key.name) for \(key.entity.words), which stays",
-                remedy: "Remove it here, and the source's follows.")
+            let problem = "this cluster has its own \(key.name) for \(key.entity.words), which stays"
+            let remedy = "Remove it here, and the source's follows."
+            if present[key] ?? 0 < wanted[key] ?? 0 {
+                round.lacks(key.resource, "\(problem), and is lower than the source's", remedy: remedy)
+            } else {
+                round.notes(key.resource, problem, remedy: remedy)
+            }
         }
         changes = plan.writes.map { ($0.key, $0.value) } + plan.removals.map { ($0, nil) }
         (gained, lost) = (plan.gained, plan.lost)
@@ -41,19 +46,30 @@ struct QuotaPlan {
 
     func reportChanges(in round: inout LinkRound) {
         for (key, _) in changes {
-            round.lacks(key.resource, "the \(key.name) of \(key.entity.words) is not the source's")
+            round.lags(key.resource, "the \(key.name) of \(key.entity.words) is not the source's")
         }
     }
 
     private static func limits(in source: [SourceQuota], _ round: inout LinkRound) -> [Key: Double] {
         var (quotas, unknown) = ([Key: Double](), Set<String>())
+        let limited = Set(round.image.quotas().compactMap(\.entity.tenant))
+        // The source's tenants of those mirrors that no tenant's quota limits here.
+        let unlimitedTenants = Set(
+            round.mirrors.filter { !limited.contains(QuotaEntity.tenant(of: $0.topic.name) ?? "") }
+                .compactMap { QuotaEntity.tenant(of: $0.tie.sourceTopic) })
         for quota in source {
             guard let entity = quota.entity else {
-                unknown.insert("entities of type " + quota.entityTypes.joined(separator: " and "))
+                unknown.insert(quota.entityTypes.joined(separator: "+"))
                 continue
             }
             // A tenant is the beginning of its topics' names, which a prefix changes.
-            guard entity.tenant == nil || round.link.prefix.isEmpty else { continue }
+            if let tenant = entity.tenant, !round.link.prefix.isEmpty {
+                guard unlimitedTenants.contains(tenant) else { continue }
+                round.lacks(
+                    "quota:tenant=\(tenant)", "the quotas of tenant '\(tenant)' cannot follow a link with a prefix",
+                    remedy: "Give the tenant of its mirrors a quota here, with 'myelin quota set --tenant'.")
+                continue
+            }
             for (name, limit) in quota.limits {
                 if QuotaKey(rawValue: name) == nil {
                     unknown.insert(name)
@@ -63,7 +79,9 @@ struct QuotaPlan {
             }
         }
         for name in unknown.sorted() {
-            round.notes("", "Myelin has no quotas for \(name), so the source's do not follow")
+            round.lacks(
+                "quota:\(name)", "Myelin has no quotas for \(name), so the source's do not follow",
+                remedy: "Remove them at the source, or leave quotas out with --without quotas.")
         }
         return quotas
     }
@@ -100,7 +118,8 @@ extension QuotaEntity {
 
     /// A nil name means the default.
     fileprivate var clientParts: [(type: String, name: String?)] {
-        zip(["user", "client-id", "ip"], [user, clientID, address]).compactMap { type, part in
+        zip([QuotaEntityType.user, .clientID, .address].map(\.rawValue), [user, clientID, address]).compactMap {
+            type, part in
             if case .named(let name) = part { (type, name) } else { part == nil ? nil : (type, nil) }
         }
     }

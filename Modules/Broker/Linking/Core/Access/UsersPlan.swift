@@ -32,9 +32,9 @@ struct UsersPlan {
 
     func reportChanges(in round: inout LinkRound) {
         for (user, _) in logins {
-            round.lacks("user:\(user.name)", "the password of '\(user.name)' is not the source's")
+            round.lags("user:\(user.name)", "the password of '\(user.name)' is not the source's")
         }
-        for change in roles { round.lacks("role:\(change.role)", "the link has yet to \(change.told)") }
+        for change in roles { round.lags("role:\(change.role)", "the link has yet to \(change.told)") }
     }
 
     /// What leaves each user with exactly its passwords. The replacements come first.

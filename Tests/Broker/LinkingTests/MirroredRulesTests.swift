@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import AdminProtocol
+import ClusterControl
+import ClusterSecurity
+import FakePorts
+import Linking
+import Metadata
+import Primitives
+import Testing
+
+private func read(_ name: String, _ match: ResourcePattern.Match = .literal) -> AccessControlEntry {
+    AccessControlEntry(.allow, .read, on: ResourcePattern(.topic, name, match), to: .user("ann"))
+}
+
+private func lacks(in round: LinkRound) -> [String] {
+    round.report(at: .none).findings.filter { $0.kind == .lack }.map(\.resource)
+}
+
+@Suite("Links: access rules")
+struct MirroredRulesTests {
+    private func translate(_ rules: [AccessControlEntry], prefix: String = "", others: [String] = []) -> MirroredRules {
+        let mirrors = Dictionary(uniqueKeysWithValues: ["pay.a", "pay.b"].map { ($0, prefix + $0) })
+        return MirroredRules(from: rules, to: .init(prefix: prefix, mirrors: mirrors, others: others + ["__audit"]))
+    }
+
+    @Test("a rule follows under the mirror's name, and only for a mirror")
+    func names() {
+        let rules = [read("pay.a"), read("other"), read("pay.", .prefixed), read("web.", .prefixed)]
+        #expect(translate(rules).entries == [read("pay.a"), read("pay.", .prefixed)])
+        #expect(translate(rules, prefix: "dr.").entries == [read("dr.pay.a"), read("dr.pay.", .prefixed)])
+    }
+
+    @Test("no pattern reaches a topic of the standby's own")
+    func narrowing() {
+        let each: Set = [read("pay.a"), read("pay.b")]
+        #expect(translate([read("*")]).entries == each)
+        #expect(translate([read("*")], prefix: "dr.").entries == [read("dr.", .prefixed)])
+        let narrowed = translate([read("pay.", .prefixed)], others: ["pay.local"])
+        #expect(narrowed.entries == each && narrowed.narrowed == [ResourcePattern(.topic, "pay.", .prefixed)])
+    }
+
+    @Test("an administrator of the source gets neither the cluster nor every group")
+    func administrators() {
+        func groups(_ user: String) -> AccessControlEntry {
+            AccessControlEntry(.allow, .all, on: ResourcePattern(.group, "*"), to: .user(user))
+        }
+        let rules = translate([
+            AccessControlEntry(.allow, .alter, on: .cluster, to: .user("root")), groups("root"), groups("ann"),
+        ])
+        #expect(rules.entries == [groups("ann")] && rules.administrativeCount == 2)
+    }
+
+    @Test("a deny of all writes follows from Myelin, and from Kafka is a loss unless a promotion has added it")
+    func fence() throws {
+        let pair = try LinkedPair()
+        let fence = AccessControlEntry(.deny, .write, on: ResourcePattern(.topic, "orders"), to: .everybody)
+        func plan(isFromMyelin: Bool) -> [String] {
+            var round = pair.round
+            let plan = AccessPlan(
+                [fence], topics: LinkedPair.topics(), isFromMyelin: isFromMyelin, under: AccessPolicy(), in: &round)
+            return (plan?.additions ?? []).map { _ in "copied" } + lacks(in: round)
+        }
+        #expect(plan(isFromMyelin: true) == ["copied"] && plan(isFromMyelin: false) == ["acl:User:*/topic/orders"])
+        let mark = CopiedItemsChange(link: "west", .acls, added: [CopiedItem(fenceOf: "orders")])
+        _ = try pair.cluster.run(NoteCopiedItems(mark)).get()
+        #expect(plan(isFromMyelin: false).isEmpty)
+    }
+
+    @Test("a deny that cannot be translated is a loss, and so is each allow that it keeps from being copied")
+    func foreign() throws {
+        var round = try LinkedPair().round
+        let deny = ForeignRule(
+            kind: .topic, name: "orders", match: .literal, principal: "Group:interns", host: "*", operation: .read,
+            isAllow: false, reason: "no")
+        let write = AccessControlEntry(.allow, .write, on: ResourcePattern(.topic, "orders"), to: .user("bob"))
+        let plan = AccessPlan(
+            [read("orders"), write], besides: [deny], topics: LinkedPair.topics(), under: AccessPolicy(), in: &round)
+        #expect(plan?.additions == [write])
+        #expect(lacks(in: round) == ["acl:Group:interns/topic/orders", "acl:User:ann/topic/orders"])
+    }
+
+    @Test("a mirror that has taken over gets no new pattern, whose exceptions would not follow")
+    func frozen() {
+        var standby = MirroredRules.Standby(prefix: "", mirrors: ["pay.a": "pay.a", "pay.b": "pay.b"], others: [])
+        standby.frozen = ["pay.a"]
+        let rules = [read("pay.", .prefixed)]
+        #expect(MirroredRules(from: rules, to: standby).entries == [read("pay.a"), read("pay.b")])
+        standby.has = rules.contains
+        #expect(MirroredRules(from: rules, to: standby).entries == Set(rules))
+    }
+}
+
+/// Random rules, judged on both sides by the real authorizer.
+///
+/// The source's authorizer stands in for one that knows more than Myelin: a role plays a `Group:`, and an address a
+/// network. The link is given those rules in a form that it cannot translate.
+@Suite("Links: copied rules have the source's effect")
+struct RuleEffectTests {
+    private static let names = ["a", "ab", "abc", "abd", "ac", "b", "ba", "c"]
+    private static let operations: [AccessOperation] = [.read, .write, .describe, .describeConfigs, .alterConfigs]
+    private static let clients = [("ann", "10.0.0.1"), ("ann", "10.0.0.2"), ("bob", "10.0.0.1"), ("eve", "10.0.0.2")]
+        .map { ClientIdentity(.user($0), host: $1, listener: "SASL") }
+
+    private func authorizer(_ rules: some Sequence<AccessControlEntry>, members: [(String, String)]) -> Authorizer {
+        var image = SecurityImage()
+        for rule in Set(rules) { image.replay(.entryAdded(rule)) }
+        for (user, role) in members { image.replay(.roleGranted(role, to: .user(user))) }
+        return Authorizer(AccessPolicy(), image)
+    }
+
+    @Test("never more than the source allows, and on mirrors no less unless a rule is named", arguments: 0..<4)
+    func sameEffect(seed: Int) {
+        var entropy = Entropy(seed: UInt64(seed))
+        var (allowedCount, futureDenialCount) = (0, 0)
+        for _ in 0..<50 {
+            func pick<Value>(_ values: [Value]) -> Value { values[entropy.index(below: values.count)] }
+            let (prefix, rolesFollow, isExotic) = (
+                pick(["", "", "dr.", "a"]), pick([true, false]), pick([true, false])
+            )
+            let principals: [Principal] = [.user("ann"), .user("bob"), .everybody, .everybody, .role("staff")]
+            let rules = (0..<pick([3, 6, 10])).map { _ in
+                let kind = pick([ResourceKind.topic, .topic, .topic, .group])
+                let pattern = pick([
+                    ResourcePattern(kind, "*"), ResourcePattern(kind, pick(Self.names)),
+                    ResourcePattern(kind, pick(Self.names), .prefixed), ResourcePattern(kind, "a", .prefixed),
+                ])
+                return AccessControlEntry(
+                    pick([.allow, .allow, .deny]),
+                    pick((Self.operations + [.all, .all]).filter { $0 != .write || kind == .topic }),
+                    on: pattern, to: pick(principals + (isExotic ? [.role("group")] : [])),
+                    from: pick(["*", "*", "*", "10.0.0.1"] + (isExotic ? ["10.0.0.2"] : [])))
+            }
+            let foreign = rules.filter { $0.principal == .role("group") }.map {
+                ForeignRule(
+                    kind: $0.pattern.kind, name: $0.pattern.name, match: $0.pattern.match, principal: "Group:g",
+                    host: $0.host, operation: $0.operation, isAllow: $0.permission == .allow, reason: "")
+            }
+            let listed = rules.filter { $0.principal != .role("group") }.map { rule in
+                var rule = rule
+                if rule.host == "10.0.0.2" { rule.host = "10.0.0.2/31" }
+                return rule
+            }
+            let mirrored = Self.names.filter { _ in pick([true, false]) }
+            let others = Self.names.filter { !mirrored.contains($0) && pick([true, false, false, false]) }.map {
+                prefix + $0
+            }
+            var standby = MirroredRules.Standby(
+                prefix: prefix, mirrors: Dictionary(uniqueKeysWithValues: mirrored.map { ($0, prefix + $0) }),
+                others: others)
+            standby.knowsRole = { _ in rolesFollow }
+            let copy = MirroredRules(from: listed, besides: foreign, to: standby)
+            let source = authorizer(rules, members: [("bob", "staff"), ("ann", "group")])
+            let target = authorizer(copy.entries, members: rolesFollow ? [("bob", "staff")] : [])
+
+            var faults: [String] = []
+            for (kind, name) in Self.names.flatMap({ [(ResourceKind.topic, $0), (.topic, $0 + "z"), (.group, $0)] }) {
+                let here = kind == .topic ? prefix + name : name
+                let isNamed =
+                    copy.withheld.contains { $0.rule.pattern.kind == kind && $0.rule.pattern.covers(here) }
+                    || copy.untranslated.contains {
+                        $0.isAllow && $0.pattern?.kind == kind && $0.pattern?.covers(name) == true
+                    }
+                let isMoved = kind == .group || mirrored.contains(name)
+                let isReached = copy.entries.contains { $0.pattern.kind == kind && $0.pattern.covers(here) }
+                if kind == .topic, others.contains(here), isReached { faults.append("reaches \(here)") }
+                for client in Self.clients {
+                    for operation in Self.operations where kind.operations.contains(operation) {
+                        let was = source.allows(client, operation, kind, name)
+                        let now = target.allows(client, operation, kind, here)
+                        if now && !was || was && !now && isMoved && !isNamed {
+                            faults.append("\(client.principal) \(operation) \(kind) \(name): \(was), now \(now)")
+                        }
+                        if now { allowedCount += 1 }
+                        if !was, !isMoved, isReached { futureDenialCount += 1 }
+                    }
+                }
+            }
+            #expect(faults.isEmpty, "\(rules) with prefix '\(prefix)', mirrors \(mirrored), others \(others)")
+        }
+        #expect(allowedCount > 500 && futureDenialCount > 500)
+    }
+}
+
+@Suite("Links: who can log in")
+struct LoginCheckTests {
+    private func lacking(hasOnlyPasswords: Bool = true, _ change: (inout LoginCheck) -> Void) throws -> [String] {
+        var (check, round) = (LoginCheck(), try LinkedPair().round)
+        change(&check)
+        check.report(hasOnlyPasswords: hasOnlyPasswords, in: &round)
+        return lacks(in: round)
+    }
+
+    @Test("a user with a password at the source is a loss, unless it is the link's or uses only other topics")
+    func passwords() throws {
+        let found = try lacking(hasOnlyPasswords: false) {
+            ($0.passwordUsers, $0.linkUser, $0.rules) = (["ann", "bob", "link"], "link", [read("other")])
+        }
+        #expect(found == ["user:bob"])
+    }
+
+    @Test("a user with rules alone is a loss only if the source may take certificates or tokens, and this cluster none")
+    func certificates() throws {
+        #expect(try lacking { $0.rules = [read("ord", .prefixed)] } == ["user:ann"])
+        #expect(try lacking(hasOnlyPasswords: false) { $0.rules = [read("orders")] }.isEmpty)
+        #expect(try lacking { ($0.rules, $0.sourceHasOnlyPasswords) = ([read("orders")], true) }.isEmpty)
+    }
+
+    @Test("a copied password is of no use without a listener that takes it")
+    func listener() throws {
+        #expect(try lacking { ($0.passwordUsers, $0.copiedUsers) = (["ann"], ["ann"]) } == ["user:ann"])
+    }
+}
