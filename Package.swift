@@ -272,7 +272,7 @@ let broker: [Target] = [
     tests(
         "Linking",
         [
-            "Primitives", "RecordBatch", "WireProtocol", "AdminProtocol", "ClusterSecurity", "Metadata",
+            "Primitives", "RecordBatch", "WireProtocol", "AdminProtocol", "ClusterSecurity", "Settings", "Metadata",
             "ClusterControl", "Groups", "ShareGroups", "SchemaRegistry", "RegistryClient", "KafkaClient", "BrokerPorts",
             "Linking", "FakePorts",
         ]),

@@ -104,6 +104,40 @@ def test_a_mirror_keeps_what_the_brokers_of_its_source_keep_and_survives_a_refus
     target.myelin("link", "pause", "defaults")
 
 
+def test_refused_settings_and_regular_expressions_are_named_before_a_link_exists(source: Site, target: Site) -> None:
+    target.myelin("policy", "set", "small", "max.message.bytes=..2000000", "retention.ms=1..30d", "--topics", "r.*")
+    links.create(source, "r.ledger", settings={"retention.ms": "-1", "max.message.bytes": "5000000", "segment.ms": "600000"})
+    create = ("link", "create", "refusing", *links.source_flags(source), "--topics", "r.*")
+    assert "Write '*secret*'" in target.myelin(*create, "--exclude", ".*secret.*", check=False).stderr
+    planned = links.tool(target, *create, "--exclude", "tmp-*", "--dry-run")["findings"]
+    assert {one["resource"]: one["kind"] for one in planned} == {
+        "setting:r.ledger/max.message.bytes": "lack", "setting:r.ledger/retention.ms": "lack", "exclusion:tmp-*": "note"}
+    target.myelin(*create)
+    assert own_settings(target, "r.ledger") == {"cleanup.policy": "", "segment.ms": "600000"}
+    target.myelin("policy", "remove", "small", "--yes")
+    until_equal(lambda: own_settings(target, "r.ledger"), own_settings(source, "r.ledger"))
+    target.myelin("link", "pause", "refusing")
+
+
+def test_a_mirror_is_tiered_like_its_source_and_its_own_settings_never_travel_back(source: Site, target: Site) -> None:
+    home = {"remote.storage.enable": "true", "local.retention.ms": "3600000", "retention.ms": "999999999"}
+    links.create(source, "w.swing", settings=home)
+    links.link(target, source, "swing", "w.swing", "--without", "groups,quotas,schemas", "--set", "retention.ms=1d")
+    assert own_settings(target, "w.swing") == {**home, "retention.ms": "86400000"}
+    configure(target, "w.swing", "--set", "segment.ms=700000")
+    promote = ("link", "promote", "swing", "--reverse", "--yes", "--back-source")
+    assert "setting:w.swing/retention.ms" in target.myelin(*promote, target.link_address, check=False).stderr
+    target.myelin(*promote, target.link_address, "--accept", "setting:w.swing/retention.ms")
+
+    configure(target, "w.swing", "--set", "max.message.bytes=2000000")
+    until_equal(lambda: own_settings(source, "w.swing"), {**home, "max.message.bytes": "2000000"})
+    configure(source, "w.swing", "--set", "segment.bytes=9000000")
+    source.myelin(*promote, source.link_address)
+    configure(source, "w.swing", "--unset", "max.message.bytes")
+    until_equal(lambda: own_settings(target, "w.swing"), {**home, "retention.ms": "86400000", "segment.ms": "700000"})
+    target.myelin("link", "pause", "swing")
+
+
 # MARK: Groups
 
 def test_offsets_follow_with_metadata_and_without_the_leader_epoch(source, target):
@@ -260,7 +294,7 @@ def test_rights_follow_and_end_without_touching_those_of_the_standby(secure):
     own = "allow describe topic pay.orders"
     until_equal(lambda: rules(target, "User:billing"), [own, "allow read group billing", "allow write topic pay.*"])
     assert rules(target, "Role:readers") == ["allow read topic pay.orders"]
-    assert rules(target, "User:operator") == rules(target, "User:*") == []
+    assert rules(target, "User:operator") == [] and rules(target, "User:*") == ["deny write topic pay.orders"]
     until_equal(lambda: users(target), {"admin": [], "billing": ["readers"], "twin": []})
     assert until_found(target, "rights", "users", "its own user 'twin'")["kind"] == "lack"
     assert can_log_in(target, "twin", "twin on the standby")
@@ -292,6 +326,22 @@ def test_rights_follow_and_end_without_touching_those_of_the_standby(secure):
     assert actions >= {"MirrorStart", "AccessAlter", "UserAlter", "RoleAlter", "QuotaAlter"}
     assert audited(source, "--action", "UserExport")
     target.myelin("link", "pause", "rights")
+
+
+def test_users_who_cannot_log_in_and_acls_that_are_not_enforced_are_named(secure: tuple[Site, Site], target: Site) -> None:
+    source, standby = secure
+    links.create(source, "n.orders")
+    source.add_user("clerk")
+    source.myelin("acl", "allow", "--user", "clerk", "--operation", "read", "--topic", "n.orders")
+    for site in (standby, target):
+        links.link(site, source, "named", "n.orders", "--without", "users,quotas")
+    assert until_found(target, "named", "access", "does not enforce")["resource"] == "acl:enforcement"
+    assert until_found(standby, "named", "users", "'clerk'")["kind"] == "lack"
+    until(lambda: rules(standby, "User:clerk"), "the rule follows")
+    assert "rules for User:clerk apply" in standby.myelin("user", "create", "clerk", "--generate").stdout
+    until_equal(lambda: [one for one in findings(standby, "named", "users") if one["resource"] == "user:clerk"], [])
+    for site in (standby, target):
+        site.myelin("link", "pause", "named")
 
 
 @pytest.mark.long

@@ -19,6 +19,7 @@ package struct LinkService: Sendable {
 
     package func create(_ request: Admin.LinkCreateRequest) async throws -> Admin.LinkChangeResponse {
         var link = try Link(request)
+        try await checkLevel(for: request.mirrorSettings)
         // A mistake in the request is reported before the wait for the source.
         link = try await alter(link.name, [.create(link)], validateOnly: true)
         try link.checkPortal()
@@ -32,6 +33,7 @@ package struct LinkService: Sendable {
         let old = try Link.known(request.name, in: before)
         let changes = try request.changes(to: old)
         let acceptance = try AcceptMirrorGaps(request.accepted, of: old, in: before)
+        try await checkLevel(for: request.addedMirrorSettings)
         var link = try await alter(request.name, changes, validateOnly: true)
         try link.checkPortal()
         if !request.source.isEmpty || request.propertiesPath != nil { _ = try await sourceClusterID(of: link) }
@@ -39,11 +41,18 @@ package struct LinkService: Sendable {
         if !request.validateOnly, !request.accepted.isEmpty { _ = try await host.cluster.command(acceptance) }
 
         let selectsMore = !(request.addedTopics + request.removedExclusions + request.addedParts).isEmpty
+        let changesMirrors = !request.addedExclusions.isEmpty || link.mirrorSettings != old.mirrorSettings
 
         var response = Admin.LinkChangeResponse.with { $0.link = Admin.LinkStatus(link, in: before) }
-        if selectsMore, link.state == .active {
+        if selectsMore || changesMirrors, link.state == .active {
             let known = Set(before.mirrors(of: link.name).map(\.topic))
-            response = try await startMirrors(of: link, besides: known, validateOnly: request.validateOnly)
+            do {
+                response = try await startMirrors(of: link, besides: known, validateOnly: request.validateOnly)
+            } catch {
+                // Such a change is valid also while the source is away.
+                guard !selectsMore else { throw error }
+                response.findings = [Admin.LinkFinding(error, of: TopicsDuty.name)]
+            }
         } else if selectsMore {
             response.findings = [
                 Admin.LinkFinding(
@@ -52,6 +61,13 @@ package struct LinkService: Sendable {
         }
         response.findings += request.notes(on: link, after: old, in: before, of: TopicsDuty.name)
         return response
+    }
+
+    /// An older controller would drop a link's settings without a word, so the broker has to refuse them.
+    private func checkLevel(for settings: [String]) async throws(RPCError) {
+        let image = await host.cluster.image()
+        guard !settings.isEmpty, !image.allowsRecovery else { return }
+        throw RPCError(LinkRefusal.levelTooLow(level: image.featureLevel(Features.metadata.name)))
     }
 
     private func alter(_ name: String, _ changes: [AlterLink.Change], validateOnly: Bool) async throws -> Link {

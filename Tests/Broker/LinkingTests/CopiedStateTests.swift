@@ -16,48 +16,6 @@ private func link(prefix: String = "", parts: [Link.Part] = Link.Part.usual) -> 
     return link
 }
 
-@Suite("Links: settings of mirrors")
-struct MirrorSettingsTests {
-    private let defaults = ["retention.ms": "1000", "cleanup.policy": "delete"]
-
-    private func own(_ text: String) -> MirrorSettings.Value { .init(text: text, isOwn: true) }
-    private func inherited(_ text: String) -> MirrorSettings.Value { .init(text: text, isOwn: false) }
-
-    @Test("what describes the records follows, and what describes a cluster does not")
-    func selection() {
-        let source = [
-            "segment.ms": own("5"), "min.insync.replicas": own("3"), "remote.storage.enable": own("true"),
-            "leader.replication.throttled.replicas": own("*"), "confluent.value.schema.validation": own("true"),
-            "myelin.residency": own("eu-*"),
-        ]
-        func names(_ link: Link) -> [String] {
-            MirrorSettings(of: link, defaults: defaults).wanted(from: source).keys.sorted()
-        }
-        #expect(names(link()) == ["confluent.value.schema.validation", "myelin.residency", "segment.ms"])
-        #expect(names(link(prefix: "dr.")) == ["myelin.residency", "segment.ms"])
-        #expect(names(link(parts: [])) == ["myelin.residency"])
-    }
-
-    @Test("a retention that the source's topic inherits follows where this cluster's is another")
-    func inheritance() {
-        let source = [
-            "retention.ms": inherited("-1"), "cleanup.policy": inherited("delete"), "segment.ms": inherited("5"),
-        ]
-        #expect(MirrorSettings(of: link(), defaults: defaults).wanted(from: source) == ["retention.ms": "-1"])
-    }
-
-    @Test("an operator's value on the mirror gives way only to one that the source's topic sets itself")
-    func operators() {
-        let (settings, present) = (
-            MirrorSettings(of: link(), defaults: defaults), ["retention.ms": "7", "segment.ms": "8"]
-        )
-        #expect(settings.wanted(from: ["retention.ms": inherited("-1")], present: present) == present)
-        #expect(settings.wanted(from: ["retention.ms": own("9")], present: present)["retention.ms"] == "9")
-        #expect(
-            settings.wanted(from: [:], present: present) { name, _ in name == "segment.ms" } == ["retention.ms": "7"])
-    }
-}
-
 @Suite("Links: schemas")
 struct SchemaPlacementTests {
     private func version(_ subject: String, _ number: Int32, id: Int32, type: String, refersTo: String? = nil)

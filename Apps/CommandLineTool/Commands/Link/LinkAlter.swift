@@ -17,6 +17,7 @@ struct LinkAlter: ParsableCommand, NodeCommand {
               myelin link alter east --exclude audit.debug
               myelin link alter east --source east-4:9092,east-5:9092
               myelin link alter east --without quotas --with users
+              myelin link alter east --set local.retention.ms=1h
             """)
 
     @Argument(help: "The link.", completion: .links)
@@ -52,6 +53,13 @@ struct LinkAlter: ParsableCommand, NodeCommand {
     @Option(help: ArgumentHelp("What the link no longer replicates. What was copied stays.", valueName: "parts"))
     var without: [CommaList] = []
 
+    @Option(
+        help: ArgumentHelp("A topic setting that the mirrors get in place of the source's.", valueName: "key=value"))
+    var set: [Assignment] = []
+
+    @Option(help: ArgumentHelp("Takes a setting of --set back.", valueName: "key"))
+    var unset: [String] = []
+
     @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
     var validateOnly = false
 
@@ -62,7 +70,7 @@ struct LinkAlter: ParsableCommand, NodeCommand {
             throw ValidationError("--source-config and --no-source-config contradict each other: give one of them")
         }
         let lists = addTopics + removeTopics + exclude + removeExclusions + with + without
-        if lists.isEmpty, source == nil, sourceConfig == nil, !noSourceConfig {
+        if lists.isEmpty, set.isEmpty, unset.isEmpty, source == nil, sourceConfig == nil, !noSourceConfig {
             throw ValidationError("Say what to change, for example --add-topics or --source")
         }
     }
@@ -75,7 +83,9 @@ struct LinkAlter: ParsableCommand, NodeCommand {
                 ($0.addedExclusions, $0.removedExclusions) = (exclude.items, removeExclusions.items)
                 ($0.source, $0.propertiesPath) = (source?.items ?? [], noSourceConfig ? "" : sourceConfig?.absolute)
                 ($0.addedParts, $0.removedParts) = (with.items, without.items)
+                ($0.addedMirrorSettings, $0.removedMirrorSettings) = (set.map { "\($0.key)=\($0.value)" }, unset)
             })
+        try change.link.checkHas(set)
         let report = LinkChangeReport(change: change, verb: ("change", "changed"), validateOnly: validateOnly)
         try context.show(SuggestingReport(report, node.connection), as: common.output)
     }

@@ -17,6 +17,7 @@ struct LinkCreate: ParsableCommand, NodeCommand {
             EXAMPLES:
               myelin link create east --source east-1:9092 --topics orders,payments
               myelin link create east --source east-1:9092 --topics '*' --exclude 'tmp-*' --dry-run
+              myelin link create east --source east-1:9092 --topics '*' --set remote.storage.enable=true
               myelin link create old --source kafka-1:9093 --topics 'shop.*' --source-config /etc/myelin/old.properties
             """)
 
@@ -46,6 +47,10 @@ struct LinkCreate: ParsableCommand, NodeCommand {
             "What the link does not replicate: settings, groups, acls, quotas, users, schemas.", valueName: "parts"))
     var without: [CommaList] = []
 
+    @Option(
+        help: ArgumentHelp("A topic setting that the mirrors get in place of the source's.", valueName: "key=value"))
+    var set: [Assignment] = []
+
     @Flag(help: "Also mirror the portal's teams, keys and grants.")
     var portal = false
 
@@ -60,7 +65,9 @@ struct LinkCreate: ParsableCommand, NodeCommand {
                 ($0.name, $0.source, $0.propertiesPath) = (name, source.items, sourceConfig?.absolute ?? "")
                 ($0.topics, $0.exclusions, $0.prefix) = (topics.items, exclude.items, prefix ?? "")
                 ($0.omittedParts, $0.includesPortal, $0.validateOnly) = (without.items, portal, validateOnly)
+                $0.mirrorSettings = set.map { "\($0.key)=\($0.value)" }
             })
+        try change.link.checkHas(set)
         let report = LinkChangeReport(change: change, verb: ("create", "created"), validateOnly: validateOnly)
         try context.show(SuggestingReport(report, node.connection), as: common.output)
     }
@@ -89,6 +96,16 @@ struct LinkChangeReport: Report {
             lines.append("\(count) with \(partitions): \(change.topics.map(\.topic).abridged)")
         }
         return lines.map(\.printable) + change.findings.lines(on: terminal)
+    }
+}
+
+extension Admin.LinkStatus {
+    /// An older broker passes over the settings of a request.
+    func checkHas(_ settings: [Assignment]) throws {
+        guard !settings.isEmpty, mirrorSettings.isEmpty else { return }
+        throw Failure(
+            "the broker is too old for --set, and has done the rest of the command without it",
+            advice: ["Upgrade the cluster, or set the values on each mirror with 'myelin topic alter'."])
     }
 }
 

@@ -58,6 +58,7 @@ extension Admin.LinkStatus {
             .init("sourceClusterId", .string(sourceClusterID)), .init("sourceConfig", .unlessEmpty(propertiesPath)),
             .init("topics", .strings(topics)), .init("exclusions", .strings(exclusions)),
             .init("prefix", .string(prefix)), .init("parts", .strings(parts)),
+            .init("mirrorSettings", .strings(mirrorSettings)),
         ]
     }
 

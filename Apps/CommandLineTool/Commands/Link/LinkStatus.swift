@@ -110,6 +110,7 @@ private struct LinkStatusReport: Report {
         if !link.propertiesPath.isEmpty { facts.add("properties", Cell(link.propertiesPath)) }
         let exclusions = link.exclusions.isEmpty ? "" : ", except \(link.exclusions.abridged)"
         facts.add("topics", Cell(link.topics.isEmpty ? "none" : link.topics.abridged + exclusions))
+        if !link.mirrorSettings.isEmpty { facts.add("mirrors get", Cell(link.mirrorSettings.joined(separator: ", "))) }
         if !link.prefix.isEmpty { facts.add("prefix", Cell(link.prefix)) }
         if link.state != .idle {
             facts.add("replicates", Cell(link.parts.isEmpty ? "nothing" : link.parts.joined(separator: ", ")))

@@ -95,7 +95,7 @@ extension Admin.LinkCreateRequest: AuditedCall {
             [
                 ("source", source), ("properties", [propertiesPath]), ("topics", topics), ("except", exclusions),
                 ("prefix", [prefix]), ("with", includesPortal ? [Link.Part.portal.rawValue] : []),
-                ("without", omittedParts),
+                ("without", omittedParts), ("settings", mirrorSettings),
             ])
     }
 }
@@ -110,6 +110,7 @@ extension Admin.LinkAlterRequest: AuditedCall {
                 ("topics removed", removedTopics), ("exclusions added", addedExclusions),
                 ("exclusions removed", removedExclusions), ("with", addedParts), ("without", removedParts),
                 ("accepted", accepted),
+                ("settings", addedMirrorSettings), ("settings removed", removedMirrorSettings),
             ])
     }
 }

@@ -5,6 +5,7 @@ internal import ClusterControl
 internal import KafkaClient
 internal import Metadata
 internal import Primitives
+internal import Settings
 internal import WireProtocol
 
 extension Link {
@@ -33,13 +34,38 @@ extension Link {
             remedy: "Leave out --portal or --prefix.")
     }
 
+    /// Checks settings for the mirrors, each given as `NAME=VALUE`.
+    static func mirrorSettings(_ texts: [String]) throws(RPCError) -> [String: String] {
+        var settings: [String: String] = [:]
+        for text in texts {
+            let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+            guard parts.count == 2, text.utf8.count <= settingByteCountMax else {
+                throw RPCError(.invalidRequest, "a setting is NAME=VALUE, in at most \(settingByteCountMax) bytes")
+            }
+            guard SettingRole.byName[parts[0]] != .binding else {
+                throw RPCError(.invalidRequest, "\(parts[0]) binds every copy of a topic, so mirrors take the source's")
+            }
+            do throws(SettingError) {
+                settings[parts[0]] = try SettingsTable.topic.definition(of: parts[0]).checked(parts[1])
+            } catch {
+                throw RPCError(.invalidRequest, "\(error)")
+            }
+        }
+        return settings
+    }
+
+    /// A link is one metadata record.
+    private static let settingByteCountMax = 1_024
+
     init(_ request: Admin.LinkCreateRequest) throws(RPCError) {
+        try TopicPatterns.check(request.topics + request.exclusions)
         self.init(
             name: request.name, source: try Link.addresses(request.source),
             sourceConfig: try Link.path(request.propertiesPath), topics: request.topics)
         (excluded, prefix) = (request.exclusions, request.prefix)
         let omitted = try Link.Part.named(request.omittedParts)
         parts = (Link.Part.usual + (request.includesPortal ? [.portal] : [])).filter { !omitted.contains($0) }
+        if !request.mirrorSettings.isEmpty { mirrorSettings = try Link.mirrorSettings(request.mirrorSettings) }
     }
 }
 
@@ -59,9 +85,12 @@ extension Link.Part {
 extension Admin.LinkAlterRequest {
     func changes(to link: Link) throws(RPCError) -> [AlterLink.Change] {
         let (added, removed) = (try Link.Part.named(addedParts), try Link.Part.named(removedParts))
+        try TopicPatterns.check(addedTopics + addedExclusions)
+        let settings = try Link.mirrorSettings(addedMirrorSettings)
         let contradictions = Set(addedTopics).intersection(removedTopics + addedExclusions)
             .union(Set(addedExclusions).intersection(removedExclusions))
             .union(Set(added).intersection(removed).map(\.rawValue))
+            .union(removedMirrorSettings.filter(settings.keys.contains))
         if let name = contradictions.min() { throw RPCError(.invalidRequest, "'\(name)' is both added and removed") }
 
         var changes: [AlterLink.Change] = []
@@ -80,15 +109,20 @@ extension Admin.LinkAlterRequest {
             changes.append(.excluded(link.excluded.filter { !removedExclusions.contains($0) } + addedExclusions))
         }
         if !(added + removed).isEmpty { changes.append(.parts(link.parts.filter { !removed.contains($0) } + added)) }
+        let kept = (link.mirrorSettings ?? [:]).filter { !removedMirrorSettings.contains($0.key) }
+        if case let all = kept.merging(settings, uniquingKeysWith: { $1 }), all != link.mirrorSettings ?? [:] {
+            changes.append(.mirrorSettings(all))
+        }
         return changes + [.addTopics(addedTopics), .removeTopics(removedTopics)]
     }
 
     /// What an operator may not expect of a removal.
     func notes(on link: Link, after old: Link, in before: MetadataImage, of duty: String) -> [Admin.LinkFinding] {
-        // Removing twice is no error, so that callers can repeat a  A misspelt name must still be seen.
+        // Removing twice is no error, so that callers can repeat a change. A misspelt name must still be seen.
         let unknown =
             removedTopics.filter { !old.topics.contains($0) && ($0.contains("*") || !old.selects($0)) }
             + removedExclusions.filter { !old.excluded.contains($0) }
+            + removedMirrorSettings.filter { old.mirrorSettings?[$0] == nil }
         var notes = unknown.map { Admin.LinkFinding(.note, of: duty, "", "the link had no '\($0)' to remove") }
         guard !(removedTopics + addedExclusions).isEmpty else { return notes }
         for mirror in before.mirrors(of: link.name)

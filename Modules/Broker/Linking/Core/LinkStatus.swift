@@ -71,6 +71,7 @@ extension Admin.LinkStatus {
         (name, source, sourceClusterID) = (link.name, link.source, link.sourceCluster)
         (topics, exclusions, prefix) = (link.topics, link.excluded, link.prefix)
         (propertiesPath, parts) = (link.sourceConfig ?? "", link.parts.map(\.rawValue))
+        mirrorSettings = (link.mirrorSettings ?? [:]).map { "\($0.key)=\($0.value)" }.sorted()
         keeperID = image.keeper(of: link.name)
         state =
             switch link.state {

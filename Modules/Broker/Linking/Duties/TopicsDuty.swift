@@ -21,7 +21,7 @@ struct TopicsDuty: LinkDuty {
     mutating func run(_ round: inout LinkRound, on host: LinkHost) async throws {
         try await work(&round, on: host)
         for topic in startable {
-            round.lacks(topic.resource(in: round.link), "topic '\(topic.name)' has no mirror yet")
+            round.lags(topic.resource(in: round.link), "topic '\(topic.name)' has no mirror yet")
         }
     }
 
@@ -29,51 +29,88 @@ struct TopicsDuty: LinkDuty {
         let source = try host.source(of: round.link)
         let found = try await source.topics(named: TopicsPlan.namesToAsk(in: round))
         let plan = TopicsPlan(found, defaults: await host.cluster.metadata().configs, in: &round)
-        let settings = try await source.settings(plan.rules.names, of: plan.sourceNames)
-        TopicsPlan.reportWithheld(settings, in: &round)
+        let switched = plan.switchedNames(in: round)
+        let successions = switched.isEmpty ? [:] : try await source.successions(of: switched)
+        let settings = try await source.settings(SettingRole.asked, of: plan.sourceNames)
+        plan.reportWithheld(settings, in: &round)
 
-        try await alter(plan.growth, in: &round, on: host)
-        let changes = plan.settingChanges(by: settings, in: round)
-        if round.applies {
-            try await host.own(changes.gained, .settings, of: round.link)
-            try await host.disown(changes.lost, .settings, of: round.link)
+        try await Self.alter(plan.growth, in: &round, on: host)
+        try await Self.configure(plan.mirrorSettings(by: settings, successions, in: round), in: &round, on: host)
+        let allowed = try await announce(plan.newMirrors(in: &round), in: &round, on: host)
+        for batch in allowed.batches(of: Self.batchCount) {
+            try await start(batch, batch.map { plan.firstSettings(of: $0, by: settings) }, in: &round, on: host)
         }
-        try await alter(changes.alterations, in: &round, on: host)
-
-        let allowed = try await announce(plan.newMirrors(with: settings, in: &round), in: &round, on: host)
-        for batch in allowed.batches(of: Self.batchCount) { try await start(batch, in: &round, on: host) }
     }
 
-    /// Applies alterations. Where one with several settings is refused, it tries each setting by itself.
-    private func alter(
-        _ alterations: [AlterTopics.Alteration], in round: inout LinkRound, on host: LinkHost
+    /// Tries the settings of mirrors without writing anything, until each has only those that the controller takes.
+    ///
+    /// It ends, since each attempt rules out one of the few values that a setting can get.
+    /// - Parameter attempt: For each of these places in `mirrors`, the refusal or nil.
+    /// - Returns: The refusals that no setting is to blame for, by place.
+    private static func settle(
+        _ mirrors: inout [MirrorSettings],
+        attempt: ([(place: Int, mirror: MirrorSettings)]) async throws -> [(suspects: [String], reason: String)?]
+    ) async throws -> [Int: String] {
+        var (open, obstacles) = (Array(mirrors.indices), [Int: String]())
+        while !open.isEmpty {
+            let refusals = try await attempt(open.map { ($0, mirrors[$0]) })
+            open = zip(open, refusals).compactMap { place, refusal in
+                guard let refusal else { return nil }
+                if mirrors[place].refuse(oneOf: refusal.suspects, because: refusal.reason) { return place }
+                obstacles[place] = refusal.reason
+                return nil
+            }
+        }
+        return obstacles
+    }
+
+    private static func configure(
+        _ mirrors: [MirrorSettings], in round: inout LinkRound, on host: LinkHost
     ) async throws {
+        var settled = mirrors.filter(\.changes.isEmpty)
+        for var batch in mirrors.filter({ !$0.changes.isEmpty }).batches(of: batchCount) {
+            // What is still refused then is reported by `alter`.
+            _ = try await settle(&batch) { open in
+                let command = AlterTopics(topics: open.map(\.mirror.alteration), validateOnly: true, isByLink: true)
+                return try await host.cluster.command(command).map { result in
+                    if case .failure(let refusal) = result { (refusal.suspects, "\(refusal)") } else { nil }
+                }
+            }
+            settled += batch
+        }
+        for mirror in settled { mirror.report(in: &round) }
+        let changing = settled.filter { !$0.changes.isEmpty }
         guard round.applies else {
-            for alteration in alterations {
-                round.lacks("topic:\(alteration.name)", "mirror '\(alteration.name)' has yet to get \(alteration.told)")
+            for mirror in changing {
+                let alteration = mirror.alteration
+                round.lags(
+                    mirror.resource(alteration.changes[0].name),
+                    "mirror '\(mirror.name)' has yet to get \(alteration.told)")
             }
             return
         }
-        for batch in alterations.batches(of: Self.batchCount) {
-            let results = try await host.cluster.command(
-                AlterTopics(topics: batch, validateOnly: false, isByLink: true))
-            var (done, divisible): ([LinkChange], [AlterTopics.Alteration]) = ([], [])
-            for (alteration, result) in zip(batch, results) {
+        let items = TopicsPlan.ownership(of: settled, in: round)
+        try await host.own(items.gained, .settings, of: round.link)
+        try await host.disown(items.lost, .settings, of: round.link)
+        try await alter(changing.map(\.alteration), in: &round, on: host)
+    }
+
+    private static func alter(
+        _ alterations: [AlterTopics.Alteration], in round: inout LinkRound, on host: LinkHost
+    ) async throws {
+        for batch in alterations.batches(of: batchCount) {
+            let command = AlterTopics(topics: batch, validateOnly: !round.applies, isByLink: true)
+            var done: [LinkChange] = []
+            for (alteration, result) in zip(batch, try await host.cluster.command(command)) {
                 let resource = "topic:\(alteration.name)"
                 switch result {
-                case .success: done.append(LinkChange(resource, alteration.told))
-                case .failure where alteration.changes.count > 1: divisible.append(alteration)
+                case .success where round.applies: done.append(LinkChange(resource, alteration.told))
+                case .success: round.lags(resource, "mirror '\(alteration.name)' has yet to get \(alteration.told)")
                 case .failure(let refusal):
                     round.lacks(resource, "mirror '\(alteration.name)' cannot get \(alteration.told): \(refusal)")
                 }
             }
             await host.record("TopicAlter", done, in: &round)
-            for place in 0..<(divisible.map(\.changes.count).max() ?? 0) {
-                let singles = divisible.filter { place < $0.changes.count }.map {
-                    AlterTopics.Alteration(name: $0.name, changes: [$0.changes[place]], totalCount: nil)
-                }
-                try await alter(singles, in: &round, on: host)
-            }
         }
     }
 
@@ -92,31 +129,35 @@ struct TopicsDuty: LinkDuty {
         return announcement.allowed(by: response, in: &round)
     }
 
-    private mutating func start(_ topics: [SourceTopic], in round: inout LinkRound, on host: LinkHost) async throws {
-        // A dry run first, so that a topic that is refused in every round writes nothing to the metadata.
-        var (ready, refused): ([SourceTopic], [SourceTopic]) = ([], [])
-        for (topic, result) in zip(topics, try await submit(topics, validateOnly: true, in: round, on: host)) {
-            if case .success = result { ready.append(topic) } else { refused.append(topic.withFewestSettings) }
-        }
-        // A setting that this cluster refuses does not stop the mirror. The next round reports it.
-        for (topic, result) in zip(refused, try await submit(refused, validateOnly: true, in: round, on: host)) {
-            if case .failure(let why) = result {
-                round.lacks(topic.resource(in: round.link), "\(why)")
-            } else {
-                ready.append(topic)
+    private mutating func start(
+        _ topics: [SourceTopic], _ settings: [MirrorSettings], in round: inout LinkRound, on host: LinkHost
+    ) async throws {
+        var settings = settings
+        let obstacles = try await Self.settle(&settings) { [round] open in
+            let mirrors = open.map { topics[$0.place].newMirror(with: $0.mirror.wanted, in: round) }
+            return try await host.cluster.command(StartMirrors(link: round.link.name, mirrors, validateOnly: true)).map
+            {
+                if case .failure(let refusal) = $0 { (refusal.suspects, refusal.reason) } else { nil }
             }
         }
-        guard round.applies else {
-            startable += ready
+        var ready: [(topic: SourceTopic, settings: MirrorSettings)] = []
+        for (place, topic) in topics.enumerated() {
+            if let obstacle = obstacles[place] {
+                round.lacks(
+                    topic.resource(in: round.link), "topic '\(settings[place].name)' cannot be created: \(obstacle)")
+                continue
+            }
+            settings[place].report(in: &round)
+            ready.append((topic, settings[place]))
+        }
+        guard round.applies, !ready.isEmpty else {
+            startable += ready.map(\.topic)
             return
         }
-        let items = ready.flatMap { topic in
-            let name = round.link.mirrorName(of: topic.name)
-            return topic.settings.map { CopiedItem(setting: $0.key, $0.value, of: name) }
-        }
-        try await host.own(items, .settings, of: round.link)
+        try await host.own(ready.flatMap(\.settings.fingerprints), .settings, of: round.link)
+        let command = StartMirrors(link: round.link.name, ready.map { $0.newMirror(with: $1.wanted, in: round) })
         var started: [LinkChange] = []
-        for (topic, result) in zip(ready, try await submit(ready, validateOnly: false, in: round, on: host)) {
+        for (topic, result) in zip(ready.map(\.topic), try await host.cluster.command(command)) {
             if case .failure(let refusal) = result {
                 round.lacks(topic.resource(in: round.link), "\(refusal)")
                 continue
@@ -124,14 +165,6 @@ struct TopicsDuty: LinkDuty {
             started.append(LinkChange(topic.resource(in: round.link)))
         }
         await host.record("MirrorStart", started, in: &round)
-    }
-
-    private func submit(
-        _ topics: [SourceTopic], validateOnly: Bool, in round: LinkRound, on host: LinkHost
-    ) async throws -> StartMirrors.Outcome {
-        guard !topics.isEmpty else { return [] }
-        let mirrors = topics.map { $0.newMirror(in: round) }
-        return try await host.cluster.command(StartMirrors(link: round.link.name, mirrors, validateOnly: validateOnly))
     }
 
     /// The mirrors that a link would start, and what keeps others from starting.

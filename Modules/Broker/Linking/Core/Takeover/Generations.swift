@@ -83,6 +83,7 @@ extension Admin.Succession {
         guard let mirror = image.mirror(topic.id) else { return }
         (generation, state) = (mirror.generation, mirror.state.rawValue)
         predecessor = mirror.sourceID
+        (tracksSettings, changedSettings) = (mirror.changedSettings != nil, mirror.changedSettings ?? [])
         guard mirror.state == .writable else { return }
         handovers = topic.partitionIDs.map { id in
             let handover = image.mirrorPartition(id).handover ?? Handover(end: .zero)

@@ -2,9 +2,13 @@
 
 package import KafkaClient
 package import Metadata
+internal import Primitives
 internal import Settings
 
-/// Which settings of a source's topic its mirror takes.
+/// Decides the settings of one mirror.
+///
+/// The controller takes all changes to a topic or none. So the duty tries them, tells `refuse` what was in the way, and
+/// tries what is left.
 package struct MirrorSettings: Sendable {
     /// A value at the source.
     package struct Value: Hashable, Sendable {
@@ -15,66 +19,209 @@ package struct MirrorSettings: Sendable {
         package init(text: String, isOwn: Bool) { (self.text, self.isOwn) = (text, isOwn) }
     }
 
-    /// They bind every copy of the records, so they follow even if the link leaves settings out.
-    static let binding: Set = ["myelin.residency", "myelin.erasure.subject"]
-    /// They decide which records a topic keeps and takes, so they also follow from the source's broker defaults.
-    private static let decisive: Set = [
-        "cleanup.policy", "retention.ms", "retention.bytes", "max.message.bytes", "message.timestamp.type",
-    ]
-    /// The others that describe the records. What describes a cluster's disks, replicas or tier is its own.
-    private static let descriptive: Set = [
-        "compression.type", "message.timestamp.before.max.ms", "message.timestamp.after.max.ms", "segment.ms",
-        "segment.bytes", "min.cleanable.dirty.ratio", "min.compaction.lag.ms", "max.compaction.lag.ms",
-        "delete.retention.ms", "errors.deadletterqueue.group.enable", "myelin.owner",
-    ]
-    /// They refer to subjects and topics by name, which a prefix changes.
-    private static let naming: Set = [
-        "confluent.key.schema.validation", "confluent.value.schema.validation", "confluent.key.subject.name.strategy",
-        "confluent.value.subject.name.strategy", "confluent.schema.validation.context.name", "myelin.schema.validation",
-        "myelin.schema.rules.enable", "myelin.schema.dead.letter.topic",
-    ]
+    /// What holds for all mirrors of a link.
+    package struct Context: Sendable {
+        let link: Link
+        /// What a topic of this cluster inherits.
+        let defaults: [String: String]
+        /// Of each broker that has an object store.
+        let storeRegions: [String?]
 
-    /// The settings that follow, sorted.
-    let names: [String]
-    /// What a topic of this cluster inherits.
-    private let defaults: [String: String]
-
-    package init(of link: Link, defaults: [String: String]) {
-        var names = Self.binding
-        if link.parts.contains(.settings) {
-            names.formUnion(Self.decisive.union(Self.descriptive))
-            if link.prefix.isEmpty, link.parts.contains(.schemas) { names.formUnion(Self.naming) }
+        package init(of link: Link, defaults: [String: String], storeRegions: [String?] = []) {
+            (self.link, self.defaults, self.storeRegions) = (link, defaults, storeRegions)
         }
-        (self.names, self.defaults) = (names.sorted(), defaults)
-    }
 
-    /// The settings that a mirror should have set on itself, among `names`.
-    ///
-    /// What the source's topic sets always wins. Otherwise a value that an operator has set on the mirror stays.
-    /// - Parameters:
-    ///   - present: What is set on the mirror.
-    ///   - isCopied: Whether the link has written this value of this setting.
-    package func wanted(
-        from source: [String: Value], present: [String: String] = [:],
-        isCopied: (_ name: String, _ value: String) -> Bool = { _, _ in false }
-    ) -> [String: String] {
-        var wanted: [String: String] = [:]
-        for name in names {
-            if let value = source[name], value.isOwn {
-                wanted[name] = Self.spelled(value.text, of: name)
-            } else if let own = present[name], !isCopied(name, own) {
-                wanted[name] = own
-            } else if Self.decisive.contains(name), let value = source[name] {
-                let text = Self.spelled(value.text, of: name)
-                wanted[name] = text == defaults[name] ? nil : text
+        func follows(_ role: SettingRole) -> Bool {
+            switch role {
+            case .binding: true
+            case .local: false
+            case .validation, .reference: follows(.behaviour) && link.prefix.isEmpty && link.parts.contains(.schemas)
+            default: link.parts.contains(.settings)
             }
         }
-        return wanted
     }
 
-    /// The value as this cluster stores it. One that it would refuse stays as it is, so that the refusal names it.
-    private static func spelled(_ text: String, of name: String) -> String {
-        (try? SettingsTable.topic[name]?.checked(text)) ?? text
+    package enum Direction: Hashable, Sendable {
+        case new, forward
+        /// The source's topic has taken over from this one. `changed` are its settings that were changed since; nil if
+        /// the source cannot tell.
+        case back(changed: [String]?)
+    }
+
+    struct Refusal: Sendable {
+        let name: String
+        /// nil for a removal.
+        let value: String?
+        let reason: String
+    }
+
+    let name: String
+    let context: Context
+    let direction: Direction
+    /// nil if the source withholds them.
+    let source: [String: Value]?
+    let present: [String: String]
+    /// The settings among `present` that the link has written.
+    let copied: Set<String>
+    /// The settings that can differ between the two topics, sorted. Most topics have few.
+    let notable: [String]
+    private(set) var refusals: [Refusal] = []
+    /// All that is to be set on the mirror.
+    package private(set) var wanted: [String: String] = [:]
+    /// The settings among `wanted` that are the link's.
+    private(set) var given: Set<String> = []
+    /// What is set so that the mirror keeps everything, while it cannot have the source's limits.
+    private(set) var held: [String] = []
+
+    package init(
+        of name: String, _ direction: Direction, source: [String: Value]?, present: [String: String] = [:],
+        copied: Set<String> = [], in context: Context
+    ) {
+        (self.name, self.direction, self.context) = (name, direction, context)
+        (self.source, self.present, self.copied) = (source, present, copied)
+        var names = Set(present.keys).union((context.link.mirrorSettings ?? [:]).keys)
+        for (name, value) in source ?? [:] where value.isOwn || value.text != context.defaults[name] {
+            names.insert(name)
+        }
+        names.formUnion(Self.keepingAll.keys.filter { source?[$0] == nil })
+        notable = names.filter { SettingRole.byName[$0] != nil }.sorted()
+        decide()
+    }
+
+    /// What the mirror has to set, or with nil to remove, sorted.
+    package var changes: [(name: String, value: String?)] {
+        guard wanted != present else { return [] }
+        return Set(wanted.keys).union(present.keys).sorted().filter { wanted[$0] != present[$0] }.map {
+            ($0, wanted[$0])
+        }
+    }
+
+    /// Goes without one change.
+    ///
+    /// - Parameter suspects: The settings that the refusal is about, the likeliest first.
+    /// - Returns: False if no change is to blame, or if a new mirror must not start without it.
+    package mutating func refuse(oneOf suspects: [String], because reason: String) -> Bool {
+        guard let name = suspects.first(where: { wanted[$0] != present[$0] }),
+            direction != .new || SettingRole.byName[name] != .binding
+        else { return false }
+        refusals.append(Refusal(name: name, value: wanted[name], reason: reason))
+        decide()
+        return true
+    }
+
+    var here: TopicBehaviour { TopicBehaviour { [wanted, context] in wanted[$0] ?? context.defaults[$0] } }
+    var there: TopicBehaviour { TopicBehaviour { [source] in source?[$0]?.text } }
+
+    func isOperators(_ name: String) -> Bool { present[name] != nil && !copied.contains(name) }
+
+    /// The link's own value. The platform's topics need the settings that they have.
+    func linkValue(_ name: String) -> String? {
+        InternalTopic(rawValue: self.name) == nil ? context.link.mirrorSettings?[name] : nil
+    }
+
+    /// Why the mirror's records must not go to this cluster's object store; nil if they may.
+    var uploadBan: String? {
+        guard let source else { return "the source withholds the topic's \(Residency.settingName)" }
+        guard let residency = source[Residency.settingName].flatMap({ Residency($0.text) }),
+            !context.storeRegions.allSatisfy(residency.allows)
+        else { return nil }
+        return "this cluster's object store is outside the topic's \(Residency.settingName), \(residency)"
+    }
+
+    // MARK: Deciding
+
+    /// What stands in for a value that the source does not tell.
+    private static let keepingAll = ["cleanup.policy": "delete", "retention.ms": "-1", "retention.bytes": "-1"]
+
+    private mutating func decide() {
+        (wanted, given, held) = (present, copied, [])
+        for name in notable where SettingRole.byName[name] != .tier { choose(name) }
+        if case .back = direction {} else { holdRecords() }
+        chooseTier()
+    }
+
+    /// - Returns: False if the controller has refused that.
+    @discardableResult
+    private mutating func give(_ name: String, _ value: String?) -> Bool {
+        guard !refusals.contains(where: { $0.name == name && $0.value == value }) else { return false }
+        wanted[name] = value
+        if value == nil { given.remove(name) } else { given.insert(name) }
+        return true
+    }
+
+    private mutating func choose(_ name: String) {
+        guard let role = SettingRole.byName[name] else { return }
+        if let value = linkValue(name) {
+            if !isOperators(name) { give(name, value) }
+        } else if context.follows(role) {
+            follow(name, role)
+        } else if role == .local, copied.contains(name), source != nil {
+            give(name, nil)
+        }
+    }
+
+    private mutating func follow(_ name: String, _ role: SettingRole) {
+        guard source != nil || direction == .new else { return }
+        let told = source?[name]
+        var overrides = told?.isOwn == true && role != .tier
+        switch direction {
+        case .back where role == .binding && overrides, .new, .forward: break
+        case .back(let changed?):
+            guard changed.contains(name), told != nil else { return }
+            overrides = role != .tier
+        case .back(nil):
+            // The value may be one that was meant for the standby alone.
+            let ifTaken = TopicBehaviour { [here] in $0 == name ? told?.text : here.value($0) }
+            let isLimit = [.cleanup, .retention, .compaction, .admission].contains(role)
+            guard told != nil, role != .tier, !isLimit || ifTaken.shortfall(in: name, against: here) == nil
+            else { return }
+        }
+        guard overrides || !isOperators(name) else { return }
+        let text = (told?.text ?? Self.keepingAll[name]).map { SettingsTable.topic[name]?.nearest(to: $0) ?? $0 }
+        // Limits that stand in are always set, so that a change of this cluster's defaults cannot lower them.
+        let isSet = told?.isOwn ?? (role == .retention)
+        give(name, isSet || text != context.defaults[name] ? text : nil)
+    }
+
+    /// Turns retention or compaction off where a refusal would let it remove records that the source keeps.
+    private mutating func holdRecords() {
+        let harmful = refusals.map(\.name).filter { !isOperators($0) && here.shortfall(in: $0, against: there) != nil }
+            .compactMap { SettingRole.byName[$0] }
+        var holds: [(String, String)] = []
+        if harmful.contains(.cleanup) {
+            if here.deletes { holds += TopicBehaviour.retentionNames.map { ($0, "-1") } }
+            if here.compacts { holds.append((TopicBehaviour.compactionLagName, "\(Int64.max)")) }
+        } else if harmful.contains(.retention) || harmful.contains(.compaction) {
+            let words = [
+                here.compacts && !harmful.contains(.compaction) ? "compact" : nil,
+                here.deletes && !harmful.contains(.retention) ? "delete" : nil,
+            ]
+            holds = [(TopicBehaviour.cleanupName, words.compactMap(\.self).joined(separator: ","))]
+        }
+        for (name, value) in holds where !isOperators(name) {
+            if give(name, value) { held.append("\(name)=\(value)") }
+        }
+    }
+
+    private mutating func chooseTier() {
+        let (name, wasTiered) = (TopicBehaviour.tierName, Bool.read(present[TopicBehaviour.tierName]) == true)
+        // A link never turns a tier off, which would delete the records in it.
+        if !wasTiered, linkValue(name) != nil || there.isTiered || copied.contains(name) {
+            choose(name)
+            if here.isTiered, uploadBan != nil { give(name, nil) }
+        }
+        guard here.isTiered else { return }
+        let isBanned = source != nil && uploadBan != nil
+        if isBanned { give(TopicKey<Bool>.tierCopyIsDisabled.name, "true") }
+        for total in TopicBehaviour.retentionNames {
+            let local = "local.\(total)"
+            if there.isTiered || linkValue(local) != nil { choose(local) }
+            guard here.value(local) ?? "-2" != "-2" else { continue }
+            // The controller refuses a local limit above the total one, and any without uploads.
+            if isBanned || !isOperators(local) && here.limit(local) ?? 0 > here.limit(total) ?? .max {
+                give(local, "-2")
+            }
+        }
     }
 }
 

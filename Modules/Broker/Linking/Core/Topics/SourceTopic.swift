@@ -14,8 +14,6 @@ package struct SourceTopic: Hashable, Sendable {
     let replicationFactor: Int
     /// Of the partitions that have one.
     let leaders: [PartitionIndex: NodeID]
-    /// The settings that its mirror is to begin with.
-    var settings: [String: String] = [:]
 
     package init(
         name: String, id: TopicID, partitionCount: Int32, replicationFactor: Int, leaders: [PartitionIndex: NodeID]
@@ -31,14 +29,7 @@ package struct SourceTopic: Hashable, Sendable {
     /// Its mirror, as findings and the audit name it.
     func resource(in link: Link) -> String { "topic:\(link.mirrorName(of: name))" }
 
-    /// The topic with only the settings that no copy of its records may go without.
-    var withFewestSettings: SourceTopic {
-        var topic = self
-        topic.settings = settings.filter { MirrorSettings.binding.contains($0.key) || $0.key == "cleanup.policy" }
-        return topic
-    }
-
-    func newMirror(in round: LinkRound) -> NewMirror {
+    func newMirror(with settings: [String: String], in round: LinkRound) -> NewMirror {
         // A standby is as safe as its source, as far as it has the brokers.
         let replicaCount = min(replicationFactor, round.image.brokers().count(where: \.isActive))
         let new = NewTopic(

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminProtocol
 package import ClusterControl
 internal import KafkaClient
 package import Metadata
@@ -7,7 +8,7 @@ internal import Primitives
 
 /// The mirrors that a link has to start, and the partitions and settings that it has to give the others.
 package struct TopicsPlan {
-    let rules: MirrorSettings
+    private let context: MirrorSettings.Context
     private let followed: [FollowedTopic]
     private let unmirrored: [SourceTopic]
 
@@ -15,10 +16,12 @@ package struct TopicsPlan {
     package init(_ found: SourceTopics, defaults: EffectiveConfigs, in round: inout LinkRound) {
         (followed, unmirrored) = (round.followed(among: found), Self.unmirrored(among: found, in: round))
         let inherited = defaults.topicEntries(of: "").compactMap { entry in entry.value.map { (entry.name, $0) } }
-        rules = MirrorSettings(of: round.link, defaults: Dictionary(uniqueKeysWithValues: inherited))
+        context = MirrorSettings.Context(
+            of: round.link, defaults: Dictionary(uniqueKeysWithValues: inherited),
+            storeRegions: round.image.brokers().filter { $0.store != nil }.map(\.storeRegion))
         round.checkedCount = followed.count + unmirrored.count
         Self.reportMissing(from: found, in: &round)
-        Self.reportEmptyPatterns(among: found, in: &round)
+        TopicPatterns.report(among: found.topics.keys, in: &round)
     }
 
     /// The topics whose settings the plan needs.
@@ -30,40 +33,61 @@ package struct TopicsPlan {
         }
     }
 
-    func settingChanges(
-        by settings: SourceSettings, in round: LinkRound
-    ) -> (alterations: [AlterTopics.Alteration], gained: [CopiedItem], lost: [CopiedItem]) {
-        let copied = round.copiedItems(.settings)
-        var (changed, items): ([AlterTopics.Alteration], Set<CopiedItem>) = ([], [])
-        for topic in followed {
-            guard case .success(let values)? = settings[topic.source.name] else { continue }
-            let name = topic.mirror.name
-            let present = Dictionary(uniqueKeysWithValues: round.image.configEntries(of: .topic(name)))
-            let wanted = rules.wanted(from: values, present: present) {
-                copied.contains(CopiedItem(setting: $0, $1, of: name))
-            }
-            let changes = rules.names.filter { wanted[$0] != present[$0] }.map {
-                AlterConfigs.Change(wanted[$0] == nil ? .delete : .set, name: $0, value: wanted[$0])
-            }
-            if !changes.isEmpty {
-                changed.append(AlterTopics.Alteration(name: name, changes: changes, totalCount: nil))
-            }
-            for (setting, value) in wanted where value != present[setting] || values[setting]?.isOwn == true {
-                items.insert(CopiedItem(setting: setting, value, of: name))
-            }
-        }
-        let present = round.mirrors.flatMap { _, topic in
-            round.image.configEntries(of: .topic(topic.name)).map {
-                CopiedItem(setting: $0.name, $0.value, of: topic.name)
-            }
-        }
-        return (changed, items.subtracting(copied).sorted(), copied.subtracting(items).subtracting(present).sorted())
+    /// The source's topics that may have taken over from their mirrors.
+    func switchedNames(in round: LinkRound) -> [String] {
+        followed.filter { round.image.generation(of: $0.mirror.id) > 0 }.map(\.source.name)
     }
 
-    /// The topics without a mirror whose names are free here, with the settings that their mirrors begin with.
-    func newMirrors(with settings: SourceSettings, in round: inout LinkRound) -> [SourceTopic] {
+    /// The settings of the mirrors that exist.
+    ///
+    /// - Parameter successions: The source's answer about `switchedNames`. It must be older than `settings`, or a value
+    ///   could count as changed before it is.
+    func mirrorSettings(
+        by settings: SourceSettings, _ successions: [String: Admin.Succession], in round: LinkRound
+    ) -> [MirrorSettings] {
+        let items = round.copiedItems(.settings)
+        return followed.map { topic in
+            let (name, id) = (topic.mirror.name, topic.mirror.id)
+            var direction = MirrorSettings.Direction.forward
+            // A source whose own link was deleted has forgotten its predecessor.
+            if round.image.generation(of: id) > 0, case let known = successions[topic.source.name] ?? .init(),
+                known.predecessor == id || known.predecessor == .zero
+            {
+                direction = .back(changed: known.tracksSettings ? known.changedSettings : nil)
+            }
+            let present = round.image.ownConfigs(of: name)
+            let copied = present.filter { items.contains(CopiedItem(setting: $0.key, $0.value, of: name)) }
+            return MirrorSettings(
+                of: name, direction, source: try? settings[topic.source.name]?.get(), present: present,
+                copied: Set(copied.keys), in: context)
+        }
+    }
+
+    /// The fingerprints to record before the mirrors get their settings, and those that no topic has any more.
+    static func ownership(
+        of mirrors: [MirrorSettings], in round: LinkRound
+    ) -> (gained: [CopiedItem], lost: [CopiedItem]) {
+        let copied = round.copiedItems(.settings)
+        let wanted = Set(mirrors.flatMap(\.fingerprints))
+        guard wanted != copied else { return ([], []) }
+        let present = round.image.mirrors(of: round.link.name).compactMap { round.image.topic($0.topic) }
+            .flatMap { topic in
+                round.image.configEntries(of: .topic(topic.name)).map {
+                    CopiedItem(setting: $0.name, $0.value, of: topic.name)
+                }
+            }
+        return (wanted.subtracting(copied).sorted(), copied.subtracting(wanted).subtracting(present).sorted())
+    }
+
+    func firstSettings(of topic: SourceTopic, by settings: SourceSettings) -> MirrorSettings {
+        MirrorSettings(
+            of: context.link.mirrorName(of: topic.name), .new, source: try? settings[topic.name]?.get(), in: context)
+    }
+
+    /// The topics without a mirror whose names are free here.
+    func newMirrors(in round: inout LinkRound) -> [SourceTopic] {
         var free: [SourceTopic] = []
-        for var topic in unmirrored {
+        for topic in unmirrored {
             let name = round.link.mirrorName(of: topic.name)
             guard round.image.topic(named: name) == nil else {
                 round.lacks(
@@ -71,12 +95,6 @@ package struct TopicsPlan {
                     remedy: "Mirror under another name, in a link with --prefix, or delete the topic here if nobody "
                         + "needs it. If the source has taken over from it, run 'myelin link failback'.")
                 continue
-            }
-            if case .success(let values)? = settings[topic.name] {
-                topic.settings = rules.wanted(from: values)
-            } else if round.link.parts.contains(.settings) {
-                // Until its settings can be read, the mirror must not delete what the source may keep for good.
-                topic.settings = ["retention.ms": "-1", "retention.bytes": "-1"]
             }
             free.append(topic)
         }
@@ -95,7 +113,10 @@ package struct TopicsPlan {
         // Two clusters that mirror each other's topics under prefixes would otherwise mirror mirrors without end.
         let ownCopies = round.image.copies().filter { $0.cluster == round.link.sourceCluster }.map(\.name)
         let taken = Set(mirrored).union(round.link.prefix.isEmpty ? [] : ownCopies)
-        return found.topics.values.filter { !taken.contains($0.name) && round.link.mirrors($0.name) }
+        // An earlier version has stored such exclusions, and a copy cannot be taken back.
+        var link = round.link
+        link.excluded += link.excluded.compactMap(TopicPatterns.respelled)
+        return found.topics.values.filter { !taken.contains($0.name) && link.mirrors($0.name) }
             .sorted { $0.name < $1.name }
     }
 
@@ -131,24 +152,32 @@ package struct TopicsPlan {
         }
     }
 
-    /// A note, not a lack: the topics of a pattern may be yet to come.
-    private static func reportEmptyPatterns(among found: SourceTopics, in round: inout LinkRound) {
-        var single = round.link
-        single.excluded = []
-        for pattern in round.link.topics where pattern.contains("*") {
-            single.topics = [pattern]
-            guard !found.topics.keys.contains(where: single.selects) else { continue }
-            round.notes(
-                "topic:\(pattern)", "the source shows the link no topic that matches '\(pattern)'",
-                remedy: "Check the pattern, and that the link's user may describe the topics.")
+    func reportWithheld(_ settings: SourceSettings, in round: inout LinkRound) {
+        for name in sourceNames {
+            let (resource, answer) = ("topic:\(round.link.mirrorName(of: name))", settings[name])
+            if case .success = answer { continue }
+            var (problem, remedy) = ("the source does not tell the settings of topic '\(name)'", "")
+            if case .failure(let fault) = answer {
+                (problem, remedy) = (fault.message, fault.remedy(allowing: "DescribeConfigs on the topic"))
+            }
+            if round.link.parts.contains(.settings) {
+                round.fails(resource, problem, remedy: remedy)
+            } else {
+                round.notes(resource, "the mirror's settings are not compared: \(problem)", remedy: remedy)
+            }
         }
     }
+}
 
-    static func reportWithheld(_ settings: SourceSettings, in round: inout LinkRound) {
-        guard round.link.parts.contains(.settings) else { return }
-        for case (let name, .failure(let fault)) in settings.sorted(by: { $0.key < $1.key }) {
-            round.fails("topic:\(name)", fault.message, remedy: fault.remedy(allowing: "DescribeConfigs on the topic"))
-        }
+extension MirrorSettings {
+    var alteration: AlterTopics.Alteration {
+        AlterTopics.Alteration(
+            name: name, changes: changes.map { .init($1 == nil ? .delete : .set, name: $0, value: $1) }, totalCount: nil
+        )
+    }
+
+    var fingerprints: [CopiedItem] {
+        given.compactMap { setting in wanted[setting].map { CopiedItem(setting: setting, $0, of: name) } }.sorted()
     }
 }
 
