@@ -34,15 +34,14 @@ struct UsersDuty: LinkDuty {
             }
             round.leavesOut("only the users that have ACLs are compared: \(error.message)")
         }
-        let rules = try await Self.rules(of: source)
+        let copiesRules = round.link.parts.contains(.acls)
+        let rules = try await Self.rules(of: source, areCopied: copiesRules)
         if case .listed(let entries, _) = rules { check.rules = entries }
-        if !round.link.parts.contains(.acls) {
-            // The duty that otherwise reports this does not run.
-            rules.checkEnforcement(by: settings.accessPolicy, in: &round)
-            if case .refused(let fault) = rules {
-                round.notes("", "the source's ACLs are not compared: \(fault.message)")
-            }
+        if case .refused(let fault) = rules {
+            round.leavesOut("the source's ACLs are not compared with the users here: \(fault.message)")
         }
+        // Otherwise the access duty reports this.
+        if !copiesRules { rules.checkEnforcement(by: settings.accessPolicy, in: &round) }
         if copies {
             check.take(export.users, hasOnlyPasswords: sourceHasOnlyPasswords)
             try await copyUsers(in: &round, on: host)
@@ -50,11 +49,12 @@ struct UsersDuty: LinkDuty {
         check.report(hasOnlyPasswords: settings.hasOnlyPasswords, in: &round)
     }
 
-    private static func rules(of source: any SourceCluster) async throws(RemoteFault) -> SourceRules {
+    /// - Parameter areCopied: Whether the access duty runs, which fails for the same fault.
+    private static func rules(of source: any SourceCluster, areCopied: Bool) async throws(RemoteFault) -> SourceRules {
         do throws(RemoteFault) {
             return try await source.accessRules()
         } catch {
-            guard error.kind == .unsupported else { throw error }
+            guard areCopied || error.kind == .unsupported else { throw error }
             return .refused(error)
         }
     }
