@@ -44,6 +44,7 @@ private struct DocumentWriter: FieldVisitor {
         case let time as Timestamp: .time(time)
         case is any BinaryInteger, is any Number: .number("\(value)")
         case is any MessageEnum: .string("\(value)")
+        case let message as any Message: .fields(of: message)
         default: preconditionFailure("a document has no form for \(Value.self)")
         }
     }
