@@ -118,7 +118,9 @@ def test_a_group_whose_offsets_are_newer_than_the_restored_log_skips_nothing(own
     cluster.tool("up")
 
     until(lambda: committed("billing") == 10, "the group is back at the log's end", lambda: committed("billing"))
-    doctor = json.loads(cluster.myelin("doctor", "stranded-groups", "--output", "json", check=False).stdout)
+    result = cluster.myelin("doctor", "stranded-groups", "--output", "json", check=False)
+    assert result.returncode == 1, result
+    doctor = json.loads(result.stdout)
     (check,) = doctor["verdict"]["checks"]
     assert check["result"] == "failed" and [flaw["name"] for flaw in check["flaws"]] == ["group:without-epoch"]
     cluster.myelin(*doctor["findings"][0]["command"].split()[1:], "--yes")
