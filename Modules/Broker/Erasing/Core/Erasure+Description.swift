@@ -5,7 +5,7 @@ package import BrokerPorts
 internal import ClusterControl
 internal import ClusterSecurity
 package import Metadata
-package import Primitives
+internal import Primitives
 internal import WireProtocol
 
 extension Erasure {
