@@ -183,7 +183,7 @@ def test_the_tier_is_rewritten_and_a_deleted_namesake_is_named(site, topic, cana
     until(lambda: any(name.endswith(".deleted") for name in holders(site.data, canary)), "a segment waits for its deletion")
     assert any(name.endswith(".piece") for name in holders(site.data, canary))
 
-    order = certified(site, erase(site, topic, canary, b"bygone"))
+    order = certified(site, erase(site, topic, canary, "--subject", "bygone"))
     assert holders(site.data, canary) == [] and erased(order, "tier", topic) == 35
     assert {committed: dump(site, topic, committed) for committed in (False, True)} == before
     assert f"myelin tier purge {topic}" in order["certificate"]
