@@ -100,8 +100,8 @@ def test_a_mirror_cannot_be_made_unfit_to_take_over(source, target):
     refusal = trim(target)
     assert refusal.returncode != 0 and "only as far as its source" in refusal.stdout + refusal.stderr
     assert trim(source).returncode == 0
-    until(lambda: trim(target).returncode == 0, "the mirror knows of the source's trim")
-    assert links.values(target, "kept") == [b"new"]
+    until(lambda: links.values(target, "kept") == [b"new"], "the mirror follows the source's trim")
+    assert trim(target).returncode == 0
 
 
 def test_a_reversed_promotion_can_go_back_and_forth(source, target):
@@ -233,7 +233,7 @@ def test_failback_saves_what_only_the_former_source_has(own_site, asked):
     done = {one["name"]: one for one in switch(site, "failback", "dr")["topics"]}
     assert {name: (one["unmirroredCount"], one["savedIn"], one["isCopiedAnew"]) for name, one in done.items()} == {
         "orders": (3, "orders.unmirrored", False), "state": (1, "state.unmirrored", True),
-        "history": (1, "history.unmirrored", True)}
+        "history": (1, "history.unmirrored", False)}
     assert [plan[name]["isCopiedAnew"] for name in done] == [one["isCopiedAnew"] for one in done.values()]
 
     saved = {record.value: dict(record.headers) for record in links.dump(old, "orders.unmirrored").values()}

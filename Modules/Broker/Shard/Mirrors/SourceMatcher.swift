@@ -106,9 +106,9 @@ final class SourceMatcher {
 
     /// Takes the answer to a `probe` at `offset`.
     func take(_ bytes: SharedBytes, fetchedAt offset: Offset, sourceEnd: Offset) throws(MirrorFault) {
+        if sourceEnd >= logEnd { shortSince = nil }
         guard case .searching(var search) = state, offset < search.limit else { return }
         guard sourceEnd >= logEnd else { throw sourceIsShort() }
-        shortSince = nil
         let batches: [Batch]
         do { batches = try SourceBatches(bytes, upTo: search.limit).batches } catch { throw MirrorFault(error) }
         guard let first = batches.first?.header, let end = batches.last?.header.nextOffset, end > offset else { return }

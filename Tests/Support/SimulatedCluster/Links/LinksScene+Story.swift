@@ -14,8 +14,12 @@ extension LinksScene {
     func writeStory() {
         let (first, second) = (clusters[0], clusters[1])
         let topic = drawTopic()
+        var original = topic
+        // The mirror then has the longer retention, and must take no start of its source for a trim.
+        let keepsHistory = !first.has(.tier) && world.streams.workload.chance(1, in: 2)
+        if keepsHistory { original.configs.append(.init(name: "retention.bytes", value: "\(1 << 40)")) }
         story.step("creates the topic", until: { first.topic != nil }) {
-            if first.hasAllBrokers { _ = first.submit(CreateTopics([topic])) }
+            if first.hasAllBrokers { _ = first.submit(CreateTopics([original])) }
         }
         story.once("starts producers") { [self] in startProducers(at: first, generation: 0) }
         story.pause(upTo: .seconds(4))
@@ -37,7 +41,7 @@ extension LinksScene {
             story.pause(upTo: .seconds(6))
             trim(first, wholly: world.streams.workload.chance(2, in: 3))
             story.once("reaches the source") { first.isCutOff = false }
-            if world.streams.workload.chance(1, in: 2) { awaitTrim(at: second) }
+            if !keepsHistory, world.streams.workload.chance(1, in: 2) { awaitTrim(at: second) }
         }
         for generation in 1...world.streams.workload.pick([1, 1, 2, 2, 3] as [Int32]) {
             let (old, new) = generation.isMultiple(of: 2) ? (second, first) : (first, second)
