@@ -17,6 +17,7 @@ extension LogConfiguration {
         }
         if byteCount >= 0 {
             retentionByteCount = min(byteCount, retentionByteCount ?? .max)
+            removesOversizedSegments = true
             segmentByteCountMax = min(segmentByteCountMax, max(byteCount / 2, Self.tieredSegmentByteCountMin))
         }
     }

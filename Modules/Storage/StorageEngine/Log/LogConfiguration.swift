@@ -18,6 +18,9 @@ public struct LogConfiguration: Equatable, Sendable {
     public var retentionMilliseconds: Int64? = 7 * 86_400_000
     /// `retention.bytes`; nil sets no bound.
     public var retentionByteCount: Int64?
+    /// Whether a segment goes that alone exceeds both that bound and the segment size. Only for a log whose removed
+    /// records stay in tiered storage.
+    public var removesOversizedSegments = false
     /// Set if `cleanup.policy` includes `compact`.
     public var compaction: CompactionConfiguration?
     /// `file.delete.delay.ms`: how long a removed segment stays on disk under `.deleted`, so that readers may finish.

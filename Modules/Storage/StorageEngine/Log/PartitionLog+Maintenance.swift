@@ -20,13 +20,20 @@ extension PartitionLog {
         var decision = RetentionDecision(segments: [], byteCount: 0, newLogStart: logStartOffset)
         for segment in segments where segment.byteCount > 0 {
             guard segment.nextOffset <= bound else { break }
-            guard isTooOld(segment, at: now) || segment.byteCount <= excess || isTrimmed(segment) else { break }
+            let isTooMuch = segment.byteCount <= excess || isOversized(segment)
+            guard isTooOld(segment, at: now) || isTooMuch || isTrimmed(segment) else { break }
             excess -= segment.byteCount
             decision = RetentionDecision(
                 segments: decision.segments + [segment.baseOffset], byteCount: decision.byteCount + segment.byteCount,
                 newLogStart: max(logStartOffset, segment.nextOffset))
         }
         return decision
+    }
+
+    /// Such a segment is from before the limit was set. In a quiet log it would stay for ever.
+    private func isOversized(_ segment: Segment) -> Bool {
+        guard configuration.removesOversizedSegments, let limit = configuration.retentionByteCount else { return false }
+        return segment.byteCount > max(limit, configuration.segmentByteCountMax)
     }
 
     private func isTrimmed(_ segment: Segment) -> Bool {
