@@ -24,7 +24,7 @@ extension RecordLookup {
         else { return reply(.success(bound)) }
         let deadline = shard.now.advanced(byMilliseconds: Self.storeMilliseconds)
         let reply = shard.answering(by: deadline, else: .failure(.storeIsSlow), reply)
-        shard.tierReader.indexes.manifest(of: partition) { manifest in
+        shard.tierReader.indexes.history(of: partition) { manifest in
             guard let manifest else { return reply(.failure(.storeIsSlow)) }
             let tiered = manifest.endOffset(of: epoch) ?? bound
             reply(.success(EpochEnd(epoch: tiered.epoch, endOffset: min(tiered.endOffset, bound.endOffset))))

@@ -41,6 +41,21 @@ private struct SamplePiece {
 struct ReadingTests {
     private let folder = PartitionFolder(name: "orders", id: .zero, index: PartitionIndex(0))
 
+    @Test("batches end where a pointer does, also inside a filler that compaction has joined")
+    func ending() throws {
+        var builder = PieceBuilder()
+        for part in [batch(at: 0), .filler(Offset(1)..<Offset(9), leaderEpoch: LeaderEpoch(3)), batch(at: 9)] {
+            builder.append(part)
+        }
+        let (entry, object) = builder.finish(as: name(.piece, at: 0), aborted: [], at: Timestamp(0))
+        let batches = try PieceRange(whole: entry, from: .zero).verify(joined(object.parts))
+        let ends = ([0, 1, 5, 9, 20] as [Int64]).map {
+            batches.ending(by: Offset($0))?.read(
+                from: .zero, below: Offset(.max), byteCountMax: 9_999, minOneBatch: true)?.nextOffset.rawValue
+        }
+        #expect(ends == [nil, 1, 5, 9, 10])
+    }
+
     private func partition(_ index: Int) -> PartitionID {
         PartitionID(topic: .zero, index: PartitionIndex(Int32(index)))
     }

@@ -92,6 +92,8 @@ package final class ManifestCache {
             switch result {
             case .success(let value): insert(value, byteCount: byteCount, at: path)
             case .failure(.store): break
+            // The store's owner deletes what it has replaced.
+            case .failure(.missing) where store.standing == .reader: break
             case .failure: shard.metrics.tier.damagedReadCount += 1
             }
             for reply in loading.removeValue(forKey: path) ?? [] { reply(result) }

@@ -55,6 +55,23 @@ public struct VerifiedBatches: Sendable {
             aborted: aborted.overlapping(offset..<end.offset))
     }
 
+    /// Without the offsets from `end` on. Nil if nothing remains, or if `end` lies inside a batch with records.
+    public func ending(by end: Offset) -> VerifiedBatches? {
+        guard end < offsets.upperBound else { return self }
+        guard end > offsets.lowerBound else { return nil }
+        let cut = position(ofBatch: index { $0.offset > end })
+        var (kept, rest) = (bytes.slice(from: 0, count: cut), Batches(bytes.slice(from: cut, count: bytes.count - cut)))
+        // Compaction joins the fillers of removed batches, also across `end`.
+        if let header = try? rest.next()?.header, header.baseOffset < end {
+            guard header.isFiller else { return nil }
+            var writer = ByteWriter()
+            writer.writeBytes(kept)
+            writer.writeBytes(Batch.filler(header.baseOffset..<end, leaderEpoch: header.partitionLeaderEpoch).bytes)
+            kept = writer.shared
+        }
+        return try? VerifiedBatches(kept, of: offsets.lowerBound..<end, aborted: aborted)
+    }
+
     /// The first record from `offset` on whose time is at least `timestamp`.
     public func firstRecord(
         atOrAfter timestamp: Timestamp, from offset: Offset, using decompressor: Decompressor

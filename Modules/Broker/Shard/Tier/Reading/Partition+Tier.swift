@@ -13,6 +13,10 @@ package struct ReplicaTier {
     package fileprivate(set) var pointer: TierPointer?
     /// Rises when what readers have found out about the tier no longer holds.
     var revision = 0
+    /// The manifest of the store's owner that stands in for the pointer's, with the start that the owner has left.
+    var successor: TierPointer?
+    /// Whether a reader has missed an object, which the store's owner may have replaced.
+    var mayBeSuperseded = false
     /// Whether the shard has scheduled a restart of the log at the tier's end.
     var isRestarting = false
     /// The latest object that a reader could not get although the store works.
@@ -36,12 +40,13 @@ extension Partition {
     /// The first offset that clients may read, from the tier or from the log. `log.logStartOffset` is the local start.
     package var startOffset: Offset {
         guard let pointer = tier.pointer else { return log.logStartOffset }
+        let start = max(pointer.start, min(tier.successor?.start ?? .zero, log.logStartOffset))
         // After a restart, the high watermark is too low for a moment.
-        return min(pointer.start < pointer.end ? pointer.start : max(pointer.start, log.logStartOffset), highWatermark)
+        return min(start < pointer.end ? start : max(start, log.logStartOffset), highWatermark)
     }
 
     package func tierHolds(_ offset: Offset) -> Bool {
-        tier.pointer.map { offset >= $0.start && offset < $0.end } ?? false
+        tier.pointer.map { offset >= (tier.successor ?? $0).start && offset < $0.end } ?? false
     }
 
     /// What a replica that begins at this log's start must know of the earlier producers. Nil without a tier, where
@@ -61,7 +66,7 @@ extension ReplicaRoles {
             let isReplaced = folder != partition.tier.folder || pointer?.end ?? .zero < old.end
             if isReplaced || mayBeCut && pointer?.epoch != old.epoch { shard.tierReader.forget(partition) }
         }
-        (partition.tier.folder, partition.tier.pointer) = (folder, pointer)
+        (partition.tier.folder, partition.tier.pointer, partition.tier.successor) = (folder, pointer, nil)
         // A fetch may be waiting for this pointer.
         partition.wakeWatchers()
     }

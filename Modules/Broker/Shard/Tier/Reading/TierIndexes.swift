@@ -23,20 +23,33 @@ final class TierIndexes {
     private var byteCount = 0
     private var waiters: [String: [(PieceFooter?) -> Void]] = [:]
     private var recent: [PartitionID: (pointer: TierPointer, folder: PartitionFolder, until: Instant)] = [:]
+    private let follower: ManifestFollower
 
-    init(shard: BrokerShard) { self.shard = shard }
+    init(shard: BrokerShard) { (self.shard, follower) = (shard, ManifestFollower(shard: shard)) }
 
     /// Makes the next reader use the current manifest, because an earlier one may name objects that are gone.
-    func distrustManifest(of id: PartitionID) { recent[id] = nil }
+    func distrustManifest(of id: PartitionID) {
+        recent[id] = nil
+        shard.partitions[id]?.tier.mayBeSuperseded = true
+    }
 
     func forgetAll() { (footers, arrivals, byteCount, recent) = ([:], [], 0, [:]) }
 
-    func abandon() { waiters = [:] }
+    func abandon() {
+        waiters = [:]
+        follower.abandon()
+    }
 
     /// The manifest that the partition's pointer names.
     func manifest(of partition: Partition, reply: @escaping (Manifest?) -> Void) {
         guard let pointer = partition.tier.pointer, let folder = partition.objectFolder else { return reply(nil) }
         shard.manifests.manifest(pointer, in: folder) { [self] in pass($0, of: partition, to: reply) }
+    }
+
+    /// A manifest with the epochs and pieces up to the pointer's end. Another owner of the store may have written it.
+    func history(of partition: Partition, reply: @escaping (Manifest?) -> Void) {
+        guard let pointer = partition.tier.pointer, let folder = partition.objectFolder else { return reply(nil) }
+        follower.manifest(pointer, of: partition, in: folder) { [self] in pass($0, of: partition, to: reply) }
     }
 
     /// The first piece that may answer `query`, or else the offset from which the search must go on.
@@ -45,7 +58,7 @@ final class TierIndexes {
         reply: @escaping ((piece: PieceEntry?, skippedTo: Offset)?) -> Void
     ) {
         guard let pointer = pointer(of: partition, in: folder, holding: query.offset) else { return reply(nil) }
-        shard.manifests.manifest(pointer, in: folder) { [self] loaded in
+        follower.manifest(pointer, of: partition, in: folder) { [self] loaded in
             guard case .success(let manifest) = loaded, let page = query.first(of: manifest.pages) else {
                 return pass(loaded.map { (query.first(of: $0.pieces), $0.end) }, of: partition, to: reply)
             }

@@ -52,7 +52,9 @@ final class TierReader {
         guard case .absent = found else {
             startLoads()
             if isConsumer { readAhead(of: offset, in: partition) }
-            return if case .loaded(let batches) = found { batches } else { nil }
+            guard case .loaded(let batches) = found, let end = partition.tier.pointer?.end else { return nil }
+            // A piece that another owner of the store has rewritten may go on with that cluster's records.
+            return batches.ending(by: end).flatMap { $0.offsets.contains(offset) ? $0 : nil }
         }
         plan(offset, of: partition) { [self] range, folder in
             cache.demand(range, in: folder, for: offset, of: partition.id, at: shard.now)
@@ -156,7 +158,8 @@ final class TierReader {
             // The start may have passed the offset meanwhile.
             guard let piece = found?.piece, piece.offsets.contains(offset) else { return done(nil) }
             // It has records that a failback has cut off. The leader is about to replace it.
-            guard piece.offsets.upperBound <= partition.tier.pointer?.end ?? .zero else {
+            guard piece.offsets.upperBound <= partition.tier.pointer?.end ?? .zero || partition.tier.successor != nil
+            else {
                 shard.schedule(afterMilliseconds: Self.pauseMilliseconds / 5) { done(nil) }
                 return
             }
