@@ -357,6 +357,19 @@ tests:
             value: 1
           - labels: ALERTS{alertname="MyelinTierDamaged",alertstate="firing",instance="b2",severity="critical"}
             value: 1
+  - name: a cluster that may only read its object store raises one alert, which a claim ends
+    interval: 1m
+    input_series:
+      - {series: 'myelin_store_read_only{instance="b1"}', values: '0 1x5 0x3'}
+      - {series: 'myelin_store_read_only{instance="b2"}', values: '0 1x5 0x3'}
+    promql_expr_test:
+      - {eval_time: 2m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+      - eval_time: 4m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - labels: ALERTS{alertname="MyelinStoreReadOnly",alertstate="firing",severity="critical"}
+            value: 1
+      - {eval_time: 9m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
   - name: a source that stays away for changing reasons raises one alert, and one that restarts raises none
     interval: 1m
     input_series:

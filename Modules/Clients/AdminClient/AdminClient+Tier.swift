@@ -29,6 +29,12 @@ extension AdminClient {
         try await call(Admin.tierCheck, .init(), withinMilliseconds: Self.listingMilliseconds).brokers
     }
 
+    /// Makes the cluster the owner of its object store. That takes a lease, and is refused while another owner runs.
+    public func claimStore(validateOnly: Bool = false) async throws(RPCError) -> Admin.TierClaimResponse {
+        try await call(
+            Admin.tierClaim, .with { $0.validateOnly = validateOnly }, withinMilliseconds: Self.listingMilliseconds)
+    }
+
     /// Checks a part of one partition's objects. The answer says where the next call goes on.
     public func verifyTier(_ request: Admin.TierVerifyRequest) async throws(RPCError) -> Admin.TierVerifyResponse {
         try await call(Admin.tierVerify, request, withinMilliseconds: Self.listingMilliseconds)

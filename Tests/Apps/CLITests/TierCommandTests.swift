@@ -70,7 +70,9 @@ struct TierCommandTests {
             #expect(status.status == .failure && status.output.contains("the store is away"))
             let verify = await tool(["tier", "verify", "--cluster", node.address])
             #expect(verify.status == .failure)
-            #expect(verify.output == "topic orders: 2 pieces, 0 B, 1 object lost\n  p is missing\n")
+            #expect(verify.output.hasPrefix("topic orders: 2 pieces, 0 B, 1 object lost\n  p is missing\n\n"))
+            #expect(verify.output.contains("not checked: leaders: orders-0: the store is away"))
+            #expect(verify.output.contains("not checked: ownership: the broker runs an older version"))
         }
     }
 

@@ -166,6 +166,14 @@ spec:
             summary: >-
               The object store fails for {{ $labels.instance }}: old records cannot be read, or new ones stay on its disk.
               'myelin tier status' and the broker's log give the reason.
+        - alert: MyelinStoreReadOnly
+          expr: max by (cluster) (myelin_store_read_only) > 0
+          for: 2m
+          labels: {severity: critical}
+          annotations:
+            summary: >-
+              Another cluster owns the object store, so this one uploads and deletes nothing, and its disks fill. That is right
+              for a copy. Otherwise stop the other cluster, and run 'myelin tier claim'.
         - alert: MyelinSnapshotOld
           expr: max by (cluster, instance) (myelin_snapshot_age_seconds) > 900
           for: 5m

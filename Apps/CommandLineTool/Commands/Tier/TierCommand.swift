@@ -5,5 +5,8 @@ import ArgumentParser
 struct TierCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "tier", abstract: "Monitors and verifies tiered storage.",
-        subcommands: [TierStatus.self, TierFlush.self, TierCheck.self, TierVerify.self, TierList.self, TierPurge.self])
+        subcommands: [
+            TierStatus.self, TierFlush.self, TierCheck.self, TierVerify.self, TierList.self, TierPurge.self,
+            TierClaim.self,
+        ])
 }

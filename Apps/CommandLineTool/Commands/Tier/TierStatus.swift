@@ -12,7 +12,7 @@ struct TierStatus: ParsableCommand, NodeCommand {
         commandName: "status", abstract: "Shows the upload progress of tiered storage.",
         discussion: """
             Has a line for each tiered topic, or for each partition of the topics that are named. PENDING is what only \
-            the brokers have. Exits with 1 if the store or an upload fails.
+            the brokers have. Exits with 1 if the store or an upload fails, or if another cluster owns the store.
 
             EXAMPLES:
               myelin tier status
@@ -28,7 +28,9 @@ struct TierStatus: ParsableCommand, NodeCommand {
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let status = try await node.client.tierStatus(of: names)
         try context.show(TierStatusReport(status: status, showsPartitions: !names.isEmpty), as: common.output)
-        let isWell = status.brokers.allSatisfy { $0.error == nil } && status.partitions.allSatisfy { $0.error == nil }
+        let isWell =
+            status.brokers.allSatisfy { $0.error == nil && $0.owner.standing != .reader }
+            && status.partitions.allSatisfy { $0.error == nil }
         if !isWell { throw UnhealthyResult() }
     }
 }
@@ -57,7 +59,8 @@ struct TierStatusReport: Report {
         let stores = Set(status.brokers.map(\.url)).sorted().map { $0.isEmpty ? "no object store" : "store \($0)" }
         let faults = status.brokers.compactMap { broker in broker.error.map { "broker \(broker.nodeID): \($0.message)" }
         }
-        let head = (stores + faults).map(\.printable)
+        let remarks = Set(status.brokers.compactMap(\.owner.remark)).sorted()
+        let head = (stores + remarks + faults).map(\.printable)
         guard !status.partitions.isEmpty else {
             return head + [
                 "No topic uses tiered storage. To enable it: myelin topic alter TOPIC --set remote.storage.enable=true"
@@ -124,6 +127,7 @@ extension Admin.StoreState {
         [
             .init("nodeId", .integer(nodeID.rawValue)), .init("url", url.isEmpty ? .null : .string(url)),
             .init("failingSince", .time(failingSince ?? .none)), .init("error", .error(error)),
+            .init("owner", owner.document),
         ]
     }
 

@@ -21,7 +21,11 @@ extension Doctor {
     func objectStore() -> [Admin.Finding] {
         guard let tier = facts.tier, let state = tier.status.brokers.first else { return [] }
         let probed: RPCError? = if case .failure(let error) = tier.hazards { error } else { nil }
-        guard let error = state.error ?? probed else { return [] }
+        guard let error = state.error ?? probed else {
+            guard let refusal = state.owner.refusal else { return [] }
+            let text = "On \(broker), \(refusal.message). New records stay on the local disk."
+            return [finding(.objectStore, .error, broker, text, refusal.remedy, command: "myelin tier status")]
+        }
         return [
             finding(
                 .objectStore, .error, broker,
@@ -53,6 +57,7 @@ extension Doctor {
     /// One finding for each topic whose uploads are behind, or whose uploads or reads fail.
     func tierUploads() -> [Admin.Finding] {
         guard let status = facts.tier?.status, status.brokers.first?.error == nil else { return [] }
+        guard status.brokers.first?.owner.standing != .reader else { return [] }
         let limit = facts.view.wallClock.advanced(byMilliseconds: -Self.uploadMillisecondsMax)
         let troubled = status.partitions.filter { $0.error != nil || $0.dueSince ?? limit < limit }
         return Dictionary(grouping: troubled, by: \.topic).sorted { $0.key < $1.key }.map { topic, rows in

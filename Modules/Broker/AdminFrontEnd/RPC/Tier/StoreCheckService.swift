@@ -54,6 +54,8 @@ struct StoreCheckService: RPCSubject {
         await Self.within(milliseconds: milliseconds) {
             let store = try await node.tierObjects(withinMilliseconds: milliseconds).store
             _ = try await store.list(Self.checkPrefix, after: nil)
+            // A broker that has just started does not know the store's owner yet.
+            try await StoreOwnerService(node: node).pursue(.look)
             return try await store.hazards()
         }
     }

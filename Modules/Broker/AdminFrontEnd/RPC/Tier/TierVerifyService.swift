@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminProtocol
+internal import ClusterControl
 internal import ClusterSecurity
 internal import Metadata
 internal import Primitives
@@ -18,10 +19,12 @@ struct TierVerifyService: RPCSubject {
 
     func tierVerify(_ request: Admin.TierVerifyRequest) async throws -> Admin.TierVerifyResponse {
         let objects = try await node.tierObjects()
+        let ownership = request.fromOffset == nil ? [try await ownership()] : []
         var attemptCount = 0
         while true {
-            let verification = try Verification(request, in: await node.image(), objects)
-            let response = try await verification.run()
+            let verification = try Verification(request, in: await node.image(), objects, node)
+            var response = try await verification.run()
+            response.verdict.checks = ownership + response.verdict.checks
             attemptCount += 1
             // Retention or compaction may have removed an object since its manifest was read.
             let mayBeOutdated = response.flaws.contains { $0.kind == .missing } && attemptCount < 3
@@ -29,6 +32,27 @@ struct TierVerifyService: RPCSubject {
                 return response
             }
         }
+    }
+
+    /// Waits for the lease if the cluster has just started.
+    private func ownership() async throws(RPCError) -> Admin.Check {
+        let service = StoreOwnerService(node: node)
+        var owner = await node.ask { $1(ShardTier(shard: $0).storeState.owner) }
+        if owner.standing != .reader {
+            do { owner = try await service.pursue(.use) } catch {
+                owner = try await service.pursue(.look)
+                guard owner.standing == .reader else { throw error }
+            }
+        }
+        guard owner.standing != .unguarded else {
+            return Admin.Check(
+                "ownership", unknownBecause: "below metadata level 12 the store has no owner record",
+                remedy: "Run: myelin cluster upgrade --finalize")
+        }
+        let flaws = owner.refusal.map { [Admin.Flaw("store:owner", $0.message, remedy: $0.remedy)] } ?? []
+        var check = Admin.Check("ownership", compared: 1, of: 1, "", flaws: flaws)
+        check.evidence = flaws.isEmpty ? "this cluster owns the store" : "another cluster owns the store"
+        return check
     }
 }
 
@@ -41,16 +65,21 @@ private struct Verification {
     let pointer: TierPointer?
     private let request: Admin.TierVerifyRequest
     private let objects: TierObjects
+    private let node: NodeHandle
+    private let label: String
     private let folder: PartitionFolder
     private let leaderEpoch: LeaderEpoch
 
-    init(_ request: Admin.TierVerifyRequest, in image: MetadataImage, _ objects: TierObjects) throws(RPCError) {
+    init(_ request: Admin.TierVerifyRequest, in image: MetadataImage, _ objects: TierObjects, _ node: NodeHandle)
+        throws(RPCError)
+    {
         let topic = try TierStatusService.tieredTopic(named: request.topic, in: image)
         let id = PartitionID(topic: topic.id, index: request.partition)
         guard let partition = image.partition(id), let tier = image.tier(of: topic.id) else {
             throw .unknownPartition(request.partition, of: topic)
         }
-        (self.id, self.request, self.objects) = (id, request, objects)
+        (self.id, self.request, self.objects, self.node) = (id, request, objects, node)
+        label = "partition:\(request.topic)-\(request.partition)"
         (pointer, folder, leaderEpoch) = (
             tier.pointer(of: id.index), tier.folder.partition(id.index), partition.leaderEpoch
         )
@@ -62,7 +91,44 @@ private struct Verification {
             return try await compare()
         } catch let flaw as Admin.TierFlaw {
             // The manifest itself cannot be read.
-            return .with { $0.flaws = [flaw] }
+            let unknown = (request.skipsRecords ? ["objects"] : ["objects", "pieces"]).map {
+                Admin.Check($0, unknownBecause: "a manifest cannot be read")
+            }
+            return .with { ($0.flaws, $0.verdict) = ([flaw], Admin.Verdict([check("manifests", 1, [flaw])] + unknown)) }
+        }
+    }
+
+    private func check(_ name: String, _ count: Int, _ flaws: [Admin.TierFlaw]) -> Admin.Check {
+        let remedy = "Put it back from a copy of the store; see docs/operations/tier.md."
+        return Admin.Check(
+            name, compared: count, of: count, name,
+            flaws: flaws.map { Admin.Flaw("object:\($0.object)", "it \($0.detail)", remedy: remedy) })
+    }
+
+    /// Whether the store's manifest is the one that was committed, and the last.
+    private func checkManifest(_ stored: TierPointer?, among paths: some Sequence<String>) async throws -> Admin.Check {
+        var problems: [String] = []
+        if let pointer, let stored, !pointer.describes(stored) {
+            problems.append("its manifest is not the one that was committed")
+        }
+        let names = paths.sorted().compactMap { PartitionFolder.parse($0)?.object }
+        var newer = await newerObject(among: names)
+        if newer != nil {
+            // This broker's metadata may lag behind the leader's. A command that changes nothing ends that.
+            _ = try await node.command(RemoveTiers(.forget, []))
+            newer = await newerObject(among: names)
+        }
+        if let newer { problems.append("\(TierFault.overtaken(folder.path(of: newer)))") }
+        let count = pointer == nil ? 0 : 1
+        return Admin.Check(
+            "manifests", compared: count, of: count, "manifests",
+            flaws: problems.map { Admin.Flaw(label, $0, remedy: "See docs/operations/store-ownership.md.") })
+    }
+
+    private func newerObject(among names: [ObjectName]) async -> ObjectName? {
+        let image = await node.image()
+        return image.tier(inFolder: folder.id).flatMap {
+            names.first(where: image.horizon(of: id.index, in: $0).isExceeded)
         }
     }
 
@@ -70,8 +136,13 @@ private struct Verification {
     private func compare() async throws -> Admin.TierVerifyResponse {
         var response = Admin.TierVerifyResponse()
         var unnamed = try await objects.listing(of: folder.prefix)
-        if let pointer {
-            let inventory = try await objects.inventory(of: pointer.manifestName, in: folder, unnamed)
+        var inventory: TierObjects.Inventory?
+        if let pointer { inventory = try await objects.inventory(of: pointer.manifestName, in: folder, unnamed) }
+        response.verdict.checks = [
+            try await checkManifest(inventory?.pointer, among: unnamed.keys),
+            check("objects", inventory?.paths.count ?? 0, inventory?.flaws ?? []),
+        ]
+        if let pointer, let inventory {
             response.flaws = Array(inventory.flaws.prefix(Self.flawCountMax))
             if request.skipsRecords {
                 (response.pieceCount, response.byteCount) = (Int64(inventory.manifest.pieceCount), pointer.byteCount)
@@ -99,13 +170,20 @@ private struct Verification {
     /// Reads and checks pieces until the time is up.
     private func read(from offset: Offset) async throws -> Admin.TierVerifyResponse {
         var response = Admin.TierVerifyResponse()
-        guard let pointer else { return response }
+        guard let pointer else {
+            return .with {
+                $0.verdict.checks = [Admin.Check("pieces", unknownBecause: "a tier was replaced meanwhile")]
+            }
+        }
         let manifest = try await objects.manifest(pointer.manifestName, in: folder).0
         var pieces = manifest.pieces
         if let page = manifest.pages.first(where: { $0.offsets.upperBound > offset }) {
             response.nextOffset = page.offsets.upperBound
             // The comparison has reported a page that cannot be read.
-            do { pieces = try await objects.pieces(of: page, in: folder) } catch is Admin.TierFlaw { return response }
+            do { pieces = try await objects.pieces(of: page, in: folder) } catch is Admin.TierFlaw {
+                response.verdict.checks = [Admin.Check("pieces", unknownBecause: "a page cannot be read")]
+                return response
+            }
         }
         let deadline = ContinuousClock.now + Self.duration
         for piece in pieces where piece.offsets.upperBound > offset {
@@ -121,6 +199,17 @@ private struct Verification {
                 response.flaws.append(Admin.TierFlaw(flaw.kind, flaw.object, flaw.detail, piece.offsets))
             }
         }
+        response.verdict.checks = [check("pieces", Int(response.pieceCount), response.flaws)]
         return response
+    }
+}
+
+extension TierPointer {
+    /// Whether `stored`, made of the bytes in the store, is this pointer. A failback ends a pointer before its manifest.
+    fileprivate func describes(_ stored: TierPointer) -> Bool {
+        let isSameObject = manifestByteCount == stored.manifestByteCount && manifestChecksum == stored.manifestChecksum
+        let summed = lastEpoch == .none && end < stored.end ? stored.cut(at: end) : stored
+        return isSameObject
+            && (start, end, lastEpoch, byteCount) == (summed.start, summed.end, summed.lastEpoch, summed.byteCount)
     }
 }
