@@ -19,6 +19,8 @@ BINARIES = Path(os.environ.get("MYELIN_BINARIES", ROOT / ".build" / "release"))
 PATIENT = {"myelin.connection.first.request.ms": 2 * PATIENCE_MS, "myelin.request.receive.timeout.ms": 2 * PATIENCE_MS}
 # A busy machine must not decide what a page shows, so the portals of tests have longer deadlines.
 DEADLINE_FACTOR = 5
+# Uploads begin a lease after a restart. This is a variable, which an earlier release ignores.
+SHORT_LEASE = {"MYELIN_STORE_LEASE_MS": "1000"}
 # For a test of an outage, which waits for those deadlines to pass.
 PROMPT_PORTAL = {"myelin.portal.deadline.factor": 1}
 
@@ -42,7 +44,8 @@ class Node:
         self.arguments = list(arguments or [])
         self.wrapper = list(wrapper or [])
         # A flag overrides the variable, and an earlier release ignores it.
-        self.environment = clean_environment({"MYELIN_PORTAL_DEADLINE_FACTOR": str(DEADLINE_FACTOR), **(environment or {})})
+        self.environment = clean_environment(
+            {"MYELIN_PORTAL_DEADLINE_FACTOR": str(DEADLINE_FACTOR), **SHORT_LEASE, **(environment or {})})
         self.process = None
         self.output = []
         self.errors = []

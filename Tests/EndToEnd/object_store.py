@@ -185,8 +185,11 @@ class _Relay(BaseHTTPRequestHandler):
 
     def relay(self) -> None:
         bucket, byte_count = self.server, int(self.headers.get("content-length", 0))
-        bucket.count("LIST" if "list-type=" in self.path else self.command)
         body = self.rfile.read(byte_count)
+        # The lease is renewed unless the whole store fails, so that the other faults meet the uploads.
+        if self.path.endswith("/owner") and bucket.fault not in ("away", "refuses") and len(body) == byte_count:
+            return self.answer(*self.pass_on(body))
+        bucket.count("LIST" if "list-type=" in self.path else self.command)
         time.sleep(bucket.delay)
         # The request then lands, although the node may have given it up.
         while bucket.fault == "hangs":
@@ -198,13 +201,16 @@ class _Relay(BaseHTTPRequestHandler):
         elif bucket.fault == "full" and self.command == "PUT":
             self.answer(507, b"<Error><Code>XMinioStorageFull</Code><Message>No space is left.</Message></Error>")
         else:
-            self.upstream.request(self.command, self.path, body, dict(self.headers.items()))
-            answer = self.upstream.getresponse()
-            content = answer.read()
+            answer = self.pass_on(body)
             if bucket.fault == "loses answers":
                 self.close_connection = True
             else:
-                self.answer(answer.status, content, answer.getheader("etag"))
+                self.answer(*answer)
+
+    def pass_on(self, body: bytes) -> tuple[int, bytes, str | None]:
+        self.upstream.request(self.command, self.path, body, dict(self.headers.items()))
+        answer = self.upstream.getresponse()
+        return answer.status, answer.read(), answer.getheader("etag")
 
     do_GET = do_PUT = do_DELETE = relay
 

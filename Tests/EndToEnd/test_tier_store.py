@@ -23,8 +23,8 @@ def node(bucket):
 
 
 def lines(node, start=0):
-    """What the node has logged about the store, or about any tier that has stopped."""
-    return [line for line in node.errors[start:] if "object store" in line or "tiered storage of" in line]
+    """What the node has logged about outages of the store, or about any tier that has stopped."""
+    return [line for line in node.errors[start:] if FAILS in line or WORKS in line or "tiered storage of" in line]
 
 
 def recovers(node, topic, start, cause):

@@ -121,6 +121,24 @@ struct TierTests {
         #expect(try deciding.run(forgetful)[0].refusal == .setting(.tier(.disableWithoutDelete)))
     }
 
+    @Test("tokens need level 12 and keep it, the one in the store is never forgotten, and only a claim adds another's")
+    func tokens() throws {
+        var old = try Deciding(stores: ["s"])
+        #expect(try !old.run(RotateStoreToken(seen: nil)) && old.image.storeOwnership == nil)
+
+        var deciding = try Deciding(stores: ["s"], level: Features.recoveryLevel)
+        #expect(try deciding.run(RotateStoreToken(seen: 7)))
+        let first = try #require(deciding.image.storeOwnership)
+        #expect(first.tokens.count == 1 && first.claim == 0)
+        #expect(first.tokens[0].offset.rawValue > deciding.epoch(of: 1).rawValue)
+        #expect(try deciding.run(RotateStoreToken(seen: 7, claims: true)))
+        for _ in 0..<40 { _ = try deciding.run(RotateStoreToken(seen: 7)) }
+        let last = try #require(deciding.image.storeOwnership)
+        #expect(last.tokens.count == 16 && last.tokens[0] == .init(7, at: .zero) && last.claim != 0)
+        let lowering = UpdateFeatures([FeatureUpdate(name: "myelin.metadata", level: 11, direction: .safeDowngrade)])
+        #expect(try deciding.run(lowering)[0].refusal == .factsInUse(current: 12))
+    }
+
     @Test("only the leader moves a pointer, from the one in effect and in the present folder")
     func commits() throws {
         var deciding = try Deciding(stores: ["a"])

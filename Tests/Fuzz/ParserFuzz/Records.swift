@@ -88,6 +88,7 @@ func checkTier(_ bytes: SharedBytes) {
         writer.writeInteger(CRC32C.checksum(of: writer.bytes))
         return writer.shared
     }
+    _ = objects.first.map { try? OwnerRecord(decoding: $0) }
     let name = ObjectName.manifest(epoch: LeaderEpoch(3), sequence: 5)
     guard objects.count == 3,
         let manifest = roundTrip(

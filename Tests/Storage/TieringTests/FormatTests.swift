@@ -61,7 +61,7 @@ private struct Samples {
 private let kinds: [ObjectName.Kind] = [.piece, .page, .manifest]
 
 /// The bytes that version 1 has stored.
-private func stored(_ kind: ObjectName.Kind, orRecord bytes: SharedBytes?) throws -> [UInt8] {
+private func stored(_ kind: some Sendable, orRecord bytes: SharedBytes?) throws -> [UInt8] {
     let file = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../Vectors/tier/\(kind)-1.hex")
     if ProcessInfo.processInfo.environment["RECORD"] == "1", let bytes {
         try Data((bytes.array.map { String(format: "%02x", $0) }.joined() + "\n").utf8).write(to: file)
@@ -78,6 +78,36 @@ struct FormatTests {
         let golden = SharedBytes(try stored(kind, orRecord: samples.bytes[kind]))
         #expect(samples.bytes[kind] == golden)
         #expect(try samples.matches(golden, kind))
+    }
+
+    @Test("the owner record has the stored bytes of version 1, and no shorter ones are read")
+    func ownerRecord() throws {
+        let record = OwnerRecord(
+            clusterID: "cluster", broker: NodeID(2), token: 77, counter: 9, leaseMilliseconds: 12_000, isHeld: true)
+        let golden = try stored("owner", orRecord: record.encoded)
+        #expect(try record.encoded.array == golden && OwnerRecord(decoding: SharedBytes(golden)) == record)
+        for count in golden.indices {
+            #expect(throws: TierFormatError.self) { try OwnerRecord(decoding: SharedBytes(Array(golden[..<count]))) }
+        }
+    }
+
+    @Test("a manifest with a nonce has a name of its own, and its bytes are refused under any other")
+    func nonce() throws {
+        let (plain, manifest) = (Samples.manifestName, Samples().manifest)
+        let name = ObjectName.manifest(epoch: plain.epoch, sequence: 5, nonce: ObjectName.nonce(claim: 1, random: 0))
+        #expect("\(name)" == "0000000003-000000000005-100000001.manifest" && ObjectName("\(name)") == name)
+        #expect(ObjectName("0000000003-000000000005-0.manifest") == nil)
+        #expect(throws: TierFormatError.misplaced) { try Manifest(decoding: manifest.encoded(as: name), named: plain) }
+        #expect(Manifest.checksum(of: manifest.encoded(as: name)) != Manifest.checksum(of: manifest.encoded(as: plain)))
+    }
+
+    @Test("a manifest continues a history only if it has the same epoch at that history's end")
+    func history() {
+        // It has epoch 1 from offset 1, and epoch 3 from 10 to 13.
+        let manifest = Samples().manifest
+        let cases: [(end: Int64, epoch: Int32)] = [(10, 1), (12, 3), (1, 0), (12, 1), (10, 3), (14, 3)]
+        let results = cases.map { manifest.continues(historyEndingAt: Offset($0.end), in: LeaderEpoch($0.epoch)) }
+        #expect(results == [true, true, true, false, false, false])
     }
 
     @Test("a flipped bit or a lost end anywhere is damage, also in a batch's offset or epoch", arguments: kinds)

@@ -1,0 +1,141 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A store has one owner. A copy of its data folder reads the history and harms nothing, and a backup takes over only
+when an operator says so."""
+
+import shutil
+import urllib.request
+from collections.abc import Callable
+from pathlib import Path
+
+from node import Node
+from test_released_data import TIERED_AT, WITH_TIER, clock_at, stored_records, unpack
+from test_tier_restore import QUICK, ask, fill, objects, refusal, values_in, words, write
+from waiting import PATIENCE, until
+
+FREED = ["--set", "retention.ms=-1", "--set", "local.retention.bytes=0"]
+
+
+def standing(node: Node) -> str:
+    return str(ask(node, "tier", "status")["brokers"][0]["owner"]["standing"])
+
+
+def results(node: Node, *arguments: str) -> dict[str, str]:
+    return {check["name"]: check["result"] for check in ask(node, "tier", "verify", *arguments)["verdict"]["checks"]}
+
+
+def free(node: Node, topic: str) -> None:
+    node.myelin("tier", "flush", topic)
+    until(lambda: ask(node, "tier", "status", topic)["topics"][0]["localByteCount"] == 0)
+
+
+def back_up(node: Node, folder: Path) -> Path:
+    node.stop()
+    shutil.copytree(node.data, folder)
+    node.start()
+    return folder
+
+
+def test_a_copy_reads_the_history_and_touches_no_object(own_node: Callable[..., Node], tmp_path: Path) -> None:
+    store = tmp_path / "store"
+    settings = QUICK | {"myelin.store.url": f"file://{store}", "myelin.tier.deleted.retention.ms": 0}
+    live = own_node(settings=settings)
+    for topic in ("orders", "trimmed"):
+        fill(live, topic, words("old"), *FREED, "--set", "myelin.erasure.subject=key")
+        free(live, topic)
+    data, known = back_up(live, tmp_path / "copy"), objects(store, "orders", ".manifest")
+    write(live, "orders", words("real"))
+    free(live, "orders")
+    live.myelin("topic", "trim", "trimmed", "--before", "9", "--yes")
+    until(lambda: not any(path.exists() for path in known) and len(objects(store, "trimmed", ".manifest")) == 1)
+    until(lambda: not any(topic["flaws"] for topic in ask(live, "tier", "verify", "--quick")["topics"]))
+    before = objects(store, "")
+
+    copy = own_node(data=data, settings=settings)
+    copy.says("may only read the object store")
+    write(copy, "orders", words("test"))
+    assert values_in(copy, "orders") == words("old") + words("test")
+    earliest = copy.kcat("-C", "-e", "-q", "-t", "trimmed", "-X", "auto.offset.reset=earliest", "-f", "%o\n")
+    assert earliest.stdout.split() == [str(offset) for offset in range(9, 20)]
+
+    assert standing(copy) == "reader" and results(copy)["ownership"] == "failed"
+    assert "may only read" in refusal(copy, "tier", "flush", "orders")
+    assert "is running" in refusal(copy, "tier", "claim", "--yes")
+    assert "may only read" in ask(copy, "tier", "check")["brokers"][0]["error"]["message"]
+    assert "may only read" in copy.myelin("doctor", "object-store", check=False).stdout
+    with urllib.request.urlopen(f"http://127.0.0.1:{copy.admin_port}/metrics", timeout=PATIENCE) as metrics:
+        assert b"\nmyelin_store_read_only 1\n" in metrics.read()
+    order = ask(copy, "erase", "start", "--topic", "trimmed", "--subject", "ann", "--yes")["id"]
+    until(lambda: "may only read" in copy.myelin("erase", "status", order, check=False).stdout)
+    copy.myelin("topic", "delete", "orders", "--yes")
+
+    # The copy stays a reader while the original is away for longer than a lease.
+    live.restart(kill=True)
+    assert set(results(live).values()) == {"passed"} and standing(copy) == "reader"
+    assert objects(store, "") == before and values_in(live, "orders") == words("old") + words("real")
+
+
+def test_a_backup_needs_a_claim_and_then_keeps_what_is_newer(own_node: Callable[..., Node], tmp_path: Path) -> None:
+    store = tmp_path / "store"
+    settings = QUICK | {"myelin.store.url": f"file://{store}"}
+    lost = own_node(settings=settings)
+    fill(lost, "quiet", words("old"), *FREED)
+    # The backup is from just before this topic's first commit.
+    lost.myelin("topic", "create", "late", "--set", "remote.storage.enable=true")
+    fill(lost, "busy", words("old"))
+    data = back_up(lost, tmp_path / "backup")
+    for topic in ("late", "busy"):
+        write(lost, topic, words("newer"))
+    lost.myelin("tier", "flush", "late", "busy")
+    lost.kill()
+
+    node, newer = own_node(data=data, settings=settings), objects(store, "late")
+    assert not ask(node, "tier", "claim", "--dry-run")["claimed"] and standing(node) == "reader"
+    assert ask(node, "tier", "claim", "--yes")["claimed"]
+    write(node, "quiet", words("more"))
+    node.myelin("tier", "flush", "quiet")
+    assert "newer than the metadata" in refusal(node, "tier", "flush", "late")
+    assert results(node, "late")["manifests"] == "failed" and objects(store, "late") == newer
+    assert "contents were not checked" in node.myelin("tier", "verify", "quiet", "--quick").stdout
+
+    node.myelin("topic", "delete", "late", "--yes")
+    node.myelin("topic", "restore", "late", "--yes")
+    assert values_in(node, "late") == words("newer")
+
+    # Disabling a tier removes its objects, but not those of a folder that is newer than the metadata.
+    node.myelin("topic", "alter", "busy", "--set", "remote.storage.enable=false", "--set", "remote.log.delete.on.disable=true")
+    node.says("they are newer than the metadata")
+    until(lambda: ask(node, "tier", "list", "busy")["topics"])
+    node.myelin("topic", "restore", "busy", "--as", "busy-old", "--yes")
+    assert values_in(node, "busy") == words("old") and values_in(node, "busy-old") == words("old") + words("newer")
+
+
+def test_a_store_of_an_earlier_release_gets_its_owner_with_the_upgrade(own_node: Callable[..., Node], tmp_path: Path) -> None:
+    unpack(WITH_TIER / "standalone.tar.zst", tmp_path)
+    store = (tmp_path / "data" / "store").rename(tmp_path / "store")
+    settings = QUICK | {"myelin.store.url": f"file://{store}"}
+    node = own_node(data=tmp_path / "data", settings=settings, environment=clock_at(TIERED_AT, tmp_path))
+
+    def newest_manifest() -> list[str]:
+        write(node, "history", words("more", 1))
+        node.myelin("tier", "flush", "history")
+        return objects(store, "history", ".manifest")[-1].stem.split("-")
+
+    assert len(newest_manifest()) == 2 and results(node, "--quick")["ownership"] == "unknown"
+    stranger = own_node(settings=settings)
+    stranger.myelin("topic", "create", "other", "--set", "remote.storage.enable=true")
+    assert "no owner record" in refusal(stranger, "tier", "flush", "other") and not (store / "owner").exists()
+
+    records = stored_records(node)
+    node.myelin("cluster", "upgrade", "--finalize", "--yes")
+    assert set(results(node).values()) == {"passed"} and stored_records(node) == records
+    assert len(newest_manifest()) == 3 and (store / "owner").exists()
+
+
+def test_a_quiet_topic_that_is_tiered_later_frees_its_one_large_segment(own_node: Callable[..., Node]) -> None:
+    node = own_node(settings=QUICK)
+    node.myelin("topic", "create", "history")
+    values = [f"{number}".ljust(200_000) for number in range(12)]
+    write(node, "history", values)
+    node.myelin("topic", "alter", "history", "--set", "remote.storage.enable=true", "--set", "local.retention.bytes=1MiB")
+    free(node, "history")
+    assert values_in(node, "history") == values
