@@ -154,6 +154,8 @@ def test_a_tiered_queue_that_only_the_former_source_had_gets_the_jobs_after_the_
     work(home, "late", "tiered", 7)
     standby.myelin("link", "failover", "dr", "--yes")
     write(standby, "tiered", range(2, 10))
+    # Otherwise the link would cut the state before a leader has to.
+    home.myelin("link", "alter", "dr", "--without", "groups")
     standby.myelin("link", "failback", "dr", "--yes")
     promote(home, "dr")
     home.myelin("tier", "flush", "tiered")

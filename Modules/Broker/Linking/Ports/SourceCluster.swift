@@ -56,6 +56,8 @@ package protocol SourceCluster: Sendable {
     func groups(mirrorNames: [String: String], readsOffsets: Bool) async throws(RemoteFault) -> SourceGroups
 
     /// False if the link's user may lack the permission to see some groups.
+    ///
+    /// - Throws: If some groups have no coordinator, so that no broker lists them.
     func listsAllGroups() async throws(RemoteFault) -> Bool
 
     /// The topics in which a share group has a start offset, as its coordinator says; none if there is no such group.

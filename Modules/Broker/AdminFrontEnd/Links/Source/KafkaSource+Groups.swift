@@ -21,6 +21,13 @@ extension KafkaSource {
     }
 
     func listsAllGroups() async throws(RemoteFault) -> Bool {
+        // Asking for the topic by its name would be logged as a denial if the link may not describe it.
+        let offsets = try await cluster.metadata(topics: nil).topics.first { $0.name == OffsetsTopic.name }
+        if let partition = offsets?.partitions.first(where: { $0.leaderID < 0 }) {
+            throw RemoteFault(
+                .refused(.coordinatorNotAvailable),
+                "the source does not list all groups: \(OffsetsTopic.name)-\(partition.partitionIndex) has no leader")
+        }
         var description = DescribeClusterRequest()
         description.includeClusterAuthorizedOperations = true
         // The operations are 0 without Describe on the cluster. Unlike the next question, this leaves no denial in a log.

@@ -164,9 +164,8 @@ package struct GroupRevision: Sendable {
             guard isListed else { return outcome.orphanCount += 1 }
             outcome.otherCount += 1
             replacements.append(mirrors.replacement(nil, in: id))
-        } else if let cut, stored.leaderEpoch < cut.epoch, stored.state.logEpoch == .none, stored.state.end > cut.offset
-        {
-            // A state that no leader has saved has no epoch by which the next one could cut it.
+        } else if let cut, stored.leaderEpoch < cut.epoch, stored.state.end > cut.offset {
+            // A leader cuts only a state that it opens and that has an epoch. This one may be copied before that.
             var replacement = mirrors.replacement(stored.state, in: id)
             replacement.state?.truncate(to: cut.offset)
             replacement.cutEpoch = nil
