@@ -30,7 +30,7 @@ extension KafkaSource {
         }
         var description = DescribeClusterRequest()
         description.includeClusterAuthorizedOperations = true
-        // The operations are 0 without Describe on the cluster. Unlike the next question, this leaves no denial in a log.
+        // The operations are 0 without Describe on the cluster. Unlike the next question, this logs no denial.
         if let answer = try? await cluster.send(description), answer.clusterAuthorizedOperations > 0 { return true }
         var request = DescribeGroupsRequest()
         request.groups = [Self.unusedGroup]

@@ -22,8 +22,8 @@ package struct SourceGroupSettings: Sendable {
 
 /// The changes that give the groups here the settings that they have at the source.
 ///
-/// Every group's own settings follow, because one that has not begun yet may read the link's topics later. A share group
-/// that reads them also gets the source's broker defaults, where those would give it other jobs than the ones here.
+/// Every group's own settings follow, because one that has not begun yet may read the link's topics later. A share
+/// group that reads them also gets the source's broker defaults, where the ones here would give it other jobs.
 package struct GroupSettingsPlan {
     package struct Key: Hashable, Comparable, Sendable {
         package let group: GroupID
