@@ -41,14 +41,14 @@ package struct TakeoverService: Sendable {
         }
         let copying = topics.filter { $0.mirror.state == .mirroring }.map(\.name)
         let plan = copying.isEmpty ? nil : try TakeoverPlan(of: link, named: copying, in: await host.cluster.image())
-        let (before, duties) = await lastLook(at: copying, of: link)
+        let look = await lastLook(at: copying, of: link)
         if !validateOnly {
             try await takeOver(
                 TakeOver(link: link.name, topics: nil, supersedes: false), topics,
                 Patience(milliseconds: 0, host.runtime))
         }
         guard let plan else { return Admin.Verdict() }
-        return await losses(of: plan, named: [], before, duties).verdict
+        return await losses(of: plan, named: [], after: look).verdict
     }
 
     /// Submits the takeover, and waits until every leader takes writes.
@@ -65,22 +65,22 @@ package struct TakeoverService: Sendable {
     private func failOver(_ request: Admin.LinkTakeOverRequest, _ link: Link) async throws -> Admin.LinkSwitchResponse {
         let plan = try TakeoverPlan(of: link, named: request.topics, in: await host.cluster.image())
         let topics = plan.topics
-        let (before, duties) = await lastLook(at: topics.map(\.name), of: link)
+        let look = await lastLook(at: topics.map(\.name), of: link)
         var response = Admin.LinkSwitchResponse()
         if topics.allSatisfy({ $0.mirror.state == .writable }) {
             response.warnings = ["the topics have taken over already"]
         }
         if request.validateOnly {
-            response.warnings += await doubts(aboutFailoverOf: link, before.filter { !$0.isWritable })
+            response.warnings += await doubts(aboutFailoverOf: link, look.progress.filter { !$0.isWritable })
         } else {
             try await takeOver(
                 plan.command(), topics, Patience(milliseconds: request.timeoutMilliseconds, host.runtime))
             response.warnings += await tellSource(of: link, request.wayBack)
         }
-        response.topics = plan.switched(after: before, in: await host.cluster.image())
-        response.verdict = await losses(of: plan, named: request.topics, before, duties).verdict
+        response.topics = plan.switched(after: look.progress, in: await host.cluster.image())
+        response.verdict = await losses(of: plan, named: request.topics, after: look).verdict
         // Older tools show only the warnings.
-        response.warnings += duties.flatMap(\.findings).filter { $0.kind == .lack }.map {
+        response.warnings += look.duties.flatMap(\.findings).filter { $0.kind == .lack }.map {
             "the standby lacks something: \($0.problem)"
         }
         return response
@@ -101,40 +101,42 @@ package struct TakeoverService: Sendable {
         }
     }
 
-    /// What the leaders and the keeper know of the source. They forget it in the takeover.
-    private func lastLook(
-        at topics: [String], of link: Link
-    ) async -> (progress: [Admin.MirrorPartition], duties: [Admin.LinkDutyReport]) {
-        guard !topics.isEmpty else { return ([], []) }
+    /// What the metadata, the leaders and the keeper know of the source. They forget it in the takeover.
+    private struct LastLook {
+        let image: MetadataImage
+        var progress: [Admin.MirrorPartition] = []
+        var duties: [Admin.LinkDutyReport] = []
+    }
+
+    private func lastLook(at topics: [String], of link: Link) async -> LastLook {
+        let image = await host.cluster.image()
+        guard !topics.isEmpty else { return LastLook(image: image) }
         async let duties = link.state == .idle ? [] : DutyService(host).dutyReports(of: link)
-        return (await host.mirrors.progress(of: topics), await duties)
+        return LastLook(image: image, progress: await host.mirrors.progress(of: topics), duties: await duties)
     }
 
     /// The plan of a takeover that does not ask the source.
-    private func losses(
-        of plan: TakeoverPlan, named names: [String], _ before: [Admin.MirrorPartition],
-        _ duties: [Admin.LinkDutyReport]
-    ) async -> LinkPlan {
-        let switched = plan.switched(after: before, in: await host.cluster.image())
+    private func losses(of plan: TakeoverPlan, named names: [String], after look: LastLook) async -> LinkPlan {
+        let switched = plan.switched(after: look.progress, in: await host.cluster.image())
         let copying = plan.topics.filter { $0.mirror.state == .mirroring }.map(\.name)
-        let checks = InventoryService(of: plan.link, topics: names, on: host)
-        var inventory = LinkInventory(
-            of: plan.link,
-            [
-                await checks.report(RecordsCheck.name) { TakeoverChecks.checkUncopied(switched, before, in: &$0) },
-                await checks.report(TakeoverChecks.transactions) {
-                    TakeoverChecks.checkCutTransactions(switched, before, in: &$0)
-                },
-            ])
+        let now = host.runtime.wallClock
+        let records = Admin.LinkDutyReport(RecordsCheck.name, of: plan.link, in: look.image, at: now) { round in
+            round.scope = Set(names)
+            TakeoverChecks.checkUncopied(switched, look.progress, in: &round)
+        }
+        let transactions = Admin.LinkDutyReport(TakeoverChecks.transactions, of: plan.link, in: look.image, at: now) {
+            TakeoverChecks.checkCutTransactions(switched, look.progress, in: &$0)
+        }
+        var inventory = LinkInventory(of: plan.link, [records, transactions])
         if plan.link.parts.contains(.groups), !copying.isEmpty {
-            let offsets = await checks.report(TakeoverChecks.offsets) { round in
+            let offsets = await InventoryService(of: plan.link, on: host).report(TakeoverChecks.offsets) { round in
                 let groups = try await host.groups.positions(in: copying)
                 TakeoverChecks.checkCopiedOffsets(of: groups, in: &round)
             }
             inventory.reports.append(offsets)
         }
-        inventory.reports += duties
-        (inventory.keptUntil, inventory.topics) = (host.runtime.wallClock, Set(names))
+        inventory.reports += look.duties
+        (inventory.keptUntil, inventory.topics) = (now, Set(names))
         return LinkPlan(inventory)
     }
 

@@ -120,7 +120,7 @@ package struct FailbackPlan {
             else { return nil }
             var pair = HistoryCheck.Pair(topic.name, successor.name, results[topic.name], after: successor)
             // If the successor cannot tell what was changed, the link takes no setting that keeps less.
-            pair.travelling = Set(there.changedSettings)
+            (pair.travelling, pair.savesHistory) = (Set(there.changedSettings), image.allowsRecovery)
             return pair
         }
     }
