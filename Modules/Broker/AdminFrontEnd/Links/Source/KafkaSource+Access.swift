@@ -66,7 +66,7 @@ extension KafkaSource {
             // Before Kafka 2.6 only ZooKeeper knows the quotas.
             guard error.kind == .unsupported else { throw error }
             throw RemoteFault(
-                .unsupported, "the source is too old to list its quotas; leave them out with --without quotas")
+                .unsupported, "the source cannot list its quotas; leave them out with --without quotas")
         }
         guard response.errorCode == 0 else { throw RemoteFault(code: response.errorCode, "to list its quotas") }
         return (response.entries ?? []).map { entry in
