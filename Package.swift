@@ -513,7 +513,15 @@ let testSupport: [Target] = [
             "Primitives", "RecordBatch", "KafkaProtocol", "KafkaAdminProtocol", "WireProtocol", "StorageEngine",
             "Consensus", "Settings", "Metadata", "ClusterControl", "Replication", "Groups", "ShareGroups", "Tiering",
             "Transactions", "Transport", "ObjectStorage", "NodeRuntime", "ControllerNode", "Shard", "KafkaFrontEnd",
-            "AdminFrontEnd", "Simulation",
+            "ClusterSecurity", "Erasing", "Linking", "Restoring", "AdminFrontEnd", "BrokerNode",
+            "Simulation",
+        ]),
+    library(
+        "SimulatedRecovery", in: "Tests/Support", .off,
+        [
+            "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol", "Metadata", "Groups",
+            "ShareGroups",
+            "Transactions", "Simulation", "SimulatedCluster",
         ]),
     library(
         "FakePorts", in: "Tests/Support", .off,
@@ -528,7 +536,7 @@ let testSupport: [Target] = [
     library("TestServer", in: "Tests/Support", .off, ["COpenSSL", "Primitives", "Transport", "HTTPCalls"]),
     program(
         "simulator", at: "Tests/simulator", .off,
-        ["SimulatedCluster", "ArgumentParser"],
+        ["SimulatedCluster", "SimulatedRecovery", "ArgumentParser"],
         exclude: ["Mutants", "Seeds", "mutants"]),
     tests("Simulation", in: "Support", ["Primitives", "SimulatedCluster"]),
 ]

@@ -2,15 +2,19 @@
 
 import Foundation
 import SimulatedCluster
+import SimulatedRecovery
 
 /// What all runs of a batch have in common.
 struct RunPlan: Sendable {
     let scene: SwarmOptions.Scene?
     let without: Set<Fault>
+    var isSurvey = false
 
     func run(_ seed: UInt64) -> Run {
         TrapNotice.running(seed)
-        return Run(seed: seed, scene: scene, without: without)
+        return Run(
+            seed: seed, scene: scene, without: without, isSurvey: isSurvey,
+            make: scene == .recovery ? RecoveryScene.init : nil)
     }
 
     /// No seed draws the scene `links`. Unless the plan names a scene, every tenth seed runs in that one too.
@@ -28,6 +32,8 @@ struct Summary: Sendable {
     var replayedCount = 0
     /// The first run that broke a promise.
     var failed: Run?
+    /// Of a survey: the seeds that violate each invariant, and what the first of them has found.
+    var findings: [String: (seeds: [UInt64], details: String)] = [:]
     var wallTime: Duration = .zero
 
     mutating func add(_ run: Run) {
@@ -35,7 +41,10 @@ struct Summary: Sendable {
         virtualTime += run.virtualTime
         eventCount += run.eventCount
         tally += run.tally
-        if run.violation != nil, failed == nil { failed = run }
+        guard run.options.isSurvey else { return failed = failed ?? (run.violation == nil ? nil : run) }
+        for found in run.findings + [run.violation].compactMap(\.self) {
+            findings[found.invariant, default: ([], found.details)].seeds.append(run.seed)
+        }
     }
 }
 

@@ -21,6 +21,9 @@ enum Console {
         for milestone in Milestone.allCases {
             row(milestone.rawValue, "\(summary.tally.milestones[milestone, default: 0])")
         }
+        for (invariant, found) in summary.findings.sorted(by: { $0.key < $1.key }) {
+            print("NOT \(invariant): \(found.seeds.count) runs, \(found.seeds.prefix(8))\n    \(found.details)")
+        }
     }
 
     private static func row(_ name: String, _ value: String) {

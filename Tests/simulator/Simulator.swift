@@ -41,6 +41,9 @@ struct Simulator: AsyncParsableCommand {
     @Flag(inversion: .prefixedNo, help: "Look for the fewest kinds of faults that still make a failing seed fail.")
     var shrinking = true
 
+    @Flag(help: "Go on after a failure, and list every invariant that was violated, with its seeds.")
+    var survey = false
+
     @Option(help: "A file of seeds that once failed, to be run first.")
     var regressions: String?
 
@@ -50,7 +53,7 @@ struct Simulator: AsyncParsableCommand {
     func run() async throws {
         Hashing.fix()
         if large.scale { return try large.run(seed: seed) }
-        let plan = RunPlan(scene: scene, without: without.faults)
+        let plan = RunPlan(scene: scene, without: without.faults, isSurvey: survey)
         if options { return Console.show(SwarmOptions(seed: replay ?? seed, scene: scene, without: without.faults)) }
         if let replay { return try Console.replay(plan.run(replay)) { plan.run(replay) } }
         var batch = Batch(plan: plan, jobs: jobs)
@@ -64,7 +67,7 @@ struct Simulator: AsyncParsableCommand {
         }
         Console.show(batch.summary)
         if let failed = batch.summary.failed { Console.show(Shrinking(failed, isWanted: shrinking)) }
-        guard batch.summary.failed == nil else { throw ExitCode.failure }
+        guard batch.summary.failed == nil, batch.summary.findings.isEmpty else { throw ExitCode.failure }
         if floor { try Console.demandFloor(batch.summary) }
     }
 }

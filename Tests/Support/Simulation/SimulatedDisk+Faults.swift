@@ -108,6 +108,14 @@ extension SimulatedDisk {
         restart()
     }
 
+    /// Another disk with what a power cut at this moment could leave.
+    public func snapshot(seed: UInt64) -> SimulatedDisk {
+        let copy = SimulatedDisk(image: image, seed: seed)
+        copy.tearsSectors = tearsSectors
+        copy.crash()
+        return copy
+    }
+
     /// The process that used the disk ends and the machine goes on: nothing is open, nothing in flight reports, and the
     /// page cache stays as it is.
     public func endProcess() {

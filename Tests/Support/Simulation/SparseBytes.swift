@@ -39,7 +39,7 @@ struct SparseBytes {
     mutating func clear(from size: Int64) {
         let (boundary, start) = Self.place(size)
         pages = pages.filter { $0.key <= boundary }
-        pages[boundary]?.replaceSubrange(start..., with: repeatElement(0, count: Int(Self.pageByteCount) - start))
+        pages[boundary]?.replaceSubrange(start..., with: Self.emptyPage[start...])
     }
 
     /// Takes the first `count` bytes of a sector from `source`, and puts them at sector `target`.

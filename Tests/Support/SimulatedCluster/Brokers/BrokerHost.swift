@@ -11,10 +11,6 @@ import Shard
 import Simulation
 import StorageEngine
 
-#if canImport(Glibc)
-    import Glibc
-#endif
-
 /// One cluster of whole brokers and controllers, as its nodes and clients see it.
 protocol BrokerHost: ControllerHost {
     var world: World { get }
@@ -36,6 +32,8 @@ protocol BrokerHost: ControllerHost {
     func observe(_ broker: SimulatedBroker, _ shard: BrokerShard)
     /// Has a shard run the timers that are due.
     func runTimers(of shard: BrokerShard)
+    /// Starts the admin services of a broker, in a scene that has them.
+    func services(of broker: SimulatedBroker) -> BrokerServices?
 }
 
 extension BrokerHost {
@@ -44,6 +42,8 @@ extension BrokerHost {
     func has(_ workload: Workload) -> Bool { world.options.workloads.contains(workload) }
 
     func runTimers(of shard: BrokerShard) { shard.timePassed() }
+
+    func services(of broker: SimulatedBroker) -> BrokerServices? { nil }
 
     func makeMachine(_ id: NodeID) -> Machine {
         let machine = Machine(world: world, network: network, address: address(id))
@@ -139,11 +139,11 @@ extension BrokerHost {
     }
 
     func log(of process: SimulatedProcess) -> EventLog {
-        guard getenv("MYELIN_SIMULATION_LOG") != nil else { return .silent }
+        guard World.verbosity > 0 else { return .silent }
         // One thread runs everything.
         nonisolated(unsafe) let process = process
         return EventLog { severity, text, _ in
-            print("\(Double(process.world.now / 1000) / 1e6) s \(process.address) \(severity): \(text)")
+            process.world.tell("\(process.address) \(severity): \(text)")
         }
     }
 }

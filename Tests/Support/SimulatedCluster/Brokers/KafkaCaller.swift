@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Groups
-import KafkaProtocol
-import Primitives
-import Transactions
+package import Groups
+package import KafkaProtocol
+package import Primitives
+package import Transactions
 
 /// A client's connections to the brokers, and what it knows about leaders and coordinators. It asks one thing at a time.
-final class KafkaCaller {
-    enum Target: Hashable {
+package final class KafkaCaller {
+    package enum Target: Hashable {
         case leader(TopicPartition)
         case groupCoordinator(GroupID)
         case transactionCoordinator(TransactionalID)
@@ -32,7 +32,7 @@ final class KafkaCaller {
     /// - Parameters:
     ///   - willSend: Told which broker gets the request.
     ///   - answered: Gets nil if the lookup fails or the connection ends.
-    func call<Request: ProtocolRequest>(
+    package func call<Request: ProtocolRequest>(
         _ request: Request, version: Int16, at target: Target, willSend: @escaping (NodeID) -> Void = { _ in },
         answered: @escaping (Request.Response?) -> Void
     ) {
@@ -49,10 +49,10 @@ final class KafkaCaller {
     }
 
     /// Has the next call look `target` up again.
-    func forget(_ target: Target) { known[target] = nil }
+    package func forget(_ target: Target) { known[target] = nil }
 
     /// Closes all connections, and forgets all leaders and coordinators.
-    func hangUp() {
+    package func hangUp() {
         let open = sessions.sorted { $0.key < $1.key }
         (sessions, known) = ([:], [:])
         for (_, session) in open { session.end() }

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Groups
+package import Groups
 import KafkaAdminProtocol
-import KafkaProtocol
-import Primitives
-import RecordBatch
+package import KafkaProtocol
+package import Primitives
+package import RecordBatch
 
 // The requests that several clients of the scenes `brokers` and `links` send.
 
 extension MetadataRequest {
-    init(topic name: String) {
+    package init(topic name: String) {
         self.init()
         var topic = MetadataRequestTopic()
         topic.name = name
@@ -28,7 +28,7 @@ extension MetadataResponse {
 
 extension ProduceRequest {
     /// One batch with `acks=all`.
-    init(_ batch: Batch, to partition: TopicPartition, ifEndsAt end: Offset? = nil) {
+    package init(_ batch: Batch, to partition: TopicPartition, ifEndsAt end: Offset? = nil) {
         self.init()
         var data = PartitionProduceData()
         (data.index, data.records) = (partition.partition.rawValue, batch.bytes)
@@ -41,7 +41,7 @@ extension ProduceRequest {
 
 extension FetchRequest {
     /// Waits a little for the first batch.
-    init(_ partition: TopicPartition, from offset: Offset, byteCountMax: Int32) {
+    package init(_ partition: TopicPartition, from offset: Offset, byteCountMax: Int32) {
         self.init()
         var (topic, wanted) = (FetchTopic(), FetchPartition())
         (wanted.partition, wanted.fetchOffset) = (partition.partition.rawValue, offset.rawValue)
@@ -63,7 +63,7 @@ extension DeleteRecordsRequest {
 
 extension KafkaProtocol.OffsetFetchRequest {
     /// For version 7, which names one group.
-    init(_ group: GroupID, partitions: [TopicPartition]) {
+    package init(_ group: GroupID, partitions: [TopicPartition]) {
         self.init()
         var topic = OffsetFetchRequestTopic()
         (topic.name, topic.partitionIndexes) = (BrokersScene.topic, partitions.map(\.partition.rawValue))
@@ -73,7 +73,7 @@ extension KafkaProtocol.OffsetFetchRequest {
 
 extension OffsetFetchResponse {
     /// The committed offsets in the order of the request, zero where there is none; or the first error code.
-    var committed: (offsets: [Offset], errorCode: Int16) {
+    package var committed: (offsets: [Offset], errorCode: Int16) {
         let partitions = topics.flatMap(\.partitions)
         let codes = [errorCode] + partitions.map(\.errorCode)
         return (partitions.map { Offset(max(0, $0.committedOffset)) }, codes.first { $0 != 0 } ?? 0)

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import ClusterSecurity
 import KafkaFrontEnd
-import KafkaProtocol
+package import KafkaProtocol
 import Primitives
 import Transport
 
 /// A Kafka client's connection to one broker: frames over the network of the simulator.
-final class KafkaSession {
+package final class KafkaSession {
     private let client: SimulatedProcess
     private let clientID: String
     private var connection: Connection?
@@ -17,7 +18,7 @@ final class KafkaSession {
     /// The broker's end.
     private var stream: SimulatedClientStream?
 
-    init(from client: SimulatedProcess, to broker: NodeID, in scene: any BrokerHost) {
+    init(from client: SimulatedProcess, to broker: NodeID, in scene: any BrokerHost, as user: ClientIdentity? = nil) {
         self.client = client
         clientID = "\(client.address)"
         scene.network.connect(
@@ -26,7 +27,9 @@ final class KafkaSession {
                 guard let broker = scene.broker(at: listener), broker.isServing, let self else {
                     return connection.close(from: listener)
                 }
-                stream = SimulatedClientStream(at: broker, over: connection) { [weak self] in self?.received($0) }
+                stream = SimulatedClientStream(at: broker, over: connection, of: user) { [weak self] in
+                    self?.received($0)
+                }
             },
             opened: { [weak self] connection in self?.opened(connection) })
     }
@@ -44,7 +47,7 @@ final class KafkaSession {
     }
 
     /// Every request that has no answer gets none.
-    func end() {
+    package func end() {
         guard !isOver else { return }
         isOver = true
         connection?.close(from: client)
@@ -54,7 +57,7 @@ final class KafkaSession {
     }
 
     /// Sends a request; `answered` gets nil when the connection ends first.
-    func call<Request: ProtocolRequest>(
+    package func call<Request: ProtocolRequest>(
         _ request: Request, version: Int16, answered: @escaping (Request.Response?) -> Void
     ) {
         guard !isOver else { return answered(nil) }
@@ -90,7 +93,7 @@ final class KafkaSession {
 }
 
 /// The broker's end of it: what a socket is to a `KafkaConnection`.
-private final class SimulatedClientStream: ClientStream {
+final class SimulatedClientStream: ClientStream {
     private let broker: SimulatedBroker
     private let shard: Int
     private let connection: Connection
@@ -100,14 +103,17 @@ private final class SimulatedClientStream: ClientStream {
     private var isPaused = false
     private var held: [SharedBytes] = []
 
-    init(at broker: SimulatedBroker, over connection: Connection, deliver: @escaping (SharedBytes) -> Void) {
+    init(
+        at broker: SimulatedBroker, over connection: Connection, of user: ClientIdentity? = nil,
+        deliver: @escaping (SharedBytes) -> Void
+    ) {
         self.broker = broker
         self.connection = connection
         self.deliver = deliver
         shard = broker.anyShard()
         broker.round(on: shard) { [self] shard in
             kafka = KafkaConnection(shard: shard)
-            kafka.opened(on: self)
+            kafka.opened(on: self, by: user)
         }
         connection.onLoss(at: broker.process) { [self] in
             broker.round(on: shard) { [self] _ in kafka.closed(.peerClosed) }
@@ -141,11 +147,7 @@ private final class SimulatedClientStream: ClientStream {
 
     /// Sends the frames that are whole.
     private func flush() {
-        while output.count >= 4 {
-            let count = output[..<4].reduce(0) { $0 << 8 | Int($1) }
-            guard output.count >= 4 + count else { return }
-            let frame = SharedBytes(Array(output[4..<4 + count]))
-            output.removeFirst(4 + count)
+        while let frame = output.takeFrame() {
             let deliver = deliver
             connection.send(from: broker.process) { deliver(frame) }
         }
@@ -164,5 +166,16 @@ private final class SimulatedClientStream: ClientStream {
     func close() {
         connection.close(from: broker.process)
         kafka.closed(.closedHere)
+    }
+}
+
+extension [UInt8] {
+    /// Removes the first frame if it is whole, and returns it without its size prefix.
+    mutating func takeFrame() -> SharedBytes? {
+        guard count >= 4 else { return nil }
+        let end = 4 + self[..<4].reduce(0) { $0 << 8 | Int($1) }
+        guard count >= end else { return nil }
+        defer { removeFirst(end) }
+        return SharedBytes(Array(self[4..<end]))
     }
 }

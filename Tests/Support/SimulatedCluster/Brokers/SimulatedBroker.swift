@@ -28,7 +28,10 @@ final class SimulatedBroker {
     private var membership: Membership?
     /// Clients are refused before the broker has joined its cluster.
     private(set) var isServing = false
-    private var current: Int?
+    /// The shard whose round is under way.
+    private(set) var current: Int?
+    /// Nil in the scenes that call no admin method.
+    private(set) var services: BrokerServices?
 
     var world: World { process.world }
 
@@ -101,6 +104,7 @@ final class SimulatedBroker {
             }
         }
         for shard in shards { shard.abandon() }
+        services.take()?.abandon()
         for lane in lanes { lane.shard = nil }
         for end in followerEnds { end.letGo() }
         (lanes, followerEnds) = ([], [])
@@ -136,6 +140,10 @@ final class SimulatedBroker {
         lanes[index].enqueue { [unowned self] in round(on: index) { $0.receive(work) } }
     }
 
+    func execute(on index: Int, _ work: @escaping () -> Void) {
+        lanes[index].enqueue { [unowned self] in round(on: index) { _ in work() } }
+    }
+
     // MARK: Start and stop
 
     func begin() {
@@ -147,6 +155,7 @@ final class SimulatedBroker {
                 shard.mirrors.source = scene.source.map { SimulatedMirrorSource(of: self, shard: index, to: $0) }
             }
         }
+        services = scene.services(of: self)
         round(on: BrokerShard.controllerShard) { _ in client.start { [unowned self] in open() } }
     }
 

@@ -27,14 +27,16 @@ final class ControllerQuorum {
     let settings: BrokerSettings
     let limits: RaftLimits
     private let initial: VoterSet
-    private var directories: [IncarnationID] = []
+    private(set) var directories: [IncarnationID] = []
     private var controllers: [NodeID: SimulatedController] = [:]
     let cluster: ClusterID
 
-    /// - Parameter firstID: Nodes of two clusters share one network, so their ids must differ.
+    /// - Parameters:
+    ///   - firstID: Nodes of two clusters share one network, so their ids must differ.
+    ///   - directories: Those of another quorum, whose folders this one gets.
     init(
         world: World, network: Network, voterCount: Int, spareCount: Int, flags: [String: String], limits: RaftLimits,
-        cluster: ClusterID = ClusterID("simulated")!, firstID: Int32 = 1
+        cluster: ClusterID = ClusterID("simulated")!, firstID: Int32 = 1, directories: [IncarnationID]? = nil
     ) {
         self.cluster = cluster
         self.world = world
@@ -44,7 +46,7 @@ final class ControllerQuorum {
         var layers = SettingLayers()
         layers.flags = flags
         do throws(SettingError) { settings = try BrokerSettings(layers) } catch { preconditionFailure("\(error)") }
-        for _ in ids { directories.append(IncarnationID.random(using: &world.streams.workload)) }
+        self.directories = directories ?? ids.map { _ in IncarnationID.random(using: &world.streams.workload) }
         initial = VoterSet(
             ids.prefix(voterCount).map { Voter(id: $0, directory: nil, host: "controller", port: UInt16($0.rawValue)) })
         for id in ids { addMachine(id) }

@@ -33,7 +33,7 @@ package final class Machine {
 
     /// Starts a process with what the disk holds.
     package func boot() {
-        guard process == nil else { return }
+        guard process == nil, start != nil else { return }
         if disk.isPoweredOff { disk.restart() }
         countDiskFaults()
         world.lives += 1
@@ -77,6 +77,16 @@ package final class Machine {
         process?.end()
         (process, start, diskCompleted) = (nil, nil, nil)
         disk.discard()
+    }
+
+    /// A snapshot of the file system, which is what a power cut could leave.
+    package func snapshot() -> SimulatedDisk { disk.snapshot(seed: world.streams.disk.next()) }
+
+    /// - Precondition: The machine is down.
+    package func replaceDisk(with other: SimulatedDisk) {
+        precondition(!isUp, "\(address) runs")
+        (other.delivery, other.tearsSectors, counted) = (.released, disk.tearsSectors, other.faults)
+        disk = other
     }
 
     package func slowDisk(_ span: Nanoseconds, for duration: Nanoseconds) {

@@ -5,6 +5,8 @@ package struct Run: Sendable {
     package let seed: UInt64
     package let options: SwarmOptions
     package private(set) var violation: Violation?
+    /// What a survey has found without stopping.
+    package let findings: [Violation]
     package let tally: FaultTally
     package let virtualTime: Nanoseconds
     package let eventCount: Int
@@ -15,17 +17,20 @@ package struct Run: Sendable {
     /// After the faults have ended, everything must work again within this time.
     package static let patience = Nanoseconds.seconds(60)
 
+    /// - Parameter make: Makes a scene that this module does not have.
     package init(
         seed: UInt64, scene: SwarmOptions.Scene? = nil, without excluded: Set<Fault> = [],
-        disturbedAtMost limit: Nanoseconds = .max
+        disturbedAtMost limit: Nanoseconds = .max, isSurvey: Bool = false, make: ((World, Network) -> any Scene)? = nil
     ) {
         var options = SwarmOptions(seed: seed, scene: scene, without: excluded)
         options.disturbed = min(options.disturbed, limit)
+        options.isSurvey = isSurvey
         let world = World(seed: seed, options: options)
-        Self.play(world)
+        Self.play(world, make ?? options.scene.make)
         self.seed = seed
         self.options = options
         violation = world.violation
+        findings = world.findings
         tally = world.tally
         virtualTime = world.now
         eventCount = world.eventCount
@@ -33,11 +38,31 @@ package struct Run: Sendable {
         tail = world.violation == nil ? [] : world.trace.tail
     }
 
-    private static func play(_ world: World) {
+    private static func play(_ world: World, _ make: (World, Network) -> any Scene) {
         let network = Network(world: world)
-        let scene = world.options.scene.make(in: world, over: network)
+        let scene = make(world, network)
         scene.begin()
-        let nemesis = Nemesis(scene)
+        if world.options.scene == .recovery { follow(scene) } else { disturb(scene) }
+        for machine in scene.machines {
+            machine.countDiskFaults()
+            machine.discard()
+        }
+        scene.end()
+        network.end()
+        world.end()
+    }
+
+    /// Waits for the end of a scene that makes its own faults, and has a deadline for each of its steps.
+    private static func follow(_ scene: any Scene) {
+        let world = scene.world
+        while world.violation == nil, world.now < .minutes(15), !scene.hasRecovered {
+            world.run(until: world.now + .milliseconds(50))
+        }
+        world.check(scene.hasRecovered, "the story ends", scene.whatIsMissing)
+    }
+
+    private static func disturb(_ scene: any Scene) {
+        let (world, nemesis) = (scene.world, Nemesis(scene))
         // A short run would spend most of its faults on a cluster that has no topics yet.
         if world.options.scene.isFocused { world.run(until: .seconds(2)) }
         nemesis.begin()
@@ -50,13 +75,6 @@ package struct Run: Sendable {
         }
         world.check(scene.hasRecovered, "recovers within 60 s", scene.whatIsMissing)
         if world.violation == nil { scene.checkHistory() }
-        for machine in scene.machines {
-            machine.countDiskFaults()
-            machine.discard()
-        }
-        scene.end()
-        network.end()
-        world.end()
     }
 
     /// The same run, found wanting for a reason that lies outside of it.
@@ -82,7 +100,8 @@ package struct Shrinking: Sendable {
     package init(_ failed: Run, isWanted: Bool = true) {
         run = failed
         scene = failed.options.scene
-        guard isWanted else { return }
+        // The scene `recovery` has no nemesis, and any change gives its operator another story.
+        guard isWanted, scene != .recovery else { return }
         for fault in Fault.allCases where failed.options.faults.contains(fault) {
             let tried = Run(seed: run.seed, scene: scene, without: without.union([fault]))
             // Another promise broken on the way is another bug.

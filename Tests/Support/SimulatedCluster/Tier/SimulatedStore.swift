@@ -5,7 +5,7 @@ import Primitives
 import Shard
 
 /// The object store of a run. Requests overtake each other, and take effect also if their broker has ended meanwhile.
-final class SimulatedStore {
+package final class SimulatedStore {
     private static let deadline = Nanoseconds.seconds(2)
     /// Short pages, so that listings need several.
     private static let pageCount = 20
@@ -16,6 +16,8 @@ final class SimulatedStore {
     /// PUTs and DELETEs that have yet to take effect.
     private(set) var lateWriteCount = 0
     private var outage = (until: Nanoseconds(0), kind: ObjectStoreFault.Kind.away)
+    /// While this is true, every request fails at once.
+    package var isAway = false
     /// Called before each PUT or DELETE takes effect; a DELETE has no bytes.
     var willWrite: (_ name: String, _ bytes: SharedBytes?) -> Void = { _, _ in }
 
@@ -36,7 +38,9 @@ final class SimulatedStore {
     func send(_ request: StoreRequest, reply: @escaping (StoreOutcome) -> Void) {
         world.after(world.streams.store.tailed(latency)) { [self] in
             var (outcome, delay) = (StoreOutcome.failure(ObjectStoreFault(.slow, "no answer")), Self.deadline)
-            if isFailing(request) {
+            if isAway {
+                (outcome, delay) = (.failure(ObjectStoreFault(.away, "the store is away")), 0)
+            } else if isFailing(request) {
                 outcome = .failure(ObjectStoreFault(outage.kind, "an outage"))
                 if outage.kind != .slow { delay = 0 }
             } else if request.isWrite, strikes(.storeLateWrite) {

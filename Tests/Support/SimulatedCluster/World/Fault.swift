@@ -67,7 +67,7 @@ package struct FaultTally: Sendable, Equatable {
         set { reached[Fault.place(of: fault)] = newValue }
     }
 
-    mutating func reach(_ milestone: Milestone) { milestones[milestone, default: 0] += 1 }
+    package mutating func reach(_ milestone: Milestone) { milestones[milestone, default: 0] += 1 }
 
     package static func += (left: inout FaultTally, right: FaultTally) {
         for place in left.reached.indices { left.reached[place] += right.reached[place] }

@@ -20,6 +20,8 @@ package struct SwarmOptions: Sendable {
         case brokers
         /// Two such clusters. One mirrors a topic of the other and takes it over, and the other fails back.
         case links
+        /// Two clusters with their admin services, and an operator who links, switches and restores them.
+        case recovery
 
         /// Whether it is a short run of `brokers` with one workload, in which a `ReplicaWatcher` checks every log.
         package var isFocused: Bool { self == .replicas || self == .transactions || self == .groups }
@@ -42,9 +44,12 @@ package struct SwarmOptions: Sendable {
     /// Not used by the scenes `quorum` and `controllers`.
     package var workloads: Set<Workload>
 
+    /// Whether a run goes on after a violation of its model, to list all of them.
+    package var isSurvey = false
+
     package init(seed: UInt64, scene: Scene? = nil, without excluded: Set<Fault> = []) {
         var entropy = Entropy(seed: seed ^ 0x6f70_7469_6f6e_73)
-        let drawn = entropy.pick(Scene.allCases.filter { $0 != .links })
+        let drawn = entropy.pick(Scene.allCases.filter { $0 != .links && $0 != .recovery })
         self.scene = scene ?? drawn
         // Each is off in a third of the runs, except in one run of eight that has them all.
         let hasAll = entropy.chance(1, in: 8)
@@ -63,6 +68,11 @@ package struct SwarmOptions: Sendable {
             workloads.subtract([.compaction, .trimming, .tier])
         }
         if self.scene.isFocused { focus(using: &entropy) }
+        if self.scene == .recovery {
+            (voterCount, brokerCount, workloads) = (1, entropy.chance(1, in: 8) ? 3 : 1, [.compaction, .tier])
+            (latency, synchronizeTime) = (min(latency, .microseconds(500)), min(synchronizeTime, .milliseconds(1)))
+            faults = entropy.chance(1, in: 5) ? Set([.kill]).subtracting(excluded) : []
+        }
         if self.scene == .links {
             // The story takes about half a minute, and needs both clusters to work for seconds at a time.
             (disturbed, faultInterval) = (disturbed / 2, max(faultInterval, .seconds(3)))

@@ -37,6 +37,15 @@ package enum Milestone: String, CaseIterable, Sendable {
     case tailSaved = "links: tails saved and cut"
     case copiedAnew = "links: logs copied anew"
     case divergenceNoticed = "links: other histories refused"
+    case drillPassed = "recovery: drills passed"
+    case promotionAudited = "recovery: promotions"
+    case failoverAudited = "recovery: failovers"
+    case failbackAudited = "recovery: failbacks"
+    case topicRestored = "recovery: topics restored"
+    case clusterRestored = "recovery: clusters restored"
+    case lossAccepted = "recovery: losses accepted"
+    case strangerOnStore = "recovery: strangers on a store"
+    case oldFoldersStarted = "recovery: old folders started"
 
     /// How often a virtual hour of all scenes must reach it, far below what batches reach.
     package var floorPerHour: Int {
@@ -52,6 +61,10 @@ package enum Milestone: String, CaseIterable, Sendable {
         case .failedOver, .producerIDReused, .tailSaved: 1
         // A batch has only a few runs of `links`.
         case .promoted, .sourceTransactionAborted, .copiedAnew, .divergenceNoticed: 0
+        // The scene runs only when it is named.
+        case .drillPassed, .promotionAudited, .failoverAudited, .failbackAudited, .topicRestored, .strangerOnStore,
+            .oldFoldersStarted, .clusterRestored, .lossAccepted:
+            0
         }
     }
 }

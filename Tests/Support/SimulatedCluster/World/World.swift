@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Glibc
 package import Primitives
 
 /// A promise that a run saw broken.
@@ -46,6 +47,8 @@ package final class World {
     package private(set) var trace = Trace()
     /// The first promise that was broken; nothing runs after it.
     package private(set) var violation: Violation?
+    /// What a survey has found, the first of each kind.
+    package private(set) var findings: [Violation] = []
     package private(set) var eventCount = 0
     /// False once the faults have ended.
     package var isDisturbed = true
@@ -98,6 +101,21 @@ package final class World {
     package func fail(_ invariant: String, _ details: String) {
         guard violation == nil else { return }
         violation = Violation(invariant: invariant, details: details, time: now)
+    }
+
+    /// Like `fail`, for a violation after which a survey can go on.
+    package func report(_ invariant: String, _ details: String) {
+        tell("NOT \(invariant): \(details)")
+        guard options.isSurvey else { return fail(invariant, details) }
+        guard !findings.contains(where: { $0.invariant == invariant }) else { return }
+        findings.append(Violation(invariant: invariant, details: details, time: now))
+    }
+
+    /// `MYELIN_SIMULATION_LOG`: 1 prints what a scene tells and the brokers' logs, 2 also the details.
+    static let verbosity = getenv("MYELIN_SIMULATION_LOG").map { Int(String(cString: $0)) ?? 1 } ?? 0
+
+    package func tell(_ text: @autoclosure () -> String, isDetail: Bool = false) {
+        if Self.verbosity > (isDetail ? 1 : 0) { print("\(Double(now / 1000) / 1e6) s \(text())") }
     }
 
     package func check(_ condition: Bool, _ invariant: String, _ details: @autoclosure () -> String) {

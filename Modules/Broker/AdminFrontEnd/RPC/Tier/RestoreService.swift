@@ -182,10 +182,10 @@ struct RestoreService: RPCSubject {
         response.topics.removeAll { kept.contains($0.folderID) }
         let objects = try await node.tierObjects()
         let prefixes = topics.filter { !kept.contains($0.folder.id) }.map(\.folder.prefix)
-        let isRemoved = await StoreCheckService.within(milliseconds: Self.purgeMilliseconds) {
+        let isRemoved = await StoreCheckService(node: node).within(milliseconds: Self.purgeMilliseconds) {
             for prefix in prefixes {
                 while try await !objects.page(of: prefix, after: nil).isEmpty {
-                    try await Task.sleep(for: .milliseconds(200))
+                    try await node.runtime.sleep(milliseconds: 200)
                 }
             }
         }

@@ -27,7 +27,7 @@ struct StoreCheckService: RPCSubject {
         guard !request.localOnly else { return await checkHere(finding: request.probe) }
         let (image, probe) = (await node.image(), await freshID())
         let store = try await node.shards.objectStore().map { RetryingStore($0, milliseconds: Self.checkMilliseconds) }
-        let written = await Self.within(milliseconds: Self.checkMilliseconds) {
+        let written = await within(milliseconds: Self.checkMilliseconds) {
             if store != nil { try await checkOwner() }
             return try await store?.put(Self.checkPrefix + "\(probe)", [SharedBytes(Array("\(probe)".utf8))])
         }
@@ -42,7 +42,7 @@ struct StoreCheckService: RPCSubject {
         answers[node.identity.id] = .success(await own)
         // The check of this broker has reported a store that refuses to delete.
         if shared != nil {
-            _ = await Self.within(milliseconds: Self.checkMilliseconds) {
+            _ = await within(milliseconds: Self.checkMilliseconds) {
                 try await store?.delete(Self.checkPrefix + "\(probe)")
             }
         }
@@ -51,7 +51,7 @@ struct StoreCheckService: RPCSubject {
 
     /// Asks the store for its hazards, and so learns whether it answers. It writes nothing.
     func storeHazards(withinMilliseconds milliseconds: Int64) async -> Result<[String], RPCError> {
-        await Self.within(milliseconds: milliseconds) {
+        await within(milliseconds: milliseconds) {
             let store = try await node.tierObjects(withinMilliseconds: milliseconds).store
             _ = try await store.list(Self.checkPrefix, after: nil)
             // A broker that has just started does not know the store's owner yet.
@@ -63,7 +63,7 @@ struct StoreCheckService: RPCSubject {
     private func checkHere(finding probe: TopicID?) async -> Admin.TierStatusResponse {
         var state: Admin.StoreState = await node.ask { $1(ShardTier(shard: $0).storeState) }
         let (name, begin) = (await freshID(), ContinuousClock.now)
-        let result = await Self.within(milliseconds: Self.checkMilliseconds) {
+        let result = await within(milliseconds: Self.checkMilliseconds) {
             let store = try await node.tierObjects(withinMilliseconds: Self.checkMilliseconds).store
             try await checkOwner()
             try await Self.exercise(store, Self.checkPrefix + "\(name)")
@@ -112,7 +112,7 @@ struct StoreCheckService: RPCSubject {
 
     /// Gives up on work with the store after a time. A request in flight cannot be cancelled, so the work has a task of
     /// its own, which ends with that request.
-    static func within<Value: Sendable>(
+    func within<Value: Sendable>(
         milliseconds: Int64, _ work: @escaping @Sendable () async throws -> Value
     ) async -> Result<Value, RPCError> {
         let late = RPCError(ObjectStoreFault(.slow, "no answer within \(milliseconds / 1_000) s"))
@@ -125,8 +125,8 @@ struct StoreCheckService: RPCSubject {
                 continuation.yield(.failure(known ?? RPCError(.storageFault, "\(error)")))
             }
         }
-        let timer = Task {
-            try await Task.sleep(for: .milliseconds(milliseconds))
+        let timer = Task { [runtime = node.runtime] in
+            try await runtime.sleep(milliseconds: milliseconds)
             continuation.finish()
         }
         defer {

@@ -133,6 +133,6 @@ extension NodeHandle {
     /// - Parameter milliseconds: How long each request may be repeated.
     func tierObjects(withinMilliseconds milliseconds: Int64 = 60_000) async throws -> TierObjects {
         guard let store = try await shards.objectStore() else { throw RPCError.noStore(on: identity.id) }
-        return TierObjects(store: RetryingStore(store, milliseconds: milliseconds))
+        return TierObjects(store: RetryingStore(store, milliseconds: milliseconds, retrier: runtime.retrier()))
     }
 }
