@@ -9,6 +9,7 @@ from typing import Any
 
 import links
 import pytest
+import requests
 from confluent_kafka import Consumer, TopicPartition
 from links import Site, tool
 from portal import Account
@@ -85,6 +86,7 @@ def test_a_lost_node_comes_back_whole(start: Any, tmp_path: Path) -> None:
     order = tool(lost, "erase", "start", "--topic", orders, "--subject", "person-3", "--yes")["id"]
     lost.myelin("cluster", "snapshot")
     lost.myelin("doctor", "snapshots")
+    assert "\nmyelin_snapshot_age_seconds " in requests.get(f"http://127.0.0.1:{lost.admin_port}/metrics").text
     late_id = Registry(lost.registry).register("late-value", record("Late", "one"))
     saved = b"".join(path.read_bytes() for path in (tmp_path / "store" / "snapshots").glob("*/*.chunk"))
     assert b"payee" in saved and team.account.email.encode() not in saved

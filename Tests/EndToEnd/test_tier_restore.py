@@ -156,7 +156,8 @@ def test_another_cluster_reads_a_topic_and_takes_it_over_only_once_its_owner_has
     other.myelin("tier", "flush", topic)
     assert ask(other, "topic", "describe", topic)["topics"][0]["partitions"][0]["leaderEpoch"] > 7
     # What the first cluster has uploaded since the read-only restore is not taken for garbage.
-    assert other.myelin("tier", "flush", "history", check=False).returncode == 1 and objects(tmp_path, "history") == history
+    other.says("tiered storage of history-0 has stopped")
+    assert objects(tmp_path, "history") == history
 
     node.start().myelin("topic", "delete", topic, "--yes")
     node.myelin("config", "alter", "--broker", "all", "--set", "myelin.tier.deleted.retention.ms=0")

@@ -24,6 +24,9 @@ package protocol RestoreStore: Sendable {
 
     func storeRole() async -> StoreRole
 
+    /// Returns when this cluster owns the store, and refuses one that belongs to another.
+    func useStore() async throws
+
     /// Returns when this cluster owns the store, and refuses while the lease of another lives.
     func claimStore(validateOnly: Bool) async throws
 

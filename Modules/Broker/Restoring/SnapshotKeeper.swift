@@ -20,7 +20,7 @@ package final class SnapshotKeeper: Sendable {
         /// Of the oldest part of the last snapshot; before the first, when this broker became the keeper.
         package var time: Timestamp
         package var hasSnapshot = false
-        /// Why the last attempt has failed, in whole or in part.
+        /// Why none can be taken, or the last attempt has failed in whole or in part.
         package var fault: String?
         /// The parts that have secrets, and are left out for lack of a key.
         package var leftOut: [String] = []
@@ -78,12 +78,17 @@ package final class SnapshotKeeper: Sendable {
             let metadata = await host.cluster.metadata()
             let (image, role) = (metadata.image, await host.store.storeRole())
             let interval = Int64(metadata.configs.settings[.snapshotIntervalMilliseconds])
+            // A store that the cluster has never used gets no request.
             let isKeeper =
                 image.storeKeeper == host.cluster.broker.id && host.cluster.broker.isRegistered(in: image)
-                && Self.obstacle(in: image, role) == nil && role != .reader && !image.isRestoring
+                && (image.hasTiers || image.storeOwnership != nil) && !image.isRestoring
+            let obstacle = role == .reader ? "the cluster may only read its store" : Self.obstacle(in: image, role)
             let now = host.runtime.wallClock
-            state.withLock { $0.status = isKeeper ? $0.status ?? Status(time: now) : nil }
-            if isKeeper, role == .owner {
+            state.withLock { state in
+                state.status = isKeeper ? state.status ?? Status(time: now) : nil
+                if let obstacle { state.status?.fault = obstacle }
+            }
+            if isKeeper, role == .owner, obstacle == nil {
                 let (meaning, start) = (await Self.meaning(of: image, on: host), host.runtime.now)
                 let isDue = taken.map {
                     $0.at.advanced(byMilliseconds: interval) <= start || $0.meaning != meaning && $0.restsUntil <= start
@@ -113,7 +118,7 @@ package final class SnapshotKeeper: Sendable {
     /// Why the cluster never takes snapshots as it is set up.
     private static func obstacle(in image: MetadataImage, _ role: StoreRole) -> String? {
         if role == .unshared { return "it has no object store outside its data folder" }
-        return image.allowsRecovery ? nil : "its metadata level is below \(Features.recoveryLevel)"
+        return image.allowsRecovery ? nil : "the metadata level is below \(Features.recoveryLevel)"
     }
 
     /// Returns a snapshot that has begun after this call.
@@ -175,13 +180,7 @@ package final class SnapshotKeeper: Sendable {
             return try await host.state.askKeeper(keeper, forwarded)
         }
         guard !request.validateOnly else { return state.withLock { $0.last }.map(Self.response) ?? .init() }
-        try await host.patiently {
-            let role = await host.store.storeRole()
-            guard role != .owner else { return }
-            throw RPCError(
-                .refused, "the cluster does not own its object store at present",
-                remedy: "'myelin tier status' shows the owner.", isRetryable: role == .waiting)
-        }
+        try await host.store.useStore()
         return Self.response(try await take(on: host))
     }
 

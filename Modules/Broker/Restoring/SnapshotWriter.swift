@@ -19,6 +19,8 @@ struct SnapshotWriter {
 
     /// Partitions whose ends one question asks for.
     private static let partitionCountMax = 10_000
+    /// How long a snapshot waits for a coordinator that is loading.
+    private static let electionMilliseconds: Int64 = 10_000
 
     private let host: RestoreHost
     private let folder: SnapshotFolder
@@ -97,7 +99,9 @@ struct SnapshotWriter {
     private mutating func read(_ kind: SnapshotIndex.Kind) async throws -> SnapshotIndex.Part {
         let (time, image) = (host.runtime.wallClock, await host.cluster.image())
         switch kind {
-        case .groups: return try await part(kind, at: time, host.state.groups().lazy.map { $0.encoded() })
+        case .groups:
+            let groups = try await host.patiently(forMilliseconds: Self.electionMilliseconds, host.state.groups)
+            return try await part(kind, at: time, groups.lazy.map { $0.encoded() })
         case .ends: return try await part(kind, at: time, ends(in: image).lazy.map { $0.encoded() })
         default:
             guard let topic = kind.topic.flatMap({ StateTopic($0, in: image, on: host) }) else {

@@ -111,7 +111,7 @@ struct UsageTests {
         ["objective", "set"], ["idle"], ["retire", "start"], ["retire", "list"], ["retire", "show"],
         ["retire", "advance"], ["retire", "keep"], ["retire", "restore"], ["retire", "purge"],
         ["tier", "status"], ["tier", "flush"], ["tier", "check"], ["tier", "verify"], ["tier", "list"],
-        ["tier", "purge"], ["topic", "restore"],
+        ["tier", "purge"], ["topic", "restore"], ["cluster", "snapshot"], ["cluster", "restore"],
     ]
 
     // One after the other: all at once they would keep nodes and portals of other tests from answering in time.

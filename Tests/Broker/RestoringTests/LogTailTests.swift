@@ -79,6 +79,17 @@ struct LogTailTests {
         #expect(!tail.needsSeal)
     }
 
+    @Test("a repeated restore does not seal again, and still knows that there were transactions")
+    func repeated() {
+        var first = LogTail(of: .zero..<Offset(1))
+        first.precede(by: log("1"))
+        let name = ObjectName(.piece, epoch: .zero, sequence: 2, offset: Offset(1), nonce: 1)
+        let (entry, object) = first.seal(as: name, in: .zero, at: Timestamp(2))
+        var second = LogTail(of: .zero..<entry.offsets.upperBound)
+        second.precede(by: SharedBytes(joining: object.parts).slice(from: 0, count: entry.byteCount))
+        #expect(!second.needsSeal && second.isSealed && second.hasTransactions)
+    }
+
     @Test("a transaction that lies further back than the reading is aborted by the footer, or committed by the reset")
     func unread() throws {
         var tail = LogTail(of: .zero..<Offset(1_002), aborted: [aborted(9, 5...2_000)])

@@ -189,6 +189,10 @@ final class Site: LocalCluster, RestoreStore, RestoreState {
 
     func storeRole() -> StoreRole { state.withLock { $0.role } }
 
+    func useStore() throws {
+        if storeRole() == .reader { throw RPCError(.refused, "the cluster does not own the store") }
+    }
+
     func claimStore(validateOnly: Bool) throws {
         if state.withLock({ $0.isOtherOwnerAlive }) { throw RPCError(.refused, "the owner is alive") }
     }

@@ -32,7 +32,8 @@ struct TierFlush: ParsableCommand, NodeCommand {
         let rows = try await node.client.tierStatus(of: names).partitions.filter { !names.isEmpty || !$0.isPaused }
         var topics: [FlushedTopic] = []
         for name in Set(rows.map(\.topic)).sorted() { topics.append(try await flush(name, on: node, in: context)) }
-        let snapshotFault = topics.allSatisfy { $0.error == nil } ? await snapshot(on: node, in: context) : nil
+        let isFlushed = !topics.isEmpty && topics.allSatisfy { $0.error == nil }
+        let snapshotFault = isFlushed ? await snapshot(on: node, in: context) : nil
         let report = OutcomeReport(
             outcomes: topics, listName: "topics",
             line: {

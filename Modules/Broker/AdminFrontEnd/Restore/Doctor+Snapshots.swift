@@ -27,7 +27,7 @@ extension Doctor {
         let age = facts.view.wallClock.rawValue.clampedMinus(status.time.rawValue)
         let isLate = age > interval.clampedTimes(3).clampedPlus(Self.snapshotGraceMilliseconds)
         if isLate || status.fault != nil {
-            let cause = status.fault.map { " The last attempt has failed: \($0)." } ?? ""
+            let cause = status.fault.map { " The snapshot is not current: \($0)." } ?? ""
             findings.append(
                 finding(
                     .snapshots, isLate ? .error : .warning, "snapshots",

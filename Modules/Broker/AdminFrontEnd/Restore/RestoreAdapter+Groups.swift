@@ -53,7 +53,9 @@ extension RestoreAdapter {
         for id in driver.coordinator.groupIDs where request.after.map({ GroupID($0) < id }) ?? true {
             var group = SavedGroup(id.rawValue, [:])
             for (place, committed) in driver.coordinator.committedOffsets(of: id) ?? [] {
-                guard let partition = shard.resolve(place.topic, place.partition.rawValue).id else { continue }
+                guard let partition = shard.resolve(place.topic, place.partition.rawValue).id,
+                    committed.topicID == .zero || committed.topicID == partition.topic
+                else { continue }
                 group.positions[partition] = .committed(committed.offset, metadata: committed.metadata)
             }
             for (partition, state) in shard.queues.progress(of: ShareGroupID(id.rawValue)) {

@@ -28,6 +28,8 @@ struct RestoreAdapter: RestoreStore {
         }
     }
 
+    func useStore() async throws { try await StoreOwnerService(node: node).pursue(.use) }
+
     func claimStore(validateOnly: Bool) async throws {
         try await StoreOwnerService(node: node).pursue(validateOnly ? .rehearseClaim : .claim)
     }

@@ -67,14 +67,8 @@ struct ClusterPlan: Sendable {
     }
 
     private mutating func planSnapshot() {
-        var flaws: [Admin.Flaw] = []
-        if let damage = lost.damage {
-            let instead = lost.index == nil ? "no other is whole" : "an older one is used"
-            let problem = "the newest snapshot cannot be read, and \(instead): \(damage)"
-            let remedy = "Put the object back from a copy of the store."
-            flaws = [consent.require(Admin.Flaw("snapshot:\(lost.id)", problem, remedy: remedy))]
-            isWhole = false
-        }
+        let flaws = lost.damageFlaw.map { [consent.require($0)] } ?? []
+        isWhole = flaws.isEmpty
         let reason =
             lost.index?.parts.map(\.time).min().map { "what changed after \(TimeText.format($0)) may be lost" }
             ?? "the store has no snapshot of cluster \(lost.id), so only its tiered topics come back"

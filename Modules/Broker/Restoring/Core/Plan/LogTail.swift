@@ -26,6 +26,8 @@ package struct LogTail: Equatable, Sendable {
     package private(set) var isComplete: Bool
     /// Whether any was seen, open or not.
     package private(set) var hasTransactions: Bool
+    /// Whether the log ends with the seal of an interrupted restore, which hides what that one has found.
+    package private(set) var isSealed = false
     private let offsets: Range<Offset>
     private var seen: Set<ProducerID> = []
 
@@ -42,11 +44,12 @@ package struct LogTail: Equatable, Sendable {
     package mutating func precede(by block: SharedBytes) {
         var (batches, headers) = (Batches(block), [BatchHeader]())
         while let batch = try? batches.next() { headers.append(batch.header) }
+        hasTransactions = hasTransactions || headers.contains(where: \.isTransactional)
         for header in headers.reversed() where !isComplete {
+            isSealed = header.commitsOpenTransactions && header.nextOffset == offsets.upperBound
             isComplete = header.isProducerReset || header.baseOffset <= offsets.lowerBound
             // Compaction has emptied such a batch, and an earlier one of its transaction may be left.
             guard header.isTransactional, header.isControl || !header.isCompactedAway else { continue }
-            hasTransactions = true
             guard seen.insert(header.producerID).inserted, !header.isControl else { continue }
             if !open.contains(where: { $0.producer == header.producerID }) {
                 open.append(Open(producer: header.producerID, aborted: nil))

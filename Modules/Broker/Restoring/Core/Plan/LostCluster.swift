@@ -20,6 +20,16 @@ struct LostCluster: Sendable {
     /// Why the newest snapshot was passed over.
     var damage: String?
 
+    /// An older snapshot may lack a revocation or an erasure that the newest has.
+    var damageFlaw: Admin.Flaw? {
+        let instead = index == nil ? "no other is whole" : "an older one is used"
+        return damage.map {
+            Admin.Flaw(
+                "snapshot:\(id)", "the newest snapshot cannot be read, and \(instead): \($0)",
+                remedy: "Put the object back from a copy of the store.")
+        }
+    }
+
     /// Whether the part is in the snapshot, and this cluster can read it.
     func has(_ kind: SnapshotIndex.Kind) -> Bool {
         guard let part = index?[kind] else { return false }

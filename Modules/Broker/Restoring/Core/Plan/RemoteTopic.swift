@@ -126,7 +126,9 @@ extension [RemoteTopic] {
 
     private var transactionsCheck: Admin.Check {
         let (partitions, flaws) = (flatMap(\.partitions), compactMap(\.transactionsFlaw))
-        let unreadCount = partitions.count { !$0.offsets.isEmpty && $0.tail?.isComplete != true }
+        let unreadCount = partitions.count {
+            !$0.offsets.isEmpty && $0.tail.map { !$0.isComplete || $0.isSealed } ?? true
+        }
         guard unreadCount > 0 else {
             return Admin.Check(
                 "transactions", compared: partitions.count, of: partitions.count, "partitions", flaws: flaws)

@@ -38,6 +38,10 @@ package struct TopicRestorePlan: Sendable {
         var consent = Consent(request.accepted)
         let pinned = inventory.lost?.pinRetention(of: &topic, under: inventory.defaults, except: request.removedConfigs)
         verdict.checks = [topic].checks(under: inventory.defaults, at: inventory.now, notes: pinned.map { [$0] } ?? [])
+        if let flaw = inventory.lost?.damageFlaw {
+            verdict.checks.append(
+                Admin.Check("snapshot", compared: 1, of: 1, "snapshots", flaws: [consent.require(flaw)]))
+        }
         if let lost = inventory.lost {
             let check = planSchemas(from: lost, into: inventory.schemas, &consent)
             verdict.checks.append(check)
