@@ -93,6 +93,7 @@ def test_a_backup_needs_a_claim_and_then_keeps_what_is_newer(own_node: Callable[
     assert ask(node, "tier", "claim", "--yes")["claimed"]
     write(node, "quiet", words("more"))
     node.myelin("tier", "flush", "quiet")
+    write(node, "late", words("local", 1))
     assert "newer than the metadata" in refusal(node, "tier", "flush", "late")
     assert results(node, "late")["manifests"] == "failed" and objects(store, "late") == newer
     assert "contents were not checked" in node.myelin("tier", "verify", "quiet", "--quick").stdout
@@ -116,13 +117,14 @@ def test_a_store_of_an_earlier_release_gets_its_owner_with_the_upgrade(own_node:
     node = own_node(data=tmp_path / "data", settings=settings, environment=clock_at(TIERED_AT, tmp_path))
 
     def newest_manifest() -> list[str]:
-        write(node, "history", words("more", 1))
+        write(node, "history", words("more", 1), timestamp=int(TIERED_AT.timestamp()) * 1_000)
         node.myelin("tier", "flush", "history")
         return objects(store, "history", ".manifest")[-1].stem.split("-")
 
     assert len(newest_manifest()) == 2 and results(node, "--quick")["ownership"] == "unknown"
     stranger = own_node(settings=settings)
     stranger.myelin("topic", "create", "other", "--set", "remote.storage.enable=true")
+    write(stranger, "other", words("own", 1))
     assert "no owner record" in refusal(stranger, "tier", "flush", "other") and not (store / "owner").exists()
 
     records = stored_records(node)

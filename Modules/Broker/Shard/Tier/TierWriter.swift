@@ -84,6 +84,8 @@ package final class TierWriter {
     func followStanding() {
         shard.metrics.tier.isReadOnly = shard.store?.standing == .reader
         for leader in leaders.sorted(by: { $0.key < $1.key }).map(\.value) {
+            // The owner may change the folder, so the leader must look at it again before it goes on.
+            if shard.metrics.tier.isReadOnly { leader.isVerified = false }
             leader.failOverdueRequests()
             consider(leader)
         }

@@ -101,12 +101,7 @@ final class LeaseDriver {
         let sentAt = shard.now
         switch effect {
         case .read:
-            let isIdle = requests.isEmpty && reported == .reader
-            let age = isIdle ? Self.surveyLeaseCount * lease.watchMilliseconds : lease.watchMilliseconds / 2
-            let after = requests.map(\.since).reduce(sentAt.advanced(byMilliseconds: -age)) {
-                max($0, Instant(nanoseconds: $1.nanoseconds - 1))
-            }
-            reader.read(store, surveyedAfter: after) { [self] result in
+            reader.read(store, isRecent: isRecent(survey:)) { [self] result in
                 if case .failure(.store(let fault)) = result {
                     answer { $0.intent == .look && $0.since <= sentAt ? .failure(.store(fault)) : nil }
                 }
@@ -122,6 +117,15 @@ final class LeaseDriver {
                 shard.schedule(afterMilliseconds: 0) { [self] in step(.rotated) }
             }
         }
+    }
+
+    /// A survey ages from its end, because that of a large store takes longer than a lease.
+    private func isRecent(survey: ClosedRange<Instant>) -> Bool {
+        let waiting = requests.filter { $0.intent != .look }
+        let isIdle = waiting.isEmpty && reported == .reader
+        let age = isIdle ? Self.surveyLeaseCount * lease.watchMilliseconds : lease.watchMilliseconds / 2
+        return shard.now < survey.upperBound.advanced(byMilliseconds: age)
+            && waiting.allSatisfy { $0.since <= survey.lowerBound }
     }
 
     private func report() {

@@ -13,7 +13,7 @@ final class OwnerReader {
     private unowned let shard: BrokerShard
     /// The checksum of the latest bytes, if they could not be decoded.
     private var unreadable: UInt32?
-    private var survey: (sighting: Sighting, begunAt: Instant)?
+    private var survey: (sighting: Sighting, span: ClosedRange<Instant>)?
     private var isSurveying = false
     private var isCatchingUp = false
 
@@ -21,13 +21,13 @@ final class OwnerReader {
 
     /// Fails with `noLease` if this read shows nothing yet, and a later one will.
     ///
-    /// - Parameter surveyedAfter: A store without a record is listed again unless that has begun since this time.
-    func read(_ store: ShardStore, surveyedAfter: Instant, reply: @escaping Reply) {
+    /// - Parameter isRecent: Whether a listing of a store without a record that has taken this time need not be repeated.
+    func read(_ store: ShardStore, isRecent: @escaping (ClosedRange<Instant>) -> Bool, reply: @escaping Reply) {
         store.get(StoredObject.ownerName) { [self] answer in
             let before = unreadable.take()
             switch answer {
             case .failure(let fault) where fault.kind != .missing: reply(.failure(.store(fault)))
-            case .failure: findNoRecord(in: store, surveyedAfter: surveyedAfter, reply)
+            case .failure: findNoRecord(in: store, isRecent: isRecent, reply)
             case .success(let bytes):
                 survey = nil
                 if let record = try? OwnerRecord(decoding: bytes) { return find(record, in: store, reply) }
@@ -54,15 +54,16 @@ final class OwnerReader {
         }
     }
 
-    private func findNoRecord(in store: ShardStore, surveyedAfter: Instant, _ reply: @escaping Reply) {
+    private func findNoRecord(in store: ShardStore, isRecent: (ClosedRange<Instant>) -> Bool, _ reply: @escaping Reply)
+    {
         guard shard.image.allowsRecovery, !store.node.isPrivate else { return reply(.success(.vacant)) }
-        if let survey, survey.begunAt > surveyedAfter { return reply(.success(survey.sighting)) }
+        if let survey, isRecent(survey.span) { return reply(.success(survey.sighting)) }
         guard !isSurveying else { return reply(.failure(.noLease)) }
         isSurveying = true
         let begunAt = shard.now
         list(store, Survey()) { [self] result in
             isSurveying = false
-            if case .success(let sighting) = result { survey = (sighting, begunAt) }
+            if case .success(let sighting) = result { survey = (sighting, begunAt...shard.now) }
             reply(result)
         }
     }
