@@ -53,6 +53,8 @@ public final class RemoteBrokers: @unchecked Sendable {
                 clientID: clientID, tls: tls, login: properties.login,
                 tokens: properties.tokenLogin.map { TokenSupply($0, report: renewalFailed) }, clusterID: clusterID)
         } catch {
+            // Checked only now, because a key that is not encrypted works with any password.
+            _ = try properties.filled("ssl.key.password")
             throw RemoteFault(.misconfigured, "\(error)")
         }
     }
