@@ -49,8 +49,8 @@ package struct ClusterRestoreService {
 
     // MARK: Looking
 
-    /// Users, ACLs, quotas and policies may exist, because a secure cluster needs some for its administrator. So may the
-    /// rows that a portal writes at its first start.
+    /// Users, ACLs, quotas and policies may exist, because a secure cluster needs some for its administrator. So may
+    /// the rows that a portal writes at its first start.
     ///
     /// - Returns: The number of accounts in the portal.
     private func checkEmptiness() async throws -> Int {
@@ -194,7 +194,7 @@ package struct ClusterRestoreService {
             guard let (name, refusal) = refusals.min(by: { $0.key < $1.key }) else { return }
             throw RPCError(
                 .refused, "topic '\(name)' cannot be restored: \(refusal.sentence)",
-                remedy: "To go on without it: --accept topic:\(name)")
+                remedy: "To continue without it: --accept topic:\(name)")
         case .failure(.notEmpty): throw RPCError.notEmpty("a new topic")
         case .failure(.superseded): throw RPCError(.refused, "another run of the restore has taken over")
         case .failure(let refusal): throw RPCError(.refused, "the controller refuses the restore: \(refusal)")
@@ -220,7 +220,7 @@ extension RPCError {
         self.init(
             .refused, "nothing was restored: " + flaws.map(\.problem).joined(separator: "; "),
             remedy: ([flaws.first?.remedy ?? ""].filter { !$0.isEmpty } + [
-                "To go on with the loss: \(accepting)\(more)"
+                "To continue with the loss: \(accepting)\(more)"
             ])
             .joined(separator: " "))
     }

@@ -103,6 +103,6 @@ extension [String] {
     /// What a restore's plan says of the losses that are not accepted.
     var refusalLines: [String] {
         let options = map { "--accept \($0.printable)" }.joined(separator: " ")
-        return isEmpty ? [] : ["The command refuses some of these losses. To go on in spite of them: \(options)"]
+        return isEmpty ? [] : ["The command refuses some of these losses. To continue in spite of them: \(options)"]
     }
 }
