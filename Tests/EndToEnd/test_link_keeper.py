@@ -113,7 +113,8 @@ def test_refused_settings_and_regular_expressions_are_named_before_a_link_exists
     assert {one["resource"]: one["kind"] for one in planned} == {
         "setting:r.ledger/max.message.bytes": "lack", "setting:r.ledger/retention.ms": "lack", "exclusion:tmp-*": "note"}
     target.myelin(*create)
-    assert own_settings(target, "r.ledger") == {"cleanup.policy": "", "segment.ms": "600000"}
+    assert own_settings(target, "r.ledger") == {
+        "retention.ms": "2592000000", "max.message.bytes": "2000000", "segment.ms": "600000"}
     target.myelin("policy", "remove", "small", "--yes")
     until_equal(lambda: own_settings(target, "r.ledger"), own_settings(source, "r.ledger"))
     target.myelin("link", "pause", "refusing")
@@ -328,20 +329,17 @@ def test_rights_follow_and_end_without_touching_those_of_the_standby(secure):
     target.myelin("link", "pause", "rights")
 
 
-def test_users_who_cannot_log_in_and_acls_that_are_not_enforced_are_named(secure: tuple[Site, Site], target: Site) -> None:
+def test_a_user_who_cannot_log_in_is_named_until_it_is_created(secure: tuple[Site, Site]) -> None:
     source, standby = secure
     links.create(source, "n.orders")
     source.add_user("clerk")
     source.myelin("acl", "allow", "--user", "clerk", "--operation", "read", "--topic", "n.orders")
-    for site in (standby, target):
-        links.link(site, source, "named", "n.orders", "--without", "users,quotas")
-    assert until_found(target, "named", "access", "does not enforce")["resource"] == "acl:enforcement"
+    links.link(standby, source, "named", "n.orders", "--without", "users,quotas")
     assert until_found(standby, "named", "users", "'clerk'")["kind"] == "lack"
     until(lambda: rules(standby, "User:clerk"), "the rule follows")
     assert "rules for User:clerk apply" in standby.myelin("user", "create", "clerk", "--generate").stdout
     until_equal(lambda: [one for one in findings(standby, "named", "users") if one["resource"] == "user:clerk"], [])
-    for site in (standby, target):
-        site.myelin("link", "pause", "named")
+    standby.myelin("link", "pause", "named")
 
 
 @pytest.mark.long

@@ -45,7 +45,7 @@ struct MirrorSettingsTests {
     private func refusing(_ names: String..., in mirror: MirrorSettings) -> MirrorSettings {
         var mirror = mirror
         for name in names {
-            let isDropped = mirror.refuse(oneOf: [name], because: "no")
+            let isDropped = mirror.refuse(.init(suspects: [name], reason: "no"))
             #expect(isDropped, "\(name)")
         }
         return mirror
@@ -106,7 +106,7 @@ struct MirrorSettingsTests {
         var left = refusing("max.message.bytes", in: mirror(.new, own: own))
         #expect(left.wanted == own.filter { $0.key != "max.message.bytes" })
         #expect(names(of: left) == ["setting:t/max.message.bytes"])
-        let answers = ["myelin.erasure.subject", "segment.ms"].map { left.refuse(oneOf: [$0], because: "no") }
+        let answers = ["myelin.erasure.subject", "segment.ms"].map { left.refuse(.init(suspects: [$0], reason: "no")) }
         #expect(answers == [false, false])
     }
 
@@ -120,6 +120,14 @@ struct MirrorSettingsTests {
         let compacted = refusing("cleanup.policy", in: mirror(.new, own: ["cleanup.policy": "compact"]))
         #expect(compacted.wanted == ["retention.ms": "-1", "retention.bytes": "-1"])
         #expect(refusing("retention.ms", in: mirror(.new, own: ["retention.ms": "5"])).wanted.isEmpty)
+    }
+
+    @Test("a limit that a policy refuses becomes the most that it allows")
+    func policyBound() {
+        var bounded = mirror(.new, own: ["retention.ms": "-1"])
+        _ = bounded.refuse(.init(suspects: ["retention.ms"], reason: "no", bounds: ["retention.ms": 900_000_000]))
+        bounded = refusing("cleanup.policy", in: bounded)
+        #expect(bounded.wanted == ["retention.ms": "900000000"] && names(of: bounded) == ["setting:t/retention.ms"])
     }
 
     @Test("a mirror keeps everything, and is not tiered, while the source withholds its settings")

@@ -80,6 +80,18 @@ struct MirroredRulesTests {
         #expect(lacks(in: round) == ["acl:Group:interns/topic/orders", "acl:User:ann/topic/orders"])
     }
 
+    @Test("a source with ACLs and a standby that enforces none is a loss")
+    func enforcement() throws {
+        func isLoss(_ rules: [AccessControlEntry], _ policy: AccessPolicy?) throws -> Bool {
+            var round = try LinkedPair().round
+            SourceRules.listed(rules, omissions: []).checkEnforcement(by: policy, in: &round)
+            return lacks(in: round) == ["acl:enforcement"]
+        }
+        let policies = [nil, AccessPolicy(isRehearsal: true), AccessPolicy()]
+        #expect(try policies.map { try isLoss([read("orders")], $0) } == [true, true, false])
+        #expect(try !isLoss([], nil))
+    }
+
     @Test("a mirror that has taken over gets no new pattern, whose exceptions would not follow")
     func frozen() {
         var standby = MirroredRules.Standby(prefix: "", mirrors: ["pay.a": "pay.a", "pay.b": "pay.b"], others: [])

@@ -49,14 +49,14 @@ struct TopicsDuty: LinkDuty {
     /// - Returns: The refusals that no setting is to blame for, by place.
     private static func settle(
         _ mirrors: inout [MirrorSettings],
-        attempt: ([(place: Int, mirror: MirrorSettings)]) async throws -> [(suspects: [String], reason: String)?]
+        attempt: ([(place: Int, mirror: MirrorSettings)]) async throws -> [SettingsObstacle?]
     ) async throws -> [Int: String] {
         var (open, obstacles) = (Array(mirrors.indices), [Int: String]())
         while !open.isEmpty {
             let refusals = try await attempt(open.map { ($0, mirrors[$0]) })
             open = zip(open, refusals).compactMap { place, refusal in
                 guard let refusal else { return nil }
-                if mirrors[place].refuse(oneOf: refusal.suspects, because: refusal.reason) { return place }
+                if mirrors[place].refuse(refusal) { return place }
                 obstacles[place] = refusal.reason
                 return nil
             }
@@ -73,7 +73,7 @@ struct TopicsDuty: LinkDuty {
             _ = try await settle(&batch) { open in
                 let command = AlterTopics(topics: open.map(\.mirror.alteration), validateOnly: true, isByLink: true)
                 return try await host.cluster.command(command).map { result in
-                    if case .failure(let refusal) = result { (refusal.suspects, "\(refusal)") } else { nil }
+                    if case .failure(let refusal) = result { SettingsObstacle(refusal) } else { nil }
                 }
             }
             settled += batch
@@ -137,7 +137,7 @@ struct TopicsDuty: LinkDuty {
             let mirrors = open.map { topics[$0.place].newMirror(with: $0.mirror.wanted, in: round) }
             return try await host.cluster.command(StartMirrors(link: round.link.name, mirrors, validateOnly: true)).map
             {
-                if case .failure(let refusal) = $0 { (refusal.suspects, refusal.reason) } else { nil }
+                if case .failure(let refusal) = $0 { SettingsObstacle(refusal) } else { nil }
             }
         }
         var ready: [(topic: SourceTopic, settings: MirrorSettings)] = []

@@ -13,11 +13,18 @@ package enum SourceRules: Sendable {
     /// Reports a standby that would let every client do what the source's rules forbid.
     ///
     /// - Parameter policy: This cluster's; nil if it has no authorizer.
-    func checkEnforcement(by policy: AccessPolicy?, in round: inout LinkRound) {
-        guard case .listed(let entries, let omissions) = self, policy?.isRehearsal != false else { return }
+    package func checkEnforcement(by policy: AccessPolicy?, in round: inout LinkRound) {
+        guard case .listed(let entries, let omissions) = self else { return }
+        let hasRules = !entries.allSatisfy(\.isFence) || !omissions.isEmpty
+        if let policy, !policy.isRehearsal {
+            guard hasRules, policy.superUsers.contains(.anonymous) else { return }
+            return round.notes(
+                "acl:enforcement", "no ACL binds a client that does not log in here, because ANONYMOUS is a super user",
+                remedy: "Take it out of super.users, or keep applications away from the listeners without a login.")
+        }
         let remedy =
             policy == nil ? "Set authorizer.class.name on its brokers." : "Turn myelin.authorizer.rehearsal off."
-        guard !entries.allSatisfy(\.isFence) || !omissions.isEmpty else {
+        guard hasRules else {
             return round.notes("acl:enforcement", "the source has an authorizer, and this cluster has none in force")
         }
         round.lacks(

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import ClusterControl
-internal import Governance
 internal import Metadata
 internal import Primitives
 internal import Settings
@@ -13,7 +11,7 @@ extension MirrorSettings {
             let (own, theirs) = (here.value(setting) ?? "", there.value(setting))
             let shortfall = here.shortfall(in: setting, against: there)
             if let refusal = refusals.first(where: { $0.name == setting }), !isHold(refusal) {
-                report(refusal, isNoticed: shortfall != nil || !held.isEmpty, in: &round)
+                report(refusal, shortfall, in: &round)
             } else if let shortfall, let theirs {
                 round.lacks(
                     resource(setting),
@@ -44,11 +42,15 @@ extension MirrorSettings {
         SettingsTable.topic[setting].map { (try? $0.checked(value)) == nil } ?? false
     }
 
-    private func report(_ refusal: Refusal, isNoticed: Bool, in round: inout LinkRound) {
+    private func report(_ refusal: Refusal, _ shortfall: String?, in round: inout LinkRound) {
         let role = SettingRole.byName[refusal.name]
         let change = refusal.value.map { "\(refusal.name)=\($0)" } ?? "the default of \(refusal.name)"
         var problem = "mirror '\(name)' cannot get \(change): \(refusal.reason)"
-        if !held.isEmpty, role == .cleanup || role == .retention || role == .compaction {
+        let isHeld = !held.isEmpty && (role == .cleanup || role == .retention || role == .compaction)
+        let isNoticed = isHeld || shortfall != nil
+        if let shortfall {
+            problem += "; with \(here.value(refusal.name) ?? "") \(shortfall)"
+        } else if isHeld {
             problem += "; it keeps everything meanwhile, with \(held.joined(separator: " and "))"
         }
         guard isNoticed || role != .tier && source?[refusal.name]?.isOwn == true || linkValue(refusal.name) != nil
@@ -90,59 +92,5 @@ extension MirrorSettings {
             resource(setting), "\(problem): \(reason)",
             remedy: "If the disks are large enough, say so with 'myelin link alter \(context.link.name) --set "
                 + "\(setting)=false'.")
-    }
-}
-
-// MARK: Which setting a refusal is about
-
-extension AlterTopicRefusal {
-    var suspects: [String] {
-        switch self {
-        case .configs(.setting(let error)): error.suspects
-        case .configs(.policies(let violations)): violations.suspects
-        default: []
-        }
-    }
-}
-
-extension LinkRefusal {
-    var suspects: [String] {
-        switch self {
-        case .topic(_, .config(let error)): error.suspects
-        case .topic(_, .policies(let violations)): violations.suspects
-        default: []
-        }
-    }
-
-    /// Without the topic's name and fate.
-    var reason: String { if case .topic(_, let refusal) = self { "\(refusal)" } else { "\(self)" } }
-}
-
-extension [PolicyViolation] {
-    fileprivate var suspects: [String] {
-        compactMap { if case .setting(let name) = $0.rule.subject { name } else { nil } }
-    }
-}
-
-extension SettingError {
-    fileprivate var suspects: [String] {
-        let tier = TopicBehaviour.tierName
-        switch self {
-        case .unknown(let name, _), .malformed(let name, _, _), .notAllowed(let name, _, _), .readOnly(let name),
-            .notAList(let name), .missing(let name), .levelTooLow(let name, _, _), .outOfBounds(let name, _, _, _),
-            .notBelow(let name, _, _, _), .losesInternalRecords(_, let name, _):
-            return [name]
-        case .tier(.localExceedsTotal(let name, _, _)), .tier(.localLimitWithoutCopy(let name)):
-            return ["local.\(name)", tier, name, TopicKey<Bool>.tierCopyIsDisabled.name]
-                + TopicBehaviour.retentionNames.flatMap { ["local.\($0)", $0] }
-        case .tier: return [tier]
-        case .residency(let problem):
-            let letters = TopicKey<String>.deadLetterTopic.name
-            switch problem.place {
-            case .store: return [tier, Residency.settingName]
-            case .deadLetters: return [letters, Residency.settingName]
-            case .broker, .copy: return [Residency.settingName]
-            }
-        }
     }
 }

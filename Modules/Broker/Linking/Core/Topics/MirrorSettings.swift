@@ -53,6 +53,8 @@ package struct MirrorSettings: Sendable {
         /// nil for a removal.
         let value: String?
         let reason: String
+        /// The most that a policy allows.
+        let bound: Int64?
     }
 
     let name: String
@@ -98,13 +100,12 @@ package struct MirrorSettings: Sendable {
 
     /// Goes without one change.
     ///
-    /// - Parameter suspects: The settings that the refusal is about, the likeliest first.
     /// - Returns: False if no change is to blame, or if a new mirror must not start without it.
-    package mutating func refuse(oneOf suspects: [String], because reason: String) -> Bool {
-        guard let name = suspects.first(where: { wanted[$0] != present[$0] }),
+    package mutating func refuse(_ obstacle: SettingsObstacle) -> Bool {
+        guard let name = obstacle.suspects.first(where: { wanted[$0] != present[$0] }),
             direction != .new || SettingRole.byName[name] != .binding
         else { return false }
-        refusals.append(Refusal(name: name, value: wanted[name], reason: reason))
+        refusals.append(Refusal(name: name, value: wanted[name], reason: obstacle.reason, bound: obstacle.bounds[name]))
         decide()
         return true
     }
@@ -180,7 +181,13 @@ package struct MirrorSettings: Sendable {
         let text = (told?.text ?? Self.keepingAll[name]).map { SettingsTable.topic[name]?.nearest(to: $0) ?? $0 }
         // Limits that stand in are always set, so that a change of this cluster's defaults cannot lower them.
         let isSet = told?.isOwn ?? (role == .retention)
-        give(name, isSet || text != context.defaults[name] ? text : nil)
+        guard !give(name, isSet || text != context.defaults[name] ? text : nil) else { return }
+        // A limit that is too high for a policy gets as much as the policy allows, unless the mirror has more.
+        guard role == .retention || role == .compaction || role == .admission,
+            let bound = refusals.filter({ $0.name == name }).compactMap(\.bound).min(),
+            bound < there.limit(name) ?? .max, direction == .new || bound > here.limit(name) ?? .max
+        else { return }
+        give(name, "\(bound)")
     }
 
     /// Turns retention or compaction off where a refusal would let it remove records that the source keeps.
