@@ -115,7 +115,7 @@ def test_refused_settings_and_regular_expressions_are_named_before_a_link_exists
     target.myelin(*create)
     assert own_settings(target, "r.ledger") == {
         "retention.ms": "2592000000", "max.message.bytes": "2000000", "segment.ms": "600000"}
-    target.myelin("policy", "remove", "small", "--yes")
+    target.myelin("policy", "remove", "small")
     until_equal(lambda: own_settings(target, "r.ledger"), own_settings(source, "r.ledger"))
     target.myelin("link", "pause", "refusing")
 

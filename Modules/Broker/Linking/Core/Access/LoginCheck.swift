@@ -37,12 +37,12 @@ package struct LoginCheck {
         let hasSasl = round.image.brokers().flatMap(\.listeners).contains {
             $0.securityProtocol == .saslPlaintext || $0.securityProtocol == .saslSSL
         }
-        let mirrors = Set(round.mirrors.map(\.tie.sourceTopic))
+        let (link, mirrors) = (round.link, Set(round.mirrors.map(\.tie.sourceTopic)))
         let topicAllows = Dictionary(
             grouping: rules.filter { $0.pattern.kind == .topic && $0.permission == .allow }, by: \.principal)
         func usesMirrors(_ user: Principal) -> Bool {
             Set((topicAllows[user] ?? []).map(\.pattern)).contains {
-                $0.isOneName ? mirrors.contains($0.name) : mirrors.contains(where: $0.covers)
+                $0.isOneName ? mirrors.contains($0.name) || link.mirrors($0.name) : mirrors.contains(where: $0.covers)
             }
         }
         let (everybodyDoes, ruling) = (usesMirrors(.everybody), MirroredRules.administrators(by: rules))
