@@ -238,8 +238,8 @@ private struct Projection {
 }
 
 extension [RestoredTopic] {
-    /// As many topics as one command carries.
-    var commandBatches: [[RestoredTopic]] { batches(weighing: 1_000) { Int($0.topic.partitionCount) + 4 } }
+    /// As many topics as one command carries. A shard opens their logs in one go, and answers nobody meanwhile.
+    var commandBatches: [[RestoredTopic]] { batches(weighing: 200) { Int($0.topic.partitionCount) + 4 } }
 }
 
 extension Array {
