@@ -68,6 +68,18 @@ struct GroupInventoryTests {
         #expect(names { copied.report(in: &$0) } == ["failure queue:workers", "lack group:billing"])
     }
 
+    @Test("an offset beyond the end of its epoch is cut, and one that cannot be validated is not copied")
+    mutating func epochs() {
+        let epoch = SourceGroups.Epoch(LeaderEpoch(2), of: orders)
+        source.epochs["billing"] = [orders: epoch]
+        for (end, expected) in [(Offset(9), Offset(7)), (Offset(4), Offset(4))] {
+            source.cut(at: [epoch: .success(end)])
+            #expect(source.offsets["billing"]?.map(\.offset) == [expected])
+        }
+        source.cut(at: [epoch: .failure(RemoteFault(.unreachable, "no answer"))])
+        #expect(source.offsets.isEmpty && names { GroupInventory.check(source, in: &$0) } == ["failure group:billing"])
+    }
+
     // MARK: Settings
 
     private static let (reset, limit) = ("share.auto.offset.reset", "share.delivery.count.limit")

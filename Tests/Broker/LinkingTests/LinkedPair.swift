@@ -134,6 +134,7 @@ private struct Ports: LinkPeers, LocalMirrors, LinkGroups, LinkProcess, SourceCl
     func partitionCounts(of topics: [String]) -> [String: Int] { ["orders": 1] }
     func batchHeader(of partition: TopicPartition, at offset: Offset, from leader: NodeID) -> BatchHeader? { nil }
     func groups(mirrorNames: [String: String], readsOffsets: Bool) -> SourceGroups { LinkedPair.groups(at: 7) }
+    func ends(of epochs: Set<SourceGroups.Epoch>) -> [SourceGroups.Epoch: Result<Offset, RemoteFault>] { [:] }
     func listsAllGroups() -> Bool { true }
     func topics(ofShareGroup group: GroupID) -> Set<String> { [] }
     func groupSettings(including groups: [GroupID]) -> SourceGroupSettings { SourceGroupSettings() }

@@ -100,7 +100,9 @@ struct GroupsDuty: LinkDuty {
     ) async throws -> (groups: SourceGroups, topics: [FollowedTopic]) {
         let names = Dictionary(round.mirrors.map { ($0.tie.sourceTopic, $0.topic.name) }) { first, _ in first }
         guard !names.isEmpty else { return (SourceGroups(), []) }
-        var groups = try await host.source(of: round.link).groups(mirrorNames: names, readsOffsets: true)
+        let source = try host.source(of: round.link)
+        var groups = try await source.groups(mirrorNames: names, readsOffsets: true)
+        groups.cut(at: try await source.ends(of: Set(groups.epochs.values.flatMap(\.values))))
         // Only a look after the offsets proves that they are not those of a new topic with an old name.
         let topics = try await followed(in: round, on: host)
         if topics.count < names.count { groups.keep(topics: Set(topics.map(\.mirror.name))) }

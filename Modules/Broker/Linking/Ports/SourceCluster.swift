@@ -55,6 +55,11 @@ package protocol SourceCluster: Sendable {
     ///   - readsOffsets: If false, only share groups are read.
     func groups(mirrorNames: [String: String], readsOffsets: Bool) async throws(RemoteFault) -> SourceGroups
 
+    /// Where the epochs end in the source's logs. Those that have not ended, or that it does not know, are left out.
+    func ends(of epochs: Set<SourceGroups.Epoch>) async throws(RemoteFault) -> [SourceGroups.Epoch: Result<
+        Offset, RemoteFault
+    >]
+
     /// False if the link's user may lack the permission to see some groups.
     ///
     /// - Throws: If some groups have no coordinator, so that no broker lists them.

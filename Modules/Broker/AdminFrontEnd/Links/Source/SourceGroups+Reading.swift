@@ -99,6 +99,7 @@ extension SourceGroups {
                     var partition = OffsetFetchResponse.OffsetFetchResponsePartitions()
                     (partition.partitionIndex, partition.committedOffset) = (old.partitionIndex, old.committedOffset)
                     (partition.metadata, partition.errorCode) = (old.metadata, old.errorCode)
+                    partition.committedLeaderEpoch = old.committedLeaderEpoch
                     return partition
                 }
                 return topic
@@ -128,6 +129,10 @@ extension SourceGroups {
                 (offset.topic, offset.partition) = (name, PartitionIndex(partition.partitionIndex))
                 (offset.offset, offset.metadata) = (Offset(partition.committedOffset), partition.metadata ?? "")
                 found.append(offset)
+                guard partition.committedLeaderEpoch >= 0 else { continue }
+                epochs[id, default: [:]][offset.place] = Epoch(
+                    LeaderEpoch(partition.committedLeaderEpoch),
+                    of: TopicPartition(topic: topic.name, partition: offset.partition))
             }
         }
         guard code == 0 else {

@@ -18,9 +18,20 @@ package struct SourceGroups: Sendable {
         package init() {}
     }
 
+    /// A leader epoch of one of the source's partitions.
+    package struct Epoch: Hashable, Sendable {
+        /// Under the source's name.
+        package let place: TopicPartition
+        package let epoch: LeaderEpoch
+
+        package init(_ epoch: LeaderEpoch, of place: TopicPartition) { (self.epoch, self.place) = (epoch, place) }
+    }
+
     /// Sorted, under the names of the mirrors. A group without an offset in any mirror is left out.
     package var offsets: [GroupID: [Admin.MirroredOffset]] = [:]
-    /// The same for share groups. Their states have no leader epoch.
+    /// The leader epochs of those offsets that were committed with one.
+    package var epochs: [GroupID: [TopicPartition: Epoch]] = [:]
+    /// The same as `offsets` for share groups. Their states have no leader epoch.
     package var shares: [GroupID: [Admin.MirroredShare]] = [:]
     package var doubts: [GroupID: Doubt] = [:]
     /// The source's other topics in which a group has a position.
@@ -64,9 +75,29 @@ package struct SourceGroups: Sendable {
         shares = shares.mapValues { $0.filter { topics.contains($0.topic) } }.filter { !$0.value.isEmpty }
     }
 
+    /// Moves each offset back to the end of its epoch, as its consumer would at the source after an unclean election
+    /// (KIP-320). The copy has no epoch, so here the consumer would skip the records that have replaced the lost ones.
+    package mutating func cut(at ends: [Epoch: Result<Offset, RemoteFault>]) {
+        for (id, epochs) in epochs where !ends.isEmpty {
+            do throws(RemoteFault) {
+                offsets[id] = try offsets[id]?.map { committed throws(RemoteFault) in
+                    guard let end = epochs[committed.place].flatMap({ ends[$0] }) else { return committed }
+                    var cut = committed
+                    cut.offset = min(committed.offset, try end.get())
+                    return cut
+                }
+            } catch {
+                offsets[id] = nil
+                groupFaults[id] = RemoteFault(
+                    error.kind, "the offsets of group '\(id)' cannot be validated: \(error.message)")
+            }
+        }
+    }
+
     /// Adds the groups of another broker.
     package mutating func add(_ part: SourceGroups) {
         offsets.merge(part.offsets) { first, _ in first }
+        epochs.merge(part.epochs) { first, _ in first }
         shares.merge(part.shares) { first, _ in first }
         doubts.merge(part.doubts) { first, _ in first }
         otherTopics.merge(part.otherTopics) { first, _ in first }
