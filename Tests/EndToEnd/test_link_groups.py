@@ -102,7 +102,7 @@ def test_a_queue_goes_on_exactly_with_its_settings_there_and_back(source: Site, 
 def test_a_clients_commit_outlasts_a_restart_and_a_conflict_is_named(source: Site, target: Site) -> None:
     links.create(source, "orders")
     write(source, "orders", range(10))
-    groups = ("moved", "both", "reset")
+    groups = ("moved", "both", "reset", "dropped")
     for group in groups:
         links.commit(source, group, "orders", {0: 4})
     links.link(target, source, "readers", "orders")
@@ -112,11 +112,13 @@ def test_a_clients_commit_outlasts_a_restart_and_a_conflict_is_named(source: Sit
     target.stop()
     links.commit(source, "both", "orders", {0: 9})
     links.commit(source, "reset", "orders", {0: 1})
+    source.myelin("group", "delete", "dropped", "--yes")
     target.start()
     text = refusal(target, "readers")
     assert "--accept group:both" in text and "group:moved" not in text
     promote(target, "readers", "--accept", "group:both")
-    assert [links.committed(target, group, "orders")[0] for group in groups] == [7, 7, 1]
+    assert [links.committed(target, group, "orders")[0] for group in groups[:3]] == [7, 7, 1]
+    assert links.committed(target, "dropped", "orders").get(0, -1) < 0
 
 
 def test_from_kafka_a_queue_may_repeat_jobs_and_streams_needs_its_topics(own_site: Callable[..., Site], target: Site) -> None:

@@ -117,6 +117,20 @@ struct GroupRevisionTests {
         #expect(results(GroupStanding(), 7) == [.same])
     }
 
+    @Test("only the link's own copy is removed, and only where the source is known to have no offset")
+    mutating func deletion() {
+        let (copy, gone) = (committed(10, mark(copied: 10, isCopy: true)), queue(at: nil))
+        var elsewhere = reader(at: 3)
+        elsewhere.offsets[0].topic = "refunds"
+        #expect(revise(gone, copy).removals == [orders] && revise(elsewhere, copy).removals == [orders])
+        let unlisted = revise(queue(at: nil, isListed: false), copy)
+        #expect(unlisted.removals.isEmpty && unlisted.outcome.orphanCount == 1)
+        #expect(revise(reader(at: 3), copy).removals.isEmpty && revise(gone, copy, isBack: true).removals.isEmpty)
+        #expect(revise(gone, committed(12, mark(copied: 10))).removals.isEmpty)
+        request.topics = []
+        #expect(revise(gone, copy).removals.isEmpty)
+    }
+
     // MARK: Share states
 
     private func queue(at end: Int64?, isListed: Bool = true) -> Admin.MirroredGroup {

@@ -112,7 +112,7 @@ private struct Ports: LinkPeers, LocalMirrors, LinkGroups, LinkProcess, SourceCl
         return [row]
     }
 
-    func shareGroups() -> [GroupID] { [] }
+    func types() -> [GroupID: GroupType] { [:] }
 
     func revise(
         _ groups: [GroupID], by decide: @escaping @Sendable (Int, GroupStanding, MetadataImage) -> GroupRevision
@@ -136,7 +136,7 @@ private struct Ports: LinkPeers, LocalMirrors, LinkGroups, LinkProcess, SourceCl
     func groups(mirrorNames: [String: String], readsOffsets: Bool) -> SourceGroups { LinkedPair.groups(at: 7) }
     func ends(of epochs: Set<SourceGroups.Epoch>) -> [SourceGroups.Epoch: Result<Offset, RemoteFault>] { [:] }
     func listsAllGroups() -> Bool { true }
-    func topics(ofShareGroup group: GroupID) -> Set<String> { [] }
+    func topics(of group: GroupID, isShare: Bool) -> Set<String> { [] }
     func groupSettings(including groups: [GroupID]) -> SourceGroupSettings { SourceGroupSettings() }
     func passwordUsers() -> Set<String> { [] }
     func quotas() -> [SourceQuota] { [] }

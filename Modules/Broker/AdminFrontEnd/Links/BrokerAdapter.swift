@@ -120,9 +120,9 @@ extension BrokerAdapter: LinkPeers {
 extension BrokerAdapter: LinkGroups {
     func ensureOffsetsTopic() async throws(RPCError) { try await GroupService(node: node).ensureOffsetsTopic() }
 
-    func shareGroups() async -> [GroupID] {
-        let listing = try? await GroupService(node: node).groupList(.with { $0.types = [GroupType.share.rawValue] })
-        return listing?.groups.map { GroupID($0.groupID) } ?? []
+    func types() async -> [GroupID: GroupType] {
+        let groups = (try? await GroupService(node: node).groupList(Admin.GroupListRequest()))?.groups ?? []
+        return Dictionary(groups.map { (GroupID($0.groupID), GroupType(rawValue: $0.groupType) ?? .classic) }) { $1 }
     }
 
     func positions(in topics: [String]) async throws -> [Admin.GroupLag] {

@@ -27,7 +27,7 @@ struct GroupReviser: Sendable {
     }
 
     private func revise(
-        in index: PartitionIndex, on shard: BrokerShard, isCreated: Bool = false, reply: @escaping Reply
+        in index: PartitionIndex, on shard: BrokerShard, isSecondLook: Bool = false, reply: @escaping Reply
     ) {
         guard let driver = shard.groups[index] else { return reply(refused(.notCoordinator)) }
         guard driver.isLoaded else { return reply(refused(.loadInProgress)) }
@@ -39,7 +39,16 @@ struct GroupReviser: Sendable {
         standing.committed = Dictionary(uniqueKeysWithValues: driver.coordinator.committedOffsets(of: group) ?? [])
         standing.shares = shard.queues.standings(of: name)
         let revision = decide(standing, shard.image)
-        if !revision.commits.isEmpty {
+        if !revision.removals.isEmpty {
+            guard !isSecondLook else { return reply(refused(.coordinatorNotAvailable)) }
+            driver.submit(.deleteOffsets(OffsetDeleteRequest(group: group, partitions: revision.removals))) { answer in
+                if case .deleteOffsets(.failure(let refusal)) = answer { return reply(refused(refusal)) }
+                // A client may have committed meanwhile, so the commits need another look.
+                shard.schedule(afterMilliseconds: 0) {
+                    revise(in: index, on: shard, isSecondLook: true) { reply($0.error == nil ? revision.outcome : $0) }
+                }
+            }
+        } else if !revision.commits.isEmpty {
             var request = OffsetCommitRequest(group: group, partitions: revision.commits)
             request.isCopy = true
             driver.submit(.commitOffsets(request)) { answer in
@@ -53,13 +62,13 @@ struct GroupReviser: Sendable {
         } else if revision.replacements.isEmpty {
             reply(revision.outcome)
         } else if summary == nil {
-            guard !isCreated else { return reply(refused(.coordinatorNotAvailable)) }
+            guard !isSecondLook else { return reply(refused(.coordinatorNotAvailable)) }
             driver.submit(.createShareGroup(group)) { answer in
                 if case .createShareGroup(let refusal?) = answer, refusal != .groupIsNotEmpty {
                     return reply(refused(refusal))
                 }
                 // A member may have joined meanwhile. The next look waits until the coordinator has ended this step.
-                shard.schedule(afterMilliseconds: 0) { revise(in: index, on: shard, isCreated: true, reply: reply) }
+                shard.schedule(afterMilliseconds: 0) { revise(in: index, on: shard, isSecondLook: true, reply: reply) }
             }
         } else {
             shard.queues.submit(.replace(name, revision.replacements), of: name) { result in

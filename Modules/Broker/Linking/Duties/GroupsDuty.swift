@@ -24,7 +24,7 @@ struct GroupsDuty: LinkDuty {
     private struct Snapshot {
         let source: SourceGroups
         let topics: [FollowedTopic]
-        /// The source's groups, and the share groups that only this cluster has and the link must change.
+        /// The source's groups, and those that only this cluster has and the link must change.
         let groups: [Admin.MirroredGroup]
         /// Those of them that the coordinators are told.
         let news: [Admin.MirroredGroup]
@@ -62,7 +62,8 @@ struct GroupsDuty: LinkDuty {
         if isReached {
             pending = nil
             let outcomes = try await LinkOffsetsService(host).copy(
-                snapshot.news, in: snapshot.topics, of: round.link, comparesOnly: false)
+                snapshot.news, in: snapshot.topics, of: round.link, comparesOnly: false, findsRemovals: snapshot.repairs
+            )
             let created = copied.settle(Array(zip(snapshot.news, outcomes)), of: snapshot.groups, in: &round)
             await host.record("OffsetCommit", created, in: &round)
             if snapshot.repairs { copied.repairedAt = host.runtime.now }
@@ -85,7 +86,7 @@ struct GroupsDuty: LinkDuty {
             if pending.topics.allSatisfy({ followed.contains($0.mirror.id) }) { return pending }
         }
         let (source, topics) = try await Self.read(in: round, on: host)
-        let repairs = round.isOnDemand || copied.isRepairDue(at: host.runtime.now) || copied.missesShares(in: source)
+        let repairs = round.isOnDemand || copied.isRepairDue(at: host.runtime.now) || copied.missesPositions(in: source)
         let groups = source.messages + (repairs ? try await Self.strays(from: source, in: topics, round, host) : [])
         let news = repairs ? groups : copied.news(among: groups)
         let ends = try await MirrorEnds(of: news.isEmpty ? [] : topics, at: host.source(of: round.link))
@@ -109,22 +110,25 @@ struct GroupsDuty: LinkDuty {
         return (groups, topics)
     }
 
-    /// The share groups here whose states the link has to remove or cut, although the source has sent none.
+    /// The groups here whose positions the link has to remove or cut, although the source has sent none.
     static func strays(
         from source: SourceGroups, in topics: [FollowedTopic], _ round: LinkRound, _ host: LinkHost
     ) async throws -> [Admin.MirroredGroup] {
         guard !topics.isEmpty else { return [] }
         let known = Set(source.ids).union(source.groupFaults.keys)
-        let others = await host.groups.shareGroups().filter { !known.contains($0) }.map { id in
+        let types = await host.groups.types()
+        let others = types.keys.filter { !known.contains($0) }.sorted().map { id in
             Admin.MirroredGroup.with { $0.groupID = id.rawValue }
         }
         let outcomes = try await LinkOffsetsService(host).copy(others, in: topics, of: round.link, comparesOnly: true)
+        let asked = Set(topics.map(\.source.name))
         var strays: [Admin.MirroredGroup] = []
         for (var group, outcome) in zip(others, outcomes) {
             if outcome.orphanCount > 0 {
                 // A listing misses a group whose coordinator is moving, so only that coordinator can say it is gone.
-                let names = try? await host.source(of: round.link).topics(ofShareGroup: group.id)
-                group.isShare = names?.isDisjoint(with: topics.map(\.source.name)) == true
+                let names = try? await host.source(of: round.link).topics(
+                    of: group.id, isShare: types[group.id] == .share)
+                group.isShare = names?.isDisjoint(with: asked) == true
             }
             if group.isShare || outcome.otherCount > 0 { strays.append(group) }
         }

@@ -23,12 +23,16 @@ package struct LinkOffsetsService: Sendable {
 
     /// Gives the source's offsets to the groups' coordinators, and returns an outcome for each group in order.
     ///
-    /// - Parameter topics: Those that the source was asked about.
+    /// - Parameters:
+    ///   - topics: Those that the source was asked about.
+    ///   - findsRemovals: If false, offsets that the source has deleted may stay, which keeps the requests small.
     func copy(
-        _ groups: [Admin.MirroredGroup], in topics: [FollowedTopic], of link: Link, comparesOnly: Bool
+        _ groups: [Admin.MirroredGroup], in topics: [FollowedTopic], of link: Link, comparesOnly: Bool,
+        findsRemovals: Bool = true
     ) async throws -> [Admin.MirroredGroupOutcome] {
         if !comparesOnly, !groups.isEmpty { try await host.groups.ensureOffsetsTopic() }
         let deadline = host.runtime.now.advanced(byMilliseconds: Self.coordinatorMilliseconds)
+        let topics = findsRemovals || groups.contains(where: \.offsets.isEmpty) ? topics : []
         var outcomes = try await offer(groups, in: topics, of: link, comparesOnly: comparesOnly)
         // Coordinators are loading after the first group has created their topic, and whenever one has moved.
         while case let open = outcomes.indices.filter({ outcomes[$0].error?.isRetryable == true }), !open.isEmpty,
@@ -45,9 +49,9 @@ package struct LinkOffsetsService: Sendable {
         _ groups: [Admin.MirroredGroup], in topics: [FollowedTopic], of link: Link, comparesOnly: Bool
     ) async throws -> [Admin.MirroredGroupOutcome] {
         let metadataOffset = await host.cluster.metadata().offset
+        let names = topics.map(\.mirror.name)
         var outcomes: [Admin.MirroredGroupOutcome] = []
         for batch in Self.batches(of: groups) {
-            let names = batch.contains(where: \.offsets.isEmpty) ? topics.map(\.mirror.name) : []
             let byID = Dictionary(uniqueKeysWithValues: batch.map { (GroupID($0.groupID), $0) })
             let request: @Sendable ([String]) -> Admin.LinkOffsetsRequest = { ids in
                 .with {

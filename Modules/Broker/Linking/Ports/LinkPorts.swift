@@ -47,8 +47,8 @@ package protocol LinkGroups: Sendable {
     /// Creates `__consumer_offsets`, unless the cluster has it.
     func ensureOffsetsTopic() async throws(RPCError)
 
-    /// The share groups of the whole cluster, ascending, without those whose coordinators do not answer.
-    func shareGroups() async -> [GroupID]
+    /// The groups of the whole cluster, without those whose coordinators do not answer.
+    func types() async -> [GroupID: GroupType]
 
     /// The groups of the whole cluster that have a position in any of the topics, ascending.
     ///

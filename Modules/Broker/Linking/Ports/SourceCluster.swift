@@ -65,8 +65,8 @@ package protocol SourceCluster: Sendable {
     /// - Throws: If some groups have no coordinator, so that no broker lists them.
     func listsAllGroups() async throws(RemoteFault) -> Bool
 
-    /// The topics in which a share group has a start offset, as its coordinator says; none if there is no such group.
-    func topics(ofShareGroup group: GroupID) async throws(RemoteFault) -> Set<String>
+    /// The topics in which a group has a position, as its coordinator says; none if there is no such group.
+    func topics(of group: GroupID, isShare: Bool) async throws(RemoteFault) -> Set<String>
 
     func groupSettings(including groups: [GroupID]) async throws(RemoteFault) -> SourceGroupSettings
 

@@ -44,7 +44,20 @@ extension KafkaSource {
         }
     }
 
-    func topics(ofShareGroup group: GroupID) async throws(RemoteFault) -> Set<String> {
+    func topics(of group: GroupID, isShare: Bool) async throws(RemoteFault) -> Set<String> {
+        if isShare { return try await topics(ofShareGroup: group) }
+        var request = OffsetFetchRequest()
+        (request.groupID, request.topics) = (group.rawValue, nil)
+        let response = try await cluster.send(request, toCoordinatorOf: group.rawValue, versions: 2...7)
+        guard response.errorCode != ErrorCode.groupIDNotFound.rawValue else { return [] }
+        guard response.errorCode == 0 else {
+            throw RemoteFault(code: response.errorCode, "the offsets of group '\(group)'")
+        }
+        let read = response.topics.filter { $0.partitions.contains { $0.committedOffset >= 0 || $0.errorCode != 0 } }
+        return Set(read.map(\.name))
+    }
+
+    private func topics(ofShareGroup group: GroupID) async throws(RemoteFault) -> Set<String> {
         let request = DescribeShareGroupOffsetsRequest(allOf: [group])
         let response = try await cluster.send(request, toCoordinatorOf: group.rawValue)
         guard response.firstErrorCode != ErrorCode.groupIDNotFound.rawValue else { return [] }

@@ -21,9 +21,12 @@ package struct CopiedOffsets: Sendable {
         repairedAt.map { now.milliseconds(since: $0) > Self.repairMilliseconds } ?? true
     }
 
-    /// Whether a share group that was copied has no state at the source any more.
-    func missesShares(in source: SourceGroups) -> Bool {
-        answers.contains { !$0.value.group.shares.isEmpty && source.shares[$0.key] == nil }
+    /// Whether the source has deleted offsets that were copied, or all states of a share group.
+    func missesPositions(in source: SourceGroups) -> Bool {
+        answers.contains { id, answer in
+            answer.group.offsets.count > source.offsets[id]?.count ?? 0
+                || !answer.group.shares.isEmpty && source.shares[id] == nil
+        }
     }
 
     /// The groups that have changed at the source, or that did not follow and may now.

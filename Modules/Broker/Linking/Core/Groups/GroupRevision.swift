@@ -26,6 +26,8 @@ package struct GroupStanding: Sendable {
 /// committed in a mirror stays, and is a conflict if the group has moved at the source too.
 package struct GroupRevision: Sendable {
     package private(set) var commits: [OffsetCommitRequest.Partition] = []
+    /// The link's copies of offsets that the source has deleted.
+    package private(set) var removals: [TopicPartition] = []
     package private(set) var replacements: [ShareStore.Replacement] = []
     package private(set) var outcome = Admin.MirroredGroupOutcome()
 
@@ -50,6 +52,7 @@ package struct GroupRevision: Sendable {
             guard let id = mirrors.id(of: wanted.place) else { continue }
             compare(wanted, with: standing.committed[wanted.place], in: id, mirrors.cut(of: id), renewal: renewal)
         }
+        compareLeftovers(standing.committed, with: source, among: request.topics, mirrors)
         var rest = standing.shares
         for wanted in source.shares {
             guard let id = mirrors.id(of: wanted.place) else { continue }
@@ -68,13 +71,15 @@ package struct GroupRevision: Sendable {
             else { continue }
             compareLeftover(own, in: id, isListed: source.isShare, mirrors)
         }
-        let isEmpty = commits.isEmpty && replacements.isEmpty
+        let isEmpty = commits.isEmpty && removals.isEmpty && replacements.isEmpty
         if !isEmpty, !standing.isSettled, !request.comparesOnly {
             // A client's commit that is on its way would be overwritten.
             outcome.error = RPCError(.unavailable, "commits of the group are under way here", remedy: "Try again.")
         }
         outcome.isNew = !isEmpty && standing.committed.isEmpty && standing.shares.isEmpty
-        if request.comparesOnly || standing.hasMembers || outcome.error != nil { (commits, replacements) = ([], []) }
+        if request.comparesOnly || standing.hasMembers || outcome.error != nil {
+            (commits, removals, replacements) = ([], [], [])
+        }
     }
 
     // MARK: Offsets
@@ -98,6 +103,24 @@ package struct GroupRevision: Sendable {
         }
         // A leader epoch of the source would mean nothing here, and stalls Java's consumer.
         commits.append(.init(wanted.place, offset: wanted.offset, metadata: wanted.metadata, topicID: id.topic))
+    }
+
+    /// Handles the link's copies of offsets that the source has not sent.
+    private mutating func compareLeftovers(
+        _ committed: [TopicPartition: CommittedOffset], with source: Admin.MirroredGroup, among topics: [String],
+        _ mirrors: Mirrors
+    ) {
+        guard !outcome.hasMembers, !topics.isEmpty else { return }
+        let sent = Set(source.offsets.map(\.place))
+        let copies = committed.filter { place, own in
+            guard let mark = own.mirrorMark, mark.isCopy, !sent.contains(place) else { return false }
+            return mirrors.id(of: place).map { mark.cutEpoch == mirrors.cut(of: $0).cutEpoch } ?? false
+        }
+        let asked = copies.isEmpty ? [] : Set(topics)
+        let places = copies.keys.filter { asked.contains($0.topic) }.sorted()
+        guard source.isShare || !sent.isEmpty else { return outcome.orphanCount += Int32(places.count) }
+        outcome.otherCount += Int32(places.count)
+        removals = places
     }
 
     private static func owner(of own: CommittedOffset, _ wanted: Offset, _ cut: LogCut?) -> Owner {

@@ -118,9 +118,8 @@ extension Admin.MirroredShare {
 
 extension Admin.MirroredGroup {
     var id: GroupID { GroupID(groupID) }
-    /// The keeper sends a group without offsets only for its share states.
-    var resource: String { "\(offsets.isEmpty ? "queue" : "group"):\(groupID)" }
-    var title: String { "\(offsets.isEmpty ? "share group" : "group") '\(groupID)'" }
+    var resource: String { "\(shares.isEmpty ? "group" : "queue"):\(groupID)" }
+    var title: String { "\(shares.isEmpty ? "group" : "share group") '\(groupID)'" }
 }
 
 extension Admin.MirroredGroupOutcome {
