@@ -112,6 +112,18 @@ struct GroupInventoryTests {
         #expect(names(buried.findings) == ["lack queue:workers"])
     }
 
+    @Test("a source that refuses to list the groups with settings is a loss, and one that has no such list is not")
+    func unlisted() {
+        let expectations = [
+            (RemoteFault(code: 31, "the list"), ["lack groups:settings"]), (RemoteFault(.unsupported, "old"), []),
+        ]
+        for (fault, expected) in expectations {
+            var settings = SourceGroupSettings()
+            settings.listingFault = fault
+            #expect(names(GroupSettingsPlan(settings, of: source, defaults: [:], in: pair.round).findings) == expected)
+        }
+    }
+
     @Test("the standby's own setting stays and is named, and the link's is removed only when the source says so")
     func ownership() throws {
         let gained = plan(["workers": .success([Self.reset: ("earliest", true)])]).gained

@@ -108,8 +108,8 @@ package struct GroupSettingsPlan {
         if let fault = settings.listingFault, fault.kind != .unsupported {
             findings.append(
                 Admin.LinkFinding(
-                    .note, of: GroupsDuty.name, "",
-                    "only the settings of existing share groups follow: \(fault.message)",
+                    .lack, of: GroupsDuty.name, "groups:settings",
+                    "a share group that has not started yet may lack its settings, and skip jobs: \(fault.message)",
                     remedy: fault.remedy(allowing: "DescribeConfigs on the cluster")))
         }
     }
