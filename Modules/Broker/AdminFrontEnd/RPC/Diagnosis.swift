@@ -22,8 +22,20 @@ struct Diagnosis {
             }
         }
         return checks.flatMap { check in
-            (doctor.isKnown(check) ? doctor.findings(of: check) : []) + others.filter { $0.check == check.rawValue }
+            (doctor.isKnown(check) ? doctor.findings(of: check) + ownGaps(in: check) : [])
+                + others.filter { $0.check == check.rawValue }
         } + others.filter { finding in !checks.contains { $0.rawValue == finding.check } }
+    }
+
+    /// What keeps this broker from making a check, unless another check of this run reports it.
+    private func ownGaps(in check: DoctorCheck) -> [Admin.Finding] {
+        let causes = check.prerequisites.filter { !checks.contains($0) }.flatMap { doctor.findings(of: $0) }
+        guard let cause = causes.first(where: \.hindersOtherChecks) else { return [] }
+        return [
+            .notChecked(
+                [check.rawValue], of: doctor.broker, because: "'\(cause.check)' has not passed",
+                remedy: "'myelin doctor \(cause.check)' tells why.")
+        ]
     }
 
     /// What was asked for and not checked, unless one of the findings already gives the cause.
@@ -55,10 +67,11 @@ struct Diagnosis {
     /// - Parameter findings: With the gaps.
     func verdict(_ findings: [Admin.Finding]) -> Admin.Verdict {
         let byCheck = Dictionary(grouping: findings, by: \.check)
-        return Admin.Verdict(checks.map { result(of: $0, byCheck[$0.rawValue] ?? []) })
+        return Admin.Verdict(checks.map { result(of: $0, byCheck) })
     }
 
-    private func result(of check: DoctorCheck, _ findings: [Admin.Finding]) -> Admin.Check {
+    private func result(of check: DoctorCheck, _ byCheck: [String: [Admin.Finding]]) -> Admin.Check {
+        let findings = byCheck[check.rawValue] ?? []
         let flaws = findings.filter { $0.severity != .info && !$0.isUnknown }.map {
             Admin.Flaw(
                 $0.subject.split(separator: " ", maxSplits: 1).joined(separator: ":"), $0.summary, remedy: $0.remedy)
@@ -69,6 +82,9 @@ struct Diagnosis {
         if let gap = findings.first(where: \.isUnknown) {
             return Admin.Check(
                 check.rawValue, unknownBecause: "\(gap.subject): \(gap.summary)", remedy: gap.remedy, flaws: flaws)
+        }
+        if let cause = check.prerequisites.flatMap({ byCheck[$0.rawValue] ?? [] }).first(where: \.hindersOtherChecks) {
+            return Admin.Check(check.rawValue, unknownBecause: "'\(cause.check)' has not passed", flaws: flaws)
         }
         guard check.isOfCluster else {
             let silent = doctor.facts.view.image.brokers().map(\.id).filter { id in
@@ -99,7 +115,22 @@ struct Diagnosis {
     }
 }
 
+extension DoctorCheck {
+    /// The checks that report why this one's facts could not be gathered.
+    fileprivate var prerequisites: [DoctorCheck] {
+        switch self {
+        case .strandedGroups, .blockedGroups: [.groupCoordinators]
+        case .groupLag: [.groupCoordinators, .strandedGroups]
+        case .clockSkew: [.unreachableBrokers]
+        case .storeSetup, .tierUploads: [.objectStore]
+        default: []
+        }
+    }
+}
+
 extension Admin.Finding {
+    fileprivate var hindersOtherChecks: Bool { isUnknown || severity.rawValue >= Admin.Severity.error.rawValue }
+
     /// The finding for a broker that did not answer, so that its silence is not mistaken for health.
     fileprivate static func unexamined(_ id: NodeID, _ error: RPCError) -> Self {
         .with {
