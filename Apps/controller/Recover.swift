@@ -63,12 +63,14 @@ struct Recover: AsyncParsableCommand {
         let unaccepted = plan.losses.filter { !accept.contains($0.name) }.map { "--accept \($0.name)" }
         guard unaccepted.isEmpty else {
             throw UsageError(
-                "nothing was changed; to go on with these losses, add \(unaccepted.joined(separator: " "))")
+                "nothing was changed; to continue with these losses, add \(unaccepted.joined(separator: " "))")
         }
         guard yes, !dryRun else { return print("Nothing was changed. Rebuild the quorum with --yes.") }
         try recovery.rebuildDiscardingOtherVoters()
         print(
             "Controller \(settings[.nodeID]) is now the only voter. Start it, and add controllers with empty folders: "
                 + "'myelin cluster controllers add'.")
+        guard !plan.losses.isEmpty else { return }
+        print("If the cluster has tiered topics, 'myelin tier status' then tells whether to run 'myelin tier claim'.")
     }
 }

@@ -7,8 +7,8 @@ package import WireProtocol
 
 /// What a rebuilt quorum begins with, and what it cannot vouch for.
 ///
-/// A decision has an effect only through a broker. So nothing is lost if the metadata is as new as that of every broker.
-/// - SeeAlso: docs/operations/disaster-recovery.md
+/// A decision has an effect only through a broker. So nothing is lost if no broker has newer metadata.
+/// - SeeAlso: docs/operations/replace-a-controller.md
 public struct RecoveryPlan: Sendable {
     /// What the surviving controller and the other nodes have.
     package struct Inventory: Sendable {
@@ -58,8 +58,10 @@ public struct RecoveryPlan: Sendable {
             "metadata:none", "neither this folder nor a broker has any metadata",
             remedy: "Name a running broker's RPC address with --broker.")
         obstacles = running + served + (image.brokers().isEmpty ? [empty] : [])
-        // A fenced broker leads nothing, and only a later record could change that.
-        let active = image.brokers().filter { !$0.isFenced }.map(\.id)
+        // A fenced broker leads nothing, and the others would have seen a record that changes that. If all are fenced,
+        // as in a backup of a stopped cluster, nobody vouches for them.
+        let unfenced = image.brokers().filter { !$0.isFenced }
+        let active = (unfenced.isEmpty ? image.brokers() : unfenced).map(\.id)
         losses = active.compactMap { Self.loss(of: $0, inventory.brokers[$0]) }
         var metadata = Admin.Check("metadata", compared: active.count - losses.count, of: active.count, "brokers")
         metadata.evidence += "; the newest is that of \(inventory.origin), with \(image.topicsByName().count) topics"
@@ -81,7 +83,8 @@ public struct RecoveryPlan: Sendable {
         return Admin.Flaw(
             "broker:\(id)",
             "broker \(id) \(cause), so it may have acted on later decisions. Those would be undone: topics, settings, "
-                + "users, ACLs and in-sync replicas, and records that only the later in-sync replicas had",
+                + "users, ACLs and in-sync replicas, and records that only the later in-sync replicas or the last "
+                + "uploads had",
             remedy: "If the broker has run since before the loss, make it reachable and try again.")
     }
 
