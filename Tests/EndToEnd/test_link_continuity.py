@@ -9,8 +9,10 @@ from pathlib import Path
 
 import links
 import pytest
+from confluent_kafka import TopicPartition
+from confluent_kafka.admin import AdminClient, OffsetSpec
 from links import Site, assert_same, until_trouble
-from waiting import until
+from waiting import PATIENCE, until
 
 QUICK = {"log.cleaner.backoff.ms": 50, "log.retention.check.interval.ms": 100, "remote.log.manager.task.interval.ms": 50}
 TIERED = {"remote.storage.enable": "true", "local.retention.ms": "1", "file.delete.delay.ms": "100"}
@@ -31,7 +33,9 @@ def target() -> Iterator[Site]:
 
 
 def start(site: Site, topic: str) -> int:
-    return links.tool(site, "topic", "describe", topic)["topics"][0]["partitions"][0]["logStartOffset"]
+    admin = AdminClient(links.quiet(site))
+    (answer,) = admin.list_offsets({TopicPartition(topic, 0): OffsetSpec.earliest()}).values()
+    return answer.result(PATIENCE).offset
 
 
 def until_start(site: Site, topic: str, offset: int) -> None:
