@@ -109,9 +109,13 @@ private struct FlushedTopic: AdminOutcome {
 
     var rows: [Admin.TierPartition] { latest.values.sorted { $0.partition < $1.partition } }
 
-    /// A leader answers without an error once it has flushed.
+    /// A leader answers without an error once it has flushed. After a refusal the store may lack even what the
+    /// metadata says that it has.
     var waiting: [Admin.TierPartition] {
-        rows.filter { row in row.error != nil && targets[row.partition].map { row.endOffset < $0 } ?? true }
+        rows.filter { row in
+            guard let error = row.error else { return false }
+            return error.code == .refused || targets[row.partition].map { row.endOffset < $0 } ?? true
+        }
     }
 
     /// - Returns: Whether the store has got anything new.
