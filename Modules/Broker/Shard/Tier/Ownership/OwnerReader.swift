@@ -21,7 +21,7 @@ final class OwnerReader {
 
     /// Fails with `noLease` if this read shows nothing yet, and a later one will.
     ///
-    /// - Parameter isRecent: Whether a listing of a store without a record that has taken this time need not be repeated.
+    /// - Parameter isRecent: Whether the last survey, which ran during this time, still counts.
     func read(_ store: ShardStore, isRecent: @escaping (ClosedRange<Instant>) -> Bool, reply: @escaping Reply) {
         store.get(StoredObject.ownerName) { [self] answer in
             let before = unreadable.take()
