@@ -65,7 +65,7 @@ public struct ClientProperties: Equatable, Sendable {
         registryURLs = self["schema.registry.url"]?.split { $0 == "," || $0.isWhitespace }.map(String.init) ?? []
     }
 
-    /// `USER:PASSWORD` for the schema registry. It is read only here, so that a mistake in it does not stop the records.
+    /// `USER:PASSWORD` for the schema registry. It is read only here, so that a mistake does not stop the records.
     public func registryUserInfo() throws(RemoteFault) -> String? {
         try filled("basic.auth.user.info", "schema.registry.basic.auth.user.info")
     }

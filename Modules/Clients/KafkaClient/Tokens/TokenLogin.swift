@@ -96,7 +96,7 @@ public struct TokenLogin: Equatable, Sendable {
             value.utf8.allSatisfy({ (0x20...0x7e).contains($0) }), !PropertiesText.hasPlaceholder(String(value))
         else {
             throw ClientProperties.fault(
-                "each extension of OAUTHBEARER needs a name of letters, and a value in ASCII that is no placeholder")
+                "each extension of OAUTHBEARER needs a name of letters, and a value in ASCII without a placeholder")
         }
     }
 }
