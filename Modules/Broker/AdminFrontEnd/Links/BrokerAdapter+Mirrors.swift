@@ -113,7 +113,7 @@ extension MirrorFault.Cause {
             "Trim the partition at the source past that batch, and keep the topic's max.message.bytes there at 14 MiB or "
                 + "less. The mirror resumes by itself."
         case .missedDeletes:
-            "Delete the mirror, and the link copies the topic again. To go on with keys that may be deleted at the "
+            "Delete the mirror, and the link copies the topic again. To continue with keys that may be deleted at the "
                 + "source, run 'myelin link resume \(link) --accept records:TOPIC'."
         case .notWritable: "'myelin doctor' tells what is wrong in this cluster."
         }

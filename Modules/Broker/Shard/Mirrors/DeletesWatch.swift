@@ -6,8 +6,8 @@ internal import StorageEngine
 
 /// Tells whether a source can have compacted away a tombstone or a marker that its mirror has not seen.
 ///
-/// Compaction keeps both for `delete.retention.ms`, and leaves a hole where one was. So a hole is harmless if the mirror
-/// had everything at some moment within that time.
+/// Compaction keeps both for `delete.retention.ms`, and leaves a hole where one was. So a hole is harmless if the
+/// mirror had everything at some moment within that time.
 final class DeletesWatch {
     /// The bounds of the time between two stored catch-ups.
     private static let noteMilliseconds: ClosedRange<Int64> = 5_000...10_800_000

@@ -49,8 +49,8 @@ package final class Mirrors {
         return offset <= max(leader.reportedSourceStart, partition.startOffset)
     }
 
-    /// Whether retention or a trim may remove a replica's records before `start`. A mirror keeps its last batch until the
-    /// metadata identifies it, and this call makes the leader store that.
+    /// Whether retention or a trim may remove a replica's records before `start`. A mirror keeps its last batch until
+    /// the metadata identifies it, and this call makes the leader store that.
     func mayRemove(below start: Offset, from partition: Partition) -> Bool {
         guard partition.mirror.readOnlyState == .mirroring, shard.image.allowsRecovery else { return true }
         let end = partition.log.logEndOffset

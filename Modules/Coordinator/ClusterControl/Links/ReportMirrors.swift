@@ -116,8 +116,8 @@ public struct ReportMirrors: ControllerCommand {
 }
 
 extension Continuity {
-    /// Forgets what the partition knew of an earlier source. Keys that may have outlived their tombstones stay known for
-    /// as long as the log stays.
+    /// Forgets what the partition knew of an earlier source. Keys that may have outlived their tombstones stay known
+    /// for as long as the log stays.
     fileprivate mutating func restart(after cut: FailbackCut, _ handover: Handover?) {
         var new = Continuity()
         if cut.copiesAnew == nil {

@@ -8,8 +8,8 @@ public struct FailbackCut: Hashable, Sendable {
     public enum Reason: Hashable, Sendable {
         /// Any replica may have dropped a key's earlier record in favour of one in the tail.
         case compactedTail
-        /// Below metadata level 12 a tier cannot be shortened. The whole topic gets an empty one, and the old one can be
-        /// restored like that of a deleted topic.
+        /// Below metadata level 12 a tier cannot be shortened. The whole topic gets an empty one, and the old one can
+        /// be restored like that of a deleted topic.
         case tierIsReplaced
     }
 

@@ -51,7 +51,7 @@ struct Staging: Sendable {
 }
 
 extension PartitionLog {
-    /// The largest batch that any writer may add, so that it fits a replication frame of 16 MiB beside other partitions.
+    /// The largest batch that any writer may add. It fits a replication frame of 16 MiB beside other partitions.
     public static let batchByteCountMax = 14 << 20
 
     /// Stages a batch at the end of the log and gives its records their offsets. No I/O, no copy of the payload.

@@ -84,7 +84,7 @@ extension AcceptMirrorGaps {
                 skips.append(topic.id)
             } else {
                 throw RPCError(
-                    .invalidRequest, "link '\(link.name)' has no loss '\(name)' that it could go on with",
+                    .invalidRequest, "link '\(link.name)' has no loss '\(name)' that it could continue with",
                     remedy: image.allowsRecovery
                         ? "'myelin link status \(link.name)' names the missed deletes and the skipped offsets."
                         : "Run 'myelin cluster upgrade --finalize' first.")
