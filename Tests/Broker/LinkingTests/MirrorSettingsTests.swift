@@ -80,6 +80,14 @@ struct MirrorSettingsTests {
         #expect(mirror(present: inherited, copied: Set(inherited.keys)).wanted.isEmpty)
     }
 
+    @Test("a default of the source's brokers does not compact what an existing mirror has kept")
+    func upgrade() {
+        let less = ["delete.retention.ms": "5"]
+        #expect(mirror(inherited: less).wanted.isEmpty && names(of: mirror(inherited: less)).isEmpty)
+        #expect(mirror(.new, inherited: less).wanted == less && mirror(own: less).wanted == less)
+        #expect(mirror(inherited: less, present: less, copied: Set(less.keys)).wanted == less)
+    }
+
     @Test("an operator's or the link's value stays, and is a loss only if it keeps less")
     func operators() {
         let (less, more) = (["retention.ms": "7"], ["retention.ms": "-1"])

@@ -166,6 +166,9 @@ package struct MirrorSettings: Sendable {
         let told = source?[name]
         var overrides = told?.isOwn == true && role != .tier
         switch direction {
+        case .forward where role == .compaction && !overrides && present[name] == nil:
+            // Earlier versions left these to this cluster's defaults, and an upgrade must not compact what those keep.
+            guard there.limit(name) ?? .max >= here.limit(name) ?? 0 else { return }
         case .back where role == .binding && overrides, .new, .forward: break
         case .back(let changed?):
             guard changed.contains(name), told != nil else { return }
