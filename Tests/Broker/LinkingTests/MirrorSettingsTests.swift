@@ -138,6 +138,15 @@ struct MirrorSettingsTests {
         #expect(bounded.wanted == ["retention.ms": "900000000"] && names(of: bounded) == ["setting:t/retention.ms"])
     }
 
+    @Test("a mirror that may neither compact nor keep everything does not take the retention that its source ignores")
+    func refusedHold() {
+        let (own, present) = (["cleanup.policy": "compact", "retention.ms": "5"], ["retention.ms": "900"])
+        var bounded = refusing("cleanup.policy", in: mirror(own: own, present: present, copied: ["retention.ms"]))
+        #expect(refusing("retention.ms", in: bounded).wanted["retention.ms"] == "900")
+        _ = bounded.refuse(.init(suspects: ["retention.ms"], reason: "no", bounds: ["retention.ms": 7_000]))
+        #expect(bounded.wanted["retention.ms"] == "7000" && names(of: bounded) == ["setting:t/cleanup.policy"])
+    }
+
     @Test("a mirror keeps everything, and is not tiered, while the source withholds its settings")
     func withheld() {
         var link = pair.link

@@ -186,12 +186,13 @@ package struct MirrorSettings: Sendable {
         let isSet = told?.isOwn ?? (role == .retention)
         guard !give(name, isSet || text != context.defaults[name] ? text : nil) else { return }
         // A limit that is too high for a policy gets as much as the policy allows, unless the mirror has more.
-        guard role == .retention || role == .compaction || role == .admission,
-            let bound = refusals.filter({ $0.name == name }).compactMap(\.bound).min(),
+        guard role == .retention || role == .compaction || role == .admission, let bound = bound(of: name),
             bound < there.limit(name) ?? .max, direction == .new || bound > here.limit(name) ?? .max
         else { return }
         give(name, "\(bound)")
     }
+
+    private func bound(of name: String) -> Int64? { refusals.filter { $0.name == name }.compactMap(\.bound).min() }
 
     /// Turns retention or compaction off where a refusal would let it remove records that the source keeps.
     private mutating func holdRecords() {
@@ -209,7 +210,15 @@ package struct MirrorSettings: Sendable {
             holds = [(TopicBehaviour.cleanupName, words.compactMap(\.self).joined(separator: ","))]
         }
         for (name, value) in holds where !isOperators(name) {
-            if give(name, value) { held.append("\(name)=\(value)") }
+            if give(name, value) {
+                held.append("\(name)=\(value)")
+            } else if name != TopicBehaviour.cleanupName {
+                // The source's limit has no effect there, and may be far lower than what the mirror has or may have.
+                let before = TopicBehaviour { [present, context] in present[$0] ?? context.defaults[$0] }
+                let (had, now) = (before.limit(name) ?? 0, here.limit(name) ?? .max)
+                if let bound = bound(of: name), bound > max(had, now), give(name, "\(bound)") { continue }
+                if had > now { give(name, present[name]) }
+            }
         }
     }
 
