@@ -80,6 +80,18 @@ struct MirroredRulesTests {
         #expect(lacks(in: round) == ["acl:Group:interns/topic/orders", "acl:User:ann/topic/orders"])
     }
 
+    @Test("a mirror without rules is a loss if the source may allow everyone, and this cluster does not")
+    func unruled() throws {
+        func losses(_ rules: [AccessControlEntry], sourceMayAllow: Bool) throws -> [String] {
+            var round = try LinkedPair().round
+            let plan = AccessPlan(rules, topics: LinkedPair.topics(), under: AccessPolicy(), in: &round)
+            plan?.reportUnruled(under: AccessPolicy(), sourceMayAllow: sourceMayAllow, in: &round)
+            return lacks(in: round)
+        }
+        #expect(try losses([], sourceMayAllow: true) == ["acl:uncovered"])
+        #expect(try losses([], sourceMayAllow: false) + losses([read("orders")], sourceMayAllow: true) == [])
+    }
+
     @Test("a source with ACLs and a standby that enforces none is a loss")
     func enforcement() throws {
         func isLoss(_ rules: [AccessControlEntry], _ policy: AccessPolicy?) throws -> Bool {

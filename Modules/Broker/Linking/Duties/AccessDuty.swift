@@ -35,6 +35,9 @@ struct AccessDuty: LinkDuty {
                     entries, besides: omissions, topics: topics, isFromMyelin: isMyelin, under: policy, in: &round)
             else { return }
             try await Self.carryOut(plan, in: &round, on: host)
+            guard let policy, !plan.unruled.isEmpty else { return }
+            let mayAllow = policy.allowsWithoutEntries ? false : try await source.mayAllowWithoutRules()
+            plan.reportUnruled(under: policy, sourceMayAllow: mayAllow, in: &round)
         }
     }
 

@@ -72,6 +72,9 @@ package protocol SourceCluster: Sendable {
 
     func accessRules() async throws(RemoteFault) -> SourceRules
 
+    /// Whether a broker shows that it has `allow.everyone.if.no.acl.found`, as true or with a hidden value.
+    func mayAllowWithoutRules() async throws(RemoteFault) -> Bool
+
     /// The users that have SCRAM credentials.
     func passwordUsers() async throws(RemoteFault) -> Set<String>
 

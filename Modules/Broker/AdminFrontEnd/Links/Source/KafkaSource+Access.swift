@@ -45,6 +45,24 @@ extension KafkaSource {
         return .listed(entries, omissions: omissions)
     }
 
+    func mayAllowWithoutRules() async throws(RemoteFault) -> Bool {
+        guard let broker = try await cluster.metadata(topics: []).brokers.map(\.nodeID).min() else { return false }
+        let name = "allow.everyone.if.no.acl.found"
+        var resource = DescribeConfigsRequest.DescribeConfigsResource()
+        // 4 is Kafka's `ConfigResource.Type.BROKER`.
+        (resource.resourceType, resource.resourceName, resource.configurationKeys) = (4, "\(broker)", [name])
+        var request = DescribeConfigsRequest()
+        request.resources = [resource]
+        do throws(RemoteFault) {
+            // Kafka lists an authorizer's setting only if the broker's file has it, and hides the value like a password.
+            return try await cluster.send(request, to: NodeID(broker), versions: 1...4).results.flatMap(\.configs)
+                .contains { $0.name == name && $0.value?.lowercased() != "false" }
+        } catch {
+            guard error.kind == .unsupported else { throw error }
+            return false
+        }
+    }
+
     func passwordUsers() async throws(RemoteFault) -> Set<String> {
         var request = DescribeUserScramCredentialsRequest()
         request.users = nil

@@ -8,6 +8,8 @@ internal import Primitives
 package struct AccessPlan {
     let gained: [CopiedItem]
     let lost: [CopiedItem]
+    /// The mirrors that no rule will cover; none if this cluster has no authorizer.
+    let unruled: [String]
     private let added: [AccessControlEntry]
     private let removed: [AccessControlEntry]
 
@@ -77,7 +79,7 @@ package struct AccessPlan {
                 fence.findingName, "the rule to \(fence.told) is not copied, because promotions close a source with it",
                 remedy: "If the topic is to stay read-only, add the rule here with 'myelin acl deny'.")
         }
-        Self.reportUnruled(followed, by: wanted, under: policy, in: &round)
+        unruled = policy == nil ? [] : Self.unruled(among: followed, by: wanted, in: round)
         // A rule that a portal here has bound since is the portal's.
         (added, removed) = (plan.writes.map(\.key), plan.removals.filter { image.security.topicID(of: $0) == nil })
         (gained, lost) = (plan.gained, plan.lost)
@@ -88,21 +90,28 @@ package struct AccessPlan {
         for rule in removed { round.lags(rule.findingName, "the rule to \(rule.told) is gone at the source") }
     }
 
-    /// Who may use a topic without rules depends on `allow.everyone.if.no.acl.found`, which Kafka does not tell.
-    private static func reportUnruled(
-        _ followed: [FollowedTopic], by wanted: Set<AccessControlEntry>, under policy: AccessPolicy?,
-        in round: inout LinkRound
-    ) {
-        guard let policy else { return }
+    private static func unruled(
+        among followed: [FollowedTopic], by wanted: Set<AccessControlEntry>, in round: LinkRound
+    ) -> [String] {
         let patterns = Set(wanted.map(\.pattern)).filter { $0.kind == .topic }
         let wide = patterns.filter { !$0.isOneName }
-        let unruled = followed.map(\.mirror.name).filter { name in
+        return followed.map(\.mirror.name).filter { name in
             !patterns.contains(ResourcePattern(.topic, name)) && !wide.contains { $0.covers(name) }
                 && round.image.security.patterns(AccessFilter(kind: .topic, name: name, match: .covering)).isEmpty
         }
+    }
+
+    /// Who may use a topic without rules depends on each cluster's `allow.everyone.if.no.acl.found`.
+    package func reportUnruled(under policy: AccessPolicy, sourceMayAllow: Bool, in round: inout LinkRound) {
         guard let first = unruled.first else { return }
         let subject = "no ACL covers mirror '\(first)'\(unruled.count > 1 ? " and \(unruled.count - 1) more" : "")"
         guard policy.allowsWithoutEntries else {
+            guard !sourceMayAllow else {
+                return round.lacks(
+                    "acl:uncovered",
+                    "\(subject), so only super users may use it here, and the source sets allow.everyone.if.no.acl.found",
+                    remedy: "Add ACLs for its applications, and for their groups and transactional ids.")
+            }
             return round.notes(
                 "acl:uncovered", "\(subject), so only super users may use it here",
                 remedy: "Add ACLs if the source has allow.everyone.if.no.acl.found.")
