@@ -230,6 +230,14 @@ struct LoginCheckTests {
         #expect(try lacking { ($0.rules, $0.sourceHasOnlyPasswords) = ([read("orders")], true) }.isEmpty)
     }
 
+    @Test("a user without any allow may be a super user of the source")
+    func rightless() throws {
+        var (check, round) = (LoginCheck(), try LinkedPair().round)
+        (check.passwordUsers, check.rules) = (["ann", "bob", "root"], [read("orders")])
+        check.reportRightless(under: AccessPolicy(superUsers: [.user("root")]), in: &round)
+        #expect(round.report(at: .none).findings.map(\.resource) == ["user:bob"])
+    }
+
     @Test("a copied password is of no use without a listener that takes it")
     func listener() throws {
         #expect(try lacking { ($0.passwordUsers, $0.copiedUsers) = (["ann"], ["ann"]) } == ["user:ann"])

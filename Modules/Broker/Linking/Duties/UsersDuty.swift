@@ -25,7 +25,8 @@ struct UsersDuty: LinkDuty {
         let (source, settings) = (try host.source(of: round.link), host.broker.settings)
         var check = LoginCheck()
         check.linkUser = source.loginName
-        let copies = try await source.isMyelin() && round.link.parts.contains(.users)
+        let isMyelin = try await source.isMyelin()
+        let copies = isMyelin && round.link.parts.contains(.users)
         do throws(RemoteFault) {
             if copies { try await read(from: source) } else { check.passwordUsers = try await source.passwordUsers() }
         } catch {
@@ -47,6 +48,9 @@ struct UsersDuty: LinkDuty {
             try await copyUsers(in: &round, on: host)
         }
         check.report(hasOnlyPasswords: settings.hasOnlyPasswords, in: &round)
+        if !isMyelin, case .listed = rules, let policy = settings.accessPolicy {
+            check.reportRightless(under: policy, in: &round)
+        }
     }
 
     /// - Parameter areCopied: Whether the access duty runs, which fails for the same fault.

@@ -32,6 +32,18 @@ package struct LoginCheck {
         passwordUsers = copiedUsers.union(hasOnlyPasswords ? administrators : [])
     }
 
+    /// Names the users with a password at the source and no allow in either cluster. Kafka does not tell its
+    /// `super.users`, and they may be among them.
+    package func reportRightless(under policy: AccessPolicy, in round: inout LinkRound) {
+        let allowed = Set((rules + round.image.security.entries()).filter { $0.permission == .allow }.map(\.principal))
+        for name in passwordUsers.sorted() where name != linkUser {
+            guard !allowed.contains(.user(name)), !policy.superUsers.contains(.user(name)) else { continue }
+            round.notes(
+                "user:\(name)", "user '\(name)' has no ACL, and the source does not tell whether it is a super user",
+                remedy: "If its applications rely on that, give it ACLs here.")
+        }
+    }
+
     /// - Parameter hasOnlyPasswords: Whether this cluster takes no certificates and no tokens.
     package func report(hasOnlyPasswords: Bool, in round: inout LinkRound) {
         let hasSasl = round.image.brokers().flatMap(\.listeners).contains {
