@@ -306,3 +306,9 @@ def test_a_source_that_is_not_myelin_is_closed_by_an_access_rule(own_site, targe
     links.produce(target, "moved", [b"third"])
     assert links.values(target, "moved", committed=True) == [b"first", b"second", b"third"]
     assert links.committed(target, "readers", "moved") == {0: 1}
+
+    # The operator rolls back, and later promotes again.
+    old.myelin("acl", "remove", "--user", "*", "--operation", "write", "--topic", "moved", "--yes")
+    links.produce(old, "moved", [b"after the rollback"])
+    refusal = target.myelin("link", "promote", "move", "--yes", check=False)
+    assert refusal.returncode == 1 and "records:moved" in refusal.stderr and "To try again" in refusal.stderr

@@ -178,7 +178,9 @@ struct LossTests {
         for change in [["retention.ms": "5"], ["retention.bytes": "999"], ["cleanup.policy": "compact,delete"]] {
             #expect(history(topic, change) == ["history:orders"])
         }
-        (topic.travelling, topic.isCopiedAnew) = ([], true)
+        (topic.travelling, topic.imposed) = ([], ["retention.ms": "5"])
+        #expect(history(topic) == ["history:orders"])
+        (topic.imposed, topic.isCopiedAnew) = ([:], true)
         #expect(
             history(topic, ["retention.ms": "5"]).isEmpty && history(topic, successorStart: 60) == ["history:orders"])
     }

@@ -8,6 +8,10 @@ internal import WireProtocol
 
 /// Takes the inventory of a link whose source runs, for a drill or a promotion.
 struct InventoryService: Sendable {
+    private static let recentMilliseconds: Int64 = 15_000
+
+    /// The most batches that the check of records reads from the source, besides those of unverified partitions.
+    var sampleCountMax = RecordsVerdict.sampleCountMax
     private let link: Link
     private let topics: Set<String>
     private let host: LinkHost
@@ -25,19 +29,16 @@ struct InventoryService: Sendable {
         return inventory([records] + (await compareTwice()) + [await transactions()])
     }
 
-    /// Has the keeper copy what it can, and tells what is still lacking.
+    /// The inventory before a promotion closes the source. It spares the source a needless closing, and the one behind
+    /// it decides. So a duty runs again only if the keeper's last round was not recent and free of losses.
     func synchronize(milliseconds: Int64) async -> LinkInventory {
         async let records = records(milliseconds: milliseconds)
-        let (transactions, duties) = (await transactions(), DutyService(host))
-        guard !transactions.findings.isEmpty else {
-            return inventory([await records] + (await duties.apply(link)) + [transactions])
-        }
-        // Offsets wait for open transactions, which may end only when the source is closed.
-        let others = await duties.apply(link, only: LinkDuties.all.map { $0.name }.filter { $0 != GroupsDuty.name })
-        let groups = await duties.dutyReports(of: link).filter {
-            $0.duty == GroupsDuty.name && !$0.isUnknown(at: host.runtime.wallClock)
-        }
-        return inventory([await records] + others + groups + [transactions])
+        let kept = await DutyService(host).dutyReports(of: link)
+        let recently = host.runtime.wallClock.advanced(byMilliseconds: -Self.recentMilliseconds)
+        let doubtful = kept.filter { $0.time < recently || $0.findings.contains(where: \.isLoss) }.map(\.duty)
+        let fresh = await DutyService(host).apply(link, only: doubtful)
+        let duties = kept.map { report in fresh.first { $0.duty == report.duty } ?? report }
+        return inventory([await records] + duties + [await transactions()])
     }
 
     /// The inventory behind a closed source, whose records the mirrors have. Their samples are not taken again, since
@@ -48,13 +49,18 @@ struct InventoryService: Sendable {
         // The source may have trimmed, or a mirror skipped, while they drained.
         async let drained = report(RecordsCheck.name) {
             try await RecordsCheck.run(
-                &$0, on: host, milliseconds: RecordsCheck.followingMilliseconds, takesSamples: false)
+                &$0, on: host, milliseconds: RecordsCheck.followingMilliseconds, sampleCountMax: 0)
         }
         let duties = await DutyService(host).apply(link)
         try PromotionPlan.checkDrained(duties)
         var reports = earlier.reports.filter { [RecordsCheck.name, TakeoverChecks.transactions].contains($0.duty) }
         for place in reports.indices { reports[place].findings.removeAll(where: \.isLag) }
-        for finding in await drained.findings where finding.kind != .note && !finding.isLag && !reports.isEmpty {
+        let last = await drained
+        // The name of a set stands for the members that it had, so a report that omits some cannot take others.
+        if let first = reports.first, first.omittedLossCount + last.omittedLossCount > 0 {
+            return inventory([first] + (last.lossSet == first.lossSet ? [] : [last]) + duties + reports.dropFirst())
+        }
+        for finding in last.findings where finding.kind != .note && !finding.isLag && !reports.isEmpty {
             guard !reports[0].findings.contains(where: { $0.kind == finding.kind && $0.resource == finding.resource })
             else { continue }
             reports[0].findings.insert(finding, at: 0)
@@ -77,7 +83,9 @@ struct InventoryService: Sendable {
     }
 
     private func records(milliseconds: Int64) async -> Admin.LinkDutyReport {
-        await report(RecordsCheck.name) { try await RecordsCheck.run(&$0, on: host, milliseconds: milliseconds) }
+        await report(RecordsCheck.name) {
+            try await RecordsCheck.run(&$0, on: host, milliseconds: milliseconds, sampleCountMax: sampleCountMax)
+        }
     }
 
     private func transactions() async -> Admin.LinkDutyReport {

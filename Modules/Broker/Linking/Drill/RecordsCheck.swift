@@ -12,7 +12,7 @@ internal import RecordBatch
 struct RecordsCheck: Sendable {
     static let name = "records"
     /// The batches that are read at a time.
-    private static let concurrentCount = 8
+    private static let concurrentCount = 16
     /// How many batches without records a search passes.
     private static let emptyBatchCountMax = 8
     /// How long a trim, or a group's commit, that the source has just had may take to arrive.
@@ -26,7 +26,7 @@ struct RecordsCheck: Sendable {
     private let patienceMilliseconds: Int64
 
     /// - Parameter milliseconds: How long the mirrors may take to reach the source's ends.
-    static func run(_ round: inout LinkRound, on host: LinkHost, milliseconds: Int64, takesSamples: Bool = true)
+    static func run(_ round: inout LinkRound, on host: LinkHost, milliseconds: Int64, sampleCountMax: Int)
         async throws
     {
         let milliseconds = round.link.state == .active ? milliseconds : 0
@@ -34,10 +34,10 @@ struct RecordsCheck: Sendable {
         try await RecordsCheck(
             host: host, source: try host.source(of: round.link), topics: topics,
             patienceMilliseconds: min(milliseconds, followingMilliseconds)
-        ).run(&round, milliseconds: milliseconds, takesSamples: takesSamples)
+        ).run(&round, milliseconds: milliseconds, sampleCountMax: sampleCountMax)
     }
 
-    private func run(_ round: inout LinkRound, milliseconds: Int64, takesSamples: Bool) async throws {
+    private func run(_ round: inout LinkRound, milliseconds: Int64, sampleCountMax: Int) async throws {
         let places = topics.flatMap(\.source.partitions)
         round.checkedCount = places.count
         let stableBefore = try await source.stableOffsets(of: places)
@@ -58,10 +58,11 @@ struct RecordsCheck: Sendable {
         RecordsVerdict.checkTransactions(of: pairs, between: stableBefore, and: stableAfter, in: &round)
         try await checkGroups(in: &round)
         try await checkStarts(of: pairs, metadata.configs, in: &round)
-        guard takesSamples else { return }
+        guard sampleCountMax > 0 else { return }
         var numbers = host.runtime.randomNumbers()
         var verdict = RecordsVerdict(trusting: progress)
-        let samples = verdict.samples(of: pairs, by: round.link, metadata.configs, using: &numbers)
+        let samples = verdict.samples(
+            of: pairs, by: round.link, metadata.configs, countMax: sampleCountMax, using: &numbers)
         for batch in samples.batches(of: Self.concurrentCount) {
             // Each further batch could wait as long for a source that has gone away.
             for (sample, result) in zip(batch, await Self.each(batch, compare))

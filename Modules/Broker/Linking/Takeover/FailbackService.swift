@@ -78,7 +78,7 @@ package struct FailbackService: Sendable {
         try FailbackPlan.checkRoom(for: response.topics, in: image)
         var histories: [HistoryService] = []
         if !plan.successors.isEmpty {
-            let pairs = plan.pairs(known, response.topics, in: image)
+            let pairs = plan.pairs(known, response.topics, of: link, in: image)
             histories.append(HistoryService(pairs, isFormerSource: true, of: link, source, on: host))
         }
         if !plan.predecessors.isEmpty {

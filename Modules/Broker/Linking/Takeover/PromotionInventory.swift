@@ -9,6 +9,9 @@ internal import Primitives
 
 /// Adds to a drill's inventory what only a promotion has to know.
 struct PromotionInventory: Sendable {
+    /// Fewer than a drill takes, because each handful costs a round trip. The leaders compare their last batches anyway.
+    private static let sampleCountMax = 48
+
     let plan: PromotionPlan
     let source: any SourceCluster
     /// The mirrors' partitions when the promotion began.
@@ -18,7 +21,12 @@ struct PromotionInventory: Sendable {
     let host: LinkHost
 
     private var link: Link { plan.takeover.link }
-    var standby: InventoryService { InventoryService(of: link, topics: plan.request.topics, on: host) }
+
+    private var standby: InventoryService {
+        var service = InventoryService(of: link, topics: plan.request.topics, on: host)
+        service.sampleCountMax = Self.sampleCountMax
+        return service
+    }
 
     /// - Parameter take: Returns the standby's part.
     func inventory(_ take: (InventoryService) async throws -> LinkInventory) async throws -> LinkInventory {

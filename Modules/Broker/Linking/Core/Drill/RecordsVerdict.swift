@@ -10,7 +10,7 @@ internal import Settings
 package struct RecordsVerdict {
     static let copyingAgain = "Delete the mirror, and the link copies the topic again."
     /// The most batches that one drill reads from the source, besides those of unverified partitions.
-    private static let sampleCountMax = 300
+    static let sampleCountMax = 300
 
     private var equalCount = 0
     private var reported: Set<TopicPartition> = []
@@ -117,7 +117,7 @@ package struct RecordsVerdict {
     /// The last batch of each partition, then one at random, then the first, as far as the bound allows. Among too many
     /// partitions each drill picks others, and all whose leaders have compared nothing themselves.
     func samples(
-        of pairs: [PartitionPair], by link: Link, _ configs: EffectiveConfigs,
+        of pairs: [PartitionPair], by link: Link, _ configs: EffectiveConfigs, countMax: Int,
         using numbers: inout some RandomNumberGenerator
     ) -> [BatchSample] {
         var partitions = pairs.filter { $0.commonStart < $0.end }.map { pair in
@@ -134,6 +134,6 @@ package struct RecordsVerdict {
         }
         partitions.shuffle(using: &numbers)
         let ranked = (0..<3).flatMap { rank in partitions.compactMap { $0.dropFirst(rank).first } }
-        return ranked.enumerated().filter { $0 < Self.sampleCountMax || !shown.contains($1.pair.mirror) }.map(\.element)
+        return ranked.enumerated().filter { $0 < countMax || !shown.contains($1.pair.mirror) }.map(\.element)
     }
 }

@@ -22,6 +22,8 @@ package enum HistoryCheck {
         var savesHistory = false
         /// The successor's settings that replace those of the former source; nil for all.
         package var travelling: Set<String>?
+        /// What the link back sets on the former source's topic, whatever the successor has.
+        package var imposed: [String: String] = [:]
 
         package init(_ name: String, _ otherName: String) { (self.name, self.otherName) = (name, otherName) }
     }
@@ -60,14 +62,16 @@ package enum HistoryCheck {
                     + "successor lacks, \(fate)",
                 remedy: pair.savesHistory ? "" : "Copy those records to another topic first.")
         }
-        for name in settings where pair.travelling?.contains(name) != false {
-            guard let old = former.settings[name], let new = successor.settings[name],
+        for name in settings where pair.travelling?.contains(name) != false || pair.imposed[name] != nil {
+            guard let old = former.settings[name], let new = pair.imposed[name] ?? successor.settings[name],
                 keepsLess(new, than: old, name, policy: former.settings["cleanup.policy"] ?? "")
             else { continue }
             round.lacks(
                 resource,
                 "the former source gets \(name)=\(new) in place of \(old), and removes records of '\(pair.name)'",
-                remedy: "Give the successor's topic \(name)=\(old) first.")
+                remedy: pair.imposed[name] == nil
+                    ? "Give the successor's topic \(name)=\(old) first."
+                    : "Run 'myelin link alter \(round.link.name) --unset \(name)' at the former source first.")
         }
     }
 

@@ -111,8 +111,9 @@ package struct FailbackPlan {
     ///
     /// - Parameter rehearsed: What `rehearsal` says of them.
     func pairs(
-        _ known: [String: Admin.Succession], _ rehearsed: [Admin.SwitchedTopic], in image: MetadataImage
+        _ known: [String: Admin.Succession], _ rehearsed: [Admin.SwitchedTopic], of link: Link, in image: MetadataImage
     ) -> [HistoryCheck.Pair] {
+        let copied = image.copiedItems(of: link.name, .settings)
         let results = Dictionary(rehearsed.map { ($0.name, $0) }) { $1 }
         return successors.compactMap { successor in
             guard let topic = image.topic(successor.topic), let there = known[successor.name],
@@ -121,6 +122,12 @@ package struct FailbackPlan {
             var pair = HistoryCheck.Pair(topic.name, successor.name, results[topic.name], after: successor)
             // If the successor cannot tell what was changed, the link takes no setting that keeps less.
             (pair.travelling, pair.savesHistory) = (Set(there.changedSettings), image.allowsRecovery)
+            // A value that an operator has set on the topic stays.
+            pair.imposed = (link.mirrorSettings ?? [:]).filter { name, _ in
+                image.configValue(name, of: .topic(topic.name)).map {
+                    copied.contains(CopiedItem(setting: name, $0, of: topic.name))
+                } ?? true
+            }
             return pair
         }
     }
