@@ -56,7 +56,8 @@ final class LinkedPair: Sendable {
     static func topics(id: TopicID = sourceID, partitionCount: Int32 = 1) -> SourceTopics {
         var found = SourceTopics()
         found.topics["orders"] = SourceTopic(
-            name: "orders", id: id, partitionCount: partitionCount, replicationFactor: 3, leaders: [:])
+            name: "orders", id: id, partitionCount: partitionCount, replicationFactor: 3,
+            leaders: [orders.partition: NodeID(1)])
         return found
     }
 
