@@ -226,19 +226,20 @@ let broker: [Target] = [
             "Primitives", "Text", "Cryptography", "WireProtocol", "AdminProtocol", "StorageEngine", "ClusterSecurity",
             "Settings", "Metadata", "ClusterControl", "Telemetry", "BrokerPorts",
         ]),
+    module("Losses", .off, ["Cryptography", "AdminProtocol"]),
     module(
         "Linking", .off,
         [
             "Primitives", "Cryptography", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol",
             "ClusterSecurity", "Governance", "Settings", "Metadata", "ClusterControl", "Groups", "ShareGroups",
-            "SchemaRegistry", "RegistryClient", "KafkaClient", "BrokerPorts", "Erasing",
+            "SchemaRegistry", "RegistryClient", "KafkaClient", "BrokerPorts", "Erasing", "Losses",
         ]),
     module(
         "Restoring", .off,
         [
             "Primitives", "Text", "Cryptography", "RecordBatch", "WireProtocol", "AdminProtocol", "StorageEngine",
             "Tiering", "ClusterSecurity", "Settings", "Metadata", "ClusterControl", "ShareGroups", "SchemaRegistry",
-            "ObjectStorage", "BrokerPorts", "Erasing",
+            "ObjectStorage", "BrokerPorts", "Erasing", "Losses",
         ]),
     module(
         "AdminFrontEnd", .off,

@@ -214,8 +214,11 @@ extension RPCError {
     package init?(refusing names: [String], of verdict: Admin.Verdict) {
         guard !names.isEmpty else { return nil }
         let shown = names.prefix(10)
-        let flaws = verdict.checks.flatMap(\.flaws).filter { shown.contains($0.name) }
-        let more = names.count > shown.count ? " --dry-run shows all \(names.count)." : ""
+        let all = verdict.checks.flatMap(\.flaws).filter { flaw in
+            names.contains { $0 == flaw.name || $0.hasPrefix("set:\(flaw.kind):") }
+        }
+        let flaws = all.prefix(10)
+        let more = names.count > shown.count || all.count > flaws.count ? " --dry-run shows more." : ""
         let accepting = shown.map { "--accept \($0)" }.joined(separator: " ")
         self.init(
             .refused, "nothing was restored: " + flaws.map(\.problem).joined(separator: "; "),

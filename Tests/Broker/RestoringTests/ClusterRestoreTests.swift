@@ -179,14 +179,30 @@ struct ClusterRestoreTests {
         arguments: [nil, Site.key.reversed()])
     func locked(key: [UInt8]?) async throws {
         let site = try Site("successor", in: try await Site.lost().bucket, key: key)
-        let unaccepted = ["secrets:credentials", "erasure:e1", "secrets:portal"]
+        let unaccepted = ["erasure:e1", "secrets:credentials", "secrets:portal"]
         #expect(try await site.restore(validateOnly: true).unaccepted == unaccepted)
-        #expect(await refusal { try await site.restore(accepting: "secrets:*") }.contains("--accept erasure:e1"))
+        let guess = await refusal { try await site.restore(accepting: "secrets:*", "erasure:e1") }
+        #expect(guess.contains("--accept secrets:credentials --accept secrets:portal"))
         #expect(site.now.restore == nil)
-        try await site.restore(accepting: "secrets:*", "erasure:e1")
+        try await site.restore(accepting: "secrets:credentials", "secrets:portal", "erasure:e1")
         #expect(site.now.security.userCount == 0 && site.now.security.entryCount == 2 && !site.now.hasErasures)
         try await site.snapshot()
         #expect(site.now.restore == nil && site.bucket.names.contains { $0.hasPrefix("snapshots/lost/") })
+    }
+
+    @Test("many losses of a kind have one name, which does not cover a further one")
+    func manyLosses() async throws {
+        let lost = try Site("lost", in: Bucket())
+        for number in 0..<12 { try lost.upload("t\(number)", to: 1) }
+        try await lost.snapshot()
+        let site = try Site("successor", in: lost.bucket)
+        lost.bucket.folders.withLock { $0 = $0.filter { $0.key.name == "t0" } }
+        let seen = try #require(try await site.restore(validateOnly: true).unaccepted.first)
+        #expect(seen.hasPrefix("set:topic:11:"))
+        #expect(try await site.restore(accepting: seen, validateOnly: true).unaccepted.isEmpty)
+        lost.bucket.folders.withLock { $0 = [:] }
+        let text = await refusal { try await site.restore(accepting: seen) }
+        #expect(text.contains("topic 't0' is left out") && text.contains("--accept set:topic:12:"))
     }
 
     @Test("secrets that were never saved are named, and only the open erasure needs consent")

@@ -20,7 +20,7 @@ struct ClusterRestore: ParsableCommand, NodeCommand {
             EXAMPLES:
               myelin cluster restore --dry-run
               myelin cluster restore --yes
-              myelin cluster restore --accept 'secrets:*' --yes
+              myelin cluster restore --accept secrets:portal --yes
             """)
 
     @Option(help: ArgumentHelp("The lost cluster, if the store has several.", valueName: "cluster-id"))

@@ -4,6 +4,7 @@ package import AdminProtocol
 internal import ClusterSecurity
 internal import KafkaClient
 internal import KafkaProtocol
+internal import Losses
 package import Metadata
 package import Primitives
 internal import WireProtocol

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import AdminProtocol
+internal import Losses
 package import Metadata
 package import Primitives
 internal import WireProtocol

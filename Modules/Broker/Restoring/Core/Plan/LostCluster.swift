@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminProtocol
+internal import Losses
 internal import Metadata
 internal import Primitives
 internal import Settings
@@ -100,17 +101,23 @@ extension EffectiveConfigs {
 /// The losses that a restore would cause or make final, and that the operator must therefore accept by name.
 struct Consent {
     private let accepted: Set<String>
-    private(set) var unaccepted: [String] = []
+    /// By the kind that their names begin with.
+    private var required: [String: [Admin.Flaw]] = [:]
 
     init(_ accepted: [String]) { self.accepted = Set(accepted) }
 
+    var unaccepted: [String] {
+        required.sorted { $0.key < $1.key }.flatMap { LossSet($1, in: $0).unaccepted(after: accepted) }
+    }
+
     func names(_ name: String) -> Bool { accepted.contains(name) }
 
-    /// `KIND:*` accepts all of one kind.
-    func has(_ name: String) -> Bool { accepted.contains(name) || accepted.contains(name.prefix { $0 != ":" } + ":*") }
-
     mutating func require(_ flaw: Admin.Flaw) -> Admin.Flaw {
-        if !has(flaw.name), !unaccepted.contains(flaw.name) { unaccepted.append(flaw.name) }
+        required[flaw.kind, default: []].append(flaw)
         return flaw
     }
+}
+
+extension Admin.Flaw {
+    var kind: String { String(name.prefix { $0 != ":" }) }
 }
