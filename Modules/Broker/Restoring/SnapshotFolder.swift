@@ -48,7 +48,11 @@ struct SnapshotFolder {
     }
 
     func index(_ name: SnapshotName) async throws -> SnapshotIndex {
-        try await read(name) { try SnapshotIndex(decoding: $0, named: name) }
+        let index = try await read(name) { try SnapshotIndex(decoding: $0, named: name) }
+        if let key, key.id == index.keyID, index.signature != index.signature(under: key) {
+            throw SnapshotDamage(description: "\(name.path) was changed by somebody without the key")
+        }
+        return index
     }
 
     func forEachEntry(

@@ -71,15 +71,17 @@ struct SnapshotWriter {
             index.parts.append(try await part(kind, at: time, entries))
         }
         (index.level, index.defaults) = (metadata.image.featureLevel(Features.metadata.name), metadata.configs.defaults)
+        if let key = folder.key { index.signature = index.signature(under: key) }
         try await put(index.encoded(), as: index.name)
         try await remove(listing.garbage(keeping: [index] + earlier))
         if faults.isEmpty, let restore = metadata.image.restore { try await conclude(restore) }
         return Outcome(index: index, uploadedByteCount: uploadedByteCount, faults: faults)
     }
 
-    /// The part as the last snapshot has it, if all its chunks can be used again.
+    /// The part as the last snapshot has it, if all its chunks can be used again. An index of another key has not been
+    /// authenticated, so nothing of it gets this key's signature.
     private func previous(_ kind: SnapshotIndex.Kind) -> SnapshotIndex.Part? {
-        guard let last = earlier.first, let part = last[kind], !kind.isSecret || last.keyID == index.keyID,
+        guard let last = earlier.first, let part = last[kind], last.keyID == index.keyID,
             part.chunks.allSatisfy(listing.holds)
         else { return nil }
         return part

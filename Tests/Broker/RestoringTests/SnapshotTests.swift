@@ -50,6 +50,22 @@ struct SnapshotTests {
         #expect(try await Site("successor", in: site.bucket).restore().unaccepted.isEmpty)
     }
 
+    @Test("an index that was changed without the key counts as damaged, and one without a key is noted")
+    func forgery() async throws {
+        let bucket = try await Site.lost().bucket
+        let name = try #require(bucket.names.last { $0.hasSuffix(".index") }.flatMap { SnapshotName($0) })
+        var index = try SnapshotIndex(decoding: bucket.get(name.path, nil), named: name)
+        let site = try Site("successor", in: bucket)
+        #expect(try await site.restore(validateOnly: true).verdict["snapshot"]?.notes.isEmpty == true)
+        index.parts.removeAll { $0.kind == .groups }
+        bucket.objects.withLock { $0[name.path] = index.encoded() }
+        #expect(try await site.restore(validateOnly: true).unaccepted == ["snapshot:lost"])
+        index.keyID = []
+        bucket.objects.withLock { $0[name.path] = index.encoded() }
+        let notes = try await site.restore(validateOnly: true).verdict["snapshot"]?.notes
+        #expect(notes?.map(\.name) == ["unsigned:lost"])
+    }
+
     @Test("a part that cannot be read stays as it was, with its time, and the others move on")
     func stalePart() async throws {
         let site = try await Site.lost()

@@ -77,6 +77,9 @@ struct ClusterPlan: Sendable {
                 "snapshot", unknownBecause: reason,
                 remedy: "Groups get the records again that they read since. Repeat later revocations, deletions and "
                     + "erasures.", flaws: flaws))
+        guard lost.index != nil, !lost.isUnlocked else { return }
+        let problem = "no key authenticates the snapshot, so anybody who can write to the store may have changed it"
+        verdict.checks[0].notes = [Admin.Flaw("unsigned:\(lost.id)", problem, remedy: "Review the ACLs and users.")]
     }
 
     /// - Returns: The defaults of topics once the settings are restored.

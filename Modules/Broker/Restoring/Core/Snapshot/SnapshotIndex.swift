@@ -63,6 +63,8 @@ package struct SnapshotIndex: Equatable, Sendable {
     package var defaults: [String: String] = [:]
     /// Lacks those that have never been read.
     package var parts: [Part] = []
+    /// Of all other fields, and through their digests of all chunks; empty if there is no key.
+    package var signature: [UInt8] = []
 
     package init(_ name: SnapshotName, level: Int16) { (self.name, self.level) = (name, level) }
 
@@ -82,7 +84,15 @@ extension SnapshotIndex {
                 writer.writeSized(setting.value)
             }
             writer.writeList(parts) { $0.write(to: &$1) }
+            writer.writeBytes(signature)
         }
+    }
+
+    /// What `signature` has to be.
+    func signature(under key: SnapshotKey) -> [UInt8] {
+        var unsigned = self
+        unsigned.signature = []
+        return key.signature(of: unsigned.encoded().array)
     }
 
     package init(decoding bytes: SharedBytes, named name: SnapshotName) throws(TierFormatError) {
@@ -95,6 +105,7 @@ extension SnapshotIndex {
             index.defaults = Dictionary(defaults) { $1 }
             index.parts = try reader.readList { reader throws(DecodeError) in try Part(from: &reader, of: name.cluster)
             }
+            index.signature = try reader.readBytes(count: reader.remaining).array
             return index
         }
     }

@@ -11,6 +11,7 @@ package struct SnapshotKey: Sendable {
     let id: [UInt8]
     private let cipher: AuthenticatedCipher
     private let digestKey: [UInt8]
+    private let signatureKey: [UInt8]
 
     /// Returns nil if the file is too short. A line break or spaces at its end do not count, because editors and secret
     /// stores add and drop them.
@@ -20,7 +21,7 @@ package struct SnapshotKey: Sendable {
         func derived(_ purpose: String) -> [UInt8] {
             HashFunction.sha256.authenticationCode(of: Array("myelin snapshot \(purpose)".utf8), key: secret)
         }
-        (id, digestKey) = (Array(derived("id").prefix(8)), derived("digest"))
+        (id, digestKey, signatureKey) = (Array(derived("id").prefix(8)), derived("digest"), derived("signature"))
         cipher = AuthenticatedCipher(key: derived("cipher"))
     }
 
@@ -28,6 +29,10 @@ package struct SnapshotKey: Sendable {
     static func digest(of bytes: [UInt8], under key: SnapshotKey?) -> [UInt8] {
         let whole = key.map { HashFunction.sha256.authenticationCode(of: bytes, key: $0.digestKey) }
         return Array((whole ?? HashFunction.sha256.hash(bytes)).prefix(digestByteCount))
+    }
+
+    func signature(of bytes: [UInt8]) -> [UInt8] {
+        HashFunction.sha256.authenticationCode(of: bytes, key: signatureKey)
     }
 
     func encrypt(_ bytes: [UInt8], as name: SnapshotName, using numbers: inout some RandomNumberGenerator) -> [UInt8] {
