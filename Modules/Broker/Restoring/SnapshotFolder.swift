@@ -59,11 +59,12 @@ struct SnapshotFolder {
         of kind: SnapshotIndex.Kind, in index: SnapshotIndex, _ body: (SharedBytes) async throws -> Void
     ) async throws {
         for chunk in index[kind]?.chunks ?? [] {
-            let key = kind.isSecret ? key : nil
-            for entry in try await read(chunk.name, { try SnapshotChunk.entries(in: $0, of: chunk, under: key) }) {
-                try await body(entry)
-            }
+            for entry in try await entries(of: chunk, in: kind) { try await body(entry) }
         }
+    }
+
+    func entries(of chunk: SnapshotIndex.Chunk, in kind: SnapshotIndex.Kind) async throws -> [SharedBytes] {
+        try await read(chunk.name) { try SnapshotChunk.entries(in: $0, of: chunk, under: kind.isSecret ? key : nil) }
     }
 
     private func read<Value>(_ name: SnapshotName, _ decode: (SharedBytes) throws -> Value) async throws -> Value {

@@ -24,7 +24,7 @@ struct SnapshotWriter {
 
     private let host: RestoreHost
     private let folder: SnapshotFolder
-    private let listing: SnapshotListing
+    private var listing: SnapshotListing
     /// The newest snapshots that can be read, which stay beside the new one.
     private var earlier: [SnapshotIndex] = []
     /// Their chunks that the store still has, by digest.
@@ -49,8 +49,22 @@ struct SnapshotWriter {
         for name in listing.indexes where earlier.count < SnapshotListing.keptCount - 1 {
             do { earlier.append(try await folder.index(name)) } catch is SnapshotDamage { continue }
         }
-        for chunk in earlier.flatMap(\.parts).flatMap(\.chunks) where listing.holds(chunk) {
-            stored[chunk.digest] = chunk
+        try await checkOneChunk()
+        // A newer chunk with the same entries has replaced a damaged one.
+        for chunk in earlier.reversed().flatMap(\.parts).flatMap(\.chunks) {
+            stored[chunk.digest] = listing.holds(chunk) ? chunk : nil
+        }
+    }
+
+    /// All snapshots share a chunk whose entries do not change, so its damage would spoil them all. Each snapshot reads
+    /// one back, in turn, and uploads it again if it is damaged.
+    private mutating func checkOneChunk() async throws {
+        guard let last = earlier.first, last.keyID == index.keyID else { return }
+        let chunks = last.parts.flatMap { part in part.chunks.map { (kind: part.kind, chunk: $0) } }
+        guard !chunks.isEmpty else { return }
+        let (kind, chunk) = chunks[Int(index.name.sequence) % chunks.count]
+        do { _ = try await folder.entries(of: chunk, in: kind) } catch is SnapshotDamage {
+            listing.byteCounts[chunk.name] = nil
         }
     }
 

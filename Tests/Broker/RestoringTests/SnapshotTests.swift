@@ -50,6 +50,17 @@ struct SnapshotTests {
         #expect(try await Site("successor", in: site.bucket).restore().unaccepted.isEmpty)
     }
 
+    @Test("a damaged chunk that all snapshots share is replaced when its turn comes")
+    func damagedChunk() async throws {
+        let site = try await Site.lost()
+        let chunks = site.bucket.names.filter { $0.hasSuffix(".chunk") }
+        site.bucket.objects.withLock { objects in
+            for name in chunks { objects[name] = objects[name].map { SharedBytes(Array($0.array.reversed())) } }
+        }
+        for _ in chunks { try await site.snapshot() }
+        #expect(try await Site("successor", in: site.bucket).restore().unaccepted.isEmpty)
+    }
+
     @Test("an index that was changed without the key counts as damaged, and one without a key is noted")
     func forgery() async throws {
         let bucket = try await Site.lost().bucket
