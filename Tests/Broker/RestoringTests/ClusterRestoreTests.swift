@@ -262,6 +262,7 @@ struct ClusterRestoreTests {
         try lost.upload("orders", to: 10)
         let site = try Site("successor", in: lost.bucket)
         let verdict = try await site.restore().verdict
+        #expect(verdict["records"]?.result == .unknown && verdict["records"]?.evidence.contains("offsets") == true)
         #expect(["groups", "access", "schemas", "users"].allSatisfy { verdict[$0]?.result == .unknown })
         #expect(site.now.ownConfigs(of: "orders")["retention.ms"] == "-1")
         #expect(site.values(in: .schemas) == [#"{"id":1000000}"#])

@@ -115,8 +115,11 @@ extension [RemoteTopic] {
             isEmpty
                 ? Admin.Check("records", compared: 0, of: 0, "topics")
                 : Admin.Check(
-                    "records", unknownBecause: "records after each partition's last upload are lost, if there were any",
-                    remedy: "Have the producers send them again.", flaws: compactMap(\.recordsFlaw)),
+                    "records",
+                    unknownBecause: "records after each partition's last upload are lost, if there were any, and new "
+                        + "records take their offsets",
+                    remedy: "Have the producers send them again, and reset the consumers that keep their offsets "
+                        + "outside the cluster.", flaws: compactMap(\.recordsFlaw)),
             Admin.Check(
                 "pieces", compared: partitions.count, of: partitions.count, "partitions",
                 flaws: tiered.compactMap(\.piecesFlaw)),
