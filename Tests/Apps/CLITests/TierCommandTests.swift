@@ -60,6 +60,11 @@ struct TierCommandTests {
             node.change { $0.flushes = [first] }
             let late = await tool(["tier", "flush", "orders", "--timeout", "1ms", "--cluster", node.address])
             #expect(late.status == .failure && late.errors.contains("orders-1 is not flushed: the store is away"))
+
+            let overtaken = RPCError(.refused, "it was overtaken", isRetryable: false)
+            node.change { $0.flushes = [[row(0, end: 5, stable: 5, overtaken)]] }
+            let stopped = await tool(["tier", "flush", "orders", "--cluster", node.address])
+            #expect(stopped.status != .success && stopped.errors.contains("orders-0 is not flushed: it was overtaken"))
         }
     }
 
