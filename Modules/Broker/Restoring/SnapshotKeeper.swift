@@ -26,6 +26,14 @@ package final class SnapshotKeeper: Sendable {
         package var leftOut: [String] = []
     }
 
+    /// What the doctor has to say of a broker that takes no snapshots.
+    package enum Concern: Equatable, Sendable {
+        /// It would take them, but the cluster has not used its store yet.
+        case notBegun
+        /// It would not use the key of the newest snapshot if it took over. The text is a clause.
+        case otherKey(String)
+    }
+
     /// What makes a snapshot due at once when it changes. It is cheap to compare.
     private struct Meaning: Equatable {
         let security: SecurityImage
@@ -44,9 +52,12 @@ package final class SnapshotKeeper: Sendable {
         /// nil unless this broker has to take snapshots.
         var status: Status?
         var last: SnapshotWriter.Outcome?
+        var concern: Concern?
     }
 
     private static let turnMilliseconds: Int64 = 5_000
+    /// How often the other brokers compare their keys with that of the newest snapshot.
+    private static let keyCheckMilliseconds: Int64 = 60_000
     /// Snapshots that changes bring on take at most one part in this many of the time.
     private static let restFactor: Int64 = 20
 
@@ -55,6 +66,7 @@ package final class SnapshotKeeper: Sendable {
     package init() {}
 
     package var status: Status? { state.withLock { $0.status } }
+    package var concern: Concern? { state.withLock { $0.concern } }
 
     package func start(on host: RestoreHost) {
         let task = host.runtime.spawn { _ = try? await self.supervise(on: host) }
@@ -74,19 +86,27 @@ package final class SnapshotKeeper: Sendable {
     private func supervise(on host: RestoreHost) async throws {
         guard await host.store.storeRole() != .unshared else { return }
         var taken: (meaning: Meaning?, at: Instant, restsUntil: Instant)?
+        var keyCheckAt = host.runtime.now
         while true {
             let metadata = await host.cluster.metadata()
             let (image, role) = (metadata.image, await host.store.storeRole())
             let interval = Int64(metadata.configs.settings[.snapshotIntervalMilliseconds])
             // A store that the cluster has never used gets no request.
-            let isKeeper =
-                image.storeKeeper == host.cluster.broker.id && host.cluster.broker.isRegistered(in: image)
-                && (image.hasTiers || image.storeOwnership != nil) && !image.isRestoring
+            let hasBegun = image.hasTiers || image.storeOwnership != nil
+            let isChosen = image.storeKeeper == host.cluster.broker.id && host.cluster.broker.isRegistered(in: image)
+            let isKeeper = isChosen && hasBegun && !image.isRestoring
             let obstacle = role == .reader ? "the cluster may only read its store" : Self.obstacle(in: image, role)
             let now = host.runtime.wallClock
             state.withLock { state in
                 state.status = isKeeper ? state.status ?? Status(time: now) : nil
                 if let obstacle { state.status?.fault = obstacle }
+                if isChosen || !hasBegun || state.concern == .notBegun {
+                    state.concern = isChosen && !hasBegun ? .notBegun : nil
+                }
+            }
+            if !isChosen, role == .owner, obstacle == nil, keyCheckAt <= host.runtime.now {
+                await compareKeys(on: host)
+                keyCheckAt = host.runtime.now.advanced(byMilliseconds: Self.keyCheckMilliseconds)
             }
             if isKeeper, role == .owner, obstacle == nil {
                 let (meaning, start) = (await Self.meaning(of: image, on: host), host.runtime.now)
@@ -102,6 +122,20 @@ package final class SnapshotKeeper: Sendable {
             }
             try await host.runtime.sleep(milliseconds: min(interval, Self.turnMilliseconds))
         }
+    }
+
+    /// A fault of the store or of a snapshot is the keeper's to report, and leaves the last result as it is.
+    package func compareKeys(on host: RestoreHost) async {
+        let own: [UInt8]
+        do { own = try host.key()?.id ?? [] } catch {
+            let concern = Concern.otherKey(error.message)
+            return state.withLock { $0.concern = concern }
+        }
+        guard let folder = try? await SnapshotFolder(of: host.cluster.broker.clusterID, on: host),
+            let name = try? await folder.listing().indexes.first, let index = try? await folder.index(name)
+        else { return }
+        let reason = own.isEmpty ? "it has no myelin.snapshot.key.file" : "its myelin.snapshot.key.file differs"
+        state.withLock { $0.concern = index.keyID == own ? nil : .otherKey(reason) }
     }
 
     private static func meaning(of image: MetadataImage, on host: RestoreHost) async -> Meaning {

@@ -62,7 +62,7 @@ final class Site: LocalCluster, RestoreStore, RestoreState {
     let bucket: Bucket
     let broker: LocalBroker
     private let secret: [UInt8]?
-    private let keeper = SnapshotKeeper()
+    let keeper = SnapshotKeeper()
 
     init(_ id: String, in bucket: Bucket, key: [UInt8]? = Site.key) throws {
         (memory, self.bucket, secret) = (try MemoryCluster(), bucket, key)

@@ -77,6 +77,17 @@ struct SnapshotTests {
         #expect(notes?.map(\.name) == ["unsigned:lost"])
     }
 
+    @Test("a broker notices that its key is not that of the newest snapshot")
+    func otherKey() async throws {
+        let bucket = try await Site.lost().bucket
+        let keys: [[UInt8]?] = [Site.key, Site.key.reversed(), nil, [1]]
+        for key in keys {
+            let site = try Site("lost", in: bucket, key: key)
+            await site.keeper.compareKeys(on: site.host)
+            #expect((site.keeper.concern == nil) == (key == Site.key))
+        }
+    }
+
     @Test("a part that cannot be read stays as it was, with its time, and the others move on")
     func stalePart() async throws {
         let site = try await Site.lost()

@@ -93,6 +93,7 @@ struct DoctorFacts: Sendable {
     var tier: TierFacts?
     /// nil unless this broker takes the cluster's snapshots.
     var snapshots: SnapshotKeeper.Status?
+    var snapshotConcern: SnapshotKeeper.Concern?
     /// Empty if no check needs them.
     var links: [Admin.LinkStatus] = []
     /// One for each shard. Empty if the check was not asked for.

@@ -53,7 +53,7 @@ struct DoctorService: RPCSubject {
         var facts = await doctorFacts(deep: checks.contains(where: \.readsRecords), localOnly: localOnly)
         if checks.contains(.blockedGroups) { facts.obstacles = await GroupService(node: node).obstaclesHere() }
         (facts.tier, facts.links, facts.readBacks) = await (tier, links, readBacks)
-        facts.snapshots = observer.snapshotKeeper.status
+        (facts.snapshots, facts.snapshotConcern) = (observer.snapshotKeeper.status, observer.snapshotKeeper.concern)
         let doctor = Doctor(facts: facts, countsByBroker: countsByBroker)
         let wanted = checks.filter { !($0.isOfCluster && localOnly) }
         return Diagnosis(doctor: doctor, checks: wanted, others: await others)
@@ -171,7 +171,7 @@ extension DoctorCheck {
         case .objectStore: "The object store answers."
         case .storeSetup: "The brokers share one object store, which keeps what they write."
         case .tierUploads: "Uploads keep up."
-        case .snapshots: "The cluster's snapshot in the object store is recent."
+        case .snapshots: "Snapshots in the object store, once begun, are recent, and all brokers have their key."
         case .stoppedMirrors: "No mirror has stopped."
         case .standby: "No link lacks anything of its source."
         }

@@ -12,7 +12,6 @@ extension Doctor {
     /// A snapshot is late after three intervals and this long, which covers a restart and its wait for the lease.
     private static let snapshotGraceMilliseconds: Int64 = 60_000
 
-    /// Only the broker that takes the snapshots has anything to say.
     func snapshots() -> [Admin.Finding] {
         if facts.view.image.isRestoring, facts.view.image.storeKeeper == facts.view.node.id {
             return [
@@ -21,7 +20,7 @@ extension Doctor {
                     "If the command is not running any more, run it again.", command: "myelin cluster restore --yes")
             ]
         }
-        guard let status = facts.snapshots else { return [] }
+        guard let status = facts.snapshots else { return facts.snapshotConcern.map { [finding(about: $0)] } ?? [] }
         var findings: [Admin.Finding] = []
         let interval = Int64(facts.view.configs.settings[.snapshotIntervalMilliseconds])
         let age = facts.view.wallClock.rawValue.clampedMinus(status.time.rawValue)
@@ -48,5 +47,20 @@ extension Doctor {
                     command: "openssl rand -hex 32 > snapshot.key"))
         }
         return findings
+    }
+
+    private func finding(about concern: SnapshotKeeper.Concern) -> Admin.Finding {
+        switch concern {
+        case .notBegun:
+            finding(
+                .snapshots, .info, "snapshots",
+                "No topic is tiered and no snapshot was taken, so nothing can be restored.",
+                "Take the first snapshot, and the others follow.", command: "myelin cluster snapshot")
+        case .otherKey(let reason):
+            finding(
+                .snapshots, .warning, broker,
+                "If it took the snapshots, they would not have the key of the newest one: \(reason).",
+                "Give every broker the same myelin.snapshot.key.file. The keys are compared once a minute.")
+        }
     }
 }
