@@ -286,7 +286,17 @@ class Cluster:
         """Settings that an older release must not find in its file: it refuses those, but only warns of a variable."""
         if node.role != "broker" or "myelin.store.url" in self.settings:
             return {}
-        return {"MYELIN_STORE_URL": (self.directory / "store").as_uri()}
+        variables = {"MYELIN_STORE_URL": (self.directory / "store").as_uri()}
+        if "myelin.snapshot.key.file" not in self.settings:
+            variables["MYELIN_SNAPSHOT_KEY_FILE"] = str(self.snapshot_key())
+        return variables
+
+    def snapshot_key(self) -> Path:
+        """The file with the key of the snapshots in the cluster's own store. It is made on first use."""
+        path = self.directory / "snapshot.key"
+        if not path.exists():
+            write_whole(path, secrets.token_hex(32) + "\n", 0o600)
+        return path
 
     def chosen_settings(self, node):
         """Those of `--set`, in which {role}, {id} and {port}, the one for Kafka clients, stand for the node's own."""
