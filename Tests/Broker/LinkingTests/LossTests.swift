@@ -85,6 +85,12 @@ struct LossTests {
         #expect(plan(of: numbers).unaccepted(after: check.flaws.map(\.name)).isEmpty == (count <= 100))
     }
 
+    @Test("a name has its check only once")
+    func checkAndKind() {
+        let records = report("records") { $0.fails("records:orders", "cannot be compared") }
+        #expect(plan(records).unaccepted(after: []) == ["unknown:records:orders"])
+    }
+
     @Test("lag fails a drill, but is no loss of a promotion, however much there is")
     func lag() {
         let behind = report { round in (0..<500).forEach { round.lags("topic:\($0)", "behind") } }

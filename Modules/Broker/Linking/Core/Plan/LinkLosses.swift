@@ -15,8 +15,9 @@ extension Admin.LinkFinding {
 
     /// The name by which an operator accepts it.
     func lossName(in link: Link) -> String {
-        if kind == .failure { return "unknown:\(duty)" + (resource.isEmpty ? "" : ":\(resource)") }
-        return resource.isEmpty ? "\(duty):\(link.name)" : resource
+        guard kind == .failure else { return resource.isEmpty ? "\(duty):\(link.name)" : resource }
+        if resource.isEmpty { return "unknown:\(duty)" }
+        return resource.hasPrefix("\(duty):") ? "unknown:\(resource)" : "unknown:\(duty):\(resource)"
     }
 }
 
