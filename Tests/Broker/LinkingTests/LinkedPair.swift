@@ -29,6 +29,8 @@ final class LinkedPair: Sendable {
         /// Whether the source refuses to list its ACLs, given the topics that it has fenced.
         var withholdsRules: @Sendable (Set<String>) -> Bool = { _ in false }
         var fenceCount = 0
+        /// Whether somebody else removes the fences while the link lists the ACLs.
+        var losesFences = false
     }
 
     let cluster: MemoryCluster
@@ -150,6 +152,7 @@ private struct Ports: LinkPeers, LocalMirrors, LinkGroups, LinkProcess, SourceCl
     func unfence(_ topics: [String]) { pair.state.withLock { $0.fenced.subtract(topics) } }
 
     func accessRules() throws(RemoteFault) -> SourceRules {
+        pair.state.withLock { if $0.losesFences { $0.fenced = [] } }
         if pair.state.withLock({ $0.withholdsRules($0.fenced) }) { throw RemoteFault(.timedOut, "no answer") }
         return .listed(pair.state.withLock { $0.rules }, omissions: [])
     }

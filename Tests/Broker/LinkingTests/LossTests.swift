@@ -144,6 +144,15 @@ struct LossTests {
         #expect(pair.image.mirrors(of: "west").map(\.state) == [.mirroring])
     }
 
+    @Test("a promotion does not take over from a source that somebody has opened again meanwhile")
+    func reopenedSource() async throws {
+        pair.cluster.state.withLock { $0.end = Offset(10) }
+        pair.state.withLock { $0.losesFences = true }
+        let error = await #expect(throws: RPCError.self) { try await promote() }
+        #expect(error?.message == "the source has opened 'orders' again during the promotion")
+        #expect(pair.image.mirrors(of: "west").map(\.state) == [.mirroring])
+    }
+
     @Test("a second promotion closes a source that was opened again, and refuses if it has taken records")
     func secondPromotion() async throws {
         pair.cluster.state.withLock { $0.end = Offset(10) }

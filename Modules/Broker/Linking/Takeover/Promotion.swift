@@ -54,6 +54,11 @@ struct Promotion {
             try await drain(plan, from: source, behind: gate)
             let last = try await stock.inventory { try await $0.synchronize(after: inventory) }
             try command.require(LinkPlan(last))
+            if !plan.mirrors.isEmpty, let topic = try await gate.reopenedTopic() {
+                throw RPCError(
+                    .refused, "the source has opened '\(topic)' again during the promotion",
+                    remedy: "Make sure that no other promotion runs, and promote again.")
+            }
             try plan.checkNoNewcomer(in: await host.cluster.image())
             return last
         }

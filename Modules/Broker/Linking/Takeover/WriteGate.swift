@@ -18,6 +18,8 @@ protocol WriteGate: Sendable {
     func close(_ patience: Patience) async throws
     /// Whether the source's ends are final, given those of the look before.
     func isShut(_ ends: [TopicPartition: Offset], after earlier: [TopicPartition: Offset]) async throws -> Bool
+    /// A topic that the source has opened again since `close`. Another promotion that fails does that.
+    func reopenedTopic() async throws -> String?
     func reopen() async throws
 }
 
@@ -25,6 +27,7 @@ protocol WriteGate: Sendable {
 struct MyelinWriteGate: WriteGate {
     private let source: any SourceCluster
     private let request: Admin.LinkSupersedeRequest
+    private let sourceNames: [String]
     private let reverses: Bool
     let sourceGenerations: [TopicID: Int32]
 
@@ -32,7 +35,8 @@ struct MyelinWriteGate: WriteGate {
         before mirrors: [LinkedTopic], of link: Link, _ promotion: Admin.LinkTakeOverRequest,
         at source: any SourceCluster, on host: LinkHost
     ) async throws {
-        let known = try await source.successions(of: mirrors.map(\.mirror.sourceTopic))
+        sourceNames = mirrors.map(\.mirror.sourceTopic)
+        let known = try await source.successions(of: sourceNames)
         let (successors, generations) = Generations.promoting(mirrors, over: known)
         (self.source, sourceGenerations, reverses) = (source, generations, promotion.reverse)
         request = await SuccessionService(host).supersession(
@@ -48,6 +52,11 @@ struct MyelinWriteGate: WriteGate {
     }
 
     func isShut(_ ends: [TopicPartition: Offset], after earlier: [TopicPartition: Offset]) -> Bool { true }
+
+    func reopenedTopic() async throws -> String? {
+        let known = try await source.successions(of: sourceNames)
+        return sourceNames.first { ["", Mirror.State.writable.rawValue].contains(known[$0]?.state ?? "") }
+    }
 
     func reopen() async throws { try await send { $0.resumesWrites = true } }
 
@@ -69,6 +78,7 @@ struct KafkaWriteGate: WriteGate {
     private static let quietMilliseconds: Int64 = 1_000
 
     private let source: any SourceCluster
+    private let allTopics: [String]
     /// Only those that lack the rule, so that a promotion that fails leaves its operator's own rules alone.
     private let topics: [String]
     private let link: Link
@@ -79,6 +89,7 @@ struct KafkaWriteGate: WriteGate {
     init(before topics: [String], of link: Link, at source: any SourceCluster, on host: LinkHost) async throws {
         let fenced = topics.isEmpty ? [] : try await source.fencedTopics()
         (self.source, self.topics, self.link, self.host) = (source, topics.filter { !fenced.contains($0) }, link, host)
+        allTopics = topics
     }
 
     /// The source has just listed its rules, and tells nothing else in advance.
@@ -94,6 +105,11 @@ struct KafkaWriteGate: WriteGate {
         guard ends == earlier else { return false }
         try await host.runtime.sleep(milliseconds: Self.quietMilliseconds)
         return try await source.offsets(of: Array(ends.keys), .latest) == ends
+    }
+
+    func reopenedTopic() async throws -> String? {
+        let fenced = allTopics.isEmpty ? [] : try await source.fencedTopics()
+        return allTopics.first { !fenced.contains($0) }
     }
 
     func reopen() async throws {
