@@ -172,6 +172,21 @@ struct LossTests {
         #expect(verdict.checks.first { $0.name == "access" }?.result == .unknown)
     }
 
+    @Test("a failover names what only the metadata still knows, also when it is repeated")
+    func storedLosses() async throws {
+        pair.cluster.state.withLock { $0.end = Offset(10) }
+        let topic = try #require(pair.image.topic(named: "orders"))
+        let note = NoteContinuity.Note(
+            [.diverged(at: Offset(9)), .skips(.init(Offset(2)..<Offset(4), isTrim: false))],
+            of: PartitionID(topic: topic.id, index: orders.partition), in: topic.partitions[0].leaderEpoch)
+        _ = pair.cluster.run(NoteContinuity([note]))
+        for _ in 0..<2 {
+            let verdict = try await TakeoverService(pair.host).takeOver(.with { $0.link = "west" }).verdict
+            #expect(
+                verdict.checks.flatMap(\.flaws).map(\.name) == ["records:orders", "history:orders", "group:billing"])
+        }
+    }
+
     // MARK: A failback
 
     private func history(

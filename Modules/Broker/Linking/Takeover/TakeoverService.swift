@@ -118,10 +118,9 @@ package struct TakeoverService: Sendable {
     /// The plan of a takeover that does not ask the source.
     private func losses(of plan: TakeoverPlan, named names: [String], after look: LastLook) async -> LinkPlan {
         let switched = plan.switched(after: look.progress, in: await host.cluster.image())
-        let copying = plan.topics.filter { $0.mirror.state == .mirroring }.map(\.name)
+        let copying = plan.topics.filter { $0.mirror.state != .writable }.map(\.name)
         let now = host.runtime.wallClock
         let records = Admin.LinkDutyReport(RecordsCheck.name, of: plan.link, in: look.image, at: now) { round in
-            round.scope = Set(names)
             TakeoverChecks.checkUncopied(switched, look.progress, in: &round)
         }
         let transactions = Admin.LinkDutyReport(TakeoverChecks.transactions, of: plan.link, in: look.image, at: now) {

@@ -9,9 +9,9 @@ internal import WireProtocol
 /// What the metadata says that a link's mirrors have missed. It needs no source, so a failover can name it too.
 enum MirrorGaps {
     /// - Parameter progress: Below metadata level 12, only a partition's leader knows what it has skipped.
-    static func check(_ progress: [Admin.MirrorPartition], in round: inout LinkRound) {
+    static func check(_ topics: [TopicImage], _ progress: [Admin.MirrorPartition], in round: inout LinkRound) {
         let skipping = Dictionary(grouping: progress.filter { $0.skippedOffsetCount > 0 }, by: \.topic)
-        for (_, topic) in round.mirrors {
+        for topic in topics {
             let known = topic.partitionIDs.map {
                 (name: "\(topic.name)-\($0.index)", continuity: round.image.continuity(of: $0))
             }

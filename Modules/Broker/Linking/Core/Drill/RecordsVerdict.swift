@@ -88,7 +88,7 @@ package struct RecordsVerdict {
                 "records:\(row.topic)", "\(row.topic)-\(row.partition) does not copy: \(trouble.message)",
                 remedy: trouble.remedy)
         }
-        MirrorGaps.check(progress, in: &round)
+        MirrorGaps.check(round.mirrors.map(\.topic), progress, in: &round)
     }
 
     /// A last stable offset only rises, so the mirror's lies between two that the source has had before and after it.

@@ -108,10 +108,24 @@ enum TakeoverChecks {
                 "records:\(topic.name)",
                 "'\(topic.name)' lacks at least \(topic.unmirroredCount) of the offsets that the source has")
         }
-        for row in progress.filter({ $0.trouble?.mayPass == false }).firstOfEachTopic {
-            round.lacks("records:\(row.topic)", row.obstacle("had stopped copying"))
+        let stopped = progress.filter { $0.trouble?.mayPass == false }.firstOfEachTopic
+        for row in stopped { round.lacks("records:\(row.topic)", row.obstacle("had stopped copying")) }
+        // A leader forgets why it had stopped when the source goes away, or when an earlier attempt takes over.
+        let (images, named) = (topics.compactMap { round.image.topic(named: $0.name) }, Set(stopped.map(\.topic)))
+        for topic in images where !named.contains(topic.name) {
+            for id in topic.partitionIDs {
+                let known = round.image.continuity(of: id)
+                guard let offset = known.divergence ?? (known.awaitsOperator ? known.missedDeletesStart : nil) else {
+                    continue
+                }
+                let cause = known.divergence == nil ? "may have missed tombstones" : "differs from the source"
+                round.lacks(
+                    "records:\(topic.name)",
+                    "\(topic.name)-\(id.index) had stopped copying at offset \(offset), where it \(cause)")
+                break
+            }
         }
-        MirrorGaps.check(progress, in: &round)
+        MirrorGaps.check(images, progress, in: &round)
     }
 
     static func checkCutTransactions(
