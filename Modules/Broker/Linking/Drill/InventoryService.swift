@@ -46,10 +46,13 @@ struct InventoryService: Sendable {
     ///
     /// - Throws: If something still lags.
     func synchronize(after earlier: LinkInventory) async throws(RPCError) -> LinkInventory {
+        let isRepeat = earlier.reports.contains {
+            $0.duty == RecordsCheck.name && !$0.findings.contains(where: \.isLag)
+        }
         // The source may have trimmed, or a mirror skipped, while they drained.
         async let drained = report(RecordsCheck.name) {
             try await RecordsCheck.run(
-                &$0, on: host, milliseconds: RecordsCheck.followingMilliseconds, sampleCountMax: 0)
+                &$0, on: host, milliseconds: RecordsCheck.followingMilliseconds, sampleCountMax: 0, isRepeat: isRepeat)
         }
         let duties = await DutyService(host).apply(link)
         try PromotionPlan.checkDrained(duties)

@@ -24,16 +24,19 @@ struct RecordsCheck: Sendable {
     private let topics: [FollowedTopic]
     /// How long to wait for what follows the link by itself.
     private let patienceMilliseconds: Int64
+    private let isRepeat: Bool
 
-    /// - Parameter milliseconds: How long the mirrors may take to reach the source's ends.
-    static func run(_ round: inout LinkRound, on host: LinkHost, milliseconds: Int64, sampleCountMax: Int)
-        async throws
-    {
+    /// - Parameters:
+    ///   - milliseconds: How long the mirrors may take to reach the source's ends.
+    ///   - isRepeat: Whether a run has just covered every partition. This one then reads no batch at the source.
+    static func run(
+        _ round: inout LinkRound, on host: LinkHost, milliseconds: Int64, sampleCountMax: Int, isRepeat: Bool = false
+    ) async throws {
         let milliseconds = round.link.state == .active ? milliseconds : 0
         let topics = round.followed(among: try await host.sourceTopics(of: round))
         try await RecordsCheck(
             host: host, source: try host.source(of: round.link), topics: topics,
-            patienceMilliseconds: min(milliseconds, followingMilliseconds)
+            patienceMilliseconds: min(milliseconds, followingMilliseconds), isRepeat: isRepeat
         ).run(&round, milliseconds: milliseconds, sampleCountMax: sampleCountMax)
     }
 
@@ -125,7 +128,8 @@ struct RecordsCheck: Sendable {
     private func checkStarts(of pairs: [PartitionPair], _ configs: EffectiveConfigs, in round: inout LinkRound)
         async throws
     {
-        let differing = pairs.filter { !$0.starts.offsets.isEmpty }
+        // Only its own retention takes a mirror's start past its source's, so a repeat would find nothing new there.
+        let differing = pairs.filter { isRepeat ? $0.own.logStartOffset < $0.start : !$0.starts.offsets.isEmpty }
         let ahead = Set(differing.filter { $0.own.logStartOffset < $0.start }.map(\.source.topic)).sorted()
         let settings = ahead.isEmpty ? [:] : try await source.settings(CleanupTerms.settingNames, of: ahead)
         for batch in differing.batches(of: Self.concurrentCount) {
