@@ -15,6 +15,9 @@ final class LeaseWorld {
         var isCutOff = false
         /// Writes are answered with "full".
         var findsStoreFull = false
+        var hasOwners = true
+        /// What a read finds without a record, if the metadata level has owners.
+        var survey = Sighting.vacant
     }
 
     final class Broker {
@@ -76,6 +79,7 @@ final class LeaseWorld {
     private func turn(_ broker: Broker, of cluster: Cluster) {
         guard !broker.inbox.isEmpty || broker.core.deadline <= now else { return }
         var facts = StoreLease.Facts()
+        facts.hasOwners = cluster.hasOwners
         facts.isKeeper = cluster.brokers.first === broker
         facts.known = cluster.tokens.map(\.value)
         facts.trusted = cluster.tokens.filter { $0.place > broker.registeredAt }.map(\.value)
@@ -95,7 +99,9 @@ final class LeaseWorld {
         let answer = { [self] (event: StoreLease.Event) in after(upTo: latencyMax) { broker.inbox.append(event) } }
         after(upTo: latencyMax) { [self] in
             switch effect {
-            case .read: answer(.read(cluster.isCutOff ? nil : record.map(Sighting.record) ?? .vacant, sentAt: sentAt))
+            case .read:
+                let sighting = record.map(Sighting.record) ?? (cluster.hasOwners ? cluster.survey : .vacant)
+                answer(.read(cluster.isCutOff ? nil : sighting, sentAt: sentAt))
             case .write where cluster.isCutOff || cluster.findsStoreFull:
                 answer(.writeFailed(isFull: cluster.findsStoreFull))
             case .write(let new) where lateWriteRarity.map({ entropy.chance(1, in: $0) }) == true:

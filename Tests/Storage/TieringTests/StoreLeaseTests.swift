@@ -75,6 +75,19 @@ struct StoreLeaseTests {
         #expect(rivals.flatMap(world.standings).count { $0 == .owner } == 1 && !world.hasHadTwoOwners)
     }
 
+    @Test("a cluster that finalizes its upgrade owns the store only after a watch", arguments: [true, false])
+    func finalizing(isOwn: Bool) {
+        let cluster = world.start(brokerCount: 2)
+        (cluster.hasOwners, cluster.survey) = (false, .unrecorded(digest: 1, isOwn: isOwn))
+        world.run(leases: 1.05)
+        #expect(world.standings(of: cluster) == [.unguarded, .unguarded])
+        cluster.hasOwners = true
+        world.run(leases: 1)
+        #expect(world.record == nil)
+        world.run(leases: 2)
+        #expect(world.standings(of: cluster) == (isOwn ? [.owner, .owner] : [.reader, .reader]))
+    }
+
     @Test("a store that is too full for the record still allows its owner to delete")
     func full() {
         let (cluster, copy) = (production(brokerCount: 1), world.start(tokens: world.clusters[0].tokens))

@@ -93,6 +93,8 @@ public struct StoreLease: Sendable {
     }
 
     public mutating func step(_ event: Event, given facts: Facts, at now: Instant, into effects: inout [Effect]) {
+        // Any copy has a lease below the level, so that lease must not let the cluster write a record.
+        if facts.hasOwners, access.withLease == .unguarded { (leaseEnd, nextRead) = (Self.past, Self.past) }
         switch event {
         case .ticked: break
         case .read(let sighting?, let sentAt) where sentAt >= lookedAt:
