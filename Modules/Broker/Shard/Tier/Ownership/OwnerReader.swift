@@ -16,6 +16,8 @@ final class OwnerReader {
     private var survey: (sighting: Sighting, span: ClosedRange<Instant>)?
     private var isSurveying = false
     private var isCatchingUp = false
+    /// Whether the record has had a token that the metadata lacks, and the controller has not answered since.
+    private(set) var isInDoubt = false
 
     init(shard: BrokerShard) { self.shard = shard }
 
@@ -23,6 +25,7 @@ final class OwnerReader {
     ///
     /// - Parameter isRecent: Whether the last survey, which ran during this time, still counts.
     func read(_ store: ShardStore, isRecent: @escaping (ClosedRange<Instant>) -> Bool, reply: @escaping Reply) {
+        if isInDoubt { catchUp { _ in } }
         store.get(StoredObject.ownerName) { [self] answer in
             let before = unreadable.take()
             switch answer {
@@ -45,12 +48,17 @@ final class OwnerReader {
         guard !isKnown, record.clusterID == shard.node.clusterID, store.standing != .reader else {
             return reply(.success(.record(record)))
         }
-        guard !isCatchingUp else { return reply(.failure(.noLease)) }
-        isCatchingUp = true
+        catchUp { reply($0 ? .success(.record(record)) : .failure(.noLease)) }
+    }
+
+    private func catchUp(_ reply: @escaping (_ isCurrent: Bool) -> Void) {
+        guard !isCatchingUp else { return reply(false) }
+        (isCatchingUp, isInDoubt) = (true, true)
         // The command changes nothing, and is answered after the broker has all earlier metadata.
         shard.command(RemoveTiers(.forget, [])) { [self] result in
             isCatchingUp = false
-            reply(result.map { _ in .record(record) }.mapError { _ in .noLease })
+            if case .success = result { isInDoubt = false }
+            reply(!isInDoubt)
         }
     }
 
