@@ -23,6 +23,7 @@ final class LeaseWorld {
     final class Broker {
         var core: StoreLease
         let registeredAt: Int
+        var isCutOff = false
         var pausedUntil: Int64 = 0
         var inbox: [StoreLease.Event] = []
 
@@ -81,6 +82,7 @@ final class LeaseWorld {
         var facts = StoreLease.Facts()
         facts.hasOwners = cluster.hasOwners
         facts.isKeeper = cluster.brokers.first === broker
+        facts.mayStandIn = true
         facts.known = cluster.tokens.map(\.value)
         facts.trusted = cluster.tokens.filter { $0.place > broker.registeredAt }.map(\.value)
         facts.isTokenStale = cluster.brokers.contains { $0.registeredAt > cluster.tokens.last?.place ?? 0 }
@@ -98,11 +100,12 @@ final class LeaseWorld {
         let sentAt = now
         let answer = { [self] (event: StoreLease.Event) in after(upTo: latencyMax) { broker.inbox.append(event) } }
         after(upTo: latencyMax) { [self] in
+            let isCutOff = cluster.isCutOff || broker.isCutOff
             switch effect {
             case .read:
                 let sighting = record.map(Sighting.record) ?? (cluster.hasOwners ? cluster.survey : .vacant)
-                answer(.read(cluster.isCutOff ? nil : sighting, sentAt: sentAt))
-            case .write where cluster.isCutOff || cluster.findsStoreFull:
+                answer(.read(isCutOff ? nil : sighting, sentAt: sentAt))
+            case .write where isCutOff || cluster.findsStoreFull:
                 answer(.writeFailed(isFull: cluster.findsStoreFull))
             case .write(let new) where lateWriteRarity.map({ entropy.chance(1, in: $0) }) == true:
                 after(upTo: 3 * Int(Self.lease)) { [self] in record = new }

@@ -88,6 +88,18 @@ struct StoreLeaseTests {
         #expect(world.standings(of: cluster) == (isOwn ? [.owner, .owner] : [.reader, .reader]))
     }
 
+    @Test("a keeper that cannot reach the store stops no other broker", arguments: [0, 1.5])
+    func keeperIsCutOff(leasesBefore: Double) {
+        let cluster = world.start(brokerCount: 3)
+        world.run(leases: leasesBefore)
+        cluster.brokers[0].isCutOff = true
+        world.run(leases: 4)
+        world.run(leases: 4) { #expect(world.standings(of: cluster).suffix(2) == [.owner, .owner]) }
+        cluster.brokers[0].isCutOff = false
+        world.run(leases: 3)
+        #expect(world.standings(of: cluster) == [.owner, .owner, .owner])
+    }
+
     @Test("a store that is too full for the record still allows its owner to delete")
     func full() {
         let (cluster, copy) = (production(brokerCount: 1), world.start(tokens: world.clusters[0].tokens))

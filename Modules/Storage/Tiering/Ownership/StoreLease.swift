@@ -14,6 +14,8 @@ public struct StoreLease: Sendable {
         /// Whether the metadata level allows an owner record.
         public var hasOwners = true
         public var isKeeper = false
+        /// Whether the broker may do the keeper's work if nobody does.
+        public var mayStandIn = false
         /// The tokens that the cluster has had or has claimed.
         public var known: [Int64] = []
         /// Those that were committed while this process ran, oldest first. A copy of the metadata that was made before
@@ -94,12 +96,14 @@ public struct StoreLease: Sendable {
 
     public mutating func step(_ event: Event, given facts: Facts, at now: Instant, into effects: inout [Effect]) {
         // Any copy has a lease below the level, so that lease must not let the cluster write a record.
-        if facts.hasOwners, access.withLease == .unguarded { (leaseEnd, nextRead) = (Self.past, Self.past) }
+        if facts.hasOwners, access.withLease == .unguarded {
+            (leaseEnd, nextRead, stillSince) = (Self.past, Self.past, now)
+        }
         switch event {
         case .ticked: break
         case .read(let sighting?, let sentAt) where sentAt >= lookedAt:
             note(sighting, sentAt: sentAt, facts, at: now)
-            if facts.isKeeper, facts.hasOwners { advanceTakeover(facts, at: now, into: &effects) }
+            if keeps(facts, at: now) { advanceTakeover(facts, at: now, into: &effects) }
         case .read: break
         case .written(let record, let sentAt): noteWritten(record, sentAt: sentAt, at: now)
         case .writeFailed(let isFull): self.isFull = isFull
@@ -107,7 +111,7 @@ public struct StoreLease: Sendable {
             nextRotation = min(nextRotation, now.advanced(byMilliseconds: leaseMilliseconds / 8))
             if leaseEnd <= now { hurry() }
         }
-        let keeps = facts.isKeeper && facts.hasOwners
+        let keeps = keeps(facts, at: now)
         if keeps { keep(facts, at: now, into: &effects) } else { takeover = nil }
         if nextRead <= now {
             // Each read has a slot of its own, so one that hangs delays no other.
@@ -179,6 +183,17 @@ extension StoreLease {
 // MARK: Keeping
 
 extension StoreLease {
+    /// The keeper may be the one broker that cannot reach the store. Another then stands in, until it sees a record that
+    /// is not its own. Without a lease it first leaves the keeper time for a takeover.
+    private func keeps(_ facts: Facts, at now: Instant) -> Bool {
+        guard facts.hasOwners else { return false }
+        guard !facts.isKeeper else { return true }
+        guard facts.mayStandIn, let sighting = access.sighting else { return false }
+        if sighting.record?.broker == broker, facts.trusted.contains(sighting.token) { return true }
+        return stillSince.advanced(byMilliseconds: now < leaseEnd ? watchMilliseconds / 3 : 2 * watchMilliseconds)
+            <= lookedAt
+    }
+
     /// Renews the lease, and replaces the token when it is due.
     private mutating func keep(_ facts: Facts, at now: Instant, into effects: inout [Effect]) {
         let holds = now < leaseEnd

@@ -78,6 +78,7 @@ final class LeaseDriver {
         // A keeper that is cut off from the controller would write its token until the cluster has forgotten it.
         let mayKeep = isInUse && !reader.isInDoubt
         facts.isKeeper = mayKeep && (image.storeKeeper == shard.node.id || shard.now < standsInUntil)
+        facts.mayStandIn = mayKeep && shard.isMember
         facts.trusted = tokens.filter { $0.offset.rawValue > shard.brokerEpoch.rawValue }.map(\.value)
         let newest = tokens.last?.offset ?? .zero
         facts.isTokenStale = newest < committedAt || image.brokers().contains { $0.epoch.rawValue > newest.rawValue }
