@@ -110,6 +110,17 @@ struct ErasureTests {
         #expect(erasing.progress.limits.first?.hasPrefix(expected) == true, "\(erasing.progress.limits)")
     }
 
+    @Test("after a claim of the store, a certificate does not vouch for the former owner's objects")
+    func claimedStore() throws {
+        for claims in [false, true] {
+            var erasing = try Erasing()
+            #expect(try erasing.world.run(RotateStoreToken(seen: 7, claims: claims)))
+            for _ in 0..<2 { try erasing.work(1, 2, 3) }
+            #expect(erasing.progress.stage == .recording)
+            #expect(erasing.progress.limits.contains { $0.contains("former owner") } == claims)
+        }
+    }
+
     @Test("an id places one order, open orders have a limit, and so do the certified ones that are kept")
     func limits() throws {
         var erasing = try Erasing()

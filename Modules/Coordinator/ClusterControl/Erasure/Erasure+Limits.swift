@@ -50,11 +50,15 @@ extension Erasure {
     }
 
     private func tierLimits(in image: MetadataImage) -> [String] {
-        retiredTiers(in: image).compactMap { folder, retirement in
-            retirement.remains.map {
-                "The objects of a deleted topic \($0.name) in the store (folder \(folder.id)), until they expire or "
-                    + "'myelin tier purge \($0.name)' removes them."
+        // A folder with newer commits is left in the store when its topic is deleted, and the metadata forgets it.
+        let unknown = "Objects that a former owner has left in the store; 'myelin tier list' shows them."
+        let isClaimed = (image.storeOwnership?.claim ?? 0) != 0
+        return (isClaimed ? [unknown] : [])
+            + retiredTiers(in: image).compactMap { folder, retirement in
+                retirement.remains.map {
+                    "The objects of a deleted topic \($0.name) in the store (folder \(folder.id)), until they expire or "
+                        + "'myelin tier purge \($0.name)' removes them."
+                }
             }
-        }
     }
 }
