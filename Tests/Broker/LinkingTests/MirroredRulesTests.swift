@@ -230,6 +230,14 @@ struct LoginCheckTests {
         #expect(try lacking { ($0.rules, $0.sourceHasOnlyPasswords) = ([read("orders")], true) }.isEmpty)
     }
 
+    @Test("a user with rules is unknown if the source does not tell who has a password", arguments: [false, true])
+    func untoldPasswords(isTold: Bool) throws {
+        var (check, round) = (LoginCheck(), try LinkedPair().round)
+        (check.rules, check.knowsPasswordUsers) = ([read("orders")], isTold)
+        check.report(hasOnlyPasswords: false, in: &round)
+        #expect(round.report(at: .none).findings.map(\.kind) == [isTold ? .note : .failure])
+    }
+
     @Test("a user without any allow may be a super user of the source")
     func rightless() throws {
         var (check, round) = (LoginCheck(), try LinkedPair().round)

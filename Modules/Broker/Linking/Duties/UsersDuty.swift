@@ -33,12 +33,18 @@ struct UsersDuty: LinkDuty {
             if copies || round.link.parts.contains(.users) && error.kind != .unsupported {
                 return round.fails(error, needing: copies ? "Alter" : "Describe", for: .users)
             }
+            check.knowsPasswordUsers = false
             round.leavesOut("only the users that have ACLs are compared: \(error.message)")
         }
         let copiesRules = round.link.parts.contains(.acls)
         let rules = try await Self.rules(of: source, areCopied: copiesRules)
         if case .listed(let entries, _) = rules { check.rules = entries }
         if case .refused(let fault) = rules {
+            if !check.knowsPasswordUsers, round.link.parts.contains(.users) {
+                return round.fails(
+                    "", "the source tells neither its users nor its ACLs: \(fault.message)",
+                    remedy: "Create the users here, and run 'myelin link alter \(round.link.name) --without users'.")
+            }
             round.leavesOut("the source's ACLs are not compared with the users here: \(fault.message)")
         }
         // Otherwise the access duty reports this.

@@ -62,7 +62,7 @@ package protocol SourceCluster: Sendable {
 
     /// False if the link's user may lack the permission to see some groups.
     ///
-    /// - Throws: If some groups have no coordinator, so that no broker lists them.
+    /// - Throws: If some groups have no coordinator, so that no broker lists them, or if the source cannot tell.
     func listsAllGroups() async throws(RemoteFault) -> Bool
 
     /// The topics in which a group has a position, as its coordinator says; none if there is no such group.

@@ -40,7 +40,7 @@ extension KafkaSource {
                 != ErrorCode.groupAuthorizationFailed.rawValue
         } catch {
             guard error.kind == .unsupported else { throw error }
-            return true
+            throw RemoteFault(.unsupported, "the source does not tell whether it lists all groups: \(error.message)")
         }
     }
 

@@ -10,6 +10,8 @@ package struct LoginCheck {
     package var rules: [AccessControlEntry] = []
     /// The users that have a password at the source.
     package var passwordUsers: Set<String> = []
+    /// False if the source does not tell them, so that any user with a rule may have a password.
+    package var knowsPasswordUsers = true
     /// The users whose passwords the link copies.
     package var copiedUsers: Set<String> = []
     /// Members of roles, whose rules are not under their own names.
@@ -87,6 +89,10 @@ package struct LoginCheck {
                     resource, "user '\(name)' has rights at the source, and cannot log in here",
                     remedy: "Create it with 'myelin user create'. If it logs in by certificate or token, set "
                         + "ssl.client.auth or sasl.oauthbearer.jwks.endpoint.url here.")
+            } else if !knowsPasswordUsers {
+                round.fails(
+                    resource, "user '\(name)' has no password here, and the source does not tell whether it has one",
+                    remedy: "If it logs in with a password, create it with 'myelin user create \(name)'.")
             } else {
                 round.notes(
                     resource, "user '\(name)' has no password, and the link cannot try its certificate or token",
