@@ -68,6 +68,7 @@ extension SourceGroups {
         }
         let mirrored = Set(groups.flatMap(\.partitions).map(\.place).filter { mirrorNames[$0.topic] != nil })
         let ends = try await source.offsets(of: mirrored.sorted(), .latest)
+        let drained = await Self.drainedPartitions(of: groups, below: ends, from: broker, of: source)
         for group in groups where group.errorCode != ErrorCode.groupIDNotFound.rawValue {
             let id = GroupID(group.groupID)
             let codes = group.partitions.filter { mirrored.contains($0.place) }.map(\.answer.errorCode)
@@ -79,7 +80,9 @@ extension SourceGroups {
             for (place, answer) in group.partitions {
                 if answer.startOffset >= 0 { states[place] = ShareState(end: Offset(answer.startOffset)) }
                 guard let end = ends[place], end > .zero else { continue }
-                if answer.startOffset >= 0 {
+                if drained[id]?.contains(place) == true {
+                    states[place] = ShareState(end: max(end, Offset(answer.startOffset)))
+                } else if answer.startOffset >= 0 {
                     // The lag leaves out the finished jobs above the start offset (KIP-1226). Unknown is -1.
                     let span = max(0, end.rawValue - answer.startOffset)
                     doubt.repeatCount = doubt.repeatCount.clampedPlus(max(0, span - max(0, answer.lag)))
@@ -91,6 +94,28 @@ extension SourceGroups {
             add(states, of: id, mirrorNames)
             if doubt.repeatCount > 0 || doubt.unstarted != nil { doubts[id] = doubt }
         }
+    }
+
+    /// The partitions in which a group has finished every job below `ends`, although its start offset trails.
+    ///
+    /// Kafka stores the start offset as it was before the last acknowledgement. A lag of 0 holds for the end at which
+    /// it was computed, so only one that is read after `ends` proves anything about them.
+    private static func drainedPartitions(
+        of groups: [DescribeShareGroupOffsetsResponse.GroupData], below ends: [TopicPartition: Offset],
+        from broker: NodeID, of source: RemoteCluster
+    ) async -> [GroupID: Set<TopicPartition>] {
+        func drained(in group: DescribeShareGroupOffsetsResponse.GroupData) -> Set<TopicPartition> {
+            let found = group.partitions.filter { place, answer in
+                answer.errorCode == 0 && answer.lag == 0 && answer.startOffset >= 0
+                    && Offset(answer.startOffset) < ends[place] ?? .zero
+            }
+            return group.errorCode == 0 ? Set(found.map(\.place)) : []
+        }
+        let ids = groups.filter { !drained(in: $0).isEmpty }.map { GroupID($0.groupID) }
+        // Without an answer the start offsets are copied, and the jobs that may repeat are named.
+        guard !ids.isEmpty, let again = try? await source.send(DescribeShareGroupOffsetsRequest(allOf: ids), to: broker)
+        else { return [:] }
+        return Dictionary(again.groups.map { (GroupID($0.groupID), drained(in: $0)) }) { $0.intersection($1) }
     }
 
     private mutating func add(_ states: [TopicPartition: ShareState], of id: GroupID, _ mirrorNames: [String: String]) {
