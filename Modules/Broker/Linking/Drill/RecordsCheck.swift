@@ -51,21 +51,28 @@ struct RecordsCheck: Sendable {
         for (topic, problem) in ends.obstacles { round.lags("records:\(topic)", problem) }
         let starts = try await source.offsets(of: places, .earliest)
         let pairs = try await pairs(from: starts, reaching: goal.filter { ends.open[$0.key] == nil }, in: &round)
-        let stableAfter = try await source.stableOffsets(of: places)
+        async let stableAfter = source.stableOffsets(of: places)
 
         let metadata = await host.cluster.metadata()
         let progress = await host.mirrors.progress(of: topics.map(\.mirror.name))
         round.image = metadata.image
         RecordsVerdict.checkReplicas(in: metadata.image, metadata.configs, &round)
         RecordsVerdict.check(progress, in: &round)
-        RecordsVerdict.checkTransactions(of: pairs, between: stableBefore, and: stableAfter, in: &round)
         try await checkGroups(in: &round)
         try await checkStarts(of: pairs, metadata.configs, in: &round)
-        guard sampleCountMax > 0 else { return }
+        if sampleCountMax > 0 {
+            await checkSamples(of: pairs, progress, metadata.configs, countMax: sampleCountMax, in: &round)
+        }
+        RecordsVerdict.checkTransactions(of: pairs, between: stableBefore, and: try await stableAfter, in: &round)
+    }
+
+    private func checkSamples(
+        of pairs: [PartitionPair], _ progress: [Admin.MirrorPartition], _ configs: EffectiveConfigs, countMax: Int,
+        in round: inout LinkRound
+    ) async {
         var numbers = host.runtime.randomNumbers()
         var verdict = RecordsVerdict(trusting: progress)
-        let samples = verdict.samples(
-            of: pairs, by: round.link, metadata.configs, countMax: sampleCountMax, using: &numbers)
+        let samples = verdict.samples(of: pairs, by: round.link, configs, countMax: countMax, using: &numbers)
         for batch in samples.batches(of: Self.concurrentCount) {
             // Each further batch could wait as long for a source that has gone away.
             for (sample, result) in zip(batch, await Self.each(batch, compare))

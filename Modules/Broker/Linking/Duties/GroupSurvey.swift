@@ -24,16 +24,21 @@ struct GroupSurvey: Sendable {
     init(of groups: SourceGroups, in round: inout LinkRound, on host: LinkHost) async throws {
         takenAt = host.runtime.now
         let source = try host.source(of: round.link)
+        async let listsAll = source.listsAllGroups()
+        async let topics = groups.offsets.isEmpty ? [] : source.topics(named: nil).topics.keys.sorted()
         do { try await copySettings(of: groups, from: source, in: &round, on: host) } catch { fail(with: error) }
         do {
-            if try await !source.listsAllGroups() {
+            if try await !listsAll {
                 findings.append(
                     Admin.LinkFinding(
                         .failure, of: GroupsDuty.name, "", "the source hides the groups that the link may not describe",
                         remedy: "Allow the link's user Describe on the cluster, or on the group '*', at the source."))
             }
-            let topics = groups.offsets.isEmpty ? [] : try await source.topics(named: nil).topics.keys.sorted()
-            findings += GroupInventory.checkTopics(of: groups, among: topics, in: round)
+        } catch {
+            fail(with: error)
+        }
+        do {
+            findings += GroupInventory.checkTopics(of: groups, among: try await topics, in: round)
         } catch {
             fail(with: error)
         }
