@@ -137,4 +137,18 @@ struct GroupInventoryTests {
         let denied = plan(["workers": .failure(RemoteFault(code: 30, "the settings"))])
         #expect(words(denied) == [] && denied.lost == [] && names(denied.findings) == ["failure queue:workers"])
     }
+
+    @Test("a group without members is seen by its commits")
+    func committing() {
+        func groups(_ offsets: [String: Int64]) -> SourceGroups {
+            var found = SourceGroups()
+            for (name, offset) in offsets { found.offsets[GroupID(name)] = [.with { $0.offset = Offset(offset) }] }
+            return found
+        }
+        var earlier = groups(["idle": 1, "busy": 1])
+        let later = groups(["idle": 1, "busy": 2, "new": 1])
+        #expect(later.committing(since: earlier) == [GroupID("busy"), GroupID("new")])
+        earlier.listingFaults = [RemoteFault(.timedOut, "no answer")]
+        #expect(later.committing(since: earlier) == [GroupID("busy")])
+    }
 }

@@ -35,7 +35,7 @@ struct Promotion {
         let gate = try await gate(of: plan, at: source)
         let progress = try await checkedProgress(of: plan)
         let (keepsSettings, image) = (try await gate.check(), await host.cluster.image())
-        let stock = PromotionInventory(
+        var stock = PromotionInventory(
             plan: plan, source: source, start: progress, keepsSettings: keepsSettings, host: host)
         guard !request.validateOnly else {
             var inventory = try await stock.inventory { await $0.compare(milliseconds: recordsMilliseconds) }

@@ -19,6 +19,8 @@ struct PromotionInventory: Sendable {
     /// Whether no setting of the mirrors would replace one of the source in a reversal.
     let keepsSettings: Bool
     let host: LinkHost
+    /// The source's groups as of the last inventory.
+    var earlierGroups: SourceGroups?
 
     private var link: Link { plan.takeover.link }
 
@@ -29,21 +31,23 @@ struct PromotionInventory: Sendable {
     }
 
     /// - Parameter take: Returns the standby's part.
-    func inventory(_ take: (InventoryService) async throws -> LinkInventory) async throws -> LinkInventory {
+    mutating func inventory(_ take: (InventoryService) async throws -> LinkInventory) async throws -> LinkInventory {
         guard !plan.mirrors.isEmpty else {
             var inventory = LinkInventory(of: link, [await handovers(of: plan.promoted)])
             inventory.coversParts = false
             return inventory
         }
-        async let history = plan.request.reverse ? history().reports : []
-        async let groups = activeGroups()
+        let stock = self
+        async let history = stock.plan.request.reverse ? stock.history().reports : []
+        async let groups = stock.sourceGroups()
         var inventory = try await take(standby)
-        let (progress, active) = (await host.mirrors.progress(of: plan.mirrors.map(\.name)), await groups)
+        let (progress, answer) = (await host.mirrors.progress(of: plan.mirrors.map(\.name)), await groups)
         let clients = await standby.report(TakeoverChecks.clients) { round in
-            let found = try active.get()
-            round.checkedCount = found.count
-            TakeoverChecks.checkClients(groups: found.active, from: start, to: progress, in: &round)
+            let found = try answer.get()
+            TakeoverChecks.checkConsumers(found, after: earlierGroups, in: &round)
+            TakeoverChecks.checkProducers(from: start, to: progress, in: &round)
         }
+        earlierGroups = try? answer.get()
         inventory.reports += [clients] + (await history)
         if !plan.promoted.isEmpty { inventory.reports.append(await handovers(of: plan.promoted)) }
         return inventory
@@ -77,14 +81,11 @@ struct PromotionInventory: Sendable {
         return await HistoryService(pairs, isFormerSource: false, of: link, source, on: host).inventory()
     }
 
-    /// - Returns: How many groups read the mirrors' topics at the source, and those that have members there.
-    private func activeGroups() async -> Result<(count: Int, active: [String]), RemoteFault> {
-        guard link.parts.contains(.groups) else { return .success((0, [])) }
+    private func sourceGroups() async -> Result<SourceGroups, RemoteFault> {
+        guard link.parts.contains(.groups) else { return .success(SourceGroups()) }
         do throws(RemoteFault) {
             let names = Dictionary(plan.mirrors.map { ($0.mirror.sourceTopic, $0.name) }) { $1 }
-            let groups = try await source.groups(mirrorNames: names)
-            let active = groups.ids.filter(groups.active.contains).map(\.rawValue)
-            return .success((groups.ids.count, active))
+            return .success(try await source.groups(mirrorNames: names))
         } catch {
             return .failure(error)
         }

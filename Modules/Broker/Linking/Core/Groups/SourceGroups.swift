@@ -66,6 +66,12 @@ package struct SourceGroups: Sendable {
 
     package func isShare(_ id: GroupID) -> Bool { protocols[id] == "share" }
 
+    /// The groups whose offsets have moved. One that a fault may have hidden from the earlier look is not among them.
+    package func committing(since earlier: SourceGroups) -> Set<GroupID> {
+        let wasComplete = earlier.faults.isEmpty
+        return Set(offsets.filter { id, now in earlier.offsets[id].map { $0 != now } ?? wasComplete }.keys)
+    }
+
     /// The group as findings name it.
     func resource(_ id: GroupID) -> String { "\(isShare(id) ? "queue" : "group"):\(id)" }
 

@@ -37,19 +37,23 @@ enum TakeoverChecks {
         }
     }
 
-    /// Clients at the source are no loss either: producers are refused and know it, and consumers miss nothing.
-    ///
-    /// - Parameter groups: Those that read the mirrors' topics and have members at the source.
-    static func checkClients(
-        groups: [String], from earlier: [Admin.MirrorPartition], to later: [Admin.MirrorPartition],
-        in round: inout LinkRound
-    ) {
-        for group in groups {
+    /// Consumers at the source miss nothing. One that assigns itself partitions is no member, and shows only by commits.
+    static func checkConsumers(_ groups: SourceGroups, after earlier: SourceGroups?, in round: inout LinkRound) {
+        round.checkedCount = groups.ids.count
+        let committing = earlier.map(groups.committing) ?? []
+        for id in groups.ids where groups.active.contains(id) || committing.contains(id) {
+            let sign = groups.active.contains(id) ? "has members" : "has consumers that still commit"
             round.notes(
-                "group:\(group)",
-                "group '\(group)' has members at the source. Here it reads again what they commit after the promotion",
+                "group:\(id)",
+                "group '\(id)' \(sign) at the source. Here it reads again what they commit after the promotion",
                 remedy: "Stop them first.")
         }
+    }
+
+    /// Producers at the source are no loss either: they are refused and know it.
+    static func checkProducers(
+        from earlier: [Admin.MirrorPartition], to later: [Admin.MirrorPartition], in round: inout LinkRound
+    ) {
         let ends = Dictionary(earlier.map { ($0.name, $0.sourceEndOffset) }) { $1 }
         let written = later.filter { row in
             guard let before = ends[row.name] ?? nil, let end = row.sourceEndOffset else { return false }
