@@ -51,6 +51,7 @@ struct TopicTrim: ParsableCommand, NodeCommand {
             }
         }
         let planned = try await node.client.trimPartitions(trims, validateOnly: true)
+        if confirmation.validateOnly || confirmation.yes, let loss = topic.lossOfMirrors { context.console.note(loss) }
         if confirmation.validateOnly { return try await show(planned, "would delete", node, context) }
         if let error = planned.failed.first?.error {
             guard error.reason == "OFFSET_OUT_OF_RANGE" else { throw error }
@@ -66,7 +67,7 @@ struct TopicTrim: ParsableCommand, NodeCommand {
         try context.confirm(
             [
                 "This deletes the oldest \(Units.count(count, "record")) of \(from) of topic \(name) from "
-                    + "\(node.address.text). It cannot be undone."
+                    + "\(node.address.text). It cannot be undone." + (topic.lossOfMirrors.map { " \($0)" } ?? "")
             ], "Delete the records?", unless: confirmation.yes)
         try await show(try await node.client.trimPartitions(trims), "deleted", node, context)
     }
@@ -131,6 +132,15 @@ enum TrimEnd: ExpressibleByArgument {
 
 extension Admin.PartitionTrimOutcome {
     fileprivate var recordCount: Int64 { max(logStartOffset.distance(from: previousLogStartOffset), 0) }
+}
+
+extension Admin.TopicDescription {
+    /// What moving the topic's log start does to other clusters; nil if none has announced a mirror.
+    var lossOfMirrors: String? {
+        guard !copies.isEmpty else { return nil }
+        let names = copies.map { "\($0.mirrorName) in \($0.place)" }.joined(separator: ", ")
+        return "These mirrors lose those records too, unless they have a retention of their own: \(names).".printable
+    }
 }
 
 extension NodeSession {
