@@ -39,6 +39,8 @@ public enum AlterConfigRefusal: Error, Hashable, Sendable, Codable {
     case agreedByAll(name: String)
     /// The change would let a mirror be where its present residency does not.
     case widensMirror(residency: String)
+    /// A failback reads from `cleanup.policy` whether compaction can have been at work, so that has to stay.
+    case awaitsFailback
     /// A client metrics subscription needs a name.
     case missingName
     case tooManySubscriptions(countMax: Int)
@@ -180,6 +182,9 @@ extension MetadataImage {
         let wanted = own[Residency.settingName].flatMap(Residency.init) ?? .anywhere
         guard mirror.state != .mirroring || wanted.isWithin(residency(of: name)) else {
             throw .widensMirror(residency: residency(of: name).description)
+        }
+        if mirror.state == .superseded || mirror.state == .savingTail, changed.contains("cleanup.policy") {
+            throw .awaitsFailback
         }
         guard let known = mirror.changedSettings, !changed.allSatisfy(known.contains) else { return records }
         mirror.changedSettings = Set(known + changed).sorted()

@@ -106,6 +106,8 @@ extension AlterConfigRefusal: CustomStringConvertible {
         case .nullValue(let name): "\(name) has no value"
         case .duplicateResource: "the request names the resource more than once"
         case .duplicateConfig(let name): "\(name) is changed more than once"
+        case .awaitsFailback:
+            "the topic is superseded, and its failback depends on cleanup.policy: change that after 'myelin link failback'"
         case .widensMirror(let residency):
             "the topic is a mirror, and stays in \(residency): change myelin.residency at the source of its link"
         case .agreedByAll(let name):

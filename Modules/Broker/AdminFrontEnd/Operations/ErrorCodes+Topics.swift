@@ -39,7 +39,7 @@ extension AlterConfigRefusal: CodedRefusal {
         case .unsupportedResource, .duplicateResource, .invalidBrokerID, .unknownBroker: .invalidRequest
         case .unknownTopic: .unknownTopicOrPartition
         case .illegalTopicName: .invalidTopicException
-        case .setting, .nullValue, .duplicateConfig, .agreedByAll, .widensMirror: .invalidConfig
+        case .setting, .nullValue, .duplicateConfig, .agreedByAll, .widensMirror, .awaitsFailback: .invalidConfig
         case .missingName, .invalidGroupID: .invalidRequest
         case .tooManySubscriptions, .tooManyGroups, .policies: .policyViolation
         case .levelTooLow: .unsupportedVersion
