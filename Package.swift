@@ -159,7 +159,10 @@ let coordinator: [Target] = [
     module("Settings", .off, ["Primitives", "Text", "ClusterSecurity"]),
     module(
         "Metadata", .on,
-        ["Primitives", "PersistentCollections", "ClusterSecurity", "Governance", "Settings", "HashTreeCollections"]),
+        [
+            "Primitives", "Cryptography", "PersistentCollections", "ClusterSecurity", "Governance", "Settings",
+            "HashTreeCollections",
+        ]),
     module("PartitionControl", .on, ["Primitives", "Settings", "Metadata", "HashTreeCollections"]),
     module(
         "ClusterControl", .off,

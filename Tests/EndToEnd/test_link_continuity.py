@@ -71,33 +71,45 @@ def drill(site: Site, name: str) -> dict[str, list[str]]:
     return found
 
 
-def test_a_trim_follows_but_retention_does_not_take_a_longer_history(source: Site, target: Site) -> None:
-    for topic in ("purged", "archived"):
-        links.create(source, topic)
+def test_only_a_mirror_with_the_retention_of_its_source_follows_a_start(source: Site, target: Site) -> None:
+    topics = ("purged", "archived", "unseen")
+    for topic in topics:
+        links.create(source, topic, settings={"retention.ms": "-1"} if topic == "purged" else {})
         links.produce(source, topic, map(str, range(10)), settings=ONE_BATCH)
-    link_records(target, source, "starts", "purged,archived")
-    for topic in ("purged", "archived"):
-        alter(target, topic, {"retention.ms": "-1"})
-    trim(source, "purged", 4)
-    alter(source, "archived", LONG_AGO)
-    until_start(target, "purged", 4)
-    until_start(source, "archived", 10)
-    alter(source, "archived", {"retention.ms": "60000"})
-    links.produce(source, "archived", ["next"])
-    links.until_mirrored(source, target, "archived")
-    assert drill(target, "starts") == {"note": ["history:archived"]}
-
-    # The source's settings no longer explain its start, so only the mirror's memory keeps the history.
-    alter(source, "archived", {"retention.ms": "-1"})
-    trim(source, "archived", 11)
+    links.link(target, source, "starts", ",".join(topics), "--without", "groups,acls,quotas,users,schemas")
+    for topic in topics:
+        links.until_mirrored(source, target, topic)
+    alter(target, "archived", {"retention.ms": "-1"})
+    question = source.myelin("topic", "trim", "purged", "--before", "10", check=False)
+    assert question.returncode != 0 and "link starts" in question.stderr
+    trim(source, "purged", 10)
+    trim(source, "archived", 4)
+    until_start(target, "purged", 10)
     assert drill(target, "starts") == {"lack": ["history:archived"]}
-    assert len(links.values(target, "archived")) == 11
+    assert len(links.values(target, "archived")) == 10
+    assert "myelin topic trim archived" in target.myelin("link", "status", "starts", "--output", "json", check=False).stdout
+    trim(target, "archived", 4)
+
+    target.myelin("link", "pause", "starts")
+    until(lambda: links.mirror(target, "starts", "purged")["lagMilliseconds"] > 0, "the mirrors have stopped")
+    links.produce(source, "purged", ["never", "copied"])
+    trim(source, "purged", 12)
+    trim(source, "unseen", 10)
+    links.produce(source, "unseen", ["next"])
+    target.myelin("link", "resume", "starts")
+    for topic in topics:
+        links.until_mirrored(source, target, topic)
+    found = drill(target, "starts")
+    assert set(found["lack"]) == {"history:unseen"} and "history:purged" in found["note"]
+    assert len(links.values(target, "unseen")) == 11
+    links.commit(target, "late-reader", "purged", {0: 10})
+    assert set(drill(target, "starts")["lack"]) == {"history:unseen", "history:purged"}
 
 
 def test_what_a_mirror_has_missed_stays_named_until_it_is_accepted(source: Site, target: Site) -> None:
     compacted = {"cleanup.policy": "compact", "segment.ms": "50", "min.cleanable.dirty.ratio": "0.01"}
     topics = {
-        "expired": {}, "shuffle": {"retention.ms": "-1"}, "consents": compacted | {"delete.retention.ms": "100"},
+        "expired": {}, "consents": compacted | {"delete.retention.ms": "100"},
         "idle": compacted | {"delete.retention.ms": "100"}, "table": compacted}
     for topic, settings in topics.items():
         links.create(source, topic, settings=settings)
@@ -105,10 +117,9 @@ def test_what_a_mirror_has_missed_stays_named_until_it_is_accepted(source: Site,
     link_records(target, source, "gaps", ",".join(topics))
     target.myelin("link", "pause", "gaps")
     until(lambda: links.mirror(target, "gaps", "idle")["lagMilliseconds"] > 0, "the mirrors have stopped")
-    for topic in ("expired", "shuffle", "consents", "table"):
+    for topic in ("expired", "consents", "table"):
         links.produce(source, topic, [("ann", None), ("bob", "second")])
     alter(source, "expired", LONG_AGO)
-    trim(source, "shuffle", 3)
 
     def is_compacted() -> bool:
         for topic in ("consents", "table"):
@@ -119,22 +130,20 @@ def test_what_a_mirror_has_missed_stays_named_until_it_is_accepted(source: Site,
     until_start(source, "expired", 3)
     target.myelin("link", "resume", "gaps")
     until_trouble(target, "gaps", "consents", "missed-deletes")
-    for topic in ("expired", "shuffle", "table"):
+    for topic in ("expired", "table"):
         links.until_mirrored(source, target, topic)
     target.restart(kill=True)
     assert links.mirror(target, "gaps", "consents")["trouble"]["cause"] == "missed-deletes"
-    assert [links.mirror(target, "gaps", topic)["skippedOffsetCount"] for topic in ("expired", "shuffle")] == [2, 0]
+    assert links.mirror(target, "gaps", "expired")["skippedOffsetCount"] == 2
     assert links.values(target, "consents") == [b"first"]
-    found = drill(target, "gaps")
-    assert set(found["lack"]) == {"records:consents", "history:expired"} and "history:shuffle" in found["note"]
+    assert set(drill(target, "gaps")["lack"]) == {"records:consents", "history:expired"}
     plan = target.myelin("link", "failover", "gaps", "--dry-run").stdout
     assert "history:expired" in plan and "records:consents" in plan
 
     assert target.myelin("link", "resume", "gaps", "--accept", "records:idle", check=False).returncode != 0
     target.myelin("link", "resume", "gaps", "--accept", "records:consents", "--accept", "history:expired")
     links.until_mirrored(source, target, "consents")
-    links.commit(target, "late-reader", "shuffle", {0: 1})
-    assert set(drill(target, "gaps")["lack"]) == {"records:consents", "history:shuffle"}
+    assert set(drill(target, "gaps")["lack"]) == {"records:consents"}
     target.myelin("topic", "delete", "consents", "--yes")
     assert_same(source, target, "consents")
 

@@ -302,6 +302,43 @@ struct LinkTests {
         #expect(!linked.image.hasContinuities)
     }
 
+    @Test("kept and unverified history is forgotten only when the mirror's start has passed it")
+    func keptHistory() {
+        var continuity = Continuity()
+        for change in [.cannotVerify(below: Offset(5)), .keepsHistory(below: Offset(8))] as [Continuity.Change] {
+            continuity.apply(change)
+        }
+        let left: [[Int64?]] = [4, 5, 8].map { (start: Int64) in
+            continuity.apply(.begins(at: Offset(start)))
+            return [continuity.unverifiedEnd?.rawValue, continuity.historyEnd?.rawValue]
+        }
+        #expect(left == [[5, 8], [nil, 8], [nil, 0]])
+    }
+
+    @Test("a retention that an operator has given a mirror is not the source's")
+    func ownRetention() throws {
+        var linked = try Linked()
+        let link = try #require(linked.image.mirror(linked.id)).link
+        #expect(linked.image.copiesRetention(to: "t", by: link))
+        let change = AlterTopics.Alteration(
+            name: "t", changes: [.init(.set, name: "retention.ms", value: "-1")], totalCount: nil)
+        try linked.deciding.checked(AlterTopics(topics: [change], validateOnly: false))
+        #expect(!linked.image.copiesRetention(to: "t", by: link))
+    }
+
+    @Test("a topic keeps its cleanup policy from being superseded until its tail is saved")
+    func policyBeforeFailback() throws {
+        var linked = try Linked()
+        try linked.takeOver()
+        let change = AlterTopics.Alteration(
+            name: "t", changes: [.init(.set, name: "cleanup.policy", value: "compact")], totalCount: nil)
+        for step in [.stopWrites, .failBack] as [Supersede.Step] {
+            try linked.supersede(step, generation: 2)
+            let results = try linked.deciding.run(AlterTopics(topics: [change], validateOnly: false))
+            #expect(results[0].refusal == .configs(.awaitsFailback))
+        }
+    }
+
     @Test("beyond their bound, skips are joined or trims forgotten, but no missed offset is")
     func skips() {
         var continuity = Continuity()

@@ -246,6 +246,7 @@ final class LinkSteps {
             Model.Excuse(
                 since: since, coversHistory: isChosen(topic) || losses.coverHistory(of: topic.name),
                 coversOverwritten: isChosen(topic) || losses.coverCompaction(of: topic.name),
+                coversKeptHistory: isChosen(topic) || losses.coverHistory(of: topic.name),
                 coversAll: losses.coverRecords(of: topic.name))
         }
         for topic in apps.topics {

@@ -33,6 +33,8 @@ final class Model {
         let partition: TopicPartition
         let key: Int
         var (isTombstone, isTransactional) = (false, false)
+        /// Whether a trim has removed it.
+        var isTrimmed = false
         /// Whether its timestamp is older than a short retention.
         var isOld = false
         var offset: Offset?
@@ -65,6 +67,8 @@ final class Model {
         var coversHistory = false
         /// The records that a later one of their key has replaced.
         var coversOverwritten = false
+        /// The records that the source has trimmed.
+        var coversKeptHistory = false
         var coversAll = false
 
         fileprivate func undoes(_ entry: Entry) -> Bool {
@@ -148,7 +152,9 @@ final class Model {
                 entry.partition == view.partition && entry.offset ?? offset == offset, "records keep their offsets",
                 place)
             expect(entry.fate != .void, "no aborted or foreign record is shown", place)
-            expect(entry.fate != .removed || excuse.undoes(entry), "no removed record is back", place)
+            // A mirror that has not followed a trim is named by its history, unless retention explains that.
+            let isKept = entry.isTrimmed && (excuse.coversKeptHistory || entry.mayBeGone)
+            expect(entry.fate != .removed || isKept || excuse.undoes(entry), "no removed record is back", place)
         }
     }
 

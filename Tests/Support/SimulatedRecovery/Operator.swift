@@ -286,6 +286,7 @@ final class Operator {
         }
         try await primary.insist(Admin.topicTrim, .with { $0.partitions = [trim] }) { $0.partitions[0].error }
         let trimmed = entries.filter { $0.offset ?? before < before }
+        for entry in trimmed { entry.isTrimmed = true }
         for entry in trimmed where entry.fate != .committed { entry.mayBeGone = true }
         model.set(trimmed.filter { $0.fate == .committed }, .removed)
         // The followers learn of the new start.

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Cryptography
 package import Metadata
 
 /// What a link has to write and remove, so that the standby has the source's rules, quotas or users beside its own.
@@ -48,13 +47,5 @@ package struct CopyPlan<Key: Hashable & Comparable, Value: Equatable> {
             if isFrozen(key) { unwanted.remove(item) } else { removals.append(key) }
         }
         lost = unwanted.sorted()
-    }
-}
-
-extension CopiedItem {
-    /// The fingerprint of the item that `words` identify. The metadata keeps it, so it must never change.
-    init(_ words: String...) {
-        let hash = HashFunction.sha256.hash(words.flatMap { Array("\($0.utf8.count):\($0)".utf8) })
-        self.init(rawValue: hash.prefix(8).reduce(0) { $0 << 8 | Int64($1) })
     }
 }

@@ -37,6 +37,7 @@ extension Admin.LinkStatusResponse {
             let rows = status.mirrors.filter { $0.state == .mirroring }.flatMap { progress[$0.topic] ?? [] }
             let records = Admin.LinkDutyReport(RecordsCheck.name, of: link, in: image, at: now) {
                 TakeoverChecks.checkCopying(rows, in: &$0)
+                MirrorGaps.noteKeptHistory(in: &$0)
             }
             let transactions = Admin.LinkDutyReport(TakeoverChecks.transactions, of: link, in: image, at: now) {
                 TakeoverChecks.checkOpenTransactions(rows, in: &$0)

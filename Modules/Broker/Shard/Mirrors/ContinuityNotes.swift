@@ -52,6 +52,8 @@ extension Continuity.Change {
         case .skips: 3
         case .diverged, .agreesAgain: 4
         case .mayMissDeletes: 5
+        case .cannotVerify: 6
+        case .begins: 7
         }
     }
 }

@@ -62,7 +62,7 @@ final class MirrorLeader {
         byteCount = before?.byteCount ?? 0
         notes = before?.notes ?? ContinuityNotes(of: partition.id, on: shard)
         matcher = SourceMatcher(of: partition, notes, on: shard)
-        start = StartFollower(of: partition, notes, on: shard)
+        start = StartFollower(of: partition, link: mirror.link, notes, on: shard)
         deletes = DeletesWatch(of: partition, notes, on: shard)
     }
 
@@ -155,6 +155,7 @@ extension MirrorLeader {
         guard matcher.isMatched else { return nil }
         guard !start.isNewCopy else { return max(sourceStart, start.wanted) }
         guard sourceStart > logEnd else { return logEnd }
+        if !matcher.isVerified { start.seeUnverified(sourceStart) }
         start.see(sourceStart)
         return notes.hasStoredSkip(of: logEnd..<sourceStart) ? sourceStart : nil
     }
@@ -166,8 +167,7 @@ extension MirrorLeader {
     func take(_ terms: CleanupTerms?) {
         deletes.take(terms)
         guard matcher.isMatched, start.needsTerms else { return }
-        // If the source has deleted all that the mirror has, only the topic's id is left to go by.
-        start.judge(by: terms, isSameLog: matcher.isVerified || mirror.sourceID != .zero)
+        start.judge(by: terms)
     }
 
     /// Takes the source's log start, after a fetch at `offset` was out of range.
@@ -193,6 +193,7 @@ extension MirrorLeader {
         sourceEnd = max(.zero, end)
         do throws(MirrorFault) {
             try matcher.take(bytes, fetchedAt: offset, sourceEnd: end)
+            if matcher.isMatched, !matcher.isVerified { start.seeUnverified(reportedSourceStart) }
             guard matcher.isMatched, mayAppend(bytes, from: offset) else { return nil }
             if start.isNewCopy { start.beginCopy(at: offset) }
             if !bytes.isEmpty || offset > logEnd && end == offset {

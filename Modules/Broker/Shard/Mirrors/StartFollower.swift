@@ -7,14 +7,15 @@ internal import StorageEngine
 
 /// Moves a mirror's log start after its source's, unless that would take history which only the mirror keeps.
 ///
-/// A fetch does not say whether retention or DeleteRecords has moved a start. The source's settings tell whether
-/// retention can have, so the leader asks for them after each move.
+/// A fetch does not say why a start has moved, and the source's settings may have been others when it did. So only a
+/// mirror that takes its retention from the source follows, and it follows every move.
 final class StartFollower {
     private static let trimMilliseconds: Int64 = 10_000
     private static let retryMilliseconds: Int64 = 1_000
 
     private unowned let shard: BrokerShard
     private let partition: Partition
+    private let link: String
     private let notes: ContinuityNotes
     /// The source's log start, while the logs are matched.
     private var seen = Offset.zero
@@ -27,7 +28,8 @@ final class StartFollower {
     /// Where the partition is to begin.
     private(set) var wanted: Offset
 
-    init(of partition: Partition, _ notes: ContinuityNotes, on shard: BrokerShard) {
+    init(of partition: Partition, link: String, _ notes: ContinuityNotes, on shard: BrokerShard) {
+        self.link = link
         (self.partition, self.notes, self.shard, wanted) = (partition, notes, shard, notes.known.startMin)
     }
 
@@ -55,30 +57,37 @@ final class StartFollower {
         if notes.known.historyEnd == nil, !hasBegunCopy || partition.highWatermark >= wanted {
             notes.note(.keepsHistory(below: hasBegunCopy || seen <= partition.startOffset ? .zero : seen))
         }
+        notes.note(.begins(at: partition.startOffset))
         advance()
     }
 
-    /// - Parameters:
-    ///   - terms: The source's, from after its start was seen. Nil if it withholds them.
-    ///   - isSameLog: Whether the source's log is known to be the one that was mirrored.
-    func judge(by terms: CleanupTerms?, isSameLog: Bool) {
+    /// Takes the log start of a source that has no record left to compare. Its log may be another than the mirror's.
+    func seeUnverified(_ start: Offset) {
+        let end = min(start, logEnd)
+        guard max(partition.startOffset, wanted, notes.known.historyEnd ?? .zero) < end else { return }
+        notes.note(.cannotVerify(below: end))
+        notes.note(.keepsHistory(below: start))
+    }
+
+    /// - Parameter terms: The source's, from after its start was seen. Nil if it withholds them.
+    func judge(by terms: CleanupTerms?) {
         let (start, own) = (seen, shard.configs.cleanupTerms(of: partition.topic))
         let hasHistory = partition.startOffset < notes.known.historyEnd ?? .zero
-        let mayFollow = isSameLog && !hasHistory && own.deletes && terms?.deletes == true
-        // The mirror's own retention would soon remove whatever the source's has.
-        let keepsNoMore = terms.map { !own.outlasts($0) } ?? false
-        if mayFollow, keepsNoMore, start <= logEnd { return decide(start, follows: true) }
+        let isCopied = shard.image.copiesRetention(to: partition.topic, by: link)
+        let keepsNoMore = isCopied && terms.map(own.outlasts) == false
+        let mayFollow = keepsNoMore && !hasHistory && own.deletes && terms?.deletes == true
+        if mayFollow, start <= logEnd { return decide(start, follows: true) }
         readyAt = .distantFuture
         shard.lookup.firstRecord(in: partition, from: partition.startOffset, waitsForStore: true) { [self] result in
             guard case .success(let oldest) = result else {
                 return readyAt = shard.now.advanced(byMilliseconds: Self.retryMilliseconds)
             }
             readyAt = shard.now
-            // Retention takes the oldest record first.
-            let isTrim = terms?.mayHaveExpired(oldest?.timestamp ?? .none, at: shard.wallClock) == false
+            // Retention takes the oldest record first. The mirror's is the source's present one, or an earlier, shorter one.
+            let isTrim = keepsNoMore && !own.mayHaveExpired(oldest?.timestamp ?? .none, at: shard.wallClock)
             if start > logEnd { notes.note(.skips(Continuity.Skip(logEnd..<start, isTrim: isTrim))) }
             let losesNothing = oldest.map { $0.offset >= start } ?? true
-            decide(start, follows: losesNothing || mayFollow && (keepsNoMore || isTrim))
+            decide(start, follows: losesNothing || mayFollow)
         }
     }
 

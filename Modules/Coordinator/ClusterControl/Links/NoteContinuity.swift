@@ -40,7 +40,7 @@ public struct AcceptMirrorGaps: ControllerCommand {
 
     /// These mirrors copy again, although they may have missed tombstones or markers.
     public var missedDeletes: [TopicID]
-    /// These mirrors forget the offsets that they have skipped.
+    /// These mirrors forget the offsets that they have skipped, or could not verify.
     public var skips: [TopicID]
 
     public init(missedDeletes: [TopicID], skips: [TopicID]) {
@@ -53,7 +53,7 @@ public struct AcceptMirrorGaps: ControllerCommand {
             draft.changeContinuity(of: id) { $0.acceptsMissedDeletes = $0.missedDeletesStart != nil }
         }
         for id in skips.compactMap(state.image.topic).flatMap(\.partitionIDs) {
-            draft.changeContinuity(of: id) { $0.skips = [] }
+            draft.changeContinuity(of: id) { ($0.skips, $0.unverifiedEnd) = ([], nil) }
         }
         return Decision(Done(), draft)
     }

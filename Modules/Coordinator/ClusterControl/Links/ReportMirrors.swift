@@ -121,6 +121,7 @@ extension Continuity {
     fileprivate mutating func restart(after cut: FailbackCut, _ handover: Handover?) {
         var new = Continuity()
         if cut.copiesAnew == nil {
+            new.unverifiedEnd = unverifiedEnd.map { min($0, cut.offset) }
             new.caughtUp = handover?.time.map { CaughtUp(end: cut.offset, time: $0) }
             (new.missedDeletesStart, new.acceptsMissedDeletes) = (missedDeletesStart, missedDeletesStart != nil)
         } else {

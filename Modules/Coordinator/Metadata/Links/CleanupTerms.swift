@@ -31,7 +31,7 @@ public struct CleanupTerms: Hashable, Sendable {
         deleteRetentionMilliseconds = number("delete.retention.ms").map { max(0, $0) }
     }
 
-    /// Whether retention can have removed a record with this timestamp. If not, only a trim can have.
+    /// Whether retention can have removed a record with this timestamp. It says nothing about earlier settings.
     public func mayHaveExpired(_ timestamp: Timestamp, at now: Timestamp) -> Bool {
         guard retentionByteCount == nil else { return true }
         guard let retentionMilliseconds else { return false }

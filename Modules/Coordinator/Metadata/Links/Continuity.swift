@@ -41,6 +41,8 @@ public struct Continuity: Hashable, Sendable {
         case diverged(at: Offset)
         case agreesAgain
         case mayMissDeletes(from: Offset)
+        case cannotVerify(below: Offset)
+        case begins(at: Offset)
     }
 
     /// Keeps the record small.
@@ -49,8 +51,10 @@ public struct Continuity: Hashable, Sendable {
     public var lastBatch: LastBatch?
     public var caughtUp: CaughtUp?
     /// The records below this offset are history that the source has given up and the mirror keeps. The mirror follows
-    /// no trim while it has any. Nil until a leader has seen the source's start.
+    /// no trim while it has any. Zero if it has none, and nil until a leader has seen the source's start.
     public var historyEnd: Offset?
+    /// The source deleted the records below this offset before the mirror could show that both have the same log.
+    public var unverifiedEnd: Offset?
     /// Where the partition began before a failback emptied it. The new copy begins no earlier.
     public var startMin = Offset.zero
     /// Ascending, and without overlaps.
@@ -85,6 +89,10 @@ public struct Continuity: Hashable, Sendable {
         case .diverged(let offset): divergence = divergence ?? offset
         case .agreesAgain: divergence = nil
         case .mayMissDeletes(let offset): missedDeletesStart = missedDeletesStart ?? offset
+        case .cannotVerify(let end): unverifiedEnd = max(end, unverifiedEnd ?? .zero)
+        case .begins(let start):
+            if let end = historyEnd, end <= start { historyEnd = .zero }
+            if let end = unverifiedEnd, end <= start { unverifiedEnd = nil }
         }
     }
 
@@ -132,6 +140,7 @@ extension Continuity {
         if let divergence { fields.integer(9, divergence.rawValue) }
         if let missedDeletesStart { fields.integer(10, missedDeletesStart.rawValue) }
         fields.flag(11, acceptsMissedDeletes)
+        if let unverifiedEnd { fields.integer(12, unverifiedEnd.rawValue) }
     }
 
     init(reading fields: FieldReader) throws(DecodeError) {
@@ -146,7 +155,7 @@ extension Continuity {
             Skip(try fields.offsets(), isTrim: fields.has(3))
         }
         (divergence, missedDeletesStart) = (try fields.optionalOffset(9), try fields.optionalOffset(10))
-        acceptsMissedDeletes = fields.has(11)
+        (acceptsMissedDeletes, unverifiedEnd) = (fields.has(11), try fields.optionalOffset(12))
     }
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Cryptography
 public import Primitives
 
 /// The fingerprint of an access rule, quota, user, role or topic setting that a link has written into this cluster.
@@ -10,6 +11,17 @@ public struct CopiedItem: Number, Codable {
     public let rawValue: Int64
 
     public init(rawValue: Int64) { self.rawValue = rawValue }
+}
+
+extension CopiedItem {
+    /// The fingerprint of the item that `words` identify. The metadata keeps it, so it must never change.
+    package init(_ words: String...) {
+        let hash = HashFunction.sha256.hash(words.flatMap { Array("\($0.utf8.count):\($0)".utf8) })
+        self.init(rawValue: hash.prefix(8).reduce(0) { $0 << 8 | Int64($1) })
+    }
+
+    /// It includes the value, so that a setting becomes the operator's when the operator changes it.
+    package init(setting name: String, _ value: String, of topic: String) { self.init("setting", topic, name, value) }
 }
 
 /// A change to what one link has written for one of its parts.

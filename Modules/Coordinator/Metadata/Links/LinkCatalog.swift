@@ -167,6 +167,16 @@ extension MetadataImage {
         Set(linkCatalog.items[link]?[part] ?? [])
     }
 
+    /// Whether a mirror's retention is only what its link copies from the source, so that the two change together.
+    public func copiesRetention(to topic: String, by name: String) -> Bool {
+        guard let link = link(named: name), link.parts.contains(.settings) else { return false }
+        return ["cleanup.policy", "retention.bytes", "retention.ms"].allSatisfy { setting in
+            guard link.mirrorSettings?[setting] == nil else { return false }
+            guard let value = configValue(setting, of: .topic(topic)) else { return true }
+            return linkCatalog.items[name]?[.settings]?.contains(CopiedItem(setting: setting, value, of: topic)) == true
+        }
+    }
+
     /// The one broker that copies what follows a link besides records; nil while no broker is active.
     public func keeper(of link: String) -> NodeID? {
         let active = brokers().filter(\.isActive)

@@ -23,6 +23,14 @@ enum MirrorGaps {
                         + "\(continuity.missedDeletesStart ?? .zero) on, and may serve keys that the source has deleted",
                     remedy: RecordsVerdict.copyingAgain)
             }
+            if let (name, continuity) = known.first(where: { $0.continuity.unverifiedEnd != nil }) {
+                round.lacks(
+                    "history:\(topic.name)",
+                    "the source deleted the records of \(name) before offset \(continuity.unverifiedEnd ?? .zero) while "
+                        + "the link was away, so nothing shows that the mirror has the same ones",
+                    remedy: "Trim the mirror to that offset. To keep them, if the source has lost no data, run "
+                        + "'myelin link resume \(round.link.name) --accept history:\(topic.name)'.")
+            }
             let skips = known.flatMap { name, continuity in continuity.skips.map { (name: name, skip: $0) } }
             let counted = skipping[topic.name]?.first.map { "\($0.skippedOffsetCount) offsets of \($0.name)" }
             if let missed = phrase(skips.filter { !$0.skip.isTrim }) ?? counted {
@@ -33,6 +41,18 @@ enum MirrorGaps {
             } else if let trimmed = phrase(skips) {
                 round.notes("history:\(topic.name)", "the source trimmed \(trimmed) before they were copied")
             }
+        }
+    }
+
+    /// Names the mirrors that have not followed their source's start. A drill compares the starts instead.
+    static func noteKeptHistory(in round: inout LinkRound) {
+        for topic in round.mirrors.map(\.topic) {
+            let ends = topic.partitionIDs.map { ($0.index, round.image.continuity(of: $0).historyEnd ?? .zero) }
+            guard let (index, end) = ends.first(where: { $0.1 > .zero }) else { continue }
+            let place = TopicPartition(topic: topic.name, partition: index)
+            round.notes(
+                "history:\(topic.name)", "\(place) keeps records before offset \(end) that the source has deleted",
+                remedy: StartDifference.trimming(place, before: end))
         }
     }
 
@@ -80,7 +100,9 @@ extension AcceptMirrorGaps {
             let known = topic?.partitionIDs.map(image.continuity) ?? []
             if let topic, parts == ["records", topic.name], known.contains(where: { $0.missedDeletesStart != nil }) {
                 missedDeletes.append(topic.id)
-            } else if let topic, parts == ["history", topic.name], known.contains(where: { !$0.skips.isEmpty }) {
+            } else if let topic, parts == ["history", topic.name],
+                known.contains(where: { !$0.skips.isEmpty || $0.unverifiedEnd != nil })
+            {
                 skips.append(topic.id)
             } else {
                 throw RPCError(

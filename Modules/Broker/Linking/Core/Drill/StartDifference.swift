@@ -23,18 +23,22 @@ package struct StartDifference: Sendable {
     package func judge(newest: Timestamp, by terms: CleanupTerms?, at now: Timestamp, in round: inout LinkRound) {
         let resource = "history:\(mirror.topic)"
         let problem = "\(mirror) begins at offset \(own), and at the source at \(source)"
+        let remedy = own > source ? "" : Self.trimming(mirror, before: source)
         guard let terms else {
-            return round.notes(resource, "\(problem), whose settings the link cannot read to tell why")
+            return round.notes(resource, "\(problem), whose settings the link cannot read to tell why", remedy: remedy)
         }
         if terms.mayHaveExpired(newest, at: now) {
-            round.notes(resource, "\(problem), which \(own > source ? "its" : "the source's") retention explains")
+            let whose = own > source ? "its" : "the source's"
+            round.notes(resource, "\(problem), which \(whose) retention explains", remedy: remedy)
         } else if own > source {
             round.lacks(resource, problem, remedy: RecordsVerdict.copyingAgain)
         } else {
-            round.lacks(
-                resource, "\(problem), so it serves records that the source has deleted",
-                remedy: "To delete them here too, run 'myelin topic trim \(mirror.topic) --partitions "
-                    + "\(mirror.partition) --before \(source)'.")
+            round.lacks(resource, "\(problem), so it serves records that the source has deleted", remedy: remedy)
         }
+    }
+
+    static func trimming(_ mirror: TopicPartition, before start: Offset) -> String {
+        "To delete them here too, run 'myelin topic trim \(mirror.topic) --partitions \(mirror.partition) "
+            + "--before \(start)'."
     }
 }

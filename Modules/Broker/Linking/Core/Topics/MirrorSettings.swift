@@ -244,10 +244,5 @@ package struct MirrorSettings: Sendable {
     }
 }
 
-extension CopiedItem {
-    /// It includes the value, so that a setting becomes the operator's when the operator changes it.
-    init(setting name: String, _ value: String, of topic: String) { self.init("setting", topic, name, value) }
-}
-
 /// The settings of the source's topics, or why it withholds them, by topic.
 package typealias SourceSettings = [String: Result<[String: MirrorSettings.Value], RemoteFault>]
