@@ -80,6 +80,7 @@ package struct AccessPlan {
                 remedy: "If the topic is to stay read-only, add the rule here with 'myelin acl deny'.")
         }
         unruled = policy == nil ? [] : Self.unruled(among: followed, by: wanted, in: round)
+        if round.hasSwappedRoles { Self.reportFormerRules(on: followed, beyond: wanted, copied: copied, in: &round) }
         // A rule that a portal here has bound since is the portal's.
         (added, removed) = (plan.writes.map(\.key), plan.removals.filter { image.security.topicID(of: $0) == nil })
         (gained, lost) = (plan.gained, plan.lost)
@@ -88,6 +89,38 @@ package struct AccessPlan {
     func reportChanges(in round: inout LinkRound) {
         for rule in added { round.lags(rule.findingName, "the rule to \(rule.told) is missing") }
         for rule in removed { round.lags(rule.findingName, "the rule to \(rule.told) is gone at the source") }
+    }
+
+    /// A former source still has the rules that its successor never got, or has removed in their translated form. They
+    /// are not the link's to remove, and apply again when the clients return.
+    private static func reportFormerRules(
+        on followed: [FollowedTopic], beyond wanted: Set<AccessControlEntry>, copied: Set<CopiedItem>,
+        in round: inout LinkRound
+    ) {
+        let security = round.image.security
+        let (rules, mirrors) = (security.entries(), Set(followed.map(\.mirror.name)))
+        let administrators = MirroredRules.administrators(by: rules)
+        let theirs = Dictionary(grouping: wanted.filter { $0.pattern.kind == .topic }, by: \.principal)
+        for rule in rules.filter({ $0.pattern.kind == .topic && !wanted.contains($0) }).sorted() {
+            guard !administrators.contains(rule.principal), security.topicID(of: rule) == nil,
+                !copied.contains(CopiedItem(rule))
+            else { continue }
+            let alike = (theirs[rule.principal] ?? []).filter {
+                $0.permission == rule.permission && [rule.operation, .all].contains($0.operation)
+                    && [rule.host, "*"].contains($0.host)
+            }
+            let (names, wide) = (Set(alike.map(\.pattern)), alike.filter { !$0.pattern.isOneName })
+            let covered =
+                rule.pattern.isOneName ? mirrors.intersection([rule.pattern.name]) : mirrors.filter(rule.pattern.covers)
+            let alone = covered.filter { name in
+                !names.contains(ResourcePattern(.topic, name)) && !wide.contains { $0.pattern.covers(name) }
+            }
+            guard let first = alone.min() else { continue }
+            round.lacks(
+                rule.findingName,
+                "this former source has the rule to \(rule.told), and the source has none like it for '\(first)'",
+                remedy: "Remove it here, or add it at the source, with 'myelin acl'.")
+        }
     }
 
     private static func unruled(
