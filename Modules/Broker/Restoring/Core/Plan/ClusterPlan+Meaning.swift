@@ -65,8 +65,9 @@ extension ClusterPlan {
             var starts: [TopicID: SavedGroup.Position] = [:]
             for (id, position) in saved.positions.sorted(by: { $0.key < $1.key }) {
                 guard let topic = restored[id.topic], let offsets = topic.remote.offsets(of: id.index) else { continue }
-                let end = topic.id == id.topic ? offsets.upperBound : offsets.lowerBound
-                let new = topic.id == id.topic ? position.ending(at: end) : position.starting(at: end)
+                let isSameLog = topic.id == id.topic && !topic.isContinued
+                let end = isSameLog ? offsets.upperBound : offsets.lowerBound
+                let new = isSameLog ? position.ending(at: end) : position.starting(at: end)
                 group.positions[PartitionID(topic: topic.id, index: id.index)] = new
                 starts[id.topic] = position
                 if position.end > end {

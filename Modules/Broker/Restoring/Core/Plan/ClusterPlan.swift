@@ -118,7 +118,7 @@ struct ClusterPlan: Sendable {
             case .failure(let error)?:
                 flaws.append(leaveOut(name, because: error.message))
                 continue
-            case .success(let partitions)?: topic.adopt(partitions, of: lost)
+            case .success(let partitions)?: topic.adopt(partitions, of: lost, into: inventory.broker.clusterID)
             case nil: break
             }
             // Only the name alone leaves out a topic that could come back.

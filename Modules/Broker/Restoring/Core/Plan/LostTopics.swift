@@ -38,6 +38,9 @@ struct LostTopics: Sendable {
         var lastEpoch = LeaderEpoch.zero
         /// The snapshot's topic of this name, if it had another folder or none. It may or may not be the same topic.
         var namesake: TopicID?
+        /// Whether a third cluster has restored the topic and written to it since the snapshot. Its records may have
+        /// taken offsets that the snapshot's groups had passed.
+        var isContinued = false
     }
 
     /// Clocks differ, so a manifest of a new topic may seem a little older than the snapshot.
@@ -109,8 +112,11 @@ extension LostTopics.Topic {
     }
 
     /// Takes what the store has of the topic. A manifest that is newer than the snapshot has newer settings.
-    mutating func adopt(_ partitions: [PartitionRemains], of lost: LostCluster) {
+    mutating func adopt(_ partitions: [PartitionRemains], of lost: LostCluster, into clusterID: String) {
         remote.partitions = partitions
+        isContinued = partitions.compactMap(\.adopted).contains {
+            ![lost.id, clusterID].contains($0.outline.clusterID) && $0.writtenAt > lost.index?[.groups]?.time ?? .none
+        }
         lastEpoch = partitions.reduce(lastEpoch) { max($0, $1.lastEpoch) }
         guard let newest = remote.newest, newest.writtenAt > lost.index?[.metadata]?.time ?? .none,
             newest.outline.name == remote.name
