@@ -38,6 +38,9 @@ final class Applications {
     var movedReaders: [Model.Reader: SiteClient] = [:]
     /// Whether the guest is refused, by topic.
     private var refusals: [String: Bool] = [:]
+    /// The sites that have let the guest read the future topic. A link may narrow such a rule for the other site, and
+    /// the refusal that follows there is nobody's choice.
+    private var openSites: Set<String> = []
 
     init(at site: Site, _ model: Model, _ tasks: TaskScheduler, _ dice: Dice) {
         (self.model, self.tasks, self.dice, world) = (model, tasks, dice, site.world)
@@ -195,7 +198,10 @@ final class Applications {
     func checkAccess(by other: SiteClient? = nil, mayDiffer: Bool) async throws(Stall) {
         for name in topics.map(\.name).filter({ $0.hasPrefix("shop.") }) + [Self.futureTopic] {
             let isRefused = try await (other ?? client).refuses(Self.guest, name)
-            if let wasRefused = refusals[name], !mayDiffer {
+            let site = (other ?? client).site.name
+            let isOwnRule = name == Self.futureTopic && openSites.contains(site)
+            if name == Self.futureTopic, other == nil, !isRefused { openSites.insert(site) }
+            if let wasRefused = refusals[name], !mayDiffer, !isOwnRule {
                 model.expect(isRefused || !wasRefused, "a denied user stays denied", name)
                 // A rule for every topic cannot be copied as such, because the standby may have topics of its own.
                 model.expect(

@@ -33,6 +33,7 @@ final class LinkSteps {
             .init("links", 20, for: Dice.Focus.allCases, if: self.op.phase == .unlinked, link),
             .init("pauses the link", 5, for: [.compaction], if: self.op.phase == .linked, pause),
             drillStep,
+            .init("keeps more on the standby", 2, for: [.history], if: self.op.phase == .linked, keepMore),
             .init(
                 "promotes", 5, for: [.switches, .history, .compaction, .groups, .access], if: self.op.phase == .linked
             ) { try await self.promote(afterDrill: false) },
@@ -77,6 +78,23 @@ final class LinkSteps {
         guard op.phase == .linked else { return }
         try await op.standby.insist(Admin.linkAlter, .with { ($0.name, $0.isPaused) = (Self.name, false) })
         op.wantsDrill = dice.chance(1, in: 2)
+    }
+
+    /// The standby becomes the archive of a topic, and the source drops its old records.
+    private func keepMore() async throws {
+        let topic = dice.pick(apps.topics)
+        try await op.standby.insist(
+            Admin.linkAlter, .with { ($0.name, $0.addedMirrorSettings) = (Self.name, ["retention.ms=-1"]) })
+        await op.wait(milliseconds: 2_500)
+        guard op.standby.id(of: topic.name) != nil, try await apps.terms(of: topic, by: op.standby).keepsOld else {
+            return
+        }
+        let before = try await op.standby.read(topic.partitions[0]).view.records.map { model.entries[$0.number] }
+        let archived = before.filter { $0.isOld && !$0.mayBeGone }.map(\.number)
+        try await op.setRetention(of: topic, isShort: true)
+        await op.wait(milliseconds: 4_000)
+        let after = try await op.standby.read(topic.partitions[0]).view.records.map(\.number)
+        model.expect(archived.allSatisfy(after.contains), "a mirror keeps what its own retention keeps", topic.name)
     }
 
     // MARK: Drills
@@ -246,7 +264,6 @@ final class LinkSteps {
             Model.Excuse(
                 since: since, coversHistory: isChosen(topic) || losses.coverHistory(of: topic.name),
                 coversOverwritten: isChosen(topic) || losses.coverCompaction(of: topic.name),
-                coversKeptHistory: isChosen(topic) || losses.coverHistory(of: topic.name),
                 coversAll: losses.coverRecords(of: topic.name))
         }
         for topic in apps.topics {
@@ -321,7 +338,15 @@ final class LinkSteps {
             let view = try await op.standby.read(partition).view
             world.tell(
                 "\(op.standby.site.name) shows \(view.records.map { "\($0.number)@\($0.offset)" }) of \(partition)")
-            model.checkShown(in: view)
+            // It cannot tell its successor's trim from retention, and keeps those records. The next plan names them.
+            var own = view
+            own.records.removeAll { model.entries[$0.number].trimmedAt == op.primary.site.name }
+            model.checkShown(in: own)
+            // No commit of the successor replaces such a position.
+            for reader in apps.readers where reader != .queue && !displaced.contains(reader) {
+                guard try await op.primary.position(of: reader.rawValue, in: partition) == .zero else { continue }
+                model.check(try await op.standby.position(of: reader.rawValue, in: partition), of: reader, in: view)
+            }
             kept += view.records.map(\.number)
         }
         for entry in exchange(&stranded, with: []) where !entry.mayBeGone && !kept.contains(entry.number) {

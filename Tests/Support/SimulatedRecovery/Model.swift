@@ -33,8 +33,6 @@ final class Model {
         let partition: TopicPartition
         let key: Int
         var (isTombstone, isTransactional) = (false, false)
-        /// Whether a trim has removed it.
-        var isTrimmed = false
         /// Whether its timestamp is older than a short retention.
         var isOld = false
         var offset: Offset?
@@ -42,6 +40,8 @@ final class Model {
         fileprivate(set) var changedAt: Nanoseconds = 0
         /// Whether the settings that the operator has chosen let retention or compaction remove it.
         var mayBeGone = false
+        /// The site at which the operator has trimmed it.
+        var trimmedAt: String?
         var progress: [Reader: Progress] = [:]
 
         fileprivate init(_ number: Int, in partition: TopicPartition, key: Int) {
@@ -63,12 +63,10 @@ final class Model {
         var since = Nanoseconds.max
         /// The offsets that are left of each partition, if the command has stated them.
         var left: [Range<Offset>] = []
-        /// The records before the log's start.
+        /// The log may begin elsewhere: it lacks the records before its start, or has some that were trimmed.
         var coversHistory = false
         /// The records that a later one of their key has replaced.
         var coversOverwritten = false
-        /// The records that the source has trimmed.
-        var coversKeptHistory = false
         var coversAll = false
 
         fileprivate func undoes(_ entry: Entry) -> Bool {
@@ -153,7 +151,7 @@ final class Model {
                 place)
             expect(entry.fate != .void, "no aborted or foreign record is shown", place)
             // A mirror that has not followed a trim is named by its history, unless retention explains that.
-            let isKept = entry.isTrimmed && (excuse.coversKeptHistory || entry.mayBeGone)
+            let isKept = entry.trimmedAt != nil && (excuse.coversHistory || entry.mayBeGone)
             expect(entry.fate != .removed || isKept || excuse.undoes(entry), "no removed record is back", place)
         }
     }
@@ -197,6 +195,7 @@ final class Model {
         let lacking = check(view, but: excuse)
         for (number, offset) in view.records where entries[number].fate != .committed {
             entries[number].offset = offset
+            if entries[number].trimmedAt != nil { entries[number].mayBeGone = true }
             set([entries[number]], .committed)
         }
         for (entry, isCut) in lacking {

@@ -236,7 +236,10 @@ final class Operator {
 
     private func changeRetention() async throws(Stall) {
         if phase == .linked, apps.movedReaders.isEmpty, dice.chance(2, in: 3) { return await shortenMirror() }
-        let (topic, isShort) = (dice.pick(apps.topics), dice.chance(2, in: 3))
+        try await setRetention(of: dice.pick(apps.topics), isShort: dice.chance(2, in: 3))
+    }
+
+    func setRetention(of topic: Applications.Topic, isShort: Bool) async throws(Stall) {
         await alter(.topic, topic.name, ["retention.ms": isShort ? Self.day : "-1"], at: primary)
         changedAt.settings = world.now
         try await apps.adoptTerms(of: topic)
@@ -286,7 +289,7 @@ final class Operator {
         }
         try await primary.insist(Admin.topicTrim, .with { $0.partitions = [trim] }) { $0.partitions[0].error }
         let trimmed = entries.filter { $0.offset ?? before < before }
-        for entry in trimmed { entry.isTrimmed = true }
+        for entry in trimmed { entry.trimmedAt = primary.site.name }
         for entry in trimmed where entry.fate != .committed { entry.mayBeGone = true }
         model.set(trimmed.filter { $0.fate == .committed }, .removed)
         // The followers learn of the new start.

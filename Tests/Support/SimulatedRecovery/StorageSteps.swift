@@ -225,6 +225,9 @@ final class StorageSteps {
             checkPromises(about: topic, ranges)
             model.mayRepeat(topic.name, since: flaws.contains("renewed:\(topic.name)") ? 0 : since)
         }
+        for reader in apps.readers where flaws.contains("group:\(reader.rawValue)") {
+            for topic in apps.topics { model.mayRepeat(topic.name, since: 0, only: reader) }
+        }
         if flaws.contains(where: { $0.hasPrefix("renewed:") }) { op.changedAt.access = world.now }
         // Their other end is gone.
         for link in try await op.primary.insist(Admin.linkStatus, .with { $0.skipsProgress = true }).links {
@@ -294,7 +297,7 @@ final class StorageSteps {
 
     /// The folders of several brokers are copied at different moments.
     private func takeBackup() async throws {
-        let site = op.phase == .linked && dice.chance(1, in: 4) ? op.standby.site : op.primary.site
+        let site = op.phase == .linked && dice.chance(1, in: 5) ? op.standby.site : op.primary.site
         if site.ids.count > 1 { try await apps.audit() }
         let time = world.now
         var disks: [SimulatedDisk] = []
@@ -313,6 +316,7 @@ final class StorageSteps {
         guard let backup = backup.take() else { return }
         for topic in apps.topics { try await apps.write(to: topic, inTransactions: false) }
         if op.phase == .linked, dice.chance(2, in: 3) { try await tier(at: op.standby) }
+        if dice.chance(1, in: 2) { for topic in tiered { _ = await op.flush(topic) } }
         for machine in backup.site.machines { machine.kill() }
         for (machine, disk) in zip(backup.site.machines, backup.disks) { machine.replaceDisk(with: disk) }
         (op.promisedUntil, op.era) = (0, op.era + 1)
@@ -328,7 +332,10 @@ final class StorageSteps {
             model.mayRepeat(topic.name, since: backup.time)
             topic.terms = try await apps.terms(of: topic, by: op.primary)
             // The runbook's step for a tier that has moved on since the backup.
-            if topic.terms.isTiered, await !op.flush(topic) { left[topic.name] = try await deleteAndRestore(topic) }
+            guard topic.terms.isTiered else { continue }
+            let (promised, isFlushed) = (op.flushed, await op.flush(topic))
+            op.flushed = promised
+            if !isFlushed || dice.chance(1, in: 4) { left[topic.name] = try await deleteAndRestore(topic) }
         }
         op.flushed = [:]
         try await moveStrandedGroups()
@@ -337,8 +344,8 @@ final class StorageSteps {
         for topic in apps.topics { try await apps.adoptTerms(of: topic) }
         try await apps.checkAccess(mayDiffer: true)
         // Other records get the offsets that the mirror has.
-        for topic in apps.topics where dice.chance(2, in: 3) { for _ in 0..<4 { try await apps.write(to: topic) } }
-        op.wantsDrill = dice.chance(2, in: 3)
+        for topic in apps.topics { for _ in 0..<4 { try await apps.write(to: topic) } }
+        op.wantsDrill = true
     }
 
     /// The link copies a mirror anew whose tier has moved on.

@@ -42,6 +42,7 @@ def simulation(run: StageRun) -> None:
     """Seeds that once failed, then the same ones each time, so that chance does not judge a commit."""
     seeds = os.environ.get("MYELIN_SIMULATION_SEEDS", "1..180")
     run.check(".build/release/simulator", "--regressions", "Tests/simulator/Seeds/found.txt", "--seeds", seeds, "--floor")
+    run.check(".build/release/simulator", "--scene", "recovery", "--seeds", "1..48")
 
 
 def deployment(run: StageRun) -> None:

@@ -111,6 +111,7 @@ final class SimulatedClientStream: ClientStream {
         self.connection = connection
         self.deliver = deliver
         shard = broker.anyShard()
+        broker.clientEnds.append(self)
         broker.round(on: shard) { [self] shard in
             kafka = KafkaConnection(shard: shard)
             kafka.opened(on: self, by: user)
@@ -119,6 +120,9 @@ final class SimulatedClientStream: ClientStream {
             broker.round(on: shard) { [self] _ in kafka.closed(.peerClosed) }
         }
     }
+
+    /// The stream and its `KafkaConnection` hold each other.
+    func letGo() { kafka = nil }
 
     func received(_ frame: SharedBytes) {
         guard !isPaused else { return held.append(frame) }
@@ -165,7 +169,7 @@ final class SimulatedClientStream: ClientStream {
 
     func close() {
         connection.close(from: broker.process)
-        kafka.closed(.closedHere)
+        kafka?.closed(.closedHere)
     }
 }
 

@@ -23,6 +23,8 @@ final class SimulatedBroker {
     private var lanes: [ShardLane] = []
     /// Of the links by which leaders reach this broker.
     var followerEnds: [FollowerEnd] = []
+    /// Of the connections to its Kafka port.
+    var clientEnds: [SimulatedClientStream] = []
     private var client: ControllerClient!
     private let registration: RegisterBroker
     private var membership: Membership?
@@ -107,7 +109,8 @@ final class SimulatedBroker {
         services.take()?.abandon()
         for lane in lanes { lane.shard = nil }
         for end in followerEnds { end.letGo() }
-        (lanes, followerEnds) = ([], [])
+        for end in clientEnds { end.letGo() }
+        (lanes, followerEnds, clientEnds) = ([], [], [])
         (client, membership) = (nil, nil)
     }
 

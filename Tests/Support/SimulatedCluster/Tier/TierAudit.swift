@@ -19,6 +19,8 @@ final class TierAudit {
     private let world: World
     private let store: SimulatedStore
     private var commits: [PartitionFolder: Commit] = [:]
+    /// The leader epochs of the previous image.
+    private var epochs: [PartitionFolder: LeaderEpoch] = [:]
     private var written: [String: (checksum: UInt32, wasCommitted: Bool)] = [:]
 
     init(world: World, store: SimulatedStore) {
@@ -52,15 +54,28 @@ final class TierAudit {
         PartitionFolder.parse(path).map { commits[$0.folder]?.objects.contains($0.object) == true } ?? false
     }
 
+    private func noteEpochs(in image: MetadataImage) {
+        for tier in image.tiers() {
+            for id in tier.topic.flatMap(image.topic)?.partitionIDs ?? [] {
+                epochs[tier.folder.partition(id.index)] = image.partition(id)?.leaderEpoch
+            }
+        }
+    }
+
     /// Checks the commits that are new in `image`.
     ///
     /// - Parameter take: Gets each batch of the pieces that they add.
     func published(_ image: MetadataImage, take: (PartitionFolder, Batch) -> Void) {
+        defer { noteEpochs(in: image) }
         commits = commits.filter { image.tier(inFolder: $0.key.id)?.topic != nil }
         for tier in image.tiers() where tier.topic != nil {
             for (index, pointer) in tier.pointers() {
                 let folder = tier.folder.partition(index)
                 guard commits[folder]?.pointer != pointer else { continue }
+                // A failback's cut lowers a pointer, and keeps its manifest.
+                world.check(
+                    pointer.epoch >= epochs[folder] ?? .zero || pointer.sequence == commits[folder]?.pointer.sequence,
+                    "a deposed leader commits no manifest", "\(folder.prefix) \(pointer)")
                 world.note("commits", nil, Int64(index.rawValue), pointer.start.rawValue, pointer.end.rawValue)
                 do {
                     commits[folder] = try check(pointer, in: folder) { take(folder, $0) }
