@@ -28,7 +28,7 @@ package final class ShardSet: @unchecked Sendable {
                 entropy: entropy, secrets: .fromSystem(), logger: logger))
     }
 
-    /// Takes shards that the hosts of the loops drive, in place of `addShard` and `start`. A host passes none to let go.
+    /// Takes shards that the hosts of the loops drive, in place of `addShard` and `start`. None releases them.
     package func adopt(_ shards: [BrokerShard]) { self.shards = shards }
 
     /// Lets each loop drive its shard, and gives the shards their ways to other brokers.

@@ -3,7 +3,7 @@
 internal import Metadata
 public import Primitives
 
-/// Commits a new token for the object store's owner record. A copy of the metadata from before this lacks the token, and
+/// Commits a new token for the store's owner record. A copy of the metadata from before this lacks the token, and
 /// so never takes the store over by itself once the token is in the record.
 public struct RotateStoreToken: ControllerCommand {
     public static var name: String { "RotateStoreToken" }

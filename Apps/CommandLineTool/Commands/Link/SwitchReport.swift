@@ -67,7 +67,7 @@ struct SwitchReport: Report {
         let records = Units.count(count, "record")
         switch (kind, isDone) {
         case (_, false) where !outcome.unaccepted.isEmpty:
-            return "The command refuses these losses. To go on in spite of them: \(outcome.acceptingCommand)"
+            return "The command refuses these losses. To continue in spite of them: \(outcome.acceptingCommand)"
         case (.promotion, true) where !outcome.unaccepted.isEmpty:
             return "Promoted \(topics), with losses that showed too late: \(outcome.unaccepted.abridged)."
         case (.promotion, false):

@@ -9,7 +9,7 @@ internal import Primitives
 
 /// Adds to a drill's inventory what only a promotion has to know.
 struct PromotionInventory: Sendable {
-    /// Fewer than a drill takes, because each handful costs a round trip. The leaders compare their last batches anyway.
+    /// Fewer than a drill takes, because samples cost round trips. The leaders compare their last batches anyway.
     private static let sampleCountMax = 48
 
     let plan: PromotionPlan

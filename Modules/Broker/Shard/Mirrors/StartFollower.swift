@@ -83,7 +83,7 @@ final class StartFollower {
                 return readyAt = shard.now.advanced(byMilliseconds: Self.retryMilliseconds)
             }
             readyAt = shard.now
-            // Retention takes the oldest record first. The mirror's is the source's present one, or an earlier, shorter one.
+            // Retention takes the oldest record first. The mirror's is the source's, or an earlier, shorter one.
             let isTrim = keepsNoMore && !own.mayHaveExpired(oldest?.timestamp ?? .none, at: shard.wallClock)
             if start > logEnd { notes.note(.skips(Continuity.Skip(logEnd..<start, isTrim: isTrim))) }
             let losesNothing = oldest.map { $0.offset >= start } ?? true

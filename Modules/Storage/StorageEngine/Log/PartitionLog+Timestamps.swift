@@ -31,7 +31,7 @@ extension PartitionLog {
     ) throws(ReadRefusal) -> TimestampedOffset? {
         guard state != .closed else { throw .closed }
         let limit = min(bound, writtenOffset)
-        // Segments and their indexes also count the times of markers, such as the one that ends a promoted mirror. So the
+        // Segments and their indexes also count the times of markers, such as that of a promotion. So the
         // search goes on below a time that no record has. Each round may read the headers of a segment.
         var excluded: Timestamp?
         for _ in 0..<Self.markerRoundCountMax {

@@ -183,7 +183,7 @@ extension StoreLease {
 // MARK: Keeping
 
 extension StoreLease {
-    /// The keeper may be the one broker that cannot reach the store. Another then stands in, until it sees a record that
+    /// The keeper alone may be unable to reach the store. Another broker stands in, until it sees a record that
     /// is not its own. Without a lease it first leaves the keeper time for a takeover.
     private func keeps(_ facts: Facts, at now: Instant) -> Bool {
         guard facts.hasOwners else { return false }

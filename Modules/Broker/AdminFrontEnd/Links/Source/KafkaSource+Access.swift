@@ -54,7 +54,7 @@ extension KafkaSource {
         var request = DescribeConfigsRequest()
         request.resources = [resource]
         do throws(RemoteFault) {
-            // Kafka lists an authorizer's setting only if the broker's file has it, and hides the value like a password.
+            // Kafka lists an authorizer's setting only if the broker's file has it, and hides its value.
             return try await cluster.send(request, to: NodeID(broker), versions: 1...4).results.flatMap(\.configs)
                 .contains { $0.name == name && $0.value?.lowercased() != "false" }
         } catch {

@@ -205,7 +205,7 @@ private struct Verification {
 }
 
 extension TierPointer {
-    /// Whether `stored`, made of the bytes in the store, is this pointer. A failback ends a pointer before its manifest.
+    /// Whether `stored`, read from the store, is this pointer. A failback ends a pointer before its manifest.
     fileprivate func describes(_ stored: TierPointer) -> Bool {
         let isSameObject = manifestByteCount == stored.manifestByteCount && manifestChecksum == stored.manifestChecksum
         let summed = lastEpoch == .none && end < stored.end ? stored.cut(at: end) : stored

@@ -86,7 +86,7 @@ package struct LoginCheck {
                     remedy: "Create the user with the same password: 'myelin user create \(name)'.")
             } else if hasOnlyPasswords {
                 round.lacks(
-                    resource, "user '\(name)' has rights at the source, and cannot log in here",
+                    resource, "user '\(name)' has permissions at the source, and cannot log in here",
                     remedy: "Create it with 'myelin user create'. If it logs in by certificate or token, set "
                         + "ssl.client.auth or sasl.oauthbearer.jwks.endpoint.url here.")
             } else if !knowsPasswordUsers {

@@ -27,7 +27,7 @@ enum MirrorGaps {
                 round.lacks(
                     "history:\(topic.name)",
                     "the source deleted the records of \(name) before offset \(continuity.unverifiedEnd ?? .zero) while "
-                        + "the link was away, so nothing shows that the mirror has the same ones",
+                        + "the link was disconnected, so nothing shows that the mirror has the same ones",
                     remedy: "Trim the mirror to that offset. To keep them, if the source has lost no data, run "
                         + "'myelin link resume \(round.link.name) --accept history:\(topic.name)'.")
             }

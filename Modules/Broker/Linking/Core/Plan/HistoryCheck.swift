@@ -58,7 +58,7 @@ package enum HistoryCheck {
             let fate = pair.savesHistory ? "move to '\(Mirror.unmirroredName(of: pair.name))'" : "are gone"
             round.lacks(
                 resource,
-                "the former source copies '\(pair.name)' anew, and the records at \(count) older offsets, which its "
+                "the former source copies '\(pair.name)' again, and the records at \(count) older offsets, which its "
                     + "successor lacks, \(fate)",
                 remedy: pair.savesHistory ? "" : "Copy those records to another topic first.")
         }

@@ -37,7 +37,7 @@ enum TakeoverChecks {
         }
     }
 
-    /// Consumers at the source miss nothing. One that assigns itself partitions is no member, and shows only by commits.
+    /// Consumers at the source miss nothing. One that calls assign() is no member, and shows only by commits.
     static func checkConsumers(_ groups: SourceGroups, after earlier: SourceGroups?, in round: inout LinkRound) {
         round.checkedCount = groups.ids.count
         let committing = earlier.map(groups.committing) ?? []
