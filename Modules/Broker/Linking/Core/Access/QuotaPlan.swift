@@ -66,7 +66,8 @@ struct QuotaPlan {
             if let tenant = entity.tenant, !round.link.prefix.isEmpty {
                 guard unlimitedTenants.contains(tenant) else { continue }
                 round.lacks(
-                    "quota:tenant=\(tenant)", "the quotas of tenant '\(tenant)' are not replicated by a link with a prefix",
+                    "quota:tenant=\(tenant)",
+                    "the quotas of tenant '\(tenant)' are not replicated by a link with a prefix",
                     remedy: "Give the tenant of its mirrors a quota here, with 'myelin quota set --tenant'.")
                 continue
             }

@@ -48,7 +48,8 @@ package struct PlannedCommand: Sendable {
         let remedy = flaws.first { !$0.remedy.isEmpty }.map { $0.remedy + " " } ?? ""
         throw RPCError(
             .refused, "the plan has losses that are not accepted: \(told.joined(separator: "; "))\(more)",
-            remedy: "\(remedy)To continue in spite of them\(words.isEmpty ? ", add" : ""): \(line(accepting: unaccepted))")
+            remedy:
+                "\(remedy)To continue in spite of them\(words.isEmpty ? ", add" : ""): \(line(accepting: unaccepted))")
     }
 
     /// Adds the plan to a response. Older tools show only its warnings.

@@ -79,7 +79,8 @@ extension MirrorSettings {
             return round.lacks(
                 resource(setting),
                 "mirror '\(name)' \(hasStopped ? "has stopped" : "cannot stop") its uploads to tiered storage: \(ban)",
-                remedy: "Delete the mirror, so that its objects go. The link then copies it again without tiered storage.")
+                remedy:
+                    "Delete the mirror, so that its objects go. The link then copies it again without tiered storage.")
         }
         let isAsked = Bool.read(linkValue(setting)) == true
         guard isAsked || there.isTiered else { return }
