@@ -55,10 +55,9 @@ final class TierAudit {
     }
 
     private func noteEpochs(in image: MetadataImage) {
-        for tier in image.tiers() {
-            for id in tier.topic.flatMap(image.topic)?.partitionIDs ?? [] {
-                epochs[tier.folder.partition(id.index)] = image.partition(id)?.leaderEpoch
-            }
+        for topic in image.topicsByName() {
+            guard let folder = image.tier(of: topic.id)?.folder else { continue }
+            for id in topic.partitionIDs { epochs[folder.partition(id.index)] = image.partition(id)?.leaderEpoch }
         }
     }
 
