@@ -23,6 +23,13 @@ def results(node: Node, *arguments: str) -> dict[str, str]:
     return {check["name"]: check["result"] for check in ask(node, "tier", "verify", *arguments)["verdict"]["checks"]}
 
 
+def assert_no_loss_and_no_garbage(reader: Node, topic: str) -> None:
+    report = ask(reader, "tier", "verify", topic)
+    (manifests,) = (check for check in report["verdict"]["checks"] if check["name"] == "manifests")
+    assert manifests["result"] == "unknown" and "owner has moved on" in manifests["evidence"]
+    assert report["topics"][0]["flaws"] == []
+
+
 def free(node: Node, topic: str) -> None:
     node.myelin("tier", "flush", topic)
     until(lambda: ask(node, "tier", "status", topic)["topics"][0]["localByteCount"] == 0)
@@ -58,6 +65,7 @@ def test_a_copy_reads_the_history_and_touches_no_object(own_node: Callable[..., 
     assert earliest.stdout.split() == [str(offset) for offset in range(9, 20)]
 
     assert standing(copy) == "reader" and results(copy)["ownership"] == "failed"
+    assert_no_loss_and_no_garbage(copy, "orders")
     assert "may only read" in refusal(copy, "tier", "flush", "orders")
     assert "is running" in refusal(copy, "tier", "claim", "--yes")
     assert "may only read" in ask(copy, "tier", "check")["brokers"][0]["error"]["message"]
@@ -90,6 +98,7 @@ def test_a_backup_needs_a_claim_and_then_keeps_what_is_newer(own_node: Callable[
 
     node, newer = own_node(data=data, settings=settings), objects(store, "late")
     assert not ask(node, "tier", "claim", "--dry-run")["claimed"] and standing(node) == "reader"
+    assert_no_loss_and_no_garbage(node, "late")
     assert ask(node, "tier", "claim", "--yes")["claimed"]
     write(node, "quiet", words("more"))
     node.myelin("tier", "flush", "quiet")

@@ -20,15 +20,17 @@ struct TierVerifyService: RPCSubject {
     func tierVerify(_ request: Admin.TierVerifyRequest) async throws -> Admin.TierVerifyResponse {
         let objects = try await node.tierObjects()
         let ownership = request.fromOffset == nil ? [try await ownership()] : []
+        let isReader = await node.ask { $1(ShardTier(shard: $0).storeState.owner) }.standing == .reader
         var attemptCount = 0
         while true {
-            let verification = try Verification(request, in: await node.image(), objects, node)
+            let verification = try Verification(request, in: await node.image(), objects, node, isReader: isReader)
             var response = try await verification.run()
             response.verdict.checks = ownership + response.verdict.checks
             attemptCount += 1
             // Retention or compaction may have removed an object since its manifest was read.
             let mayBeOutdated = response.flaws.contains { $0.kind == .missing } && attemptCount < 3
             guard mayBeOutdated, await node.image().tierPointer(of: verification.id) != verification.pointer else {
+                if isReader { response.flaws.removeAll { $0.kind == .missing || $0.kind == .garbage } }
                 return response
             }
         }
@@ -69,16 +71,19 @@ private struct Verification {
     private let label: String
     private let folder: PartitionFolder
     private let leaderEpoch: LeaderEpoch
+    /// A reader's metadata does not know what the owner has added or removed, so it can tell neither garbage nor loss.
+    private let isReader: Bool
 
-    init(_ request: Admin.TierVerifyRequest, in image: MetadataImage, _ objects: TierObjects, _ node: NodeHandle)
-        throws(RPCError)
-    {
+    init(
+        _ request: Admin.TierVerifyRequest, in image: MetadataImage, _ objects: TierObjects, _ node: NodeHandle,
+        isReader: Bool
+    ) throws(RPCError) {
         let topic = try TierStatusService.tieredTopic(named: request.topic, in: image)
         let id = PartitionID(topic: topic.id, index: request.partition)
         guard let partition = image.partition(id), let tier = image.tier(of: topic.id) else {
             throw .unknownPartition(request.partition, of: topic)
         }
-        (self.id, self.request, self.objects, self.node) = (id, request, objects, node)
+        (self.id, self.request, self.objects, self.node, self.isReader) = (id, request, objects, node, isReader)
         label = "partition:\(request.topic)-\(request.partition)"
         (pointer, folder, leaderEpoch) = (
             tier.pointer(of: id.index), tier.folder.partition(id.index), partition.leaderEpoch
@@ -100,9 +105,18 @@ private struct Verification {
 
     private func check(_ name: String, _ count: Int, _ flaws: [Admin.TierFlaw]) -> Admin.Check {
         let remedy = "Put it back from a copy of the store; see docs/operations/tier.md."
-        return Admin.Check(
-            name, compared: count, of: count, name,
-            flaws: flaws.map { Admin.Flaw("object:\($0.object)", "it \($0.detail)", remedy: remedy) })
+        let certain = flaws.filter { !isReader || $0.kind != .missing }
+            .map { Admin.Flaw("object:\($0.object)", "it \($0.detail)", remedy: remedy) }
+        guard certain.count == flaws.count else { return outdatedCheck(name, flaws: certain) }
+        return Admin.Check(name, compared: count, of: count, name, flaws: certain)
+    }
+
+    private func outdatedCheck(_ name: String, flaws: [Admin.Flaw]) -> Admin.Check {
+        Admin.Check(
+            name,
+            unknownBecause: "\(request.topic)-\(request.partition): the store's owner has moved on from what this "
+                + "cluster knows",
+            remedy: "Run 'myelin tier verify' on the cluster that owns the store.", flaws: flaws)
     }
 
     /// Whether the store's manifest is the one that was committed, and the last.
@@ -118,11 +132,11 @@ private struct Verification {
             _ = try await node.command(RemoveTiers(.forget, []))
             newer = await newerObject(among: names)
         }
-        if let newer { problems.append("\(TierFault.overtaken(folder.path(of: newer)))") }
+        if let newer, !isReader { problems.append("\(TierFault.overtaken(folder.path(of: newer)))") }
+        let flaws = problems.map { Admin.Flaw(label, $0, remedy: "See docs/operations/store-ownership.md.") }
+        if isReader, newer != nil { return outdatedCheck("manifests", flaws: flaws) }
         let count = pointer == nil ? 0 : 1
-        return Admin.Check(
-            "manifests", compared: count, of: count, "manifests",
-            flaws: problems.map { Admin.Flaw(label, $0, remedy: "See docs/operations/store-ownership.md.") })
+        return Admin.Check("manifests", compared: count, of: count, "manifests", flaws: flaws)
     }
 
     private func newerObject(among names: [ObjectName]) async -> ObjectName? {
