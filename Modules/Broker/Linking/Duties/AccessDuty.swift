@@ -24,7 +24,7 @@ struct AccessDuty: LinkDuty {
         let rules = try await source.accessRules()
         rules.checkEnforcement(by: policy, in: &round)
         switch rules {
-        case .disabled where policy != nil:
+        case .disabled where policy?.admitsEveryone(in: round) == false:
             round.notes("", "the source has no ACLs, and this cluster denies every application that has none")
         case .disabled: break
         case .refused(let fault): round.fails(fault, needing: "Describe", for: .acls)

@@ -145,6 +145,7 @@ package struct AccessPlan {
                     "\(subject), so only super users may use it here, and the source sets allow.everyone.if.no.acl.found",
                     remedy: "Add ACLs for its applications, and for their groups and transactional ids.")
             }
+            guard !policy.admitsEveryone(in: round) else { return }
             return round.notes(
                 "acl:uncovered", "\(subject), so only super users may use it here",
                 remedy: "Add ACLs if the source has allow.everyone.if.no.acl.found.")
@@ -188,5 +189,12 @@ extension CopiedItem {
         ]
         self.init(
             "rule", numbers.map { "\($0)" }.joined(separator: " "), rule.pattern.name, "\(rule.principal)", rule.host)
+    }
+}
+
+extension AccessPolicy {
+    /// A standalone node without security has an authorizer too, but all its clients are anonymous super users.
+    func admitsEveryone(in round: LinkRound) -> Bool {
+        superUsers.contains(.anonymous) && round.image.security.entryCount == 0 && round.image.security.userCount == 0
     }
 }
