@@ -16,7 +16,12 @@ extension Admin.Verdict: Report {
 
     /// A table of the checks, and then each flaw with its name and remedy.
     func lines(on terminal: Terminal) -> [String] {
-        let details = checks.flatMap { Self.details(of: $0, on: terminal) + Self.notes(of: $0, on: terminal) }
+        var told = Set(checks.map(\.evidence))
+        let details = checks.flatMap { check in
+            let notes = check.notes.filter { told.insert($0.problem).inserted }
+            return Self.details(of: check, on: terminal) + reason(for: check, on: terminal)
+                + Self.lines(of: notes, in: check, on: terminal)
+        }
         return table(on: terminal) + (details.isEmpty ? [] : [""] + details)
     }
 
@@ -24,16 +29,33 @@ extension Admin.Verdict: Report {
         guard !checks.isEmpty else { return ["unknown: the broker runs an older version, which gives no verdict"] }
         var table = Table([.text("CHECK"), .text("RESULT"), .text("EVIDENCE")])
         for check in checks {
-            table.add([Cell(check.name), Cell("\(check.result)", check.result.style), Cell(check.evidence)])
+            let first = checksWithReason(of: check).first ?? check
+            let evidence = first.name == check.name ? check.evidence : "the same as for \(first.name)"
+            table.add([Cell(check.name), Cell("\(check.result)", check.result.style), Cell(evidence)])
         }
         for part in leftOut { table.add([Cell(part.name), Cell("left out", .dim), Cell(part.problem)]) }
         return table.lines(on: terminal)
     }
 
-    private static func notes(of check: Admin.Check, on terminal: Terminal) -> [String] {
+    /// The checks that could not look for the same reason, such as a source that is down; none if `check` could.
+    private func checksWithReason(of check: Admin.Check) -> [Admin.Check] {
+        check.isIncomplete ? checks.filter { $0.isIncomplete && $0.evidence == check.evidence } : []
+    }
+
+    /// The first of the checks with one reason speaks for all.
+    private func reason(for check: Admin.Check, on terminal: Terminal) -> [String] {
+        let alike = checksWithReason(of: check)
+        guard alike.first?.name == check.name else { return [] }
+        let label = TextStyle.warning.applied(to: "not checked", on: terminal)
+        var told: Set = [""]
+        return ["\(label): \(alike.map(\.name).joined(separator: ", ").printable): \(check.evidence.printable)"]
+            + alike.map(\.remedy).filter { told.insert($0).inserted }.map { "  \($0.printable)" }
+    }
+
+    private static func lines(of notes: [Admin.Flaw], in check: Admin.Check, on terminal: Terminal) -> [String] {
         let label = TextStyle.dim.applied(to: "note", on: terminal)
-        let more = Int64(check.notes.count - noteCountMax)
-        return check.notes.prefix(noteCountMax).map { "\(label): \($0.problem.printable)" }
+        let more = Int64(notes.count - noteCountMax)
+        return notes.prefix(noteCountMax).map { "\(label): \($0.problem.printable)" }
             + (more > 0 ? ["and \(Units.count(more, "more note")) in \(check.name.printable)"] : [])
     }
 
@@ -48,11 +70,12 @@ extension Admin.Verdict: Report {
         }
         let more = Int64(check.flaws.count - shown.count).clampedPlus(check.omittedCount)
         if more > 0 { lines.append("and \(Units.count(more)) more in \(check.name.printable)") }
-        guard check.result == .unknown || !check.remedy.isEmpty else { return lines }
-        let label = TextStyle.warning.applied(to: "not checked", on: terminal)
-        return lines + ["\(label): \(check.name.printable): \(check.evidence.printable)"]
-            + (check.remedy.isEmpty ? [] : ["  \(check.remedy.printable)"])
+        return lines
     }
+}
+
+extension Admin.Check {
+    fileprivate var isIncomplete: Bool { result == .unknown || !remedy.isEmpty }
 }
 
 extension Admin.Check.Result {

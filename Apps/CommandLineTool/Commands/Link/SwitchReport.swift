@@ -44,7 +44,7 @@ struct SwitchReport: Report {
                 (topic.savedIn.isEmpty ? "-" : topic.savedIn) + (topic.isCopiedAnew ? " (all is copied again)" : "")
             table.add([
                 Cell(topic.name), "\(topic.partitionCount)", "\(topic.generation)",
-                Cell(Units.count(topic.unmirroredCount)),
+                Cell(unmirrored(of: topic)),
                 kind == .failback ? Cell(saving) : "\(topic.abortedTransactionCount)",
             ])
         }
@@ -55,6 +55,15 @@ struct SwitchReport: Report {
         let told = outcome.verdict.checks.flatMap { [$0.evidence] + $0.flaws.map(\.problem) }
         let others = outcome.warnings.filter { warning in !told.contains { warning.hasSuffix($0) } }
         return (shown.isEmpty ? [] : rows) + plan + others.map { Self.sentence($0).printable }
+    }
+
+    /// Without an answer from the source, the count is only a lower bound.
+    private func unmirrored(of topic: Admin.SwitchedTopic) -> String {
+        let count = Units.count(topic.unmirroredCount)
+        let records = outcome.verdict.checks.first { $0.name == "records" }?.result
+        // A known loss turns a failover's unknown check into a failed one.
+        guard records == .unknown || kind == .failover && records == .failed else { return count }
+        return topic.unmirroredCount > 0 ? count + "+" : "?"
     }
 
     var warnings: [String] { outcome.warnings.map(Self.sentence) }
