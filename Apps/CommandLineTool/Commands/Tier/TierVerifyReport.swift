@@ -59,6 +59,9 @@ struct TierVerifyReport: Report {
     private func evidence(of check: Admin.Check) -> String? {
         let count = check.comparedCount
         switch check.name {
+        case "leaders" where check.result == .failed:
+            let faultCount = Int64(check.flaws.count) + check.omittedCount
+            return "leaders report a fault in \(Units.count(faultCount)) of \(Units.count(count, "partition"))"
         case "leaders": return "the leaders of \(Units.count(count, "partition")) have answered"
         case "manifests": return "\(Units.count(count, "manifest")) compared with the metadata"
         case "objects":

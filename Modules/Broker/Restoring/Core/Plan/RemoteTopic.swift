@@ -132,15 +132,23 @@ extension [RemoteTopic] {
         let unreadCount = partitions.count {
             !$0.offsets.isEmpty && $0.tail.map { !$0.isComplete || $0.isSealed } ?? true
         }
-        guard unreadCount > 0 else {
-            return Admin.Check(
-                "transactions", compared: partitions.count, of: partitions.count, "partitions", flaws: flaws)
+        guard unreadCount > 0 || !flaws.isEmpty else {
+            return Admin.Check("transactions", compared: partitions.count, of: partitions.count, "partitions")
         }
-        return Admin.Check(
-            "transactions",
-            unknownBecause:
-                "only the ends of \(unreadCount.of("partition")) were read, and a committed transaction that "
-                + "began earlier may be incomplete", flaws: flaws)
+        let reason =
+            unreadCount > 0
+            ? "only the ends of \(unreadCount.of("partition")) were read, and a committed transaction that "
+                + "began earlier may be incomplete"
+            : "the store does not show which other partitions and offsets a transaction has written"
+        var check = Admin.Check("transactions", unknownBecause: reason, flaws: flaws)
+        let cutCount = partitions.count { $0.tail?.open.contains { $0.aborted == nil } == true }
+        if cutCount == 0 {
+            // The flaws only name the topics that are in doubt.
+            check.result = .unknown
+        } else if unreadCount == 0 {
+            check.evidence = "a committed transaction is cut off in \(cutCount.of("partition"))"
+        }
+        return check
     }
 }
 
