@@ -118,6 +118,8 @@ struct LossTests {
         let error = #expect(throws: RPCError.self) { try PlannedCommand(request).require(losses) }
         let line = #"myelin link promote west --topics a,b --reverse --accept user:ann --accept 'group:it'\''s' --yes"#
         #expect(error?.remedy.hasSuffix(line) == true)
+        let fitted = PlannedCommand(request).fitted(to: [losses]).line(accepting: ["group:b"])
+        #expect(fitted == "myelin link promote west --topics a,b --reverse --accept group:b --yes")
         #expect(plan(report { $0.lacks("group:a\nb", "lacks") }).unaccepted(after: [])[0].hasPrefix("set:"))
     }
 

@@ -30,11 +30,11 @@ package struct FailbackService: Sendable {
             let ends = try FailbackPlan.ends(of: link, named: request.topics, in: image)
             let known = try await source.successions(of: ends.map(\.sourceTopic))
             let plan = try FailbackPlan(ends, of: link, known, localOnly: request.localOnly, in: image)
-            let command = PlannedCommand(request)
             // Only a topic that takes no more writes has a final plan.
             try await stopWrites(for: plan, of: link, request)
             var response = try await rehearse(plan, of: link, known, request, source)
             if response.topics.isEmpty { response.warnings = ["no topic of link '\(link.name)' waits for a failback"] }
+            let command = PlannedCommand(request).fitted(to: response.verdict)
             guard !request.validateOnly else {
                 response.acceptingCommand = command.line(accepting: response.unaccepted)
                 return response

@@ -40,8 +40,9 @@ struct Promotion {
         guard !request.validateOnly else {
             var inventory = try await stock.inventory { await $0.compare(milliseconds: recordsMilliseconds) }
             inventory.drains = true
-            var response = response(to: LinkPlan(inventory), plan.takeover.switched(after: progress, in: image))
-            response.acceptingCommand = command.line(accepting: response.unaccepted)
+            let losses = LinkPlan(inventory)
+            var response = response(to: losses, plan.takeover.switched(after: progress, in: image))
+            response.acceptingCommand = command.fitted(to: [losses]).line(accepting: response.unaccepted)
             return response
         }
         try await patience.wait(remedy: "Nothing has changed. Try again when the mirrors have caught up.") {
@@ -49,11 +50,13 @@ struct Promotion {
         }
         var inventory = try await stock.inventory { await $0.synchronize(milliseconds: recordsMilliseconds) }
         inventory.drains = true
-        try command.require(LinkPlan(inventory))
+        let before = LinkPlan(inventory)
+        try command.fitted(to: [before]).require(before)
         inventory = try await behind(gate) { [inventory] in
             try await drain(plan, from: source, behind: gate)
             let last = try await stock.inventory { try await $0.synchronize(after: inventory) }
-            try command.require(LinkPlan(last))
+            let drained = LinkPlan(last)
+            try command.fitted(to: [before, drained]).require(drained)
             if !plan.mirrors.isEmpty, let topic = try await gate.reopenedTopic() {
                 throw RPCError(
                     .refused, "the source has opened '\(topic)' again during the promotion",

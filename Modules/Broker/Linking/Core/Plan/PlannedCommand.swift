@@ -10,7 +10,7 @@ package struct PlannedCommand: Sendable {
     /// The tool's own default.
     private static let timeoutMillisecondsDefault: Int64 = 300_000
 
-    private let accepted: [String]
+    private var accepted: [String]
     /// Without `--accept`; empty if the operator has typed the command at the other cluster.
     private let words: [String]
 
@@ -26,6 +26,23 @@ package struct PlannedCommand: Sendable {
         words =
             request.localOnly
             ? [] : Self.words("failback", request.link, request.topics, request.wayBack, request.timeoutMilliseconds)
+    }
+
+    /// The command without the accepted names that none of the plans has, so that it does not suggest them again.
+    package func fitted(to plans: [LinkPlan]) -> Self {
+        var command = self
+        let strangers = Set(plans.reduce(accepted) { $1.strangers(among: $0) })
+        command.accepted.removeAll(where: strangers.contains)
+        return command
+    }
+
+    /// The same for a plan that has come in a response, which does not show every name that it has.
+    func fitted(to verdict: Admin.Verdict) -> Self {
+        guard verdict.checks.allSatisfy({ $0.omittedCount == 0 }) else { return self }
+        var command = self
+        let known = Set(verdict.checks.flatMap(\.flaws).map(\.name))
+        command.accepted.removeAll { !known.contains($0) && !$0.hasPrefix("unknown:") && !$0.hasPrefix("set:") }
+        return command
     }
 
     /// - Throws: If the plan has a loss that is not accepted.
