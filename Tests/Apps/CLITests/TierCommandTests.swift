@@ -54,7 +54,7 @@ struct TierCommandTests {
             let first = [row(0, end: 5, stable: 5), row(1, end: 2, stable: 9, away)]
             node.change { $0.flushes = [first, [row(1, end: 9, stable: 20, away)]] }
             let run = await tool(["tier", "flush", "orders", "--cluster", node.address])
-            #expect(run.status == .success && run.output == "flushed topic orders: the store has 14 records in 140 B\n")
+            #expect(run.status == .success && run.output == "flushed topic orders: the store has 14 offsets in 140 B\n")
             #expect(node.read(\.flushed) == [[], [PartitionIndex(1)]])
 
             node.change { $0.flushes = [first] }

@@ -40,7 +40,8 @@ struct LinkDrill: ParsableCommand, NodeCommand {
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let drill = try await node.client.drillLink(
             .with { ($0.name, $0.timeoutMilliseconds, $0.validateOnly) = (name, timeout.milliseconds, validateOnly) })
-        try context.show(DrillReport(name: name, drill: drill, isKept: !validateOnly), as: common.output)
+        let report = DrillReport(name: name, drill: drill, isKept: !validateOnly)
+        try context.show(SuggestingReport(report, node.connection), as: common.output)
         if !drill.hasPassed { throw UnhealthyResult() }
     }
 }

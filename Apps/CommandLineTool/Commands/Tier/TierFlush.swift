@@ -37,7 +37,7 @@ struct TierFlush: ParsableCommand, NodeCommand {
         let report = OutcomeReport(
             outcomes: topics, listName: "topics",
             line: {
-                "flushed topic \($0.name): the store has \(Units.count($0.rows.sum(\.recordCount), "record")) in "
+                "flushed topic \($0.name): the store has \(Units.count($0.rows.sum(\.recordCount), "offset")) in "
                     + Units.bytes($0.rows.sum(\.byteCount))
             },
             fields: {

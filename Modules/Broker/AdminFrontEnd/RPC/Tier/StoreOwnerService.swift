@@ -51,8 +51,9 @@ struct StoreOwnerService: RPCSubject {
         let retired = Set(image.retiredTiers().map(\.folder.name)).sorted()
         if !retired.isEmpty {
             warnings.append(
-                "This cluster will remove the objects of the tiers that it has deleted, unless they are newer than its "
-                    + "metadata: \(retired.joined(separator: ", ")).")
+                "This cluster has deleted these topics or disabled their tiered storage, and will remove their objects "
+                    + "from the store unless those are newer than its metadata: "
+                    + "\(retired.map { "'\($0)'" }.joined(separator: ", ")).")
         }
         return warnings
     }
