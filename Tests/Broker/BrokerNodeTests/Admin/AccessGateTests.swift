@@ -52,7 +52,7 @@ private enum Caller: String, CaseIterable {
 /// Methods that tell a client only what it may see.
 private let everybody: Set = [
     "ConfigList", "CopyAnnounce", "GroupList", "Registry", "SuccessionList", "TransactionList",
-    "ErasureCertificate", "ErasureConfirm", "ErasureOrders",
+    "ErasureCertificate", "ErasureConfirm", "ErasureOrders", "ShareExport",
 ]
 
 /// Methods that need something of the topics, groups and transactional ids that a request names. All others are about the cluster.

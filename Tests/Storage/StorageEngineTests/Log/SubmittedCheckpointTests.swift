@@ -45,10 +45,12 @@ struct SubmittedCheckpointTests {
         disk.endProcess()
         try fixture.open()
         #expect(fixture.logs[0].logStartOffset == Offset(10))
-        let worst = try disk.trace.disk(after: disk.trace.changeCount, keeping: [])
-        var next = JournalFixture(logCount: 1, journalByteCount: 256 << 10, LogFixture.small(), on: worst)
-        try next.open()
-        #expect(next.logs[0].logStartOffset == Offset(10))
+        for seed in 1...16 as ClosedRange<UInt64> {
+            let cut = disk.snapshot(seed: seed)
+            var next = JournalFixture(logCount: 1, journalByteCount: 256 << 10, LogFixture.small(), on: cut)
+            try next.open()
+            #expect(next.logs[0].logStartOffset == Offset(10), "seed \(seed)")
+        }
     }
 
     @Test("waits for the records that it vouches for")
