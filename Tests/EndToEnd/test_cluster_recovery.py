@@ -79,9 +79,9 @@ def test_a_broker_that_cannot_vouch_for_the_metadata_is_a_loss_to_accept(own_clu
     assert recover(cluster, 1, "--yes", "--accept", "broker:2").returncode == 0
     cluster.begin("controller", 1)
     cluster.begin("broker", 2)
-    cluster.until_in_sync(topic, 2)
     # The unseen broker may have led in any of the next epochs.
-    assert cluster.partitions(topic)[0].epoch > 65_000
+    until(lambda: cluster.partitions(topic)[0].epoch > 65_000, "the epochs skip ahead", lambda: cluster.partitions(topic))
+    cluster.until_in_sync(topic, 2)
     assert sorted(stored(cluster, topic)) == list(range(10))
     assert produce(cluster, topic, 1) == {0: (0, 10)}
 
