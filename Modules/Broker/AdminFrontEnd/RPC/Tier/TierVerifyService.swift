@@ -134,7 +134,11 @@ private struct Verification {
         }
         if let newer, !isReader { problems.append("\(TierFault.overtaken(folder.path(of: newer)))") }
         let flaws = problems.map { Admin.Flaw(label, $0, remedy: "See docs/operations/store-ownership.md.") }
-        if isReader, newer != nil { return outdatedCheck("manifests", flaws: flaws) }
+        // An owner takes one later manifest for a failed attempt of its own. A reader has made none.
+        let hasLater = names.contains { name in
+            name.kind == .manifest && pointer.map { (name.epoch, name.sequence) > ($0.epoch, $0.sequence) } ?? true
+        }
+        if isReader, newer != nil || hasLater { return outdatedCheck("manifests", flaws: flaws) }
         let count = pointer == nil ? 0 : 1
         return Admin.Check("manifests", compared: count, of: count, "manifests", flaws: flaws)
     }
