@@ -38,7 +38,7 @@ extension Admin {
         public init() {}
     }
 
-    /// Who owns the object store, as one broker finds it.
+    /// The cluster that owns the object store, as one broker finds it.
     public struct StoreOwner: Message {
         public enum Standing: UInt32, MessageEnum {
             /// The broker has not looked at the store, or runs an older version.

@@ -11,7 +11,7 @@ internal import Settings
 internal import WireProtocol
 
 /// Copies the users of a Myelin source with their passwords and roles, so that applications log in to the standby as
-/// they do to the source. Of any source it names the users who cannot, also if the link copies none.
+/// they do to the source. Of any source it names the users that cannot, also if the link copies none.
 struct UsersDuty: LinkDuty {
     static let name = "users"
     static let intervalMilliseconds: Int64 = 3_000

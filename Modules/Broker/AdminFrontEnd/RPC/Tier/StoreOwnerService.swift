@@ -9,7 +9,7 @@ internal import Shard
 internal import Tiering
 internal import WireProtocol
 
-/// Tells who owns the object store, and claims it.
+/// Reports which cluster owns the object store, and claims it.
 struct StoreOwnerService: RPCSubject {
     let node: NodeHandle
 

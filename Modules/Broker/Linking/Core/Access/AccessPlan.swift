@@ -134,7 +134,7 @@ package struct AccessPlan {
         }
     }
 
-    /// Who may use a topic without rules depends on each cluster's `allow.everyone.if.no.acl.found`.
+    /// Clients' access to a topic without rules depends on each cluster's `allow.everyone.if.no.acl.found`.
     package func reportUnruled(under policy: AccessPolicy, sourceMayAllow: Bool, in round: inout LinkRound) {
         guard let first = unruled.first else { return }
         let subject = "no ACL covers mirror '\(first)'\(unruled.count > 1 ? " and \(unruled.count - 1) more" : "")"

@@ -5,7 +5,7 @@ package import ClusterSecurity
 internal import Metadata
 internal import Settings
 
-/// Names the users of a link's source who could not log in here.
+/// Names the source's users that could not log in here.
 package struct LoginCheck {
     package var rules: [AccessControlEntry] = []
     /// The users that have a password at the source.

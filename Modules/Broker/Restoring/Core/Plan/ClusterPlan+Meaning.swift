@@ -24,7 +24,7 @@ extension ClusterPlan {
 
     mutating func planSecurity() {
         let (security, own) = (lost.image.security, inventory.here.security)
-        // A new password for the administrator who runs the restore must not end that login.
+        // A new password for the caller of the restore must not end the caller's login.
         let kept = security.users().filter { user in
             let present = own.credentials(of: user)
             return !present.isEmpty
