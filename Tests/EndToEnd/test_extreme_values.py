@@ -56,6 +56,7 @@ def known_values(node: Node, ids: dict[str, bytes]) -> list[tuple[str, Any]]:
         (r"^(User|Auth).*mechanism", "SCRAM-SHA-256"), (r"mechanism", 1), (r"iterations", 4096),
         (r"updates\.name|\.feature$", "transaction.version"), (r"level$", 2), (r"(upgrade|endpoint)Type", 1),
         (r"^Group.*states|statesFilter", "Empty"), (r"\.states|stateFilters", "Ongoing"), (r"\.types", "classic"),
+        (r"\.groupType$", ""),
         (r"Parts$|\.parts", "groups"), (r"\.prefix", ""), (r"\.duties", "topics"), (r"\.checks", "disk-space"),
         (r"^Link(Create|Delete)\.name", "doomed"), (r"^Erasure\w+\.ids?$", "first"), (r"\.reference", "ticket"),
         (r"^DescribeQuorum.*topicName", "__cluster_metadata"), (r"\.method", "GET"), (r"^Registry\.path", "/subjects"),
