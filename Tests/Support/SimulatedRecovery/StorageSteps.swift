@@ -166,6 +166,10 @@ final class StorageSteps {
         } else {
             await op.wait(milliseconds: 600)
         }
+        // What a group has read on the standby is lost with that site.
+        for reader in apps.movedReaders.keys {
+            for topic in apps.topics { model.mayRepeat(topic.name, since: 0, only: reader) }
+        }
         let (primary, standby) = op.scene.replace(op.primary.site, op.standby.site)
         (op.primary, op.standby) = (SiteClient(of: primary, op.scene.tasks), SiteClient(of: standby, op.scene.tasks))
         (op.phase, op.shortened, op.era) = (.unlinked, [], op.era + 1)
