@@ -108,6 +108,26 @@ struct GroupRevisionTests {
         #expect(results(committed(15, epoch: 4, mark(copied: 10, cutEpoch: 5)), 40, isBack: true) == [.conflict])
     }
 
+    @Test("a commit beyond a failback's cut moves back to it, if the source has none")
+    mutating func beyondTheCut() throws {
+        var continuity = Continuity()
+        continuity.tailStart = Offset(20)
+        try returned.replay(.link(.continuitySet(id, continuity)))
+        let (unknown, since) = (queue(at: nil, isListed: false), mark(copied: nil, cutEpoch: 5))
+        for earlier in [committed(30, nil), committed(30, mark(copied: 3)), committed(30, epoch: 4, since)] {
+            let revision = revise(unknown, earlier, isBack: true)
+            #expect(revision.rewinds.map(\.to) == [Offset(20)] && revision.outcome.otherCount == 1)
+            #expect(revise(reader(at: 25), earlier, isBack: true).rewinds.isEmpty)
+        }
+        for staying in [committed(20, nil), committed(30, since), committed(30, epoch: 5, since)] {
+            #expect(revise(unknown, staying, isBack: true).rewinds.isEmpty)
+        }
+        var running = committed(30, nil)
+        running.hasMembers = true
+        let revision = revise(unknown, running, isBack: true)
+        #expect(revision.rewinds.isEmpty && revision.outcome.error?.code == .refused)
+    }
+
     @Test("a request that another link sent, or that only compares, writes nothing")
     mutating func strangers() {
         request.comparesOnly = true

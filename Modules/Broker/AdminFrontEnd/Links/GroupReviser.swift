@@ -39,7 +39,11 @@ struct GroupReviser: Sendable {
         standing.committed = Dictionary(uniqueKeysWithValues: driver.coordinator.committedOffsets(of: group) ?? [])
         standing.shares = shard.queues.standings(of: name)
         let revision = decide(standing, shard.image)
-        if !revision.removals.isEmpty {
+        if !revision.rewinds.isEmpty {
+            for (place, own, offset) in revision.rewinds { driver.moveBack(own, of: group, in: place, to: offset) }
+            // The link then offers the group again, and sees whether the log has taken these commits.
+            reply(refused(.loadInProgress))
+        } else if !revision.removals.isEmpty {
             guard !isSecondLook else { return reply(refused(.coordinatorNotAvailable)) }
             driver.submit(.deleteOffsets(OffsetDeleteRequest(group: group, partitions: revision.removals))) { answer in
                 if case .deleteOffsets(.failure(let refusal)) = answer { return reply(refused(refusal)) }

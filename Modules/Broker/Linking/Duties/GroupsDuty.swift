@@ -48,6 +48,8 @@ struct GroupsDuty: LinkDuty {
         let mirrors = Dictionary(uniqueKeysWithValues: round.mirrors.map { ($0.topic.id, $0.tie.generation) })
         // Nothing that was read before a takeover is true after the failback.
         if generations.contains(where: { mirrors[$0.key] != $0.value }) { self = GroupsDuty() }
+        // A failback leaves groups that only a comparison of all groups finds.
+        if mirrors.contains(where: { $0.value > 0 && generations[$0.key] == nil }) { copied.repairedAt = nil }
         generations = mirrors
         guard !mirrors.isEmpty else { return }
         var snapshot = try await snapshot(in: round, on: host)

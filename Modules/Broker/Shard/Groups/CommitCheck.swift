@@ -63,7 +63,7 @@ package final class CommitCheck {
         }
     }
 
-    /// An unclean election and a failback name their groups themselves, and Kafka's clients expect to find those cuts.
+    /// An unclean election names its groups, and Kafka's clients expect to find its cut. A link sees to a failback's.
     private func isOpen(_ doubt: Doubt, in driver: GroupCoordinatorDriver) -> Bool {
         let image = driver.shard.image
         return driver.coordinator.committedOffset(of: doubt.group, in: doubt.place) == doubt.committed
@@ -95,10 +95,7 @@ package final class CommitCheck {
         return zip(doubts, offsets.map { Offset($0) }).compactMap { doubt, offset in
             guard offset >= .zero else { return doubt }
             guard offset < doubt.committed.offset else { return nil }
-            driver.shard.logger.warning(
-                "group '\(doubt.group)' resumes \(doubt.place) at offset \(offset) instead of \(doubt.committed.offset), because the log has lost the records in between"
-            )
-            driver.step(.recordsLost(doubt.group, doubt.place, behind: doubt.committed, from: offset))
+            driver.moveBack(doubt.committed, of: doubt.group, in: doubt.place, to: offset)
             return doubt
         }
     }

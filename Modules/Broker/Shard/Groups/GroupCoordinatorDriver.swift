@@ -2,7 +2,8 @@
 
 package import Groups
 internal import Metadata
-internal import Primitives
+internal import NodeRuntime
+package import Primitives
 package import RecordBatch
 internal import ShareGroups
 
@@ -47,6 +48,14 @@ extension GroupCoordinator: DrivenCoordinator {
 }
 
 extension GroupCoordinatorDriver {
+    /// Replaces a commit that follows lost records, unless the group has committed again.
+    package func moveBack(_ old: CommittedOffset, of group: GroupID, in place: TopicPartition, to offset: Offset) {
+        shard.logger.warning(
+            "group '\(group)' resumes \(place) at offset \(offset) instead of \(old.offset), because the log has lost the records in between"
+        )
+        step(.recordsLost(group, place, behind: old, from: offset))
+    }
+
     /// Tells the coordinator that the marker of a producer's transaction is below the high watermark.
     func transactionEnded(_ producerID: ProducerID, committed: Bool) {
         step(.transactionEnded(producerID, committed: committed))

@@ -57,6 +57,8 @@ public struct Continuity: Hashable, Sendable {
     public var unverifiedEnd: Offset?
     /// Where the partition began before a failback emptied it. The new copy begins no earlier.
     public var startMin = Offset.zero
+    /// Where the partition's own records began that a failback has cut off. A log that is copied again is cut lower.
+    public var tailStart: Offset?
     /// Ascending, and without overlaps.
     public var skips: [Skip] = []
     /// An offset at which the source was seen to lack the mirror's record.
@@ -141,6 +143,7 @@ extension Continuity {
         if let missedDeletesStart { fields.integer(10, missedDeletesStart.rawValue) }
         fields.flag(11, acceptsMissedDeletes)
         if let unverifiedEnd { fields.integer(12, unverifiedEnd.rawValue) }
+        if let tailStart { fields.integer(13, tailStart.rawValue) }
     }
 
     init(reading fields: FieldReader) throws(DecodeError) {
@@ -156,6 +159,7 @@ extension Continuity {
         }
         (divergence, missedDeletesStart) = (try fields.optionalOffset(9), try fields.optionalOffset(10))
         (acceptsMissedDeletes, unverifiedEnd) = (fields.has(11), try fields.optionalOffset(12))
+        tailStart = try fields.optionalOffset(13)
     }
 }
 

@@ -28,6 +28,8 @@ package struct GroupRevision: Sendable {
     package private(set) var commits: [OffsetCommitRequest.Partition] = []
     /// The link's copies of offsets that the source has deleted.
     package private(set) var removals: [TopicPartition] = []
+    /// Commits that follow records which a failback has cut off, and the offsets at which those records began.
+    package private(set) var rewinds: [(place: TopicPartition, from: CommittedOffset, to: Offset)] = []
     package private(set) var replacements: [ShareStore.Replacement] = []
     package private(set) var outcome = Admin.MirroredGroupOutcome()
 
@@ -53,6 +55,7 @@ package struct GroupRevision: Sendable {
             compare(wanted, with: standing.committed[wanted.place], in: id, mirrors.cut(of: id), renewal: renewal)
         }
         compareLeftovers(standing.committed, with: source, among: request.topics, mirrors)
+        findRewinds(in: standing.committed, without: source, among: request.topics, mirrors)
         var rest = standing.shares
         for wanted in source.shares {
             guard let id = mirrors.id(of: wanted.place) else { continue }
@@ -78,7 +81,7 @@ package struct GroupRevision: Sendable {
         }
         outcome.isNew = !isEmpty && standing.committed.isEmpty && standing.shares.isEmpty
         if request.comparesOnly || standing.hasMembers || outcome.error != nil {
-            (commits, removals, replacements) = ([], [], [])
+            (commits, removals, rewinds, replacements) = ([], [], [], [])
         }
     }
 
@@ -123,6 +126,29 @@ package struct GroupRevision: Sendable {
         removals = places
     }
 
+    /// Handles the commits from before a failback that no offset of the source replaces. Other records get the offsets
+    /// behind the cut, and the group would skip them.
+    private mutating func findRewinds(
+        in committed: [TopicPartition: CommittedOffset], without source: Admin.MirroredGroup, among topics: [String],
+        _ mirrors: Mirrors
+    ) {
+        for (place, own) in committed {
+            guard let id = mirrors.id(of: place), let cut = mirrors.cut(of: id), own.isFromBefore(cut),
+                let start = mirrors.image.continuity(of: id).tailStart, own.offset > start
+            else { continue }
+            rewinds.append((place, own, start))
+        }
+        guard !rewinds.isEmpty else { return }
+        let (sent, asked) = (Set(source.offsets.map(\.place)), Set(topics))
+        rewinds = rewinds.filter { !sent.contains($0.place) && asked.contains($0.place.topic) }
+        rewinds.sort { $0.place < $1.place }
+        outcome.otherCount += Int32(rewinds.count)
+        guard outcome.hasMembers, let (place, own, start) = rewinds.first else { return }
+        outcome.error = RPCError(
+            .refused, "it has members here, and is at offset \(own.offset) of \(place), which was cut at \(start)",
+            remedy: "Stop its consumers here. The link then moves it back.")
+    }
+
     private static func owner(of own: CommittedOffset, _ wanted: Offset, _ cut: LogCut?) -> Owner {
         let mark = own.mirrorMark?.cutEpoch == cut.cutEpoch ? own.mirrorMark : nil
         if mark?.isCopy == true { return .link }
@@ -133,11 +159,7 @@ package struct GroupRevision: Sendable {
             guard own.leaderEpoch == .none else { return .standby(sourceHasMoved: wanted > own.offset) }
             return own.offset <= wanted ? .link : .standby(sourceHasMoved: true)
         }
-        // What the group read before the failback may have been cut, and so may what it wrote. Consumers that have
-        // not moved yet commit such positions again.
-        let isFormer =
-            own.leaderEpoch < cut.epoch && (mark == nil || own.leaderEpoch != .none && own.offset > cut.offset)
-        guard !isFormer, own.offset > min(cut.offset, wanted) else { return .link }
+        guard !own.isFromBefore(cut), own.offset > min(cut.offset, wanted) else { return .link }
         return .standby(sourceHasMoved: wanted > min(cut.offset, own.offset))
     }
 
@@ -238,6 +260,14 @@ package struct GroupRevision: Sendable {
 extension LogCut? {
     /// As in `MirrorMark` and `ShareCopy`.
     fileprivate var cutEpoch: LeaderEpoch { self?.epoch ?? LeaderEpoch.none }
+}
+
+extension CommittedOffset {
+    /// What the group read before a failback may have been cut, and so may what it wrote. Consumers that have not moved
+    /// yet commit such positions again.
+    fileprivate func isFromBefore(_ cut: LogCut) -> Bool {
+        leaderEpoch < cut.epoch && (mirrorMark?.cutEpoch != cut.epoch || leaderEpoch != .none && offset > cut.offset)
+    }
 }
 
 extension ShareState {

@@ -91,7 +91,9 @@ package enum HistoryCheck {
                     "group:\(group)",
                     "group '\(group)' of the former source is at offset \(offset) of \(place), which is cut at \(cut), "
                         + "and would skip the records between",
-                    remedy: "Reset it there with 'myelin group reset-offsets'.")
+                    remedy:
+                        "Reset it there with 'myelin group reset-offsets'. Otherwise stop its consumers, and a link "
+                        + "that replicates groups moves it back after the cut.")
                 break
             }
         }
