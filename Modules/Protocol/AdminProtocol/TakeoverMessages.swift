@@ -144,6 +144,8 @@ extension Admin {
         public var validateOnly = false  // field 11
         /// Whether the source first logs in at the caller's cluster, and refuses if it cannot.
         public var triesWayBack = false  // field 12
+        /// A random number of the promotion. The topics take writes again when all that have closed them have given up.
+        public var attempt: Int64?  // field 13
         public init() {}
     }
 
@@ -152,6 +154,8 @@ extension Admin {
         public var link = ""  // field 1
         /// Whether a failback there takes only a successor's `changedSettings`. Older versions take all.
         public var keepsOwnSettings = false  // field 2
+        /// Whether the source stores `attempt`. If not, any promotion that fails opens its topics.
+        public var tracksAttempts = false  // field 3
         public init() {}
     }
 }

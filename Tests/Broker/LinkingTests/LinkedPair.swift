@@ -31,6 +31,10 @@ final class LinkedPair: Sendable {
         var fenceCount = 0
         /// Whether somebody else removes the fences while the link lists the ACLs.
         var losesFences = false
+        /// What somebody else does right after the link has added or removed fences, and after each look at them.
+        var afterFencing: @Sendable () -> Void = {}
+        var afterUnfencing: @Sendable () -> Void = {}
+        var afterListing: @Sendable () -> Void = {}
     }
 
     let cluster: MemoryCluster
@@ -145,11 +149,18 @@ private struct Ports: LinkPeers, LocalMirrors, LinkGroups, LinkProcess, SourceCl
     func passwordUsers() -> Set<String> { [] }
     func quotas() -> [SourceQuota] { [] }
     func schemaRegistry() -> RegistryClient? { nil }
-    func fencedTopics() -> Set<String> { pair.state.withLock { $0.fenced } }
+    func fencedTopics() -> Set<String> {
+        defer { pair.state.withLock { $0.afterListing }() }
+        return pair.state.withLock { $0.fenced }
+    }
     func fence(_ topics: [String]) {
         pair.state.withLock { ($0.fenced, $0.fenceCount) = ($0.fenced.union(topics), $0.fenceCount + 1) }
+        pair.state.withLock { $0.afterFencing }()
     }
-    func unfence(_ topics: [String]) { pair.state.withLock { $0.fenced.subtract(topics) } }
+    func unfence(_ topics: [String]) {
+        pair.state.withLock { $0.fenced.subtract(topics) }
+        pair.state.withLock { $0.afterUnfencing }()
+    }
 
     func accessRules() throws(RemoteFault) -> SourceRules {
         pair.state.withLock { if $0.losesFences { $0.fenced = [] } }

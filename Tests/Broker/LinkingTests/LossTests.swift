@@ -155,6 +155,29 @@ struct LossTests {
         #expect(pair.image.mirrors(of: "west").map(\.state) == [.mirroring])
     }
 
+    @Test("a source that is opened after the last look is closed again, and its new records are named")
+    func reopenedLate() async throws {
+        pair.cluster.state.withLock { $0.end = Offset(10) }
+        pair.state.withLock {
+            $0.afterListing = { [pair] in
+                pair.state.withLock { if !$0.fenced.isEmpty { ($0.fenced, $0.sourceEnd) = ([], Offset(12)) } }
+            }
+        }
+        #expect(try await promote().unaccepted == ["records:orders"])
+        #expect(pair.state.withLock { $0.fenced } == ["orders"])
+    }
+
+    @Test(
+        "a promotion that fails leaves the source closed if another command has taken over", arguments: [false, true])
+    func overtaken(whileReopening: Bool) async throws {
+        let takeOver: @Sendable () -> Void = { [pair] in _ = pair.cluster.run(TakeOver(link: "west", topics: nil)) }
+        pair.state.withLock { if whileReopening { $0.afterUnfencing = takeOver } else { $0.afterFencing = takeOver } }
+        let error = await #expect(throws: RPCError.self) { try await promote() }
+        #expect(error?.message.contains("another command has made 'orders' writable here") == true)
+        #expect(error?.message.contains("may have taken records") == whileReopening)
+        #expect(pair.state.withLock { $0.fenced } == ["orders"])
+    }
+
     @Test("a second promotion closes a source that was opened again, and refuses if it has taken records")
     func secondPromotion() async throws {
         pair.cluster.state.withLock { $0.end = Offset(10) }

@@ -52,11 +52,14 @@ private struct Linked {
 
     /// The successor has both partitions up to offset 40, and has aborted a transaction from 30 on in partition 0.
     @discardableResult
-    mutating func supersede(_ step: Supersede.Step, generation: Int32 = 1) throws -> LinkRefusal? {
+    mutating func supersede(_ step: Supersede.Step, generation: Int32 = 1, attempt: Int64? = nil) throws -> LinkRefusal?
+    {
         let open = Handover.Transaction(producer: ProducerID(5), firstOffset: Offset(30))
         let handovers = [Handover(end: Offset(40), aborted: [open]), Handover(end: Offset(40))]
         let successor = Successor(of: id, name: "t", id: remoteID, generation: generation, handovers: handovers)
-        return try deciding.checked(Supersede(step, link: west, [successor])).refusal
+        var command = Supersede(step, link: west, [successor])
+        command.attempt = attempt
+        return try deciding.checked(command).refusal
     }
 
     /// Partition 0 has a tail up to offset 60, and partition 1 has none.
@@ -201,6 +204,24 @@ struct LinkTests {
         #expect(try target.supersede(.stopWrites, generation: 2) == nil)
         #expect(try target.supersede(.resumeWrites, generation: 2) == nil)
         #expect(target.state == .writable && target.image.generation(of: target.id) == 1)
+    }
+
+    @Test(
+        "a topic takes writes again only when every promotion that has closed it has given up",
+        arguments: [[1, 2], [2, 1]] as [[Int64]])
+    func overlappingPromotions(order: [Int64]) throws {
+        var source = try Linked(configs: [:], level: Features.recoveryLevel)
+        for attempt: Int64 in [1, 2, 1] { try source.supersede(.stopWrites, attempt: attempt) }
+        for attempt in [order[0], order[0], 3, nil] { try source.supersede(.resumeWrites, attempt: attempt) }
+        #expect(source.state == .superseded && source.image.mirror(source.id)?.attempts == [order[1]])
+        try source.supersede(.resumeWrites, attempt: order[1])
+        #expect(source.state == nil)
+
+        var older = try Linked(configs: [:])
+        try older.supersede(.stopWrites, attempt: 1)
+        #expect(older.state == .superseded && older.image.mirror(older.id)?.attempts == nil)
+        try older.supersede(.resumeWrites, attempt: 1)
+        #expect(older.state == nil)
     }
 
     @Test("a failback cuts at the stable offsets in new epochs, once all tails are saved, and names what it has cut")

@@ -2,6 +2,7 @@
 
 internal import AdminProtocol
 internal import BrokerPorts
+internal import ClusterControl
 internal import KafkaClient
 internal import Metadata
 internal import Primitives
@@ -10,7 +11,7 @@ internal import WireProtocol
 /// A planned takeover: the source stops taking writes, the mirrors copy the rest, and only then do they take over.
 ///
 /// The plan is computed before the source is closed, and again behind it. If a loss is not accepted, or anything fails
-/// before the takeover is submitted, the source takes writes again.
+/// before the takeover is submitted, the source takes writes again, unless another promotion has closed it too.
 struct Promotion {
     /// How long the check of records waits for the mirrors. It samples only those that have caught up.
     private static let recordsMilliseconds: Int64 = 10_000
@@ -34,9 +35,9 @@ struct Promotion {
         let source = try host.source(of: link)
         let gate = try await gate(of: plan, at: source)
         let progress = try await checkedProgress(of: plan)
-        let (keepsSettings, image) = (try await gate.check(), await host.cluster.image())
+        let (abilities, image) = (try await gate.check(), await host.cluster.image())
         var stock = PromotionInventory(
-            plan: plan, source: source, start: progress, keepsSettings: keepsSettings, host: host)
+            plan: plan, source: source, start: progress, keepsSettings: abilities.keepsOwnSettings, host: host)
         guard !request.validateOnly else {
             var inventory = try await stock.inventory { await $0.compare(milliseconds: recordsMilliseconds) }
             inventory.drains = true
@@ -52,7 +53,7 @@ struct Promotion {
         inventory.drains = true
         let before = LinkPlan(inventory)
         try command.fitted(to: [before]).require(before)
-        inventory = try await behind(gate) { [inventory] in
+        inventory = try await behind(gate, of: plan) { [inventory] in
             try await drain(plan, from: source, behind: gate)
             let last = try await stock.inventory { try await $0.synchronize(after: inventory) }
             let drained = LinkPlan(last)
@@ -68,15 +69,13 @@ struct Promotion {
         let takeover = plan.takeover.command(sourceGenerations: gate.sourceGenerations)
         try await TakeoverService(host).takeOver(
             takeover, plan.takeover.topics, Patience(milliseconds: request.timeoutMilliseconds, host.runtime))
-        let isMyelin = gate is MyelinWriteGate
-        // An operator may have opened the source again since an earlier promotion.
-        if isMyelin, !plan.promoted.isEmpty {
-            try await SuccessionService(host).supersedeSources(of: link, request.wayBack)
-        }
-        // No access rule stops a super user of Kafka, and a mirror may have started at the last moment.
+        // An operator may have opened the source since an earlier promotion. One that tracks no attempts may have been
+        // opened by another promotion a moment ago, and no access rule stops a super user of Kafka.
+        let unguarded = abilities.tracksAttempts ? plan.promoted : plan.takeover.topics
+        if !unguarded.isEmpty { try await closeAgain(source, isMyelin: gate is MyelinWriteGate, after: plan) }
         let after = await host.cluster.image()
-        if case let open = (isMyelin ? plan.promoted : plan.takeover.topics) + plan.newcomers(in: after), !open.isEmpty
-        {
+        // A mirror may have started at the last moment.
+        if case let open = unguarded + plan.newcomers(in: after), !open.isEmpty {
             inventory.reports.removeAll { $0.duty == TakeoverChecks.handovers }
             inventory.reports.append(await stock.handovers(of: open))
         }
@@ -92,6 +91,20 @@ struct Promotion {
         command.state(plan, in: &response)
         response.warnings += command.warnings(aboutStrangersTo: [plan])
         return response
+    }
+
+    /// Closes the source's topics that are open although their mirrors have taken over.
+    private func closeAgain(_ source: any SourceCluster, isMyelin: Bool, after plan: PromotionPlan) async throws {
+        do {
+            guard !isMyelin else {
+                return try await SuccessionService(host).supersedeSources(of: link, request.wayBack)
+            }
+            try await KafkaWriteGate(before: plan.topicsToFence(), of: link, at: source, on: host).close(patience)
+        } catch {
+            throw RPCError(
+                .refused, "the topics are promoted, but the source may take writes: \(error)",
+                remedy: "Promote again: that closes the source, and names the records that only it has.")
+        }
     }
 
     /// Makes the source mirror the promoted topics, and returns the warnings.
@@ -142,22 +155,39 @@ struct Promotion {
     }
 
     /// Closes the source for `body`, and opens it again if that fails.
-    private func behind<Value>(_ gate: any WriteGate, _ body: () async throws -> Value) async throws -> Value {
+    private func behind<Value>(
+        _ gate: any WriteGate, of plan: PromotionPlan, _ body: () async throws -> Value
+    ) async throws -> Value {
         do {
             try await gate.close(patience)
             return try await body()
         } catch {
             // The caller may be gone, and a cancelled task could not send the request.
-            let reopening = host.runtime.spawn { () -> (any Error)? in
-                do { try await gate.reopen() } catch { return error }
-                return nil
-            }
-            if let fault = await reopening.value {
-                throw RPCError(
-                    .refused, "the promotion has failed (\(error)), and the source may still refuse writes: \(fault)",
-                    remedy: "Promote again, or see 'If a promotion fails' in the manual's page on disaster recovery.")
-            }
-            throw error
+            guard let state = await host.runtime.spawn({ await giveUp(plan, behind: gate) }).value else { throw error }
+            throw RPCError(
+                .refused, "the promotion has failed (\(error)), and \(state)",
+                remedy: "Promote again, or see 'If a promotion fails' in the manual's page on disaster recovery.")
         }
+    }
+
+    /// Opens the source, unless a failover or another promotion has made a mirror writable.
+    ///
+    /// - Returns: A clause, unless the source is open and the only cluster that takes writes.
+    private func giveUp(_ plan: PromotionPlan, behind gate: any WriteGate) async -> String? {
+        if let topic = plan.overtaken(in: await host.cluster.image()) {
+            return "another command has made '\(topic)' writable here, so the source is not opened again"
+        }
+        var state: String?
+        do { try await gate.reopen() } catch {
+            state = "the source may still refuse writes: \(error)"
+        }
+        // An empty command brings this broker's metadata up to date. A later takeover checks the source itself.
+        _ = try? await host.cluster.command(RaiseGenerations([:]))
+        guard let topic = plan.overtaken(in: await host.cluster.image()) else { return state }
+        let overtaken = "another command has made '\(topic)' writable here"
+        do { try await gate.close(Patience(milliseconds: request.timeoutMilliseconds, host.runtime)) } catch {
+            return "\(overtaken), while the source may take writes too: \(error)"
+        }
+        return "\(overtaken). The source is closed again, but may have taken records that this cluster lacks"
     }
 }

@@ -71,8 +71,12 @@ package struct SuccessionService: Sendable {
         if request.triesWayBack { _ = try await sourceOnWayBack(link) }
         let step: Supersede.Step = request.resumesWrites ? .resumeWrites : .stopWrites
         let successors = request.successors.map(Successor.init)
-        try await host.linkCommand(Supersede(step, link: link, successors, validateOnly: request.validateOnly))
-        let response = Admin.LinkSupersedeResponse.with { ($0.link, $0.keepsOwnSettings) = (link.name, true) }
+        var command = Supersede(step, link: link, successors, validateOnly: request.validateOnly)
+        command.attempt = request.attempt
+        try await host.linkCommand(command)
+        let response = Admin.LinkSupersedeResponse.with {
+            ($0.link, $0.keepsOwnSettings, $0.tracksAttempts) = (link.name, true, image.allowsRecovery)
+        }
         guard !request.validateOnly, !request.resumesWrites else { return response }
         try await storeWayBack(of: link)
         if request.drainMilliseconds > 0 {

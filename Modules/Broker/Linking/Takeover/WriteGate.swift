@@ -5,6 +5,7 @@ internal import BrokerPorts
 internal import KafkaClient
 internal import Metadata
 internal import Primitives
+internal import WireProtocol
 
 /// How a promotion makes the source's topics refuse producers.
 protocol WriteGate: Sendable {
@@ -13,13 +14,14 @@ protocol WriteGate: Sendable {
 
     /// Changes nothing, and throws if it can tell that `close` would fail.
     ///
-    /// - Returns: Whether the source would keep its own settings as a mirror.
-    func check() async throws -> Bool
+    /// - Returns: What the source is able to do.
+    func check() async throws -> Admin.LinkSupersedeResponse
     func close(_ patience: Patience) async throws
     /// Whether the source's ends are final, given those of the look before.
     func isShut(_ ends: [TopicPartition: Offset], after earlier: [TopicPartition: Offset]) async throws -> Bool
-    /// A topic that the source has opened again since `close`. Another promotion that fails does that.
+    /// A topic that the source has opened again since `close`. An operator or another promotion can do that.
     func reopenedTopic() async throws -> String?
+    /// - Throws: Also if the source stays closed for another promotion.
     func reopen() async throws
 }
 
@@ -39,12 +41,15 @@ struct MyelinWriteGate: WriteGate {
         let known = try await source.successions(of: sourceNames)
         let (successors, generations) = Generations.promoting(mirrors, over: known)
         (self.source, sourceGenerations, reverses) = (source, generations, promotion.reverse)
-        request = await SuccessionService(host).supersession(
+        var request = await SuccessionService(host).supersession(
             by: successors, of: link, isWhole: promotion.topics.isEmpty, promotion.wayBack)
+        var numbers = host.runtime.randomNumbers()
+        request.attempt = Int64(numbers.next() >> 12)
+        self.request = request
     }
 
-    func check() async throws -> Bool {
-        try await send { ($0.validateOnly, $0.triesWayBack) = (true, reverses) }?.keepsOwnSettings ?? false
+    func check() async throws -> Admin.LinkSupersedeResponse {
+        try await send { ($0.validateOnly, $0.triesWayBack) = (true, reverses) } ?? .init()
     }
 
     func close(_ patience: Patience) async throws {
@@ -58,7 +63,13 @@ struct MyelinWriteGate: WriteGate {
         return sourceNames.first { ["", Mirror.State.writable.rawValue].contains(known[$0]?.state ?? "") }
     }
 
-    func reopen() async throws { try await send { $0.resumesWrites = true } }
+    func reopen() async throws {
+        guard try await send({ $0.resumesWrites = true })?.tracksAttempts == true else { return }
+        let known = try await source.successions(of: sourceNames)
+        if let name = sourceNames.first(where: { known[$0]?.state == Mirror.State.superseded.rawValue }) {
+            throw RPCError(.refused, "another promotion, running or interrupted, keeps '\(name)' closed")
+        }
+    }
 
     @discardableResult
     private func send(_ change: (inout Admin.LinkSupersedeRequest) -> Void) async throws -> Admin.LinkSupersedeResponse?
@@ -93,7 +104,7 @@ struct KafkaWriteGate: WriteGate {
     }
 
     /// The source has just listed its rules, and tells nothing else in advance.
-    func check() -> Bool { false }
+    func check() -> Admin.LinkSupersedeResponse { .init() }
 
     func close(_ patience: Patience) async throws {
         // The access duty would otherwise take the rules for an operator's, which the standby lacks.

@@ -23,11 +23,13 @@ public struct Successor: Hashable, Sendable, Codable {
 /// All topics take the step, or none. A topic that has taken it before stays as it is.
 public struct Supersede: ControllerCommand {
     public static var name: String { "Supersede" }
+    /// Only promotions that were interrupted add up, and the oldest of them is forgotten.
+    private static let attemptCountMax = 16
 
     public enum Step: String, Sendable, Codable {
         /// The topics refuse producers.
         case stopWrites
-        /// The topics take writes again, because the promotion was given up.
+        /// The topics take writes again, because the promotion was given up, unless another one has closed them too.
         case resumeWrites
         /// The leaders save what only these topics have, and report with `ReportMirrors`. The link becomes active.
         case failBack
@@ -39,6 +41,8 @@ public struct Supersede: ControllerCommand {
     public var successors: [Successor]
     /// Returns the outcome without writing anything.
     public var validateOnly: Bool
+    /// Tells one promotion from another. Nil from a failover, and from an earlier release.
+    public var attempt: Int64?
 
     public init(_ step: Step, link: Link, _ successors: [Successor], validateOnly: Bool = false) {
         (self.step, self.link, self.successors, self.validateOnly) = (step, link, successors, validateOnly)
@@ -58,7 +62,9 @@ public struct Supersede: ControllerCommand {
                 // The name goes into Kafka's requests, whose strings are limited.
                 guard TopicName.problem(of: successor.name) == nil else { throw .invalidTopics(successor.name) }
                 switch step {
-                case .stopWrites: try stopWrites(to: topic, for: successor, in: &draft)
+                case .stopWrites:
+                    try stopWrites(to: topic, for: successor, in: &draft)
+                    noteAttempt(on: topic, in: &draft)
                 case .resumeWrites: resumeWrites(to: topic, for: successor, in: &draft)
                 case .failBack:
                     try stopWrites(to: topic, for: successor, in: &draft)
@@ -88,17 +94,29 @@ public struct Supersede: ControllerCommand {
         draft.add(.link(.mirrorSet(mirror)))
     }
 
+    private func noteAttempt(on topic: TopicImage, in draft: inout Draft) {
+        guard let attempt, draft.image.allowsRecovery, var mirror = draft.image.mirror(topic.id),
+            mirror.state == .superseded, mirror.attempts?.contains(attempt) != true
+        else { return }
+        mirror.attempts = (mirror.attempts ?? []).suffix(Self.attemptCountMax - 1) + [attempt]
+        draft.add(.link(.mirrorSet(mirror)))
+    }
+
     private func resumeWrites(to topic: TopicImage, for successor: Successor, in draft: inout Draft) {
         guard var mirror = draft.image.mirror(topic.id), mirror.state == .superseded, mirror.sourceID == successor.id,
             mirror.generation == successor.generation
         else { return }
-        (mirror.state, mirror.generation) = (.writable, successor.generation - 1)
+        if let others = mirror.attempts?.filter({ $0 != attempt }), !others.isEmpty {
+            mirror.attempts = others
+            return draft.add(.link(.mirrorSet(mirror)))
+        }
+        (mirror.state, mirror.generation, mirror.attempts) = (.writable, successor.generation - 1, nil)
         draft.add(.link(mirror.generation == 0 ? .mirrorRemoved(topic.id) : .mirrorSet(mirror)))
     }
 
     private func failBack(_ topic: TopicImage, to successor: Successor, in draft: inout Draft) {
         guard var mirror = draft.image.mirror(topic.id), mirror.state == .superseded else { return }
-        (mirror.state, mirror.link, mirror.changedSettings) = (.savingTail, link.name, nil)
+        (mirror.state, mirror.link, mirror.changedSettings, mirror.attempts) = (.savingTail, link.name, nil, nil)
         draft.add(.link(.mirrorSet(mirror)))
         for (place, id) in topic.partitionIDs.enumerated() {
             let handover = place < successor.handovers.count ? successor.handovers[place] : Handover(end: .zero)

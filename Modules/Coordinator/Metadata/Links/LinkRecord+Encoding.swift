@@ -16,6 +16,7 @@ extension LinkRecord {
             fields.text(6, mirror.state.rawValue)
             fields.flag(7, mirror.changedSettings != nil)
             fields.texts(8, mirror.changedSettings ?? [])
+            fields.elements(9, mirror.attempts ?? []) { $1.integer(1, $0) }
         case .mirrorPartitionSet(let id, let state):
             fields.integerUnlessZero(2, id.index.rawValue)
             state.write(into: &fields)
@@ -82,6 +83,8 @@ extension Mirror {
             topic: try fields.topicID(1), link: try fields.text(2), sourceTopic: try fields.text(3),
             sourceID: try fields.topicID(4), generation: try fields.integer(5), state: try fields.word(6))
         changedSettings = fields.has(7) ? try fields.texts(8) : nil
+        let attempts = try fields.elements(9) { fields throws(DecodeError) in try fields.integer(1) as Int64 }
+        self.attempts = attempts.isEmpty ? nil : attempts
     }
 }
 

@@ -34,6 +34,9 @@ public struct Mirror: Hashable, Sendable, Codable {
     /// The settings that were changed on the topic since it took over, sorted. Only these follow to the former source.
     /// nil if it has not taken over, or did so below metadata level 12.
     public var changedSettings: [String]?
+    /// The promotions that have closed a superseded topic and have not given up. Never empty, and nil below metadata
+    /// level 12.
+    public var attempts: [Int64]?
 
     public init(
         topic: TopicID, link: String, sourceTopic: String, sourceID: TopicID, generation: Int32, state: State

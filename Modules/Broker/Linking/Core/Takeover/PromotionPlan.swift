@@ -88,6 +88,11 @@ package struct PromotionPlan: Sendable {
         throw RPCError(.refused, "the \(lag.duty) have not caught up: \(lag.problem)", remedy: lag.remedy)
     }
 
+    /// The name of a mirror that another command has taken over since the plan was made.
+    func overtaken(in image: MetadataImage) -> String? {
+        mirrors.first { [.takingOver, .writable].contains(image.mirror($0.topic.id)?.state) }?.name
+    }
+
     /// - Throws: If a mirror has started since the plan was made.
     package func checkNoNewcomer(in image: MetadataImage) throws(RPCError) {
         guard let new = newcomers(in: image).first else { return }
