@@ -118,6 +118,7 @@ def test_a_lost_node_comes_back_whole(start: Any, tmp_path: Path) -> None:
     team.account.url = f"http://127.0.0.1:{node.portal_port}/api/v1"
     until(lambda: team.account.get(f"topics/{orders}").ok, "the portal has the restored rows")
     assert answered(team.account.get(f"topics/{orders}"))["tenant"] == team.name
+    assert answered(team.account.get(f"topics/{orders}/completeness"))["verdict"] == "unverified"
     team.topic("returns")
 
     # A consumer that has kept its position in the lost records gets the new ones at those offsets.

@@ -112,6 +112,26 @@ private struct Story {
     }
 }
 
+@Suite("completeness after a restore")
+struct RestoredCompletenessTests {
+    @Test("the hours up to a restore are unverified, also if the topic came back empty", arguments: [0, 10_000])
+    func restored(epoch: Int32) {
+        let (hour, earlier): (Int64, Completeness.Verdict) = (
+            WriteWindow.milliseconds, epoch > 0 ? .unverified : .complete
+        )
+        var (evidence, partition) = (TopicEvidence(), PartitionEvidence())
+        partition.log = LogState(offsets: offsets(0..<0), leaderEpoch: LeaderEpoch(epoch))
+        evidence.partitions = [Story.index: partition]
+        func verdict(ofHours hours: ClosedRange<Int64>) -> Completeness.Verdict {
+            Completeness(of: evidence, in: Timestamp(hours.lowerBound * hour)...Timestamp(hours.upperBound * hour))
+                .verdict
+        }
+        #expect(verdict(ofHours: 11...12) == earlier)
+        evidence.firstReportedAt = Timestamp(10 * hour + 1)
+        #expect([1...2, 1...12, 10...12, 11...12].map(verdict) == [earlier, earlier, earlier, .complete])
+    }
+}
+
 private func offsets(_ range: Range<Int64>) -> Range<Offset> { Offset(range.lowerBound)..<Offset(range.upperBound) }
 
 extension Completeness {

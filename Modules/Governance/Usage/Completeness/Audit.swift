@@ -37,6 +37,7 @@ private struct Audit {
 
     var result: Completeness {
         var result = found
+        result.precedesRestore = evidence.wasRestored(after: hours.lowerBound)
         for group in evidence.groups { result.total.readings[group.name] = Completeness.Reading() }
         let nothing = result.total
         for (start, var figures) in figures.sorted(by: { $0.key < $1.key }) where figures.written > 0 {

@@ -74,7 +74,7 @@ public struct Completeness: Hashable, Sendable {
         case complete
         /// Nothing is wrong so far, but records wait to be read or counted.
         case pending
-        /// Nothing is known to be wrong, but some reads cannot be proved.
+        /// Nothing is known to be wrong, but some reads cannot be proved, or the hours precede a restore.
         case unverified
         /// Records were lost or missed.
         case incomplete
@@ -89,11 +89,13 @@ public struct Completeness: Hashable, Sendable {
     public internal(set) var uncountedOffsetCount: Int64 = 0
     /// The offsets in which the share of transaction markers was estimated. Examining them makes the figures exact.
     public internal(set) var estimated: [PartitionIndex: OffsetSet] = [:]
+    /// Whether the hours begin before the topic was restored. What was written or lost until then is in no figure.
+    public internal(set) var precedesRestore = false
 
     /// - Parameter readings: Those of the groups to judge.
     public func verdict(on readings: some Collection<Reading>) -> Verdict {
         if total.lost > 0 || readings.contains(where: { $0.missed > 0 }) { return .incomplete }
-        if readings.contains(where: { $0.unverified > 0 }) { return .unverified }
+        if precedesRestore || readings.contains(where: { $0.unverified > 0 }) { return .unverified }
         let isWaiting = readings.contains { $0.pending > 0 } || gaps.contains { $0.kind == .uncounted }
         return isWaiting ? .pending : .complete
     }

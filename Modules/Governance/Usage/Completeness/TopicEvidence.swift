@@ -5,12 +5,26 @@ public import Primitives
 
 /// What the brokers have reported of a topic, and what the cluster says of it now.
 public struct TopicEvidence: Sendable {
+    /// A restore begins a topic's leader epochs at least this high. Elections alone take far longer to get there than
+    /// the week that an audit looks back.
+    private static let restoredEpochMin = LeaderEpoch(10_000)
+
     public var partitions: [PartitionIndex: PartitionEvidence] = [:]
     /// The groups that have committed offsets in the topic, ascending by name.
     public var groups: [GroupEvidence] = []
     public var contacts: [Contact] = []
+    /// When a broker of this cluster first reported the topic; nil if none has.
+    public var firstReportedAt: Timestamp?
 
     public init() {}
+
+    /// Whether the topic was restored after `time`. The reports of its earlier life are gone.
+    func wasRestored(after time: Timestamp) -> Bool {
+        time <= firstReportedAt ?? time
+            && partitions.values.contains {
+                max($0.count.leaderEpoch, $0.log?.leaderEpoch ?? .none) >= Self.restoredEpochMin
+            }
+    }
 
     /// The users that have committed for each group.
     var usersByGroup: [String: Set<String>] {

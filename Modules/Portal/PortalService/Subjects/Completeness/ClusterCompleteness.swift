@@ -84,6 +84,7 @@ struct ClusterCompleteness: ClusterPart {
         }
         let losses = try await losses().filter { $0.topicId == "\(topic.topicID)" }
         var evidence = TopicEvidence()
+        evidence.firstReportedAt = count?.seen.lowerBound
         // Contacts outlive a topic, so those from before its first report belong to an earlier topic of its name.
         evidence.contacts = contacts.filter { contact in
             count.map { max(contact.writtenAt ?? .none, contact.readAt ?? .none) >= $0.seen.lowerBound } ?? false

@@ -153,6 +153,8 @@ extension TopicAudit {
         let meaning =
             switch completeness.verdict {
             case .pending: "some records wait to be read or counted"
+            case .unverified where completeness.precedesRestore:
+                "the topic was restored, and records from before that may be lost"
             case .unverified: "nothing is known to be missing, but some reads cannot be proved"
             case _ where completeness.total.written == 0: "no record was written"
             case _ where completeness.total.readings.isEmpty: "every record is stored"
