@@ -80,7 +80,9 @@ package struct ClusterRestoreService {
         let here = await host.cluster.image()
         let begun = here.isRestoring ? here.restore : nil
         if let begun, !asked.isEmpty, asked != begun.source {
-            throw RPCError(.refused, "the restore of cluster \(begun.source) has begun, and must be finished")
+            throw RPCError(
+                .refused, "the restore of cluster \(begun.source) has begun, and must be finished",
+                remedy: RPCError.wayOutOfRestore)
         }
         let id = try await source(named: begun?.source ?? asked)
         let lost = try await SnapshotFolder(of: id, on: host).lostCluster(Self.parts, pinned: begun?.snapshot)
@@ -143,7 +145,8 @@ package struct ClusterRestoreService {
             try await submit(.finish, of: restore)
         } catch {
             var failure = error as? RPCError ?? RPCError(.storageFault, "\(error)")
-            failure.remedy = "The cluster serves no client until the command is run again. " + failure.remedy
+            let state = "The cluster serves no client until the command is run again. " + RPCError.wayOutOfRestore
+            failure.remedy = failure.remedy.isEmpty ? state : "\(state) \(failure.remedy)"
             throw failure
         }
     }
@@ -203,6 +206,10 @@ package struct ClusterRestoreService {
 }
 
 extension RPCError {
+    package static let wayOutOfRestore =
+        "A restore cannot be aborted. If it cannot finish, stop all nodes of this cluster, empty their data folders "
+        + "and begin again; the object store keeps what the lost cluster has left."
+
     fileprivate static func notEmpty(_ what: String) -> RPCError {
         RPCError(
             .refused, "this cluster is not empty: it has \(what)",

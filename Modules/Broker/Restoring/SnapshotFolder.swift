@@ -104,7 +104,7 @@ struct SnapshotFolder {
         guard pinned?.isEmpty ?? true else {
             throw RPCError(
                 .refused, "the restore has begun with \(pinned ?? ""), which cannot be read any more",
-                remedy: "Put it back, or begin again on an empty cluster.")
+                remedy: "Put it back. " + RPCError.wayOutOfRestore)
         }
         return LostCluster(id: cluster, damage: damage)
     }
@@ -114,6 +114,7 @@ struct SnapshotFolder {
             throw RPCError.newer("\(index.name.path) has metadata level \(index.level)")
         }
         var lost = LostCluster(id: cluster, index: index, isUnlocked: key?.id == index.keyID)
+        lost.expectsSignature = key != nil || !index.keyID.isEmpty
         for kind in kinds where lost.has(kind) {
             try await forEachEntry(of: kind, in: index) { entry in
                 do { try lost.add(entry, of: kind) } catch {

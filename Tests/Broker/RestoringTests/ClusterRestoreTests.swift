@@ -148,6 +148,17 @@ struct ClusterRestoreTests {
         }
     }
 
+    @Test("a restore that cannot finish names the way out, and another empty cluster gets everything")
+    func abandoned() async throws {
+        let lost = try await Site.lost()
+        let site = try Site("successor", in: lost.bucket)
+        site.state.withLock { $0.writesUntilFault = 6 }
+        #expect(await refusal { try await site.restore() }.contains("cannot be aborted"))
+        let next = try Site("third", in: lost.bucket)
+        #expect(try await next.restore().topics.map(\.endOffsets) == [[0], [80, 100]])
+        #expect(next.now.security == lost.now.security)
+    }
+
     @Test("a cluster with a topic or a schema is refused, and so is one that was restored, or whose rival runs")
     func refusals() async throws {
         let bucket = try await Site.lost().bucket
@@ -179,12 +190,12 @@ struct ClusterRestoreTests {
         arguments: [nil, Site.key.reversed()])
     func locked(key: [UInt8]?) async throws {
         let site = try Site("successor", in: try await Site.lost().bucket, key: key)
-        let unaccepted = ["erasure:e1", "secrets:credentials", "secrets:portal"]
+        let unaccepted = ["erasure:e1", "secrets:credentials", "secrets:portal", "unsigned:lost"]
         #expect(try await site.restore(validateOnly: true).unaccepted == unaccepted)
         let guess = await refusal { try await site.restore(accepting: "secrets:*", "erasure:e1") }
         #expect(guess.contains("--accept secrets:credentials --accept secrets:portal"))
         #expect(site.now.restore == nil)
-        try await site.restore(accepting: "secrets:credentials", "secrets:portal", "erasure:e1")
+        try await site.restore(accepting: "secrets:credentials", "secrets:portal", "erasure:e1", "unsigned:lost")
         #expect(site.now.security.userCount == 0 && site.now.security.entryCount == 2 && !site.now.hasErasures)
         try await site.snapshot()
         #expect(site.now.restore == nil && site.bucket.names.contains { $0.hasPrefix("snapshots/lost/") })
@@ -205,11 +216,15 @@ struct ClusterRestoreTests {
         #expect(text.contains("topic 't0' is left out") && text.contains("--accept set:topic:12:"))
     }
 
-    @Test("secrets that were never saved are named, and only the open erasure needs consent")
-    func keyless() async throws {
-        let site = try Site("successor", in: try await Site.lost(key: nil).bucket)
+    @Test(
+        "secrets that were never saved are named, and a missing signature needs consent if there is a key",
+        arguments: [nil, Site.key])
+    func keyless(key: [UInt8]?) async throws {
+        let site = try Site("successor", in: try await Site.lost(key: nil).bucket, key: key)
         let plan = try await site.restore(validateOnly: true)
-        #expect(plan.unaccepted == ["erasure:e1"] && plan.verdict["portal"]?.flaws.map(\.name) == ["secrets:portal"])
+        #expect(plan.unaccepted == (key == nil ? ["erasure:e1"] : ["erasure:e1", "unsigned:lost"]))
+        #expect(plan.verdict["snapshot"]?.notes.map(\.name) == (key == nil ? ["unsigned:lost"] : []))
+        #expect(plan.verdict["portal"]?.flaws.map(\.name) == ["secrets:portal"])
     }
 
     @Test("the lost cluster's snapshots go once the new one has its own")

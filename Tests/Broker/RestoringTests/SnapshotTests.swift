@@ -61,7 +61,7 @@ struct SnapshotTests {
         #expect(try await Site("successor", in: site.bucket).restore().unaccepted.isEmpty)
     }
 
-    @Test("an index that was changed without the key counts as damaged, and one without a key is noted")
+    @Test("an index that was changed without the key counts as damaged, and one without a key needs consent")
     func forgery() async throws {
         let bucket = try await Site.lost().bucket
         let name = try #require(bucket.names.last { $0.hasSuffix(".index") }.flatMap { SnapshotName($0) })
@@ -73,8 +73,8 @@ struct SnapshotTests {
         #expect(try await site.restore(validateOnly: true).unaccepted == ["snapshot:lost"])
         index.keyID = []
         bucket.objects.withLock { $0[name.path] = index.encoded() }
-        let notes = try await site.restore(validateOnly: true).verdict["snapshot"]?.notes
-        #expect(notes?.map(\.name) == ["unsigned:lost"])
+        #expect(await refusal { try await site.restore() }.contains("--accept unsigned:lost"))
+        #expect(site.now.restore == nil)
     }
 
     @Test("a broker notices that its key is not that of the newest snapshot")

@@ -17,7 +17,8 @@ extension Doctor {
             return [
                 finding(
                     .snapshots, .critical, "cluster", "A restore has not finished, so the brokers serve no client.",
-                    "If the command is not running any more, run it again.", command: "myelin cluster restore --yes")
+                    "If the command is not running any more, run it again. " + RPCError.wayOutOfRestore,
+                    command: "myelin cluster restore --yes")
             ]
         }
         guard let status = facts.snapshots else { return facts.snapshotConcern.map { [finding(about: $0)] } ?? [] }

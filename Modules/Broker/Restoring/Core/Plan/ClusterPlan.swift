@@ -67,7 +67,8 @@ struct ClusterPlan: Sendable {
     }
 
     private mutating func planSnapshot() {
-        let flaws = lost.damageFlaw.map { [consent.require($0)] } ?? []
+        let flaws = [lost.damageFlaw, lost.expectsSignature ? lost.signatureFlaw : nil].compactMap(\.self)
+        for flaw in flaws { _ = consent.require(flaw) }
         isWhole = flaws.isEmpty
         let reason =
             lost.index?.parts.map(\.time).min().map { "what changed after \(TimeText.format($0)) may be lost" }
@@ -77,9 +78,7 @@ struct ClusterPlan: Sendable {
                 "snapshot", unknownBecause: reason,
                 remedy: "Groups get the records again that they read since. Repeat later revocations, deletions and "
                     + "erasures.", flaws: flaws))
-        guard lost.index != nil, !lost.isUnlocked else { return }
-        let problem = "no key authenticates the snapshot, so anybody who can write to the store may have changed it"
-        verdict.checks[0].notes = [Admin.Flaw("unsigned:\(lost.id)", problem, remedy: "Review the ACLs and users.")]
+        if !lost.expectsSignature, let note = lost.signatureFlaw { verdict.checks[0].notes = [note] }
     }
 
     /// - Returns: The defaults of topics once the settings are restored.

@@ -13,6 +13,8 @@ struct LostCluster: Sendable {
     var index: SnapshotIndex?
     /// Whether this cluster has the key of the snapshot's secrets.
     var isUnlocked = false
+    /// Whether this cluster or the snapshot has any key.
+    var expectsSignature = false
     /// Without brokers. It has credentials and the subjects of erasures only if `isUnlocked`.
     var image = MetadataImage()
     var ends: [TopicID: [Offset?]] = [:]
@@ -29,6 +31,19 @@ struct LostCluster: Sendable {
                 "snapshot:\(id)", "the newest snapshot cannot be read, and \(instead): \($0)",
                 remedy: "Put the object back from a copy of the store.")
         }
+    }
+
+    /// Nil if this cluster's key has signed the snapshot, or there is none.
+    var signatureFlaw: Admin.Flaw? {
+        guard let index, !isUnlocked else { return nil }
+        let cause =
+            index.keyID.isEmpty
+            ? "the snapshot is not signed" : "this cluster lacks the key that has signed the snapshot"
+        return Admin.Flaw(
+            "unsigned:\(id)", "\(cause), so anybody who can write to the store may have changed its ACLs and settings",
+            remedy:
+                "If the lost cluster had a key, set myelin.snapshot.key.file to it, and remove any newer snapshot that "
+                + "it has not signed. Otherwise review the ACLs after the restore.")
     }
 
     /// Whether the part is in the snapshot, and this cluster can read it.
