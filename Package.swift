@@ -472,7 +472,7 @@ let apps: [Target] = [
         "myelin-controller", at: "Apps/controller", .off,
         [
             "Primitives", "AdminProtocol", "ClusterSecurity", "Settings", "Metadata", "Transport", "Telemetry",
-            "NodeRuntime", "AdminPort", "ControllerNode", "Composition", "ArgumentParser", "Logging",
+            "NodeRuntime", "AdminPort", "ControllerNode", "Losses", "Composition", "ArgumentParser", "Logging",
         ]),
     program("myelin-portal", at: "Apps/portal", .off, ["Composition", "PortalProcess", "ArgumentParser"]),
     program(

@@ -6,6 +6,7 @@ import ClusterSecurity
 import Composition
 import ControllerNode
 import Foundation
+import Losses
 import NodeRuntime
 import Primitives
 import Settings
@@ -60,7 +61,11 @@ struct Recover: AsyncParsableCommand {
         guard plan.obstacles.isEmpty else {
             throw UsageError("nothing was changed, because of \(plan.obstacles[0].name)")
         }
-        let unaccepted = plan.losses.filter { !accept.contains($0.name) }.map { "--accept \($0.name)" }
+        let losses = LossSet(plan.losses, in: "metadata")
+        if let stranger = [losses].strangers(among: accept).first {
+            throw UsageError("nothing was changed, because the plan has no loss '\(stranger)' to accept")
+        }
+        let unaccepted = losses.unaccepted(after: Set(accept)).map { "--accept \($0)" }
         guard unaccepted.isEmpty else {
             throw UsageError(
                 "nothing was changed; to continue with these losses, add \(unaccepted.joined(separator: " "))")

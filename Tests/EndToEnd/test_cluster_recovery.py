@@ -76,6 +76,8 @@ def test_a_broker_that_cannot_vouch_for_the_metadata_is_a_loss_to_accept(own_clu
     until_quorum_is_missed(cluster, 1)
     refused = recover(cluster, 1, "--yes")
     assert refused.returncode == 2 and "--accept broker:2" in refused.stderr, refused
+    mistaken = recover(cluster, 1, "--yes", "--accept", "broker:2", "--accept", "broker:1")
+    assert mistaken.returncode == 2 and "no loss 'broker:1'" in mistaken.stderr, mistaken
     assert recover(cluster, 1, "--yes", "--accept", "broker:2").returncode == 0
     cluster.begin("controller", 1)
     cluster.begin("broker", 2)

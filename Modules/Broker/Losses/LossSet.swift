@@ -36,3 +36,11 @@ package struct LossSet: Sendable {
         return isListed && open.count <= Self.spelledCountMax && canBeTyped ? open : [name]
     }
 }
+
+extension [LossSet] {
+    /// The names among `accepted` that none of the sets has. They accept nothing.
+    package func strangers(among accepted: [String]) -> [String] {
+        var seen = Set(flatMap { $0.members.map(\.name) + [$0.name] })
+        return accepted.filter { seen.insert($0).inserted }
+    }
+}

@@ -56,10 +56,7 @@ package struct LinkPlan: Sendable {
     }
 
     /// The names among `accepted` that the plan does not have. They accept nothing.
-    package func strangers(among accepted: [String]) -> [String] {
-        let known = Set(losses.flatMap { $0.members.map(\.name) + [$0.name] })
-        return accepted.filter { !known.contains($0) }.distinct
-    }
+    package func strangers(among accepted: [String]) -> [String] { losses.strangers(among: accepted) }
 
     /// The listed losses that `accepted` does not cover.
     func flaws(besides accepted: [String] = []) -> [Admin.Flaw] {
