@@ -91,6 +91,8 @@ class ScriptedSource(socketserver.ThreadingTCPServer):
         self.site, self.profile, self.tokens, self.inner = site, profile, tokens, site.proxy.target
         self.throttle_ms = self.throttled_count = 0
         self.accepted_tokens: set[str] = set()
+        self.replacements: dict[int, tuple[bytes, bytes]] = {}
+        """By API, bytes of the node's answers and what the link gets instead."""
         self.violations: list[str] = []
         """What the link did that the service would not accept."""
         with wire.Connection(self.inner) as node:
@@ -171,7 +173,7 @@ class _Session(socketserver.StreamRequestHandler):
             # From version 12 on the header's tagged fields come first.
             start = int(version >= 12)
             return body[:start] + int32(milliseconds) + body[start + 4:]
-        return body
+        return body.replace(*self.server.replacements.get(key, (b"", b"")))
 
 
 def _has_passed(moment: float) -> bool:

@@ -2,6 +2,7 @@
 """An administrator's tools on three brokers: replicas, reassignments, elections, the quorum, the ops CLI."""
 
 import json
+from typing import Any
 
 import cluster_wire
 import pytest
@@ -174,6 +175,10 @@ def told(cluster, *arguments, broker=None):
     return json.loads(cluster.myelin(*arguments, "--output", "json", broker=broker, check=False).stdout)
 
 
+def doctor_results(cluster: Any, *checks: str) -> dict[str, str]:
+    return {check["name"]: check["result"] for check in told(cluster, "doctor", *checks)["verdict"]["checks"]}
+
+
 def test_the_tool_tells_the_same_of_the_cluster_through_every_broker(cluster, topic):
     cluster.create(topic, 3)
     facts = {
@@ -224,6 +229,8 @@ def test_a_cluster_that_serves_without_a_broker_is_degraded(own_cluster, topic):
     findings = told(cluster, "doctor")["findings"]
     assert [one["subject"] for one in findings if one["severity"] != "info" and one["check"] != "disk-space"] == [
         "broker 3"], findings
+    # It does not vouch for a broker that has told it nothing.
+    assert doctor_results(cluster, "log-directory", "offline-partitions") == {"log-directory": "unknown", "offline-partitions": "passed"}
 
 
 def test_health_notices_a_dead_controller_at_once_and_knows_what_it_cannot_know(own_cluster):
@@ -243,6 +250,8 @@ def test_health_notices_a_dead_controller_at_once_and_knows_what_it_cannot_know(
         lambda: (now := checks())["quorum"]["status"] == "unhealthy" and now, "no controller is active")
     assert {name for name, one in found.items() if one["status"] == "unknown"} == {
         "offline-partitions", "under-replicated-partitions", "fenced-brokers", "under-min-in-sync"}
+    assert doctor_results(cluster, "offline-partitions", "fenced-brokers", "log-directory") == {
+        "offline-partitions": "unknown", "fenced-brokers": "unknown", "log-directory": "passed"}
 
 
 def test_the_controllers_tell_the_settings_that_they_decide_by(cluster):

@@ -13,13 +13,15 @@ import pytest
 from confluent_kafka.admin import AdminClient, ConfigResource
 from links import Site, assert_same
 from scripted_source import CONFLUENT_CLOUD, EVENT_HUBS, SECRET, Profile, ScriptedSource, TokenEndpoint
+from test_link_groups import work
 from waiting import PATIENCE, briefly, until
-from wire import FETCH
+from wire import FETCH, int32, int64
 
 CONNECTION_STRING = (
     "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\n"
     "sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required "
     f'username="$ConnectionString" password="Endpoint=sb://shop.example/;SharedAccessKey={SECRET}=";\n')
+DESCRIBE_SHARE_GROUP_OFFSETS = 90
 Script = Callable[[Profile], ScriptedSource]
 Create = Callable[..., subprocess.CompletedProcess[str]]
 
@@ -106,6 +108,24 @@ def test_confluent_cloud_is_mirrored_across_tokens_and_throttling(
     links.produce(source, topic, "e")
     assert_same(source, target, topic)
     assert not service.violations and SECRET not in f"{trouble} {target.errors}"
+
+
+def test_a_drained_queue_of_kafka_is_no_loss_although_its_start_offset_trails(
+    source: Site, target: Site, topic: str, script: Script, create: Create,
+) -> None:
+    jobs = f"{topic}-jobs"
+    links.create(source, jobs)
+    source.myelin("config", "alter", "--group", jobs, "--set", "share.auto.offset.reset=earliest")
+    links.produce(source, jobs, "01234")
+    work(source, jobs, jobs, 5)
+    service = script(Profile("PLAIN"))
+    # Kafka stores the start of partition 0 as it was before the last acknowledgement, and tells a lag of 0.
+    service.replacements[DESCRIBE_SHARE_GROUP_OFFSETS] = (int32(0) + int64(5), int32(0) + int64(3))
+    result = create(CONNECTION_STRING, "--topics", jobs, "--without", "acls,quotas,users,schemas")
+    assert result.returncode == 0, result.stderr
+    target.myelin("link", "promote", topic, "--producers-stopped", "--yes")
+    links.produce(target, jobs, "5")
+    assert list(work(target, jobs, jobs, 1)) == [5]
 
 
 def test_link_create_names_the_true_cause(tokens: TokenEndpoint, script: Script, create: Create) -> None:

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import AdminProtocol
+import BrokerPorts
+import ClusterControl
 import ClusterSecurity
 import FakePorts
 import Linking
@@ -35,6 +37,25 @@ struct KeeperTests {
             pair.cluster.state.withLock { Set($0.audit.map(\.action)) } == [
                 "MirrorStart", "AccessAlter", "OffsetCommit",
             ])
+    }
+
+    @Test("a keeper whose broker has been fenced stops writing, and runs no duty for a caller")
+    func replacedKeeper() async throws {
+        let pair = try LinkedPair()
+        let rule = AccessControlEntry(.allow, .read, on: ResourcePattern(.topic, "orders"), to: .user("ann"))
+        pair.state.withLock { $0.rules = [rule] }
+        pair.keeper.start(on: pair.host)
+        try await pair.cluster.until { $0.security.entries() == [rule] }
+
+        _ = pair.cluster.run(FenceBrokers([pair.cluster.broker.id]))
+        try await pair.cluster.until { _ in pair.keeper.reports().isEmpty }
+        pair.state.withLock { ($0.rules, $0.committed) = ([], nil) }
+        pair.cluster.state.withLock { $0.end = Offset(10) }
+        let request = Admin.LinkDutiesRequest.with { ($0.name, $0.applies) = ("west", true) }
+        await #expect(throws: RPCError.self) { try await DutyService(pair.host).answer(request) }
+        for _ in 0..<1_000 { try await pair.cluster.sleep(milliseconds: 1_000) }
+        #expect(pair.image.security.entries() == [rule] && pair.state.withLock { $0.committed } == nil)
+        await pair.keeper.stop()
     }
 
     @Test("a promotion that cannot drain opens the source again, and one that can takes over with the offsets")

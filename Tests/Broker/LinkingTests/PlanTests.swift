@@ -96,7 +96,7 @@ struct PlanTests {
             rows.map { plan.obstacle(in: [$0], below: ends) } == [
                 "orders-0 has not reached offset 10", "orders-0 has an open transaction at offset 8", nil,
             ])
-        try plan.check([.with { $0.trouble = .with { $0.cause = "unreachable" } }])
+        try plan.check([.with { $0.trouble = .with { $0.cause = Admin.MirrorTrouble.unreachableCause } }])
         #expect(throws: RPCError.self) { try plan.check([.with { $0.trouble = .with { $0.cause = "diverged" } }]) }
         #expect(throws: RPCError.self) { try plan.partitions(["orders": 2]) }
         #expect(plan.takeover.switched(after: [rows[0]], in: pair.image).map(\.unmirroredCount) == [1])
