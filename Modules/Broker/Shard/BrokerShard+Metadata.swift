@@ -35,6 +35,12 @@ extension BrokerShard {
             }, then: continuation)
     }
 
+    /// Replies once every shard has all metadata that the controller had committed at the time of the call.
+    package func catchUpWithController(then continuation: @escaping (Result<Void, SubmitRefusal>) -> Void) {
+        // This command changes nothing, and the controllers of every release with tiered storage know it.
+        command(RemoveTiers(.forget, [])) { continuation($0.map { _ in }) }
+    }
+
     /// Sends a publication of the controller to all shards. Runs on the controller's shard.
     package func distribute(_ publication: MetadataPublication) {
         duties?.metadataTerm = publication.term

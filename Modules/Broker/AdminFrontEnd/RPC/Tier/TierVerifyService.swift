@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminProtocol
-internal import ClusterControl
 internal import ClusterSecurity
 internal import Metadata
 internal import Primitives
@@ -19,33 +18,33 @@ struct TierVerifyService: RPCSubject {
 
     func tierVerify(_ request: Admin.TierVerifyRequest) async throws -> Admin.TierVerifyResponse {
         let objects = try await node.tierObjects()
-        let ownership = request.fromOffset == nil ? [try await ownership()] : []
-        let isReader = await node.ask { $1(ShardTier(shard: $0).storeState.owner) }.standing == .reader
+        let owner = try await owner(awaitingLease: request.fromOffset == nil)
+        let ownership = request.fromOffset == nil ? [Self.check(of: owner)] : []
         var attemptCount = 0
         while true {
-            let verification = try Verification(request, in: await node.image(), objects, node, isReader: isReader)
+            let verification = try Verification(request, in: await node.image(), objects, node, owner.standing)
             var response = try await verification.run()
             response.verdict.checks = ownership + response.verdict.checks
             attemptCount += 1
             // Retention or compaction may have removed an object since its manifest was read.
             let mayBeOutdated = response.flaws.contains { $0.kind == .missing } && attemptCount < 3
             guard mayBeOutdated, await node.image().tierPointer(of: verification.id) != verification.pointer else {
-                if isReader { response.flaws.removeAll { $0.kind == .missing || $0.kind == .garbage } }
+                response.flaws = response.flaws.filter(verification.canJudge)
                 return response
             }
         }
     }
 
-    /// Waits for the lease if the cluster has just started.
-    private func ownership() async throws(RPCError) -> Admin.Check {
-        let service = StoreOwnerService(node: node)
-        var owner = await node.ask { $1(ShardTier(shard: $0).storeState.owner) }
-        if owner.standing != .reader {
-            do { owner = try await service.pursue(.use) } catch {
-                owner = try await service.pursue(.look)
-                guard owner.standing == .reader else { throw error }
-            }
-        }
+    /// - Parameter awaitingLease: Whether to wait until a cluster that has just started is the owner or a reader.
+    private func owner(awaitingLease: Bool) async throws(RPCError) -> Admin.StoreOwner {
+        var failure: RPCError?
+        if awaitingLease { do { try await StoreOwnerService(node: node).pursue(.use) } catch { failure = error } }
+        let owner = await node.ask { $1(ShardTier(shard: $0).storeState.owner) }
+        if let failure, owner.standing != .reader { throw failure }
+        return owner
+    }
+
+    private static func check(of owner: Admin.StoreOwner) -> Admin.Check {
         guard owner.standing != .unguarded else {
             return Admin.Check(
                 "ownership", unknownBecause: "below metadata level 12 the store has no owner record",
@@ -53,7 +52,7 @@ struct TierVerifyService: RPCSubject {
         }
         let flaws = owner.refusal.map { [Admin.Flaw("store:owner", $0.message, remedy: $0.remedy)] } ?? []
         var check = Admin.Check("ownership", compared: 1, of: 1, "", flaws: flaws)
-        check.evidence = flaws.isEmpty ? "this cluster owns the store" : "another cluster owns the store"
+        check.evidence = flaws.isEmpty ? "this cluster owns the store" : "this cluster may only read the store"
         return check
     }
 }
@@ -71,19 +70,19 @@ private struct Verification {
     private let label: String
     private let folder: PartitionFolder
     private let leaderEpoch: LeaderEpoch
-    /// A reader's metadata does not know what the owner has added or removed, so it can tell neither garbage nor loss.
     private let isReader: Bool
 
     init(
         _ request: Admin.TierVerifyRequest, in image: MetadataImage, _ objects: TierObjects, _ node: NodeHandle,
-        isReader: Bool
+        _ standing: Admin.StoreOwner.Standing
     ) throws(RPCError) {
         let topic = try TierStatusService.tieredTopic(named: request.topic, in: image)
         let id = PartitionID(topic: topic.id, index: request.partition)
         guard let partition = image.partition(id), let tier = image.tier(of: topic.id) else {
             throw .unknownPartition(request.partition, of: topic)
         }
-        (self.id, self.request, self.objects, self.node, self.isReader) = (id, request, objects, node, isReader)
+        (self.id, self.request, self.objects, self.node) = (id, request, objects, node)
+        isReader = standing == .reader
         label = "partition:\(request.topic)-\(request.partition)"
         (pointer, folder, leaderEpoch) = (
             tier.pointer(of: id.index), tier.folder.partition(id.index), partition.leaderEpoch
@@ -103,9 +102,12 @@ private struct Verification {
         }
     }
 
+    /// A reader's metadata does not know what the owner has added or removed, so it can tell neither garbage nor loss.
+    func canJudge(_ flaw: Admin.TierFlaw) -> Bool { !isReader || flaw.kind != .missing && flaw.kind != .garbage }
+
     private func check(_ name: String, _ count: Int, _ flaws: [Admin.TierFlaw]) -> Admin.Check {
         let remedy = "Put it back from a copy of the store; see docs/operations/tier.md."
-        let certain = flaws.filter { !isReader || $0.kind != .missing }
+        let certain = flaws.filter(canJudge)
             .map { Admin.Flaw("object:\($0.object)", "it \($0.detail)", remedy: remedy) }
         guard certain.count == flaws.count else { return outdatedCheck(name, flaws: certain) }
         return Admin.Check(name, compared: count, of: count, name, flaws: certain)
@@ -121,24 +123,24 @@ private struct Verification {
 
     /// Whether the store's manifest is the one that was committed, and the last.
     private func checkManifest(_ stored: TierPointer?, among paths: some Sequence<String>) async throws -> Admin.Check {
-        var problems: [String] = []
+        let flaw = { (text: String) in Admin.Flaw(label, text, remedy: "See docs/operations/store-ownership.md.") }
+        var flaws: [Admin.Flaw] = []
         if let pointer, let stored, !pointer.describes(stored) {
-            problems.append("its manifest is not the one that was committed")
+            flaws.append(flaw("its manifest is not the one that was committed"))
         }
         let names = paths.sorted().compactMap { PartitionFolder.parse($0)?.object }
         var newer = await newerObject(among: names)
         if newer != nil {
-            // This broker's metadata may lag behind the leader's. A command that changes nothing ends that.
-            _ = try await node.command(RemoveTiers(.forget, []))
+            // This broker's metadata may lag behind the leader's.
+            try await node.decided { $0.catchUpWithController(then: $1) }
             newer = await newerObject(among: names)
         }
-        if let newer, !isReader { problems.append("\(TierFault.overtaken(folder.path(of: newer)))") }
-        let flaws = problems.map { Admin.Flaw(label, $0, remedy: "See docs/operations/store-ownership.md.") }
         // An owner takes one later manifest for a failed attempt of its own. A reader has made none.
         let hasLater = names.contains { name in
             name.kind == .manifest && pointer.map { (name.epoch, name.sequence) > ($0.epoch, $0.sequence) } ?? true
         }
         if isReader, newer != nil || hasLater { return outdatedCheck("manifests", flaws: flaws) }
+        if let newer { flaws.append(flaw("\(TierFault.overtaken(folder.path(of: newer)))")) }
         let count = pointer == nil ? 0 : 1
         return Admin.Check("manifests", compared: count, of: count, "manifests", flaws: flaws)
     }

@@ -54,8 +54,7 @@ final class OwnerReader {
     private func catchUp(_ reply: @escaping (_ isCurrent: Bool) -> Void) {
         guard !isCatchingUp else { return reply(false) }
         (isCatchingUp, isInDoubt) = (true, true)
-        // The command changes nothing, and is answered after the broker has all earlier metadata.
-        shard.command(RemoveTiers(.forget, [])) { [self] result in
+        shard.catchUpWithController { [self] result in
             isCatchingUp = false
             if case .success = result { isInDoubt = false }
             reply(!isInDoubt)
