@@ -14,6 +14,8 @@ public struct ResidencyProblem: Error, Hashable, Sendable, Codable, CustomString
         case store(broker: Int32, region: String?)
         /// The mirror that a link of another cluster has, or asks for.
         case copy(cluster: String, link: String, region: String?)
+        /// The object store of a cluster whose mirror is tiered.
+        case storeOfCopy(cluster: String, link: String, region: String?)
         /// The topic's dead-letter topic, whose own residency is wider. It is empty if that topic has none.
         case deadLetters(topic: String, residency: String)
     }
@@ -35,6 +37,8 @@ public struct ResidencyProblem: Error, Hashable, Sendable, Codable, CustomString
                 "the object store of broker \(id) \(lies(in: region)) (myelin.store.region.name)"
             case .copy(let cluster, let link, let region):
                 "the target of link '\(link)', cluster \(cluster), \(lies(in: region))"
+            case .storeOfCopy(let cluster, let link, let region):
+                "its mirror by link '\(link)' is tiered, and the object store of cluster \(cluster) \(lies(in: region))"
             case .deadLetters(let name, let wider):
                 "its dead-letter topic '\(name)' may be \(wider.isEmpty ? "anywhere" : "in \(wider)")"
             }

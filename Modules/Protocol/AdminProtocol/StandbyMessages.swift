@@ -13,6 +13,8 @@ extension Admin {
         public var region = ""  // field 3
         public var copies: [AnnouncedCopy] = []  // field 4
         public var validateOnly = false  // field 5
+        /// The regions that the target's brokers name for their object store; "" if one names none.
+        public var storeRegions: [String] = []  // field 6
         public init() {}
     }
 
@@ -21,6 +23,8 @@ extension Admin {
         public var topicID = TopicID.zero  // field 1
         /// The mirror's name at the target.
         public var name = ""  // field 2
+        /// Whether the mirror is tiered, or may be once it is created.
+        public var isTiered = false  // field 3
         public init() {}
     }
 

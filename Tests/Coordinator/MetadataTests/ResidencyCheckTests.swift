@@ -47,9 +47,11 @@ extension Deciding {
     }
 
     fileprivate mutating func announce(
-        _ names: [String], in region: String?, keeping kept: [String] = []
+        _ names: [String], in region: String?, keeping kept: [String] = [], storeRegions: [String] = []
     ) throws -> AnnounceCopies.Changes {
-        let copies = names.compactMap { image.topic(named: $0) }.map { AnnounceCopies.Copy(of: $0.id, named: $0.name) }
+        let copies = names.compactMap { image.topic(named: $0) }.map {
+            AnnounceCopies.Copy(of: $0.id, named: $0.name, storeRegions: storeRegions)
+        }
         let kept = kept.compactMap { image.topic(named: $0)?.id }
         return try run(AnnounceCopies(cluster: "there", link: "dr", region: region, copies, keeping: kept)).get()
     }
@@ -121,6 +123,21 @@ struct ResidencyCheckTests {
         #expect(try deciding.announce([], in: region, keeping: ["free"]).removed.isEmpty)
         #expect(try deciding.announce([], in: region).removed == changes.added)
         #expect(try deciding.altering("free", europe) == nil)
+    }
+
+    @Test("a residency is refused if it excludes the store of a tiered mirror", arguments: ["us-east", ""])
+    func storeOfMirror(region: String) throws {
+        var deciding = try Deciding(regions: ["eu-west"])
+        try deciding.creating("t", [:])
+        #expect(try deciding.announce(["t"], in: "eu-north", storeRegions: [region]).added.count == 1)
+        #expect(
+            try deciding.altering("t", europe)
+                == .storeOfCopy(cluster: "there", link: "dr", region: region.isEmpty ? nil : region))
+        #expect(try deciding.announce(["t"], in: "eu-north").added.isEmpty)
+        #expect(try deciding.altering("t", europe) == nil)
+        // The link announces each new mirror as tiered, and then keeps it out of such a store.
+        #expect(try deciding.announce(["t"], in: "eu-north", storeRegions: [region]).refused.isEmpty)
+        #expect(try deciding.altering("t", ["myelin.residency": "eu-west,eu-north"]) == nil)
     }
 
     @Test("a dead-letter topic must not be freer than its topic, whichever of them changes")

@@ -26,9 +26,12 @@ package struct StandbyService: Sendable {
         }
         var response = Admin.CopyAnnounceResponse()
         var copies: [AnnounceCopies.Copy] = []
+        let storeRegions = request.checkedStoreRegions
         for copy in request.copies {
             if mayRead(copy.topicID) {
-                copies.append(AnnounceCopies.Copy(of: copy.topicID, named: copy.name))
+                copies.append(
+                    AnnounceCopies.Copy(
+                        of: copy.topicID, named: copy.name, storeRegions: copy.isTiered ? storeRegions : []))
             } else {
                 response.refused.append(.with { $0.topicID = copy.topicID })
             }

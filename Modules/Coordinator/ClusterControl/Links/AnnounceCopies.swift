@@ -16,8 +16,12 @@ public struct AnnounceCopies: ControllerCommand {
         public var topic: TopicID
         /// The mirror's name.
         public var name: String
+        /// See `TopicCopy.storeRegions`. They refuse no copy, because the link tiers none outside its residency.
+        public var storeRegions: [String]?
 
-        public init(of topic: TopicID, named name: String) { (self.topic, self.name) = (topic, name) }
+        public init(of topic: TopicID, named name: String, storeRegions: [String] = []) {
+            (self.topic, self.name, self.storeRegions) = (topic, name, storeRegions.isEmpty ? nil : storeRegions)
+        }
     }
 
     /// What the command has changed, and what it has refused.
@@ -64,13 +68,17 @@ public struct AnnounceCopies: ControllerCommand {
                     changes.refused.append(ResidencyProblem(topic: topic.name, residency, place))
                     continue
                 }
-                let new = TopicCopy(topic: copy.topic, cluster: cluster, link: link, region: region, name: copy.name)
+                var new = TopicCopy(topic: copy.topic, cluster: cluster, link: link, region: region, name: copy.name)
+                if state.image.allowsRecovery { new.storeRegions = copy.storeRegions }
                 guard !draft.image.copies(of: copy.topic).contains(new) else { continue }
                 draft.add(.link(.copySet(new)))
                 guard draft.image.copies(of: copy.topic).count <= AlterLink.linkCountMax else {
                     throw .tooMany(countMax: AlterLink.linkCountMax)
                 }
-                changes.added.append(new)
+                let isKnown = state.image.copies(of: copy.topic).contains {
+                    ($0.cluster, $0.link, $0.region, $0.name) == (cluster, link, region, copy.name)
+                }
+                if !isKnown { changes.added.append(new) }
             }
             return changes
         }

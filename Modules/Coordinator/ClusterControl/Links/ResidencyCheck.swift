@@ -35,11 +35,24 @@ struct ResidencyCheck {
         // Noted last, because the first search replaces the candidates.
         defer { if let letters = own[Self.deadLetterSetting] { origins.note(name, mayWriteTo: letters) } }
         guard changes.contains(Residency.settingName) else { return }
+        try checkStores(of: image.copies(of: topic.id))
         for origin in origins.of(name, in: image) {
             let strict = image.residency(of: origin)
             guard !residency.isWithin(strict) else { continue }
             let place = ResidencyProblem.Place.deadLetters(topic: name, residency: residency.description)
             throw .residency(ResidencyProblem(topic: origin, strict, place))
+        }
+    }
+
+    /// A store that the present residency excludes too gets no uploads, so it stands against no change.
+    private func checkStores(of copies: [TopicCopy]) throws(SettingError) {
+        let present = image.residency(of: name)
+        for copy in copies {
+            let regions = (copy.storeRegions ?? []).map { $0.isEmpty ? nil : $0 }
+            for region in regions where present.allows(region) && !residency.allows(region) {
+                let place = ResidencyProblem.Place.storeOfCopy(cluster: copy.cluster, link: copy.link, region: region)
+                throw .residency(ResidencyProblem(topic: name, residency, place))
+            }
         }
     }
 

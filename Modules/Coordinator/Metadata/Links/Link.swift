@@ -102,6 +102,9 @@ public struct TopicCopy: Hashable, Sendable, Codable {
     public var region: String?
     /// The mirror's name in the other cluster.
     public var name: String
+    /// The regions of the other cluster's object store if the mirror is tiered, where "" stands for none that is set.
+    /// Never empty, and nil below metadata level 12.
+    public var storeRegions: [String]?
 
     public init(topic: TopicID, cluster: String, link: String, region: String?, name: String) {
         (self.topic, self.cluster, self.link, self.region, self.name) = (topic, cluster, link, region, name)

@@ -30,6 +30,7 @@ extension LinkRecord {
             fields.text(3, copy.link)
             if let region = copy.region { fields.text(4, region) }
             fields.text(5, copy.name)
+            fields.texts(6, copy.storeRegions ?? [])
         case .copyRemoved(_, let cluster, let link):
             fields.text(2, cluster)
             fields.text(3, link)
@@ -129,5 +130,7 @@ extension TopicCopy {
         self.init(
             topic: try fields.topicID(1), cluster: try fields.text(2), link: try fields.text(3),
             region: try fields.optionalText(4), name: try fields.text(5))
+        let regions = try fields.texts(6)
+        storeRegions = regions.isEmpty ? nil : regions
     }
 }

@@ -25,7 +25,12 @@ struct CopyAnnouncement {
 
     func request(from broker: LocalBroker, in round: LinkRound) -> Admin.CopyAnnounceRequest {
         var request = Admin.CopyAnnounceRequest(withdrawing: round.link, from: broker)
-        request.copies = (present + planned).map { id, name in .with { ($0.topicID, $0.name) = (id, name) } }
+        request.copies = (present + planned).map { id, name in
+            let isTiered = round.image.topic(named: name).map { round.image.tier(of: $0.id) != nil } ?? true
+            return .with { ($0.topicID, $0.name, $0.isTiered) = (id, name, isTiered) }
+        }
+        let brokers = round.image.brokers().filter { $0.store != nil }
+        request.storeRegions = Set(brokers.map { $0.storeRegion ?? "" }).sorted()
         request.validateOnly = !round.applies
         return request
     }
@@ -56,6 +61,15 @@ extension Admin.CopyAnnounceRequest {
         self.init()
         (clusterID, self.link, region) = (broker.clusterID, link.name, broker.settings[.region] ?? "")
     }
+
+    /// Where the tiered mirrors have their records. What names no region is outside every residency.
+    var checkedStoreRegions: [String] {
+        let regions = Set(storeRegions.map { Residency.isRegion($0) ? $0.lowercased() : "" })
+        return regions.count <= Self.storeRegionCountMax ? regions.sorted() : [""]
+    }
+
+    /// All brokers have one store, so they name several regions only while it is being renamed.
+    private static let storeRegionCountMax = 4
 
     func check() throws(RPCError) {
         let names = [clusterID, link] + copies.map(\.name)

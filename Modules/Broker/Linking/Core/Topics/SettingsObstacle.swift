@@ -61,7 +61,7 @@ extension SettingError {
             switch problem.place {
             case .store: return [tier, Residency.settingName]
             case .deadLetters: return [letters, Residency.settingName]
-            case .broker, .copy: return [Residency.settingName]
+            case .broker, .copy, .storeOfCopy: return [Residency.settingName]
             }
         }
     }
