@@ -119,6 +119,34 @@ def test_a_backup_needs_a_claim_and_then_keeps_what_is_newer(own_node: Callable[
     assert values_in(node, "busy") == words("old") and values_in(node, "busy-old") == words("old") + words("newer")
 
 
+def test_a_copy_or_a_clone_of_a_stopped_owner_destroys_nothing(own_node: Callable[..., Node], tmp_path: Path) -> None:
+    store = tmp_path / "store"
+    settings = QUICK | {"myelin.store.url": f"file://{store}", "myelin.tier.deleted.retention.ms": 0}
+    live = own_node(settings=settings)
+    fill(live, "orders", words("old"), *FREED)
+    live.stop()
+    before, owner = objects(store, "orders"), (store / "owner").read_bytes()
+
+    copy = own_node(data=shutil.copytree(live.data, tmp_path / "copy"), settings=settings)
+    copy.myelin("topic", "delete", "orders", "--yes")
+    copy.says("belongs to another copy of this cluster's data folders")
+    assert "another copy of this cluster" in copy.myelin("tier", "status").stdout
+    assert (store / "owner").read_bytes() == owner and objects(store, "orders") == before
+    copy.stop()
+
+    # The clone of a volume has the inodes of its original, as a hard link does.
+    identity = shutil.copytree(live.data, tmp_path / "clone") / "meta.properties"
+    identity.unlink()
+    identity.hardlink_to(live.data / "meta.properties")
+    clone = own_node(data=identity.parent, settings=settings)
+    clone.myelin("topic", "delete", "orders", "--yes")
+    fill(clone, "own", words("test"))
+    assert "deletes nothing" in clone.myelin("doctor", "object-store", check=False).stdout
+    assert standing(clone) == "owner" and objects(store, "orders") == before
+    assert ask(clone, "tier", "claim", "--yes")["claimed"]
+    until(lambda: not objects(store, "orders"))
+
+
 def test_a_store_of_an_earlier_release_gets_its_owner_with_the_upgrade(own_node: Callable[..., Node], tmp_path: Path) -> None:
     unpack(WITH_TIER / "standalone.tar.zst", tmp_path)
     store = (tmp_path / "data" / "store").rename(tmp_path / "store")

@@ -70,6 +70,7 @@ struct NodeStart: Sendable {
         }
         identity = BrokerIdentity(
             id: nodeID, clusterID: folder.clusterID.text, incarnation: .random(using: &entropy),
+            folderMark: FolderMark(ofFolder: dataDirectory, using: &entropy),
             rack: settings[.rack], shardCount: group.loops.count, dataDirectory: dataDirectory,
             hasAdvertisedListeners: settings[.advertisedListeners] != nil, settings: settings,
             startedAt: group.loops[0].wallClock, stoppedInOrder: previousEpoch != nil,

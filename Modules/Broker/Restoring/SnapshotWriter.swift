@@ -200,6 +200,8 @@ struct SnapshotWriter {
     }
 
     private func remove(_ names: [SnapshotName]) async throws {
+        // A later snapshot finds the same garbage again.
+        guard await host.cluster.image().storeGraceEnd(after: host.runtime.wallClock) == nil else { return }
         for name in names {
             try await requireLease()
             try await folder.store.delete(name.path)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Metadata
 package import Primitives
 package import Settings
 
@@ -8,6 +9,8 @@ package struct BrokerIdentity: Sendable {
     package let id: NodeID
     package let clusterID: String
     package let incarnation: IncarnationID
+    /// Tells the data folder from its copies; nil in a test that makes none.
+    package let folderMark: FolderMark?
     package let rack: String?
     package let shardCount: Int
     /// The absolute path, for messages and reports.
@@ -32,12 +35,14 @@ package struct BrokerIdentity: Sendable {
     package let store: NodeStore?
 
     package init(
-        id: NodeID, clusterID: String, incarnation: IncarnationID, rack: String?, shardCount: Int,
+        id: NodeID, clusterID: String, incarnation: IncarnationID, folderMark: FolderMark? = nil, rack: String?,
+        shardCount: Int,
         dataDirectory: String,
         hasAdvertisedListeners: Bool, settings: BrokerSettings, startedAt: Timestamp = .none,
         stoppedInOrder: Bool = true, descriptorCountMax: Int = .max, store: NodeStore? = nil
     ) {
         (self.id, self.clusterID, self.incarnation, self.rack) = (id, clusterID, incarnation, rack)
+        self.folderMark = folderMark
         (self.shardCount, self.dataDirectory) = (shardCount, dataDirectory)
         (self.hasAdvertisedListeners, self.settings, self.startedAt) = (hasAdvertisedListeners, settings, startedAt)
         self.stoppedInOrder = stoppedInOrder

@@ -8,6 +8,7 @@ public enum ControllerCommands {
         AllocateProducerIDs.self, AlterAccessEntries.self, AlterClientQuotas.self, AlterConfigs.self,
         AlterPartitionReassignments.self, AlterPartitions.self, AlterPolicies.self, AlterRoles.self,
         AlterScramCredentials.self, AlterTopics.self, BalanceStep.self, BrokerHeartbeat.self, CommitTier.self,
+        ConfirmStoreUse.self,
         CreatePartitions.self,
         CreateTopics.self, DeleteTopics.self, DescribeSettings.self, DrainBroker.self, ElectLeaders.self,
         EnsureInternalTopic.self, FenceBrokers.self, RaiseInternalReplication.self, RebalanceLeaders.self,

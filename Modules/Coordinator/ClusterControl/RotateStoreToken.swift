@@ -24,7 +24,9 @@ public struct RotateStoreToken: ControllerCommand {
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
         guard state.image.allowsRecovery else { return Decision(false) }
         var ownership = state.image.storeOwnership ?? StoreOwnership()
-        if claims, let seen, !ownership.tokens.contains(where: { $0.value == seen }) {
+        if claims, let seen, !ownership.tokens.contains(StoreOwnership.Token(seen, at: .zero)) {
+            // A copy of the owner's folders may have the token already.
+            ownership.tokens.removeAll { $0.value == seen }
             ownership.tokens.append(StoreOwnership.Token(seen, at: .zero))
             ownership.claim = max(1, UInt32(truncatingIfNeeded: entropy.next()))
         }

@@ -23,6 +23,10 @@ private let storeSettings: [SettingDefinition] = [
             "Lease of the cluster that owns the object store. Uploads begin this long, and a quarter more, after a "
             + "restart of the whole cluster. A read and a write of a small object must fit into a fifth of it."),
     SettingDefinition(
+        "myelin.store.takeover.grace.ms", .int, default: "3600000", .atLeast(0), .milliseconds,
+        meaning: "How long a cluster deletes nothing in the object store after it has restarted on machines or volumes "
+            + "that may be clones of the owner's. 'myelin tier claim' ends it."),
+    SettingDefinition(
         "myelin.store.instance.metadata.url", .string, default: nil, .nonEmpty,
         meaning: "URL of the machine's instance metadata service, which is asked for credentials if there are no "
             + "others. Not set: it is never asked."),
@@ -103,6 +107,7 @@ extension BrokerKey where Value == String? {
 extension BrokerKey where Value == Int {
     public static var storeRequestTimeoutMilliseconds: Self { Self("myelin.store.request.timeout.ms") }
     public static var storeLeaseMilliseconds: Self { Self("myelin.store.lease.ms") }
+    public static var storeTakeoverGraceMilliseconds: Self { Self("myelin.store.takeover.grace.ms") }
     public static var tierTaskIntervalMilliseconds: Self { Self("remote.log.manager.task.interval.ms") }
     /// The largest number means without limit.
     public static var tierCopyBytesPerSecondMax: Self { Self("remote.log.manager.copy.max.bytes.per.second") }

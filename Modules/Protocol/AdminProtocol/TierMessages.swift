@@ -57,6 +57,10 @@ extension Admin {
         public var standing = Standing.unknown  // field 1
         /// The cluster in the owner record; empty if there is no record. A copy has the id of its original.
         public var clusterID = ""  // field 2
+        /// Whether that is also the id of this cluster.
+        public var hasSameID = false  // field 3
+        /// Until then this cluster deletes nothing in the store, because it may be a clone of the owner.
+        public var graceEnd: Timestamp?  // field 4
         public init() {}
     }
 

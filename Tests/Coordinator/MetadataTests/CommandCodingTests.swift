@@ -58,6 +58,7 @@ private let clusterCommands: [any ControllerCommand] = [
                 inSyncReplicas: [.init(one, epoch: epoch), .init(NodeID(2))])
         ]),
     RotateStoreToken(seen: .max, claims: true),
+    ConfirmStoreUse(by: NodeID(4), in: FolderMark(files: .max, mount: .min), graceMilliseconds: 5),
     OrderErasure(sampleOrder, validateOnly: true),
     ReportErasure("3f", .confirmed(sampleProgress.confirmations[0], places: sampleProgress.places, limits: ["Disks."])),
     AlterPolicies(setting: [samplePolicy], removing: ["names"], validateOnly: true),

@@ -139,6 +139,25 @@ struct TierTests {
         #expect(try deciding.run(lowering)[0].refusal == .factsInUse(current: 12))
     }
 
+    @Test("a broker's folder and the grace period are recorded apart, and a claim of a known token gives a new mark")
+    func folders() throws {
+        var deciding = try Deciding(stores: ["s"], level: Features.recoveryLevel)
+        let (broker, mark) = (NodeID(1), FolderMark(files: 3, mount: -4))
+        #expect(try !deciding.run(ConfirmStoreUse(by: broker, in: mark)))
+        _ = try deciding.run(RotateStoreToken(seen: nil))
+        #expect(try deciding.run(ConfirmStoreUse(by: broker, in: mark, graceMilliseconds: 1_000)))
+        _ = try deciding.run(ConfirmStoreUse(by: broker, in: mark))
+        let end = try #require(deciding.image.storeOwnership?.graceEnd)
+        #expect(deciding.image.storeGraceEnd(after: end.advanced(byMilliseconds: -1)) == end)
+        #expect(deciding.image.storeGraceEnd(after: end) == nil)
+        _ = try deciding.run(ConfirmStoreUse(by: broker, graceMilliseconds: 0))
+        let token = try #require(deciding.image.storeOwnership?.tokens.first).value
+        _ = try deciding.run(RotateStoreToken(seen: token, claims: true))
+        let last = try #require(deciding.image.storeOwnership)
+        #expect(last.folders == [broker: mark] && last.graceEnd == nil)
+        #expect(last.claim != 0 && last.tokens.count == 2 && last.tokens[0] == .init(token, at: .zero))
+    }
+
     @Test("only the leader moves a pointer, from the one in effect and in the present folder")
     func commits() throws {
         var deciding = try Deciding(stores: ["a"])

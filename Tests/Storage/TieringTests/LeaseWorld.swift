@@ -16,6 +16,8 @@ final class LeaseWorld {
         /// Writes are answered with "full".
         var findsStoreFull = false
         var hasOwners = true
+        /// What the brokers know of their folders; with neither, those may be clones.
+        var (isCopy, isOriginal) = (false, false)
         /// What a read finds without a record, if the metadata level has owners.
         var survey = Sighting.vacant
     }
@@ -84,6 +86,7 @@ final class LeaseWorld {
         facts.isKeeper = cluster.brokers.first === broker
         facts.mayStandIn = true
         facts.known = cluster.tokens.map(\.value)
+        (facts.isCopy, facts.original) = (cluster.isCopy, cluster.isOriginal ? facts.known : [])
         facts.trusted = cluster.tokens.filter { $0.place > broker.registeredAt }.map(\.value)
         facts.isTokenStale = cluster.brokers.contains { $0.registeredAt > cluster.tokens.last?.place ?? 0 }
         var effects: [StoreLease.Effect] = []

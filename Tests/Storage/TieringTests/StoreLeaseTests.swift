@@ -50,6 +50,28 @@ struct StoreLeaseTests {
         #expect(world.standings(of: original) == [.owner, .owner, .owner] && !world.hasHadTwoOwners)
     }
 
+    @Test("copied folders do not take the store of a stopped owner until they are claimed")
+    func copyOfStoppedOwner() {
+        let original = production()
+        original.brokers = []
+        let (copy, record) = (world.start(brokerCount: 2, tokens: original.tokens), world.record)
+        copy.isCopy = true
+        world.run(leases: 4)
+        #expect(world.standings(of: copy) == [.reader, .reader] && world.record == record)
+        copy.isCopy = false
+        world.run(leases: 1.5)
+        #expect(world.standings(of: copy) == [.owner, .owner])
+    }
+
+    @Test("a broker with a new folder joins the lease of its running cluster, and is never a reader")
+    func newFolder() {
+        let cluster = production()
+        cluster.isCopy = true
+        world.addBroker(to: cluster)
+        world.run(leases: 2) { #expect(!world.standings(of: cluster).contains(.reader)) }
+        #expect(world.standings(of: cluster).allSatisfy { $0 == .owner })
+    }
+
     @Test("a claim takes a store whose owner is cut off, and that owner may only read when it returns")
     func claim() throws {
         let former = production()
@@ -106,6 +128,17 @@ struct StoreLeaseTests {
         (cluster.findsStoreFull, copy.findsStoreFull) = (true, true)
         world.run(leases: 3) { #expect(!copy.brokers[0].core.access.mayDelete(at: world.now)) }
         #expect(world.standings(of: cluster) == [.waiting] && cluster.brokers[0].core.access.mayDelete(at: world.now))
+    }
+
+    @Test("after a restart on a full store, only the original folders may delete", arguments: [true, false])
+    func restartWhenFull(isOriginal: Bool) {
+        let old = production(brokerCount: 1)
+        old.brokers = []
+        let new = world.start(tokens: old.tokens)
+        (new.findsStoreFull, new.isOriginal) = (true, isOriginal)
+        world.run(leases: 1) { #expect(!new.brokers[0].core.access.mayDelete(at: world.now)) }
+        world.run(leases: 1)
+        world.run(leases: 2) { #expect(new.brokers[0].core.access.mayDelete(at: world.now) == isOriginal) }
     }
 
     @Test("two owners, as after the record was deleted by hand, do not last")

@@ -43,6 +43,9 @@ final class StorageSteps {
             .init("undeletes a topic", 2, for: [.restores], if: !self.tiered.isEmpty && self.isSettled, undelete),
             .init("loses the cluster", 6, for: [.restores], if: !self.tiered.isEmpty, loseCluster),
             .init("starts a copy beside the cluster", 3, for: [.strangers], if: !self.tiered.isEmpty, startCopy),
+            .init(
+                "starts a copy while the owner is stopped", 2, for: [.strangers], if: !self.tiered.isEmpty,
+                startCopyOfStoppedOwner),
             .init("rehearses a restore", 2, for: [.strangers], if: !self.tiered.isEmpty, rehearseRestore),
             .init("works without the store", 3, for: [.groups], if: self.queues.count > 0, loseStore),
             .init(
@@ -243,12 +246,34 @@ final class StorageSteps {
     // MARK: Other clusters on the same store
 
     private func startCopy() async throws {
-        // A copy of a cluster that has no lease cannot be told from its restart.
+        try await runBeside(try await makeCopy(), as: "a copy beside the cluster") { _, _ in }
+    }
+
+    /// The copy has the token that is in the store, sees it stand still, and tries to remove the topic's objects.
+    private func startCopyOfStoppedOwner() async throws {
+        try await apps.endTransaction()
+        let (copy, topic) = (try await makeCopy(), dice.pick(tiered))
+        model.suspect = "a copy of a stopped cluster"
+        for machine in op.primary.site.machines { machine.kill() }
+        try await op.calm([copy])
+        let tool = SiteClient(of: copy, op.scene.tasks)
+        _ = await op.flush(topic, at: tool)
+        _ = await tool.call(Admin.topicDelete, .with { $0.topics = [topic.name] })
+        _ = await tool.call(Admin.tierPurge, .with { $0.name = topic.name })
+        await op.wait(milliseconds: 6_000)
+        await op.scene.remove(copy)
+        world.tally.reach(.strangerOnStore)
+        try await op.calm()
+        try await apps.audit()
+    }
+
+    private func makeCopy() async throws(Stall) -> Site {
+        // A cluster that has never had a lease has recorded no folder.
         try await op.claimStore(at: op.primary)
         let original = op.primary.site
         let copy = op.scene.addStranger(original.identity, like: original)
         for (machine, source) in zip(copy.machines, original.machines) { machine.replaceDisk(with: source.snapshot()) }
-        try await runBeside(copy, as: "a copy beside the cluster") { _, _ in }
+        return copy
     }
 
     private func rehearseRestore() async throws {

@@ -10,8 +10,9 @@ struct TierClaim: ParsableCommand, NodeCommand {
         commandName: "claim", abstract: "Makes this cluster the owner of its object store.",
         discussion: """
             For a cluster that replaces the store's owner, such as one that is restored from a backup. Never run it on \
-            a copy for tests. It watches the store for one lease, and is refused while the owner runs. Says what \
-            follows and asks; without a terminal it needs --yes.
+            a copy for tests. It watches the store for one lease, and is refused while the owner runs. It also ends \
+            the pause of deletions after a restart on other machines. Says what follows and asks; without a terminal \
+            it needs --yes.
 
             EXAMPLES:
               myelin tier claim --dry-run
@@ -23,7 +24,7 @@ struct TierClaim: ParsableCommand, NodeCommand {
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         var claim = try await node.client.claimStore(validateOnly: true)
-        let isOwner = claim.former.standing == .owner || claim.former.standing == .unguarded
+        let isOwner = [.owner, .unguarded].contains(claim.former.standing) && claim.former.graceEnd == nil
         let claims = !confirmation.validateOnly && !isOwner
         if claims {
             let deed = ["This makes the cluster the owner of its object store."] + claim.warnings
@@ -50,9 +51,13 @@ extension Admin.StoreOwner {
     /// For `tier status`; nil if there is nothing to say.
     var remark: String? {
         switch standing {
+        case .owner where graceEnd != nil:
+            "deletions pause, because this cluster may be a clone of the store's owner; see 'myelin doctor'"
         case .unknown, .owner: nil
         case .waiting: "waiting for the store's lease; uploads pause until then"
         case .unguarded: "nothing keeps a copy of this cluster from the store until 'myelin cluster upgrade --finalize'"
+        case .reader where hasSameID:
+            "read-only: another copy of this cluster's data folders owns the store; see 'myelin tier claim --help'"
         case .reader:
             "read-only: another cluster\(clusterID.isEmpty ? "" : " (id \(clusterID))") owns the store; see 'myelin tier claim --help'"
         }

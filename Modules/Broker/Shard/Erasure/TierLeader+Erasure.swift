@@ -46,7 +46,10 @@ extension ShardEraser {
                 guard case .success(let isFound) = result else { return reply(leader.obstacle) }
                 guard isFound else { return reply(nil) }
                 leader.hurryGarbage()
-                reply("the remote log of \(leader.partition.folder) has replaced objects that are not deleted yet")
+                let cause = leader.store.graceEnd == nil ? "" : ": \(StoreRefusal.inGracePeriod); see 'myelin doctor'"
+                reply(
+                    "the remote log of \(leader.partition.folder) has replaced objects that are not deleted yet" + cause
+                )
             }
         }
     }

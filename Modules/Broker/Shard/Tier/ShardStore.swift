@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Metadata
 internal import NodeRuntime
 package import ObjectStorage
 package import Primitives
@@ -47,9 +48,19 @@ package struct ShardStore {
 
     /// Why the broker may not write, commit or free its disk at present; nil if it may.
     package var refusal: StoreRefusal? {
-        let access = access
-        return StoreRefusal(access.standing(at: shard.now), access.sighting)
+        let standing = standing
+        return standing.mayWrite ? nil : standing == .reader ? .owned(by: owner) : .noLease
     }
+
+    /// The cluster that the store's record names.
+    package var owner: StoreRefusal.Owner {
+        let id = access.sighting?.record?.clusterID
+        return StoreRefusal.Owner(id: id, isSame: id == shard.node.clusterID)
+    }
+
+    /// Until then the cluster deletes nothing, because it may be a clone of the owner.
+    package var graceEnd: Timestamp? { shard.image.storeGraceEnd(after: shard.wallClock) }
+    var mayDelete: Bool { graceEnd == nil && access.mayDelete(at: shard.now) }
 
     /// Looks at the store's owner, or waits to become it. `standing` and `access` are current when this replies.
     package func pursue(_ intent: StoreIntent, reply: @escaping (Result<Void, StoreRefusal>) -> Void) {
@@ -104,7 +115,8 @@ package struct ShardStore {
     private func refusal(of request: StoreRequest) -> StoreRefusal? {
         switch request {
         case .get, .list, .hazards: nil
-        case .delete where access.mayDelete(at: shard.now): nil
+        case .delete where mayDelete: nil
+        case .delete(let name) where !name.hasPrefix(Self.probePrefix): refusal ?? .inGracePeriod
         case .put(let name, _), .delete(let name):
             name.hasPrefix(Self.probePrefix) && standing == .waiting ? nil : refusal
         }

@@ -48,7 +48,7 @@ final class TierJanitor {
         // Brokers of earlier releases leave the work to the lowest id.
         let image = shard.image
         let responsible = image.allowsRecovery ? image.storeKeeper : image.brokers().first(where: \.isActive)?.id
-        guard responsible == shard.node.id, let store = shard.store, store.access.mayDelete(at: shard.now) else {
+        guard responsible == shard.node.id, let store = shard.store, store.mayDelete else {
             return rest()
         }
         let (settings, now) = (shard.configs.settings, shard.wallClock)

@@ -130,6 +130,7 @@ package final class TierLeader {
         if pendingSwap != nil { return .swap }
         // What closes a gap may be among the objects that no manifest names.
         guard uploadStart >= partition.log.logStartOffset else { return nil }
+        guard shard.store?.graceEnd == nil else { return nil }
         // Garbage and uploads take turns, since there may be no end of either.
         if awaitsUpload, lastWork == .collect || lastWork == .sweep, !shard.tierWriter.isThrottled { return nil }
         if garbage.hasDue(at: shard.now) { return .collect }

@@ -23,6 +23,11 @@ public struct StoreLease: Sendable {
         public var trusted: [Int64] = []
         /// Whether a broker has registered, or a pointer has moved, since the newest token was committed.
         public var isTokenStale = false
+        /// Whether the broker's folder is not one from which the cluster has used the store. It then takes over only
+        /// from a trusted token.
+        public var isCopy = false
+        /// The tokens that the cluster has made itself, if the broker's folder is certainly the one that used them.
+        public var original: [Int64] = []
 
         public init() {}
     }
@@ -131,8 +136,10 @@ public struct StoreLease: Sendable {
         start.advanced(byMilliseconds: milliseconds - milliseconds / 10)
     }
 
-    private static func isOwn(_ sighting: Sighting, _ facts: Facts) -> Bool {
+    private func isOwn(_ sighting: Sighting, _ facts: Facts) -> Bool {
         switch sighting {
+        // While the record moves, its writer may be another broker of this cluster, whose next token is trusted.
+        case .record where facts.isCopy && hasStoodStill: facts.trusted.contains(sighting.token)
         case .vacant, .unrecorded(_, isOwn: true): true
         case .record, .unrecorded: facts.known.contains(sighting.token)
         }
@@ -140,11 +147,13 @@ public struct StoreLease: Sendable {
 
     private mutating func publish(_ facts: Facts) {
         guard let sighting = access.sighting else { return }
-        let isOwn = Self.isOwn(sighting, facts)
+        let isOwn = isOwn(sighting, facts)
         access.withoutLease = !isOwn ? .reader : isPrivate ? .owner : .waiting
         access.withLease = facts.hasOwners || isPrivate ? .owner : .unguarded
         access.leaseEnd = leaseEnd
-        let isUnchallenged = isFull && facts.trusted.contains(sighting.token) && sighting.record?.isHeld == true
+        // A full store stops the record of a running owner too, so the watch alone proves nothing there.
+        let isOurs = facts.trusted.contains(sighting.token) || facts.original.contains(sighting.token) && hasStoodStill
+        let isUnchallenged = isFull && isOurs && sighting.record?.isHeld == true
         access.deletionsEnd = isUnchallenged ? Self.end(of: leaseMilliseconds / 4, from: lookedAt) : Self.past
     }
 }
@@ -160,7 +169,7 @@ extension StoreLease {
         }
         guard sighting != before else { return }
         stillSince = now
-        guard Self.isOwn(sighting, facts) else { return noteRival(at: now) }
+        guard isOwn(sighting, facts) else { return noteRival(at: now) }
         guard let record = sighting.record, let before else { return guardedUntil = Self.past }
         // The record has landed after the previous read was sent. A single change proves no more than that, because it
         // may be a late write on top of a new owner's. So the record before it must not have stood for a lease.
@@ -197,7 +206,7 @@ extension StoreLease {
     /// Renews the lease, and replaces the token when it is due.
     private mutating func keep(_ facts: Facts, at now: Instant, into effects: inout [Effect]) {
         let holds = now < leaseEnd
-        guard let sighting = access.sighting, holds || Self.isOwn(sighting, facts) else { return }
+        guard let sighting = access.sighting, holds || isOwn(sighting, facts) else { return }
         let token = facts.trusted.last
         // An unused token is not replaced, or an outage would push the one in the store out of the metadata.
         let isUsed = holds && token == sighting.token
@@ -244,7 +253,7 @@ extension StoreLease {
         }
         takeover = nil
         let isFree = isPrivate || sighting == .vacant || hasStoodStill || sighting == confirmed.map(Sighting.record)
-        guard leaseEnd <= now, isFree, Self.isOwn(sighting, facts), let token = facts.trusted.last else { return }
+        guard leaseEnd <= now, isFree, isOwn(sighting, facts), let token = facts.trusted.last else { return }
         // Rivals must agree on the window, so it comes from the record that they have all seen.
         var window = (sighting.record?.leaseMilliseconds ?? leaseMilliseconds) / 4
         if sighting == .vacant { window = min(window, Self.vacantWindowMillisecondsMax) }

@@ -26,6 +26,8 @@ protocol BrokerHost: ControllerHost {
     var shardCount: Int { get }
     var inFlightByteCountMax: Int { get }
     var store: SimulatedStore? { get }
+    /// That of every broker's folder; nil in a scene that copies none.
+    var folderMark: FolderMark? { get }
     /// The cluster that mirrors read from.
     var source: LinkedCluster? { get }
     /// Called after each round of a shard.
@@ -38,6 +40,7 @@ protocol BrokerHost: ControllerHost {
 
 extension BrokerHost {
     var settings: BrokerSettings { quorum.settings }
+    var folderMark: FolderMark? { nil }
 
     func has(_ workload: Workload) -> Bool { world.options.workloads.contains(workload) }
 

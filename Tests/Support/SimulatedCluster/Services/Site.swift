@@ -34,6 +34,7 @@ package final class Site: BrokerHost {
     var brokers: [NodeID: SimulatedBroker] = [:]
     package private(set) var image = MetadataImage()
     let shardCount: Int
+    let folderMark: FolderMark?
     let inFlightByteCountMax = 1 << 20
     var store: SimulatedStore? { identity.store }
     var source: LinkedCluster? { nil }
@@ -45,6 +46,7 @@ package final class Site: BrokerHost {
         (self.identity, self.network, world) = (identity, network, network.world)
         ids = (0..<world.options.brokerCount).map { NodeID(identity.firstID + Int32($0)) }
         shardCount = original?.shardCount ?? world.streams.workload.pick([1, 1, 1, 2])
+        folderMark = FolderMark(files: original == nil ? 1 : 2, mount: 1)
         quorum = ControllerQuorum(
             world: world, network: network, voterCount: 1, spareCount: 0,
             flags: Self.flags.merging(identity.flags) { $1 }, limits: RaftLimits(), cluster: ClusterID(identity.name)!,

@@ -22,9 +22,14 @@ extension Doctor {
         guard let tier = facts.tier, let state = tier.status.brokers.first else { return [] }
         let probed: RPCError? = if case .failure(let error) = tier.hazards { error } else { nil }
         guard let error = state.error ?? probed else {
-            guard let refusal = state.owner.refusal else { return [] }
-            let text = "On \(broker), \(refusal.message). New records stay on the local disk."
-            return [finding(.objectStore, .error, broker, text, refusal.remedy, command: "myelin tier status")]
+            guard let refusal = state.owner.deletionRefusal else { return [] }
+            let isReader = state.owner.standing == .reader
+            let effect = isReader ? "New records stay on the local disk." : "Purges and erasures wait."
+            return [
+                finding(
+                    .objectStore, isReader ? .error : .warning, broker, "On \(broker), \(refusal.message). \(effect)",
+                    refusal.remedy, command: "myelin tier status")
+            ]
         }
         return [
             finding(

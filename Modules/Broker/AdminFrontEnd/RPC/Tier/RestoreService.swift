@@ -171,7 +171,7 @@ struct RestoreService: RPCSubject {
                 .notFound, "this cluster keeps no deleted topic '\(request.name)'",
                 remedy: "A topic of a lost cluster needs the --id that 'myelin tier list' shows.")
         }
-        if let refusal = try await StoreOwnerService(node: node).pursue(.look).refusal { throw refusal }
+        if let refusal = try await StoreOwnerService(node: node).pursue(.look).deletionRefusal { throw refusal }
         var response = Admin.TierPurgeResponse.with { $0.topics = topics.map(\.message) }
         guard !request.validateOnly else { return response }
         let kept = try await node.command(

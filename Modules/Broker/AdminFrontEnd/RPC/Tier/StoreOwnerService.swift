@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminProtocol
+internal import ClusterControl
 internal import ClusterSecurity
 internal import KafkaFrontEnd
 internal import Metadata
@@ -18,8 +19,17 @@ struct StoreOwnerService: RPCSubject {
     }
 
     func tierClaim(_ request: Admin.TierClaimRequest) async throws(RPCError) -> Admin.TierClaimResponse {
-        let former = try await pursue(.look)
-        try await pursue(request.validateOnly ? .rehearseClaim : .claim)
+        var former = try await pursue(.look)
+        // Only the watch shows whether a broker that has just started is a copy.
+        let watched = try await pursue(.rehearseClaim)
+        if former.standing != .owner { former = watched }
+        if !request.validateOnly {
+            // This needs no lease, so that it also lets a purge make room in a full store.
+            if former.standing != .reader, await node.image().storeOwnership != nil {
+                _ = try await node.command(ConfirmStoreUse(by: node.identity.id, graceMilliseconds: 0))
+            }
+            try await pursue(.claim)
+        }
         let warnings = Self.warnings(ofClaimingFrom: former, in: await node.image())
         return .with { ($0.former, $0.warnings) = (former, warnings) }
     }
@@ -37,11 +47,14 @@ struct StoreOwnerService: RPCSubject {
 
     /// What an operator should know before this cluster takes the store from `former`.
     static func warnings(ofClaimingFrom former: Admin.StoreOwner, in image: MetadataImage) -> [String] {
-        guard former.standing == .reader else { return [] }
+        guard former.standing == .reader else {
+            return former.graceEnd == nil ? [] : ["Deletions resume. On a clone, they destroy the original's history."]
+        }
+        let owner = former.hasSameID ? "the other copy of this cluster" : "cluster \(former.clusterID)"
         var warnings = [
             former.clusterID.isEmpty
                 ? "The store has no owner record, so a cluster of an earlier release may be using it unnoticed."
-                : "If cluster \(former.clusterID) runs again, it can only read the store."
+                : "If \(owner) runs again, it can only read the store."
         ]
         if image.tiers().contains(where: { $0.topic != nil }) {
             warnings.append(
@@ -63,6 +76,7 @@ extension Admin.StoreOwner {
     init(of store: ShardStore) {
         self.init()
         clusterID = store.access.sighting?.record?.clusterID ?? ""
+        (hasSameID, graceEnd) = (store.owner == .twin, store.graceEnd)
         standing =
             switch store.standing {
             case .unknown: .unknown
@@ -74,7 +88,13 @@ extension Admin.StoreOwner {
     }
 
     /// Why the cluster may only read; nil if that is not so.
-    var refusal: RPCError? { standing == .reader ? RPCError(.owned(by: clusterID.isEmpty ? nil : clusterID)) : nil }
+    var refusal: RPCError? {
+        let owner = StoreRefusal.Owner(id: clusterID.isEmpty ? nil : clusterID, isSame: hasSameID)
+        return standing == .reader ? RPCError(.owned(by: owner)) : nil
+    }
+
+    /// Why the cluster may not delete objects; nil if it may, or only waits for its lease.
+    var deletionRefusal: RPCError? { refusal ?? graceEnd.map { _ in RPCError(.inGracePeriod) } }
 }
 
 extension RPCError {
@@ -86,6 +106,11 @@ extension RPCError {
                 .storageFault, "\(refusal)", remedy: "After a restart that takes a little over myelin.store.lease.ms.",
                 isRetryable: true)
         case .levelTooLow: self.init(.refused, "\(refusal)", remedy: "Run: myelin cluster upgrade --finalize")
+        case .inGracePeriod:
+            self.init(
+                .refused, "\(refusal)",
+                remedy: "If it is a clone, stop it now. Otherwise wait for myelin.store.takeover.grace.ms, or run: "
+                    + "myelin tier claim")
         case .ownerIsAlive:
             self.init(.refused, "\(refusal)", remedy: "Stop that cluster first, or use a myelin.store.url of your own.")
         case .owned:

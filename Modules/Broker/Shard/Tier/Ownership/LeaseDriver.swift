@@ -23,6 +23,17 @@ final class LeaseDriver {
         var first: Sighting?
     }
 
+    /// How the broker's data folder compares with the one from which it has last used the store.
+    private enum Folder {
+        case same
+        /// No broker of the cluster has recorded its folder yet.
+        case first
+        /// The same files after a boot or on another mount: the owner's volume, or a clone of it.
+        case moved
+        /// Other files: a copy, a backup, or a new disk.
+        case other
+    }
+
     /// A watch, a takeover that is too slow, and both again fit into this many leases.
     private static let requestLeaseCount: Int64 = 4
     /// Time for a store or a controller that is slow compared with a short lease.
@@ -42,6 +53,7 @@ final class LeaseDriver {
     /// A broker that has claimed keeps the record until the cluster's keeper has a lease too.
     private var standsInUntil = Instant(nanoseconds: .min)
     private var isSubmitting = false
+    private var nextConfirmation = Instant(nanoseconds: .min)
 
     init(shard: BrokerShard, node: NodeStore) {
         (self.shard, self.node, reader) = (shard, node, OwnerReader(shard: shard))
@@ -68,6 +80,13 @@ final class LeaseDriver {
 
     func abandon() { requests = [] }
 
+    private var folder: Folder {
+        guard !node.isPrivate, let mark = shard.node.folderMark else { return .same }
+        guard let marks = shard.image.storeOwnership?.folders, !marks.isEmpty else { return .first }
+        guard let known = marks[shard.node.id], known.files == mark.files else { return .other }
+        return known == mark ? .same : .moved
+    }
+
     private var facts: StoreLease.Facts {
         let image = shard.image
         var facts = StoreLease.Facts()
@@ -76,7 +95,13 @@ final class LeaseDriver {
         facts.known = tokens.map(\.value)
         guard shard.isRegistered else { return facts }
         // A keeper that is cut off from the controller would write its token until the cluster has forgotten it.
-        let mayKeep = isInUse && !reader.isInDoubt
+        // One whose folder has moved takes over only after `confirmUse` has begun the grace period.
+        let folder = folder
+        let mayKeep = isInUse && !reader.isInDoubt && (folder != .moved || store.standing.mayWrite)
+        facts.isCopy = folder == .other
+        if folder == .same, image.storeOwnership?.graceEnd == nil {
+            facts.original = tokens.filter { $0.offset != .zero }.map(\.value)
+        }
         facts.isKeeper = mayKeep && (image.storeKeeper == shard.node.id || shard.now < standsInUntil)
         facts.mayStandIn = mayKeep && shard.isMember
         facts.trusted = tokens.filter { $0.offset.rawValue > shard.brokerEpoch.rawValue }.map(\.value)
@@ -97,7 +122,30 @@ final class LeaseDriver {
         node.publish(lease.access)
         for effect in effects { perform(effect) }
         report()
+        confirmUse()
         answerRequests()
+    }
+
+    /// Records the folder of a broker that has a lease, and begins and ends the grace period of a possible clone.
+    private func confirmUse() {
+        guard shard.isRegistered, nextConfirmation <= shard.now, let ownership = shard.image.storeOwnership else {
+            return
+        }
+        var command = ConfirmStoreUse(by: shard.node.id, in: shard.node.folderMark)
+        switch store.standing {
+        case .owner where folder != .same: break
+        case .owner where ownership.graceEnd != nil && store.graceEnd == nil && facts.isKeeper:
+            command.graceMilliseconds = 0
+        case .waiting where folder == .moved && lease.hasStoodStill:
+            command.graceMilliseconds = max(1, Int64(shard.node.settings[.storeTakeoverGraceMilliseconds]))
+            shard.logger.warning(
+                "\(StoreRefusal.inGracePeriod); if it is the original, 'myelin tier claim' ends that",
+                limitedBy: "store grace period")
+        default: return
+        }
+        nextConfirmation = shard.now.advanced(byMilliseconds: lease.watchMilliseconds / 2)
+        // The new metadata brings on the next step, and a failure is tried again.
+        shard.command(command) { _ in }
     }
 
     private func perform(_ effect: StoreLease.Effect) {
@@ -174,14 +222,19 @@ extension LeaseDriver {
         guard isForeign || !isInUse, !isSubmitting else { return }
         isSubmitting = true
         shard.command(RotateStoreToken(seen: sighting.token, claims: isForeign)) { [self] result in
-            isSubmitting = false
-            if case .success(true) = result { shard.schedule(afterMilliseconds: 0) { [self] in step(.rotated) } }
+            guard case .success(true) = result else { return isSubmitting = false }
+            // The claim's mark comes first, because a copy takes over as soon as its folder is recorded.
+            shard.command(ConfirmStoreUse(by: shard.node.id, in: shard.node.folderMark, graceMilliseconds: 0)) {
+                [self] _ in
+                isSubmitting = false
+                shard.schedule(afterMilliseconds: 0) { [self] in step(.rotated) }
+            }
         }
     }
 
     private func result(of request: Request) -> Result<Void, StoreRefusal>? {
         guard let first = request.first, let sighting = lease.access.sighting else { return nil }
-        let (standing, owner) = (store.standing, sighting.record?.clusterID)
+        let (standing, owner) = (store.standing, store.owner)
         guard request.intent != .look, !standing.mayWrite else { return .success(()) }
         guard standing == .reader else {
             // A record of a known token that moves is a copy's original, if its next token is unknown.

@@ -1,37 +1,49 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import ObjectStorage
-internal import Tiering
 
 /// Why a cluster may not write to its object store.
 package enum StoreRefusal: Error, Equatable, Sendable, CustomStringConvertible {
-    /// Another cluster owns the store. The id is nil if the store has that cluster's objects, but no readable record.
-    case owned(by: String?)
-    /// The owner has written during the claim.
-    case ownerIsAlive(String?)
-    /// The metadata level has no owner record, so the cluster cannot claim a store that has one.
-    case levelTooLow
-    case noLease
-    case store(ObjectStoreFault)
+    /// The store's owner, as seen from a cluster that may only read.
+    package enum Owner: Equatable, Sendable, CustomStringConvertible {
+        case other(id: String)
+        /// It has this cluster's id, so the data folders of one are a copy or a backup of the other's.
+        case twin
+        /// The store has its objects, but no readable record.
+        case unrecorded
 
-    /// nil if the broker may write.
-    init?(_ standing: StoreStanding, _ sighting: Sighting?) {
-        guard !standing.mayWrite else { return nil }
-        self = standing == .reader ? .owned(by: sighting?.record?.clusterID) : .noLease
-    }
+        package init(id: String?, isSame: Bool) { self = isSame ? .twin : id.map(Owner.other) ?? .unrecorded }
 
-    package var description: String {
-        switch self {
-        case .owned(let owner): "this cluster may only read the object store, which belongs to \(Self.name(owner))"
-        case .ownerIsAlive(let owner): "the object store belongs to \(Self.name(owner)), which is running"
-        case .levelTooLow: "the object store has an owner, and a cluster below metadata level 12 cannot claim it"
-        case .noLease: "this broker is waiting for the lease of the object store"
-        case .store(let fault): "the object store fails: \(fault.sentence)"
+        package var description: String {
+            switch self {
+            case .other(let id): "another cluster (id \(id))"
+            case .twin: "another copy of this cluster's data folders"
+            case .unrecorded: "another cluster (it has left objects, but no owner record)"
+            }
         }
     }
 
-    private static func name(_ clusterID: String?) -> String {
-        clusterID.map { "another cluster (id \($0))" } ?? "another cluster (it has left objects, but no owner record)"
+    case owned(by: Owner)
+    /// The owner has written during the claim.
+    case ownerIsAlive(Owner)
+    /// The metadata level has no owner record, so the cluster cannot claim a store that has one.
+    case levelTooLow
+    case noLease
+    /// Refuses only deletions.
+    case inGracePeriod
+    case store(ObjectStoreFault)
+
+    package var description: String {
+        switch self {
+        case .owned(let owner): "this cluster may only read the object store, which belongs to \(owner)"
+        case .ownerIsAlive(let owner): "the object store belongs to \(owner), which is running"
+        case .levelTooLow: "the object store has an owner, and a cluster below metadata level 12 cannot claim it"
+        case .noLease: "this broker is waiting for the lease of the object store"
+        case .inGracePeriod:
+            "this cluster deletes nothing in the object store for now, because it has restarted on machines or volumes "
+                + "that may be clones of the owner's"
+        case .store(let fault): "the object store fails: \(fault.sentence)"
+        }
     }
 }
 
