@@ -31,14 +31,16 @@ extension PartitionLog {
     ) throws(ReadRefusal) -> TimestampedOffset? {
         guard state != .closed else { throw .closed }
         let limit = min(bound, writtenOffset)
-        // Segments and their indexes also count the times of markers, such as that of a promotion. So the
-        // search goes on below a time that no record has. Each round may read the headers of a segment.
+        // Segments and their indexes also count the times of markers, such as that of a promotion. So the search
+        // continues below a time that no record has. The last round trusts no index, and reads the batch headers.
         var excluded: Timestamp?
-        for _ in 0..<Self.markerRoundCountMax {
+        for round in 0...Self.markerRoundCountMax {
+            if round == Self.markerRoundCountMax { excluded = Timestamp.none }
             var largest = Timestamp.none
             for number in segments.indices
             where segments[number].nextOffset > logStartOffset && segments[number].baseOffset < limit {
                 let segment = segments[number]
+                guard segment.largestTimestamp.timestamp > largest else { continue }
                 let isWhole = segment.nextOffset <= limit && segment.baseOffset >= logStartOffset
                 let candidate =
                     isWhole && excluded.map({ segment.largestTimestamp.timestamp < $0 }) != false
@@ -83,7 +85,7 @@ extension PartitionLog {
         return nil
     }
 
-    /// - Parameter excluded: A time from which on the log has only markers.
+    /// - Parameter excluded: Index entries from this time on are ignored, because they may be those of markers.
     private mutating func largestTimestamp(
         below limit: Offset, excluding excluded: Timestamp?, inSegment number: Int, on disk: any Disk
     ) throws(ReadRefusal) -> Timestamp {

@@ -135,10 +135,10 @@ struct LogReadTests {
         for number in 0..<60 {
             try fixture.write(clientBatch(["value \(number)"], time: number == newest ? 900 : Int64(number)))
         }
-        for time: Int64 in [1_000, 2_000] {
+        for time in stride(from: Int64(1_000), through: 40_000, by: 1_000) {
             try fixture.log.sealMirror(epoch: .zero, at: Timestamp(time))
             try fixture.log.writeStaged(on: fixture.disk)
-            #expect(try fixture.log.maxTimestamp(below: Offset(62), on: fixture.disk)?.offset == Offset(Int64(newest)))
+            #expect(try fixture.log.maxTimestamp(below: Offset(99), on: fixture.disk)?.offset == Offset(Int64(newest)))
         }
     }
 
