@@ -10,12 +10,13 @@ internal import StorageEngine
 /// and a later leader repeats a step whose report has not counted.
 final class MirrorSwitch {
     private enum Seal {
-        case unwritten, written, committed
+        case unwritten, awaitingStore, written, committed
     }
 
     private unowned let shard: BrokerShard
     private let leader: MirrorLeader
     private var seal = Seal.unwritten
+    private var lostMarkers: LostMarkers?
     private var tail: TailSaver?
     private var partition: Partition { leader.partition }
 
@@ -52,10 +53,10 @@ final class MirrorSwitch {
     }
 
     /// The handover is in the metadata before the log gets a batch of its own. A later leader could not tell those
-    /// batches from the source's.
+    /// batches from the source's. It leaves out the transactions that the tier has decided, which keep their outcomes.
     private func stop() -> MirrorReport.Step? {
         guard leader.canWrite(), isCommitted else { return nil }
-        let open = partition.log.openTransactions.map {
+        let open = partition.log.openTransactions.filter { $0.firstOffset >= partition.decidedEnd }.map {
             Handover.Transaction(producer: $0.producerID, firstOffset: $0.firstOffset)
         }
         var handover = Handover(end: partition.log.logEndOffset, aborted: open)
@@ -65,9 +66,14 @@ final class MirrorSwitch {
 
     private func sealLog() -> MirrorReport.Step? {
         guard seal == .unwritten, leader.canWrite() else { return seal == .committed ? .sealed : nil }
+        guard lostMarkers != nil || !partition.lacksMarkers else {
+            loadLostMarkers()
+            return nil
+        }
         let (epoch, wall) = (partition.leaderEpoch, shard.wallClock)
         do throws(AppendRefusal) {
             try leader.stage { log throws(AppendRefusal) in
+                try lostMarkers?.stage(in: &log, epoch: epoch, at: wall)
                 try log.sealMirror(epoch: epoch, at: wall)
                 return nil
             } then: { [self] isCommitted in
@@ -78,6 +84,15 @@ final class MirrorSwitch {
             leader.note(MirrorFault(.notWritable, "the log refuses its seal: \(error)"))
         }
         return nil
+    }
+
+    private func loadLostMarkers() {
+        seal = .awaitingStore
+        LostMarkers.load(of: partition, on: shard) { [self] markers in
+            (lostMarkers, seal) = (markers, .unwritten)
+            let detail = "the takeover needs the outcomes of transactions from the object store, which is unavailable"
+            leader.note(markers == nil ? MirrorFault(.notWritable, detail) : nil)
+        }
     }
 
     /// Waits until the outcome of every record is final. Producers are refused, so only markers can still come.

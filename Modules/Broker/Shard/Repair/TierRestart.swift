@@ -21,23 +21,42 @@ extension Partition {
 }
 
 extension ReplicaRoles {
-    /// How long the partition stays without a leader for the sake of the manifest's producers.
-    private static let manifestMilliseconds: Int64 = 5_000
-    private static let restartPauseMilliseconds: Int64 = 200
+    /// How long one attempt waits for the object store.
+    static let storeMilliseconds: Int64 = 5_000
+    static let restartPauseMilliseconds: Int64 = 200
 
     /// Restarts the log of an elected replica at the tier's end, and then gives it its role again.
     func restartAtTierEnd(_ partition: Partition) {
         guard !partition.tier.isRestarting, let pointer = partition.tier.pointer else { return }
         partition.tier.isRestarting = true
-        let restart = { (producers: SharedBytes?) in
+        let deadline = shard.now.advanced(byMilliseconds: Self.storeMilliseconds)
+        let reply = shard.answering(by: deadline, else: nil) { (manifest: Manifest?) in
+            guard manifest != nil || partition.tier.currentFault(at: shard.now) != nil else {
+                return awaitStore(for: partition)
+            }
+            // The ids of a restored topic's producers may be another cluster's, which this one hands out again. The log
+            // needs them only to end their transactions, and forgets them then.
+            let producers = manifest.map {
+                let areOwn = !pointer.isAdopted && $0.topic.clusterID == shard.node.clusterID
+                return areOwn || !$0.openTransactions.isEmpty ? $0.producers : .empty
+            }
             shard.discardInTurn { self.restart(partition, at: pointer, producers: producers) }
         }
-        // The producers of a restored topic may be those of another cluster, whose ids this one hands out again.
-        guard !pointer.isAdopted else { return restart(nil) }
-        let deadline = shard.now.advanced(byMilliseconds: Self.manifestMilliseconds)
-        let reply = shard.answering(by: deadline, else: nil, restart)
-        shard.tierReader.indexes.manifest(of: partition) { [own = shard.node.clusterID] manifest in
-            reply(manifest.map { $0.topic.clusterID == own ? $0.producers : .empty })
+        shard.tierReader.indexes.manifest(of: partition, reply: reply)
+    }
+
+    /// Leaves the partition without a leader, and tries again. Only the store knows which markers the log lacks.
+    func awaitStore(for partition: Partition) {
+        shard.logger.warning(
+            "\(partition.folder) has no leader until the object store answers, because its log has lost records",
+            limitedBy: "tier restart waits")
+        assignLater(partition)
+    }
+
+    func assignLater(_ partition: Partition) {
+        shard.schedule(afterMilliseconds: Self.restartPauseMilliseconds) {
+            partition.tier.isRestarting = false
+            if let known = currentImage(of: partition) { assign(known, to: partition) }
         }
     }
 
@@ -51,7 +70,8 @@ extension ReplicaRoles {
         else { return assign(known, to: partition) }
         let end = partition.log.writtenOffset
         do throws(LogFault) {
-            let history = LogHistory(producers: producers, lastEpoch: pointer.lastEpoch)
+            var history = LogHistory(producers: producers, lastEpoch: pointer.lastEpoch)
+            history.keepsTransactions = pointer.start < pointer.end
             try partition.discard { log throws(LogFault) in
                 try log.resetDiscarding(to: pointer.end, after: history, on: shard.blockingDisk)
             }
@@ -68,7 +88,7 @@ extension ReplicaRoles {
         shard.logger.notice(
             "\(partition.folder): the log ended at \(end), and restarts at \(pointer.end), where the remote log ends",
             limitedBy: "tier restart")
-        if producers == nil, !pointer.isAdopted {
+        if producers == nil {
             shard.logger.warning(
                 "\(partition.folder) leads without its earlier producers, because its manifest cannot be read",
                 limitedBy: "tier producers")

@@ -51,6 +51,11 @@ struct ReplicaRoles {
         guard partition.log.latestEpoch <= image.leaderEpoch else { return }
         // If the other replicas have been removed meanwhile, a late answer of theirs must not change a leader's log.
         shard.catchUpDriver.forget(partition.id)
+        // A mirror gets its markers from the source, or writes them when it takes over.
+        if partition.lacksMarkers, !partition.mirror.belongsToSource {
+            if image.leaderEpoch > partition.leaderEpoch { follow(partition, in: image.leaderEpoch) }
+            return writeLostMarkers(of: partition)
+        }
         stopLeading(partition, because: .notLeader)
         var replication = ReplicationSettings()
         replication.lagMillisecondsMax = shard.limits.replicaLagMilliseconds

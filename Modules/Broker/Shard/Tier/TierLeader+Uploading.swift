@@ -64,17 +64,17 @@ extension TierLeader {
             return endTurn(.gap(tierEnd: plan.offsets.lowerBound, logStart: logStart))
         }
         withManifest { [self] manifest in
-            let stored = then { [self] (pieces: [PieceEntry]) in append(pieces, to: manifest, as: plan) }
-            PieceUpload(plan, by: self, reply: stored).read()
+            let stored = then { [self] (upload: PieceUpload.Stored) in append(upload, to: manifest, as: plan) }
+            PieceUpload(plan, after: manifest.openTransactions, by: self, reply: stored).read()
         }
     }
 
-    private func append(_ pieces: [PieceEntry], to manifest: Manifest, as plan: UploadPlan) {
+    private func append(_ upload: PieceUpload.Stored, to manifest: Manifest, as plan: UploadPlan) {
         var draft = ManifestDraft(after: manifest)
         // While uploads were off, retention may have moved the log's start past the end of an empty tier.
         if manifest.isEmpty { draft.advanceStart(to: plan.offsets.lowerBound) }
-        draft.append(pieces, epochs: partition.log.epochStarts)
-        draft.manifest.producers = partition.log.producerSnapshot(before: draft.manifest.end)
+        draft.append(upload.pieces, epochs: partition.log.epochStarts)
+        draft.manifest.producers = partition.log.producerSnapshot(before: draft.manifest.end, open: upload.open)
         let isComplete = draft.manifest.end == plan.offsets.upperBound
         commit(draft) { [unowned self] in
             waitingSince = nil
@@ -86,17 +86,24 @@ extension TierLeader {
 
 /// Reads the pieces of one turn from the log, and stores each while it reads the next.
 private final class PieceUpload {
+    /// The pieces, and the transactions that are open after them.
+    typealias Stored = (pieces: [PieceEntry], open: [OpenTransaction])
+
     private let plan: UploadPlan
     private let leader: TierLeader
-    private let reply: (Result<[PieceEntry], TierFault>) -> Void
+    private let reply: (Result<Stored, TierFault>) -> Void
+    private var transactions: TransactionTracker
     private var builder = PieceBuilder()
     private var pieces: [PieceEntry] = []
     /// The reading counts as one, and so does each PUT under way.
     private var openCount = 1
     private var fault: TierFault?
 
-    init(_ plan: UploadPlan, by leader: TierLeader, reply: @escaping (Result<[PieceEntry], TierFault>) -> Void) {
-        (self.plan, self.leader, self.reply) = (plan, leader, reply)
+    init(
+        _ plan: UploadPlan, after open: [OpenTransaction], by leader: TierLeader,
+        reply: @escaping (Result<Stored, TierFault>) -> Void
+    ) {
+        (self.plan, self.leader, self.reply, transactions) = (plan, leader, reply, TransactionTracker(after: open))
     }
 
     private var shard: BrokerShard { leader.shard }
@@ -109,6 +116,7 @@ private final class PieceUpload {
         shard.readChecked(leader.partition, from: from, byteCountMax: byteCountMax) { [self] result in
             guard let read = value(of: result) else { return }
             let hasRoom = builder.append(read.bytes, from: from, to: end, byteCountMax: plan.pieceByteCount)
+            transactions.follow(read.bytes, upTo: next)
             guard hasRoom, from < next, next < end else { return finishPiece() }
             self.read()
         }
@@ -156,7 +164,7 @@ private final class PieceUpload {
         fault = fault ?? cause
         openCount -= 1
         guard openCount == 0 else { return }
-        guard let fault else { return reply(.success(pieces)) }
+        guard let fault else { return reply(.success((pieces, transactions.open))) }
         if !pieces.isEmpty { leader.garbage.suspectMore(at: shard.now) }
         reply(.failure(fault))
     }

@@ -19,15 +19,22 @@ public struct LogHistory: Sendable {
     public var producers: SharedBytes?
     /// The epoch of the last record before the log, if it is known.
     public var lastEpoch: LeaderEpoch
+    /// False if the records before the log are gone, so that their transactions need no markers.
+    public var keepsTransactions = true
 
     public init(producers: SharedBytes? = nil, lastEpoch: LeaderEpoch = .none) {
         self.producers = producers
         self.lastEpoch = lastEpoch
     }
 
+    /// The transactions that are open where the log begins, in the order of their first offsets.
+    public func openTransactions(before offset: Offset) -> [OpenTransaction] {
+        producerStates(before: offset)?.openTransactions ?? []
+    }
+
     func producerStates(before offset: Offset) -> ProducerStates? {
         guard let producers, let states = try? ProducerSnapshot.decode(producers, before: offset) else { return nil }
-        return states.before(offset)
+        return states.before(offset, open: keepsTransactions ? states.openTransactions : [])
     }
 }
 
@@ -37,21 +44,22 @@ extension PartitionLog {
         epochs.entries.map { EpochStart(epoch: $0.epoch, startOffset: $0.startOffset) }
     }
 
-    /// What a log that begins at `offset` needs to recognize a retry of an earlier batch. It is made without the disk.
+    /// What a log that begins at `offset` needs to recognize a retry of an earlier batch, and to end an earlier
+    /// transaction. It is made without the disk.
     ///
-    /// - Parameter offset: At most the last stable offset, because the snapshot has no open transactions.
+    /// - Parameter open: The transactions that are open at `offset`, in order. By default, those that still are.
     /// - Complexity: O(producers).
-    public func producerSnapshot(before offset: Offset) -> SharedBytes {
-        ProducerSnapshot.encode(producers.before(offset))
+    public func producerSnapshot(before offset: Offset, open: [OpenTransaction]? = nil) -> SharedBytes {
+        ProducerSnapshot.encode(producers.before(offset, open: open ?? openTransactions))
     }
 }
 
 extension ProducerStates {
-    /// These states without the batches from `offset` on, and without open transactions.
+    /// These states without the batches from `offset` on, and with no other transactions than `open`.
     ///
     /// A producer whose remembered batches all lie there is left out. It cannot retry an earlier one any more, and a
     /// log that appends the later ones learns of it again.
-    fileprivate func before(_ offset: Offset) -> ProducerStates {
+    fileprivate func before(_ offset: Offset, open: [OpenTransaction]) -> ProducerStates {
         var kept = ProducerStates()
         kept.hasForgotten = true
         for state in inOrder {
@@ -60,6 +68,14 @@ extension ProducerStates {
             earlier.transactionStart = nil
             for index in 0..<state.entryCount where state[index].lastOffset < offset { earlier.add(state[index]) }
             if earlier.entryCount > 0 || state.entryCount == 0 { kept.put(earlier) }
+        }
+        for transaction in open where transaction.firstOffset < offset {
+            let id = transaction.producerID
+            var state = kept.state(of: id) ?? ProducerState(id, epoch: transaction.producerEpoch)
+            state.transactionStart = transaction.firstOffset
+            state.lastWrite = max(state.lastWrite, transaction.lastWrite)
+            kept.put(state)
+            kept.transactions.begin(id, at: transaction.firstOffset)
         }
         return kept
     }

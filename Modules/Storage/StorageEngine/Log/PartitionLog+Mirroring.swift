@@ -67,15 +67,29 @@ extension PartitionLog {
         stageAtEnd(BatchBuilder.producerReset(timestamp: now), epoch: epoch, at: now)
     }
 
+    /// Stages a marker for each open transaction that began before `end`. The caller knows their outcomes from elsewhere.
+    public mutating func endTransactions(
+        begunBefore end: Offset, committing isCommitted: (ProducerID) -> Bool, epoch: LeaderEpoch, at now: Timestamp
+    ) throws(AppendRefusal) {
+        try checkWritable(in: epoch)
+        for open in openTransactions where open.firstOffset < end {
+            stageMarker(of: open, commits: isCommitted(open.producerID), epoch: epoch, at: now)
+        }
+    }
+
     /// Stages as many abort markers as fit below `end`, for the oldest transactions first.
     private mutating func abortOpenTransactions(below end: Offset, epoch: LeaderEpoch, at now: Timestamp) {
         guard logEndOffset < end else { return }
         for open in openTransactions where logEndOffset < end {
-            let marker = BatchBuilder.endTransaction(
-                .aborted, producerID: open.producerID, producerEpoch: open.producerEpoch,
-                coordinatorEpoch: producers.state(of: open.producerID)?.coordinatorEpoch ?? 0, timestamp: now)
-            stageAtEnd(marker, epoch: epoch, at: now)
+            stageMarker(of: open, commits: false, epoch: epoch, at: now)
         }
+    }
+
+    private mutating func stageMarker(of open: OpenTransaction, commits: Bool, epoch: LeaderEpoch, at now: Timestamp) {
+        let marker = BatchBuilder.endTransaction(
+            commits ? .committed : .aborted, producerID: open.producerID, producerEpoch: open.producerEpoch,
+            coordinatorEpoch: producers.state(of: open.producerID)?.coordinatorEpoch ?? 0, timestamp: now)
+        stageAtEnd(marker, epoch: epoch, at: now)
     }
 
     private mutating func stageAtEnd(_ batch: Batch, epoch: LeaderEpoch, at now: Timestamp) {

@@ -78,15 +78,7 @@ extension PartitionLog {
     }
 
     /// Transactions without a marker, in the order of their first offsets.
-    public var openTransactions: [OpenTransaction] {
-        producers.transactions.openProducers.map { id in
-            guard let state = producers.state(of: id), let start = state.transactionStart else {
-                preconditionFailure("producer \(id) has a transaction open and is not known")
-            }
-            return OpenTransaction(
-                producerID: id, producerEpoch: state.epoch, firstOffset: start, lastWrite: state.lastWrite)
-        }
-    }
+    public var openTransactions: [OpenTransaction] { producers.openTransactions }
 
     /// Aborted transactions that have records in `start..<end`, or may have, in the order of their markers.
     ///
@@ -208,6 +200,16 @@ extension PartitionLog {
 extension ProducerStates {
     /// The largest control batch that a broker writes. A larger one is not read as a marker.
     private static let controlByteCountMax = 4096
+
+    var openTransactions: [OpenTransaction] {
+        transactions.openProducers.map { id in
+            guard let state = state(of: id), let start = state.transactionStart else {
+                preconditionFailure("producer \(id) has a transaction open and is not known")
+            }
+            return OpenTransaction(
+                producerID: id, producerEpoch: state.epoch, firstOffset: start, lastWrite: state.lastWrite)
+        }
+    }
 
     /// Notes a batch that was found in a file.
     ///

@@ -4,6 +4,7 @@ package import AdminProtocol
 package import Metadata
 package import Primitives
 internal import Settings
+internal import StorageEngine
 internal import Text
 package import Tiering
 internal import WireProtocol
@@ -17,12 +18,15 @@ package struct PartitionRemains: Sendable {
         package let writtenAt: Timestamp
         /// When the last piece was stored.
         let uploadedAt: Timestamp
+        /// Whether it lists open transactions, so that a leader can write their markers.
+        let listsTransactions: Bool
         /// Of its pages and pieces, in order.
         let ages: [(newest: Timestamp, byteCount: Int64)]
 
         package init(_ manifest: Manifest, _ pointer: TierPointer) {
             (self.pointer, outline, writtenAt) = (pointer, manifest.topic, manifest.writtenAt)
             uploadedAt = manifest.pieces.last?.storedAt ?? manifest.writtenAt
+            listsTransactions = !manifest.openTransactions.isEmpty
             ages =
                 manifest.pages.map { ($0.largestTimestamp, $0.byteCount) }
                 + manifest.pieces.map { ($0.largestTimestamp, Int64($0.byteCount)) }
@@ -189,7 +193,8 @@ extension RemoteTopic {
             cutCount > 0
             ? "topic '\(name)' ends inside \(cutCount.of("committed transaction")), whose later records are lost"
             : "the last transactions of topic '\(name)' may lack their records in other partitions, or their offsets"
-        if !isSealed, tails.contains(where: { !$0.open.isEmpty }) { problem += "; their markers are not written" }
+        let unlisted = partitions.filter { $0.adopted?.listsTransactions != true }.compactMap(\.tail)
+        if !isSealed, unlisted.contains(where: { !$0.open.isEmpty }) { problem += "; their markers are not written" }
         return Admin.Flaw(
             "transactions:\(name)", problem, remedy: "Check the applications that rely on exactly-once processing.")
     }

@@ -17,7 +17,7 @@ package struct ReplicaTier {
     var successor: TierPointer?
     /// Whether a reader has missed an object, which the store's owner may have replaced.
     var mayBeSuperseded = false
-    /// Whether the shard has scheduled a restart of the log at the tier's end.
+    /// Whether the shard is about to restart the log at the tier's end, or to append its lost markers.
     var isRestarting = false
     /// The latest object that a reader could not get although the store works.
     var readFault: (fault: TierFault, at: Instant)?

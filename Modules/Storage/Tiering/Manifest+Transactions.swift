@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import StorageEngine
+
+extension Manifest {
+    /// The transactions that have records in the remote log, and whose markers follow it. An earlier release lists none.
+    public var openTransactions: [OpenTransaction] {
+        isEmpty ? [] : LogHistory(producers: producers).openTransactions(before: end)
+    }
+}
