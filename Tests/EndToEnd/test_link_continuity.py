@@ -214,3 +214,107 @@ def test_a_failback_keeps_the_history_that_the_new_primary_lacks(source: Site, t
     assert links.values(source, "latest") == [b"new", b"after"]
     assert links.values(source, "latest.unmirrored") == [b"old", b"tail"]
     source.myelin("tier", "verify", "ledger")
+
+
+def replace_data(site: Site, backup: Path) -> None:
+    site.kill()
+    shutil.rmtree(site.data)
+    shutil.copytree(backup, site.data)
+    site.start()
+
+
+def test_a_log_that_restarts_at_its_tier_ends_the_transactions_that_are_open_there(source: Site, target: Site) -> None:
+    links.create(source, "payments", settings={"remote.storage.enable": "true"})
+    paid, undone, slow = (links.transactional(source, name) for name in ("paid", "undone", "slow"))
+    links.transact(paid, "payments", ["paid"], None)
+    links.transact(undone, "payments", ["undone"], None)
+    # Uploads stop at this one, and so before the markers of the others.
+    links.transact(slow, "payments", ["slow"], None)
+    paid.commit_transaction()
+    undone.abort_transaction()
+    until(lambda: links.ends(source, "payments") == {0: 5}, "both markers are written")
+    source.myelin("tier", "flush", "payments")
+    source.stop()
+    shutil.rmtree(Path(source.data) / "payments-0")
+    source.start()
+    assert links.produce(source, "payments", ["next"]) == [4]
+    link_records(target, source, "markers", "payments")
+    for site in (source, target):
+        assert links.values(site, "payments", committed=True) == [b"paid", b"next"]
+
+
+def test_a_rewritten_source_is_named_after_compaction_and_loses_nothing_in_a_failback(
+    source: Site, target: Site, tmp_path: Path,
+) -> None:
+    compacted = {"cleanup.policy": "compact", "segment.ms": "50", "min.cleanable.dirty.ratio": "0.01"}
+    topics = {"intact": compacted, "rewritten": compacted, "seen": {}, "unnoticed": {}}
+    for topic, settings in topics.items():
+        links.create(source, topic, settings=settings)
+        links.produce(source, topic, [("ann", "common"), ("tick", "old")], settings=ONE_BATCH)
+    links.produce(source, "intact", [("tick", "last")])
+    source.stop()
+    shutil.copytree(source.data, tmp_path / "backup")
+    source.start()
+    for topic in ("rewritten", "seen", "unnoticed"):
+        links.produce(source, topic, [("bob", "undone")])
+    link_records(target, source, "tables", "intact,rewritten,seen")
+    link_records(target, source, "away", "unnoticed")
+    for name, topic in (("tables", "seen"), ("away", "unnoticed")):
+        target.myelin("link", "pause", name)
+        until(lambda: links.mirror(target, name, topic)["lagMilliseconds"] > 0, "the mirrors have stopped")  # noqa: B023
+    replace_data(source, tmp_path / "backup")
+    # The first start repeats the leader epoch of the lost records.
+    source.restart()
+    for topic in ("seen", "unnoticed"):
+        links.produce(source, topic, ["real"])
+
+    def is_compacted() -> bool:
+        for topic in ("intact", "rewritten"):
+            links.produce(source, topic, [("tick", "rolls the segment")], settings={"enable.idempotence": False})
+        return all((0, 2) not in links.dump(source, topic) for topic in ("intact", "rewritten"))
+
+    until(is_compacted, "the mirrors' last offsets are compacted away")
+    target.restart(kill=True)
+    target.myelin("link", "resume", "tables")
+    until_trouble(target, "tables", "seen", "other records")
+    for topic in ("intact", "rewritten"):
+        links.until_mirrored(source, target, topic)
+    assert set(drill(target, "tables")["lack"]) == {"history:rewritten", "records:seen"}
+
+    for name, topic in (("tables", "seen"), ("away", "unnoticed")):
+        target.myelin("link", "failover", name, "--topics", topic, "--yes")
+    # Only the stored divergence is left to show that these two logs differ.
+    trim(target, "seen", 3)
+    for name, topic in (("tables", "seen"), ("away", "unnoticed")):
+        target.myelin("link", "failback", name, "--topics", topic, "--yes")
+        assert b"real" in links.values(source, f"{topic}.unmirrored")
+    assert_same(target, source, "unnoticed")
+
+
+def test_a_failback_saves_an_old_tail_and_names_what_expires_before_it_is_copied_again(source: Site, target: Site) -> None:
+    links.create(source, "prices", settings={"cleanup.policy": "compact,delete"})
+    links.produce(source, "prices", [("ann", "common")])
+    link_records(target, source, "slow", "prices")
+    source.proxy.cut()
+    links.produce(source, "prices", [("bob", "tail")])
+    target.myelin("link", "failover", "slow", "--yes")
+    source.proxy.heal()
+    until(lambda: "superseded" in source.myelin("topic", "describe", "prices").stdout, "the source knows")
+    # Retention has had its turn at both topics once it has emptied the second.
+    links.create(source, "witness")
+    links.produce(source, "witness", ["expires"])
+    for topic in ("prices", "witness"):
+        alter(source, topic, LONG_AGO)
+    until_start(source, "witness", 1)
+    assert links.values(source, "prices") == [b"common", b"tail"]
+    alter(source, "prices", {"retention.ms": "-1"})
+
+    # A compacted topic refuses the tail, which holds the failback up.
+    links.create(source, "prices.unmirrored", settings={"cleanup.policy": "compact"})
+    held = target.myelin("link", "failback", "slow", "--yes", "--timeout", "1s", check=False)
+    assert "not cut yet" in held.stderr
+    trim(target, "prices", 1)
+    alter(source, "prices.unmirrored", {"cleanup.policy": "delete"})
+    until(lambda: links.mirror(source, "slow", "prices")["skippedOffsetCount"] == 1, "the missing record is counted")
+    assert "history:prices" in drill(source, "slow")["lack"]
+    assert links.values(source, "prices.unmirrored") == [b"tail"]

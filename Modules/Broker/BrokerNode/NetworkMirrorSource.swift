@@ -76,6 +76,11 @@ private final class NetworkSourceConnection: SourceConnection, @unchecked Sendab
         send(request, versions: ListOffsetsRequest.validVersions, waitMilliseconds: 0, then: reply)
     }
 
+    func epochEnds(
+        _ request: OffsetForLeaderEpochRequest,
+        then reply: @escaping (Result<OffsetForLeaderEpochResponse, SourceFault>) -> Void
+    ) { send(request, versions: 3...4, waitMilliseconds: 0, then: reply) }
+
     func settings(
         _ names: [String], of topics: [String],
         then reply: @escaping (Result<[String: [String: String]], SourceFault>) -> Void

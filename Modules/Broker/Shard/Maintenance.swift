@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Metadata
 package import Primitives
 internal import StorageEngine
 
@@ -62,6 +63,11 @@ package struct Maintenance {
 
     private func retention(of partition: Partition) -> RetentionDecision {
         let bound = shard.tierWriter.retentionBound(of: partition)
+        guard !partition.mirror.awaitsFailback else {
+            // The disk may still be freed of what the tier has.
+            let stored = partition.tier.pointer.flatMap { $0.start < $0.end ? min($0.end, bound) : nil }
+            return partition.log.retention(at: shard.wallClock, below: stored ?? partition.log.logStartOffset)
+        }
         let decision = partition.log.retention(at: shard.wallClock, below: bound)
         guard !shard.mirrors.mayRemove(below: decision.newLogStart, from: partition) else { return decision }
         return partition.log.retention(at: shard.wallClock, below: min(bound, partition.log.logEndOffset - 1))

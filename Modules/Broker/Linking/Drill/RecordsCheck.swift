@@ -12,7 +12,7 @@ internal import RecordBatch
 struct RecordsCheck: Sendable {
     static let name = "records"
     /// The batches that are read at a time.
-    private static let concurrentCount = 16
+    static let concurrentCount = 16
     /// How many batches without records a search passes.
     private static let emptyBatchCountMax = 8
     /// How long a trim, or a group's commit, that the source has just had may take to arrive.
@@ -196,7 +196,7 @@ struct RecordsCheck: Sendable {
     }
 
     /// Runs `work` on all items at once, and returns the results in their order.
-    private static func each<Item: Sendable, Value: Sendable>(
+    static func each<Item: Sendable, Value: Sendable>(
         _ items: [Item], _ work: @escaping @Sendable (Item) async throws -> Value
     ) async -> [Result<Value, any Error>] {
         await withTaskGroup(of: (place: Int, result: Result<Value, any Error>).self) { group in

@@ -28,11 +28,14 @@ package struct FailbackService: Sendable {
             }
             if link != stored, !request.validateOnly { try await SuccessionService(host).storeWayBack(of: link) }
             let ends = try FailbackPlan.ends(of: link, named: request.topics, in: image)
-            let known = try await source.successions(of: ends.map(\.sourceTopic))
-            let plan = try FailbackPlan(ends, of: link, known, localOnly: request.localOnly, in: image)
+            var known = try await source.successions(of: ends.map(\.sourceTopic))
+            var plan = try FailbackPlan(ends, of: link, known, localOnly: request.localOnly, in: image)
             // Only a topic that takes no more writes has a final plan.
             try await stopWrites(for: plan, of: link, request)
+            let differences = try await HandoverCheck(host: host, source: source).correct(&known, of: plan.successors)
+            plan = try FailbackPlan(ends, of: link, known, localOnly: request.localOnly, in: image)
             var response = try await rehearse(plan, of: link, known, request, source)
+            response.warnings += differences
             if response.topics.isEmpty { response.warnings = ["no topic of link '\(link.name)' waits for a failback"] }
             let command = PlannedCommand(request).fitted(to: response.verdict)
             guard !request.validateOnly else {
@@ -156,6 +159,7 @@ package struct FailbackService: Sendable {
         } catch let error as RPCError where error.code == .deadlineExceeded {
             response.warnings.append("the mirrors are still catching up: \(error.message)")
         }
+        response.warnings += MirrorGaps.warnings(aboutSkipsOf: topics, in: await host.cluster.image())
         return response
     }
 

@@ -171,6 +171,6 @@ extension Partition {
 
     /// Nil when the log is not compacted.
     func compactionStatus(at wall: Timestamp) -> CompactionStatus? {
-        compactsLocally ? log.compactionStatus(at: wall, below: lastStableOffset) : nil
+        compactsLocally && !mirror.awaitsFailback ? log.compactionStatus(at: wall, below: lastStableOffset) : nil
     }
 }

@@ -170,7 +170,9 @@ extension TierLeader {
     var mayRewrite: Bool { isActive && isVerified && hasLease && !shard.isDraining }
 
     /// With `remote.log.copy.disable`, the tier is not compacted either.
-    var mayCompact: Bool { mayRewrite && hasPieces && policy.copies && partition.settings.compacts }
+    var mayCompact: Bool {
+        mayRewrite && hasPieces && policy.copies && partition.settings.compacts && !partition.mirror.awaitsFailback
+    }
 
     typealias Listing = (manifest: Manifest, pieces: [PieceEntry])
 

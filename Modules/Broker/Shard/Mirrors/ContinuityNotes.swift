@@ -35,6 +35,10 @@ final class ContinuityNotes {
         known = unsent.reduce(into: shard.image.continuity(of: id)) { $0.apply($1) }
     }
 
+    /// Whether the metadata still lacks that records are unverified. A later leader could not find that out behind a
+    /// newer batch.
+    var isDoubtUnsent: Bool { unsent.contains { if case .cannotVerify = $0 { true } else { false } } }
+
     /// Whether every later leader will know that the mirror has skipped these offsets.
     func hasStoredSkip(of offsets: Range<Offset>) -> Bool {
         refresh()
@@ -54,6 +58,7 @@ extension Continuity.Change {
         case .mayMissDeletes: 5
         case .cannotVerify: 6
         case .begins: 7
+        case .endsIn: 8
         }
     }
 }

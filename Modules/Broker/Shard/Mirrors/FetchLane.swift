@@ -3,6 +3,7 @@
 internal import KafkaProtocol
 internal import Metadata
 internal import Primitives
+internal import StorageEngine
 
 /// Fetches the partitions that one broker of a source leads, with one request in flight.
 ///
@@ -78,6 +79,9 @@ final class FetchLane {
         let wake = { [self] in fetch(afterMilliseconds: 0) }
         let asked = order.compactMap { leader in leader.fetchOffset(wake: wake).map { (leader: leader, offset: $0) } }
         if case let waiting = order.filter(\.needsTerms), !waiting.isEmpty { return askForTerms(of: waiting) }
+        if case let waiting = order.filter({ $0.matcher.epochInQuestion != nil }), !waiting.isEmpty {
+            return askForEpochEnds(of: waiting)
+        }
         guard !asked.isEmpty else { return timer == nil ? fetch(afterMilliseconds: Self.idleMilliseconds) : () }
         isBusy = true
         var request = Self.request(for: asked)
@@ -126,6 +130,52 @@ final class FetchLane {
                 fetch()
             }
         }
+    }
+
+    /// Takes the place of a fetch too.
+    private func askForEpochEnds(of waiting: [MirrorLeader]) {
+        isBusy = true
+        var request = OffsetForLeaderEpochRequest()
+        request.replicaID = -1
+        for (name, group) in Dictionary(grouping: waiting, by: \.mirror.sourceTopic).sorted(by: { $0.key < $1.key }) {
+            var topic = OffsetForLeaderEpochRequest.OffsetForLeaderTopic()
+            topic.topic = name
+            topic.partitions = group.map { leader in
+                var partition = OffsetForLeaderEpochRequest.OffsetForLeaderPartition()
+                partition.partition = leader.partition.id.index.rawValue
+                partition.leaderEpoch = leader.matcher.epochInQuestion?.rawValue ?? -1
+                partition.currentLeaderEpoch = leader.route?.leaderEpoch ?? -1
+                return partition
+            }
+            request.topics.append(topic)
+        }
+        connection.epochEnds(request) { [self] result in
+            switch result {
+            case .success(let response): take(response, waiting)
+            case .failure(.misconfigured): take(OffsetForLeaderEpochResponse(), waiting)
+            case .failure(let fault): fail(waiting, MirrorFault(fault))
+            }
+        }
+    }
+
+    private func take(_ response: OffsetForLeaderEpochResponse, _ waiting: [MirrorLeader]) {
+        let answers = Dictionary(
+            response.topics.flatMap { topic in
+                topic.partitions.map { (Key(topic: .name(topic.topic), index: $0.partition), $0) }
+            }
+        ) { $1 }
+        for leader in waiting where isMember(leader) {
+            let answer = answers[
+                Key(topic: .name(leader.mirror.sourceTopic), index: leader.partition.id.index.rawValue)]
+            if let code = answer?.errorCode, code != 0 {
+                fetcher?.reroute(leader, because: MirrorFault(code: code, for: leader))
+                continue
+            }
+            leader.matcher.take(
+                epochEnd: answer.map { EpochEnd(epoch: LeaderEpoch($0.leaderEpoch), endOffset: Offset($0.endOffset)) })
+        }
+        isBusy = false
+        fetch()
     }
 
     private func fail(_ asked: [Asked], _ fault: MirrorFault) { fail(asked.map(\.leader), fault) }

@@ -34,6 +34,7 @@ final class MirrorLeader {
         didSet {
             sourceStart = .zero
             matcher.reset()
+            matcher.sourceLeaderEpoch = LeaderEpoch(route?.leaderEpoch ?? -1)
             start.reset()
             deletes.reset()
         }
@@ -152,8 +153,8 @@ extension MirrorLeader {
             note(error)
             restsUntil = shard.now.advanced(byMilliseconds: Self.restMilliseconds)
         }
-        guard matcher.isMatched else { return nil }
-        guard !start.isNewCopy else { return max(sourceStart, start.wanted) }
+        guard matcher.isMatched, !notes.isDoubtUnsent else { return nil }
+        guard !start.isNewCopy else { return start.firstOffset(ofCopyFrom: sourceStart) }
         guard sourceStart > logEnd else { return logEnd }
         if !matcher.isVerified { start.seeUnverified(sourceStart) }
         start.see(sourceStart)
@@ -194,7 +195,7 @@ extension MirrorLeader {
         do throws(MirrorFault) {
             try matcher.take(bytes, fetchedAt: offset, sourceEnd: end)
             if matcher.isMatched, !matcher.isVerified { start.seeUnverified(reportedSourceStart) }
-            guard matcher.isMatched, mayAppend(bytes, from: offset) else { return nil }
+            guard matcher.isMatched, !notes.isDoubtUnsent, mayAppend(bytes, from: offset) else { return nil }
             if start.isNewCopy { start.beginCopy(at: offset) }
             if !bytes.isEmpty || offset > logEnd && end == offset {
                 try append(withoutTrimmed(bytes, below: offset), from: offset, settled: settled)

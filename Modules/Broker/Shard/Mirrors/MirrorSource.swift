@@ -30,6 +30,11 @@ package protocol SourceConnection: AnyObject {
     func listOffsets(
         _ request: ListOffsetsRequest, then reply: @escaping (Result<ListOffsetsResponse, SourceFault>) -> Void)
 
+    /// Sent in version 3 or 4. A source that has neither fails with `.misconfigured`.
+    func epochEnds(
+        _ request: OffsetForLeaderEpochRequest,
+        then reply: @escaping (Result<OffsetForLeaderEpochResponse, SourceFault>) -> Void)
+
     /// The effective values of some settings, by topic and name. What the source will not describe is left out.
     func settings(
         _ names: [String], of topics: [String],

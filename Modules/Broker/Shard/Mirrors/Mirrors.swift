@@ -50,8 +50,9 @@ package final class Mirrors {
     }
 
     /// Whether retention or a trim may remove a replica's records before `start`. A mirror keeps its last batch until
-    /// the metadata identifies it, and this call makes the leader store that.
+    /// the metadata identifies it, and this call makes the leader store that. A superseded topic keeps all records.
     func mayRemove(below start: Offset, from partition: Partition) -> Bool {
+        guard !partition.mirror.awaitsFailback else { return false }
         guard partition.mirror.readOnlyState == .mirroring, shard.image.allowsRecovery else { return true }
         let end = partition.log.logEndOffset
         guard start >= end, partition.startOffset < end,

@@ -16,6 +16,10 @@ struct ReplicaMirror {
 
     /// Whether the log ends with its source's records, so that a marker of this cluster has no place in it.
     var belongsToSource: Bool { readOnlyState == .mirroring || readOnlyState == .takingOver }
+
+    /// Whether the log may end with records that only it has, and that a failback has yet to save. Retention and
+    /// compaction then pause.
+    var awaitsFailback: Bool { readOnlyState == .superseded || readOnlyState == .savingTail }
 }
 
 extension Partition {

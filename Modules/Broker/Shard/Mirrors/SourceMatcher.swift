@@ -8,12 +8,15 @@ internal import StorageEngine
 /// Finds out whether a mirror's log is a prefix of the log that a source's leader has now.
 ///
 /// It compares the newest batch of which both still have a record. That is the mirror's last one, unless compaction or
-/// erasure has been there. The search then goes back in windows that double.
+/// erasure has been there. The search then goes back in windows that double, and the source's leader epochs have to vouch
+/// for the records after that batch.
 final class SourceMatcher {
     private enum State {
         case unmatched
         case searching(Search)
         case readingOwnBatch
+        /// The source has removed the mirror's last records, and is asked where their epoch ends.
+        case askingForEpoch(LeaderEpoch, isVerified: Bool)
         case failed(MirrorFault)
         /// If not verified, the source has no record left at any offset of which the mirror knows one.
         case matched(isVerified: Bool)
@@ -51,6 +54,8 @@ final class SourceMatcher {
     /// Rises when a read that is under way becomes useless.
     private var attempt = 0
     private var shortSince: Instant?
+    /// The present epoch of the source's leader.
+    var sourceLeaderEpoch = LeaderEpoch.none
     /// The largest timestamp in the last batch; `.none` if it is not known.
     private(set) var lastTimestamp = Timestamp.none
 
@@ -75,6 +80,7 @@ final class SourceMatcher {
     func appended(_ header: BatchHeader?) {
         guard let header else { return lastBatch = .unknown }
         ends(with: header)
+        noteEnd(in: header.partitionLeaderEpoch)
         if !header.isEmpty { state = .matched(isVerified: true) }
     }
 
@@ -85,7 +91,7 @@ final class SourceMatcher {
     /// - Parameter wake: Called when such a read is done.
     func probe(from sourceStart: Offset, wake: @escaping () -> Void) throws(MirrorFault) -> Offset? {
         switch state {
-        case .matched, .readingOwnBatch: return nil
+        case .matched, .readingOwnBatch, .askingForEpoch: return nil
         case .failed(let fault):
             reset()
             throw fault
@@ -99,7 +105,7 @@ final class SourceMatcher {
         case .searching(let search):
             let low = max(sourceStart, min(partition.startOffset, logEnd - 1), .zero)
             guard search.limit <= low else { return max(low, search.position ?? search.windowStart) }
-            try conclude(equalBelow: nil)
+            try conclude(equalBelow: nil, sourceStart: sourceStart)
             return nil
         }
     }
@@ -165,7 +171,9 @@ final class SourceMatcher {
         _ agreement: BatchAgreement, of header: BatchHeader, in search: Search, from start: Offset? = nil
     ) throws(MirrorFault) {
         switch agreement {
-        case .same: try conclude(equalBelow: header.nextOffset)
+        case .same:
+            if header.nextOffset >= logEnd { noteEnd(in: header.partitionLeaderEpoch) }
+            try conclude(equalBelow: header.nextOffset)
         case .incomparable:
             state = .searching(search.continued(below: min(start ?? header.baseOffset, header.baseOffset)))
         case .different:
@@ -177,7 +185,7 @@ final class SourceMatcher {
     }
 
     /// A divergence ends only by equal records. It must not end because the source has deleted the evidence.
-    private func conclude(equalBelow end: Offset?) throws(MirrorFault) {
+    private func conclude(equalBelow end: Offset?, sourceStart: Offset = .zero) throws(MirrorFault) {
         if let offset = notes.known.divergence {
             guard let end, end > offset else {
                 reset()
@@ -186,6 +194,36 @@ final class SourceMatcher {
             notes.note(.agreesAgain)
         }
         state = .matched(isVerified: end != nil)
+        // The `StartFollower` names records that the source's start has passed.
+        guard max(end ?? sourceStart, partition.startOffset) < logEnd else { return }
+        if let epoch = notes.known.sourceEpoch { return state = .askingForEpoch(epoch, isVerified: end != nil) }
+        // A failback has cut the log where the source's own records begin.
+        let cut = shard.image.mirrorPartition(partition.id).cut
+        if logEnd > cut?.offset ?? .zero { giveUpVerifying() }
+    }
+
+    // MARK: Leader epochs
+
+    /// The epoch whose end the source is to tell.
+    var epochInQuestion: LeaderEpoch? { if case .askingForEpoch(let epoch, _) = state { epoch } else { nil } }
+
+    /// Takes the answer to that. A source that has kept the epoch up to the mirror's end has only compacted (KIP-320).
+    ///
+    /// - Parameter end: Nil if the source does not tell.
+    func take(epochEnd end: EpochEnd?) {
+        guard case .askingForEpoch(let epoch, let isVerified) = state else { return }
+        state = .matched(isVerified: isVerified)
+        if end.map({ $0.epoch != epoch || $0.endOffset < logEnd }) ?? true { giveUpVerifying() }
+    }
+
+    /// The mirror continues with the log that the source has now, and that is named as a loss.
+    private func giveUpVerifying() {
+        notes.note(.cannotVerify(below: logEnd))
+        noteEnd(in: sourceLeaderEpoch)
+    }
+
+    private func noteEnd(in epoch: LeaderEpoch) {
+        if epoch >= .zero, epoch != notes.known.sourceEpoch { notes.note(.endsIn(epoch)) }
     }
 
     // MARK: The last batch

@@ -48,6 +48,14 @@ final class StartFollower {
 
     func reset() { seen = .zero }
 
+    /// Where a new copy begins. Nil until the metadata has what a failback has dropped and the source no longer has.
+    func firstOffset(ofCopyFrom sourceStart: Offset) -> Offset? {
+        let first = max(sourceStart, wanted)
+        guard let missed = notes.known.recopied?.clamped(to: .zero..<first), !missed.isEmpty else { return first }
+        notes.note(.skips(Continuity.Skip(missed, isTrim: false)))
+        return notes.hasStoredSkip(of: missed) ? first : nil
+    }
+
     func beginCopy(at start: Offset) { (wanted, hasBegunCopy) = (max(wanted, start), true) }
 
     /// Takes the log start of a source whose log is matched.

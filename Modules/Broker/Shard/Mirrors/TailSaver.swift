@@ -38,7 +38,8 @@ final class TailSaver {
     init(_ leader: MirrorLeader, after handover: Handover, on shard: BrokerShard) {
         (self.leader, self.handover, self.shard) = (leader, handover, shard)
         (next, end) = (.zero, leader.partition.highWatermark)
-        let savesHistory = leader.partition.settings.compacts && end > handover.stableEnd && shard.image.allowsRecovery
+        let compacts = leader.mirror.wasCompacted ?? leader.partition.settings.compacts
+        let savesHistory = compacts && end > handover.stableEnd && shard.image.allowsRecovery
         historyEnd = savesHistory ? min(handover.start ?? .zero, handover.stableEnd) : .zero
     }
 

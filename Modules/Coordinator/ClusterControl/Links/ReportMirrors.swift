@@ -48,7 +48,7 @@ public struct ReportMirrors: ControllerCommand {
                 mirror.state = .writable
             } else if mirror.state == .savingTail, partitions.allSatisfy({ $0.savedTail != nil }) {
                 cut(topic, on: state, in: &draft, using: &entropy)
-                mirror.state = .mirroring
+                (mirror.state, mirror.wasCompacted) = (.mirroring, nil)
             } else {
                 continue
             }
@@ -127,6 +127,8 @@ extension Continuity {
             (new.missedDeletesStart, new.acceptsMissedDeletes) = (missedDeletesStart, missedDeletesStart != nil)
         } else {
             new.startMin = min(startMin, cut.stableEnd)
+            let start = cut.history(from: new.startMin)?.upperBound ?? new.startMin
+            if start < cut.stableEnd { new.recopied = start..<cut.stableEnd }
         }
         self = new
     }

@@ -2,6 +2,7 @@
 
 public import Metadata
 public import Primitives
+internal import Settings
 
 /// The topic of another cluster that has the right to write in place of one of this cluster.
 public struct Successor: Hashable, Sendable, Codable {
@@ -57,17 +58,18 @@ public struct Supersede: ControllerCommand {
             if state.image.link(named: link.name) == nil { link.state = .idle }
             if step == .failBack { link.state = .active }
             try draft.set(link)
+            let configs = EffectiveConfigs(settings: state.settings, image: state.image, node: .none)
             for successor in successors {
                 let topic = try state.topic(successor.topic)
                 // The name goes into Kafka's requests, whose strings are limited.
                 guard TopicName.problem(of: successor.name) == nil else { throw .invalidTopics(successor.name) }
                 switch step {
                 case .stopWrites:
-                    try stopWrites(to: topic, for: successor, in: &draft)
+                    try stopWrites(to: topic, for: successor, configs, in: &draft)
                     noteAttempt(on: topic, in: &draft)
                 case .resumeWrites: resumeWrites(to: topic, for: successor, in: &draft)
                 case .failBack:
-                    try stopWrites(to: topic, for: successor, in: &draft)
+                    try stopWrites(to: topic, for: successor, configs, in: &draft)
                     failBack(topic, to: successor, in: &draft)
                 }
             }
@@ -75,7 +77,9 @@ public struct Supersede: ControllerCommand {
         }
     }
 
-    private func stopWrites(to topic: TopicImage, for successor: Successor, in draft: inout Draft) throws(LinkRefusal) {
+    private func stopWrites(
+        to topic: TopicImage, for successor: Successor, _ configs: EffectiveConfigs, in draft: inout Draft
+    ) throws(LinkRefusal) {
         let old = draft.image.mirror(topic.id)
         if let old, old.sourceID == successor.id, old.generation == successor.generation, old.state != .writable {
             return
@@ -91,6 +95,9 @@ public struct Supersede: ControllerCommand {
             generation: successor.generation, state: .superseded)
         // The successor still reads them while it drains, and the promotion may be given up.
         mirror.changedSettings = old?.changedSettings
+        if draft.image.allowsRecovery {
+            mirror.wasCompacted = old?.wasCompacted ?? configs.cleanupTerms(of: topic.name).compacts
+        }
         draft.add(.link(.mirrorSet(mirror)))
     }
 
@@ -111,6 +118,7 @@ public struct Supersede: ControllerCommand {
             return draft.add(.link(.mirrorSet(mirror)))
         }
         (mirror.state, mirror.generation, mirror.attempts) = (.writable, successor.generation - 1, nil)
+        mirror.wasCompacted = nil
         draft.add(.link(mirror.generation == 0 ? .mirrorRemoved(topic.id) : .mirrorSet(mirror)))
     }
 

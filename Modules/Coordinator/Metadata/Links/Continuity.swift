@@ -43,6 +43,7 @@ public struct Continuity: Hashable, Sendable {
         case mayMissDeletes(from: Offset)
         case cannotVerify(below: Offset)
         case begins(at: Offset)
+        case endsIn(LeaderEpoch)
     }
 
     /// Keeps the record small.
@@ -53,12 +54,16 @@ public struct Continuity: Hashable, Sendable {
     /// The records below this offset are history that the source has given up and the mirror keeps. The mirror follows
     /// no trim while it has any. Zero if it has none, and nil until a leader has seen the source's start.
     public var historyEnd: Offset?
-    /// The source deleted the records below this offset before the mirror could show that both have the same log.
+    /// The source's leader epoch of the mirror's last batch.
+    public var sourceEpoch: LeaderEpoch?
+    /// The source removed records below this offset before the mirror could show that both have the same log.
     public var unverifiedEnd: Offset?
     /// Where the partition began before a failback emptied it. The new copy begins no earlier.
     public var startMin = Offset.zero
     /// Where the partition's own records began that a failback has cut off. A log that is copied again is cut lower.
     public var tailStart: Offset?
+    /// The offsets that such a failback has dropped without saving them, because the source was to send them again.
+    public var recopied: Range<Offset>?
     /// Ascending, and without overlaps.
     public var skips: [Skip] = []
     /// An offset at which the source was seen to lack the mirror's record.
@@ -92,6 +97,7 @@ public struct Continuity: Hashable, Sendable {
         case .agreesAgain: divergence = nil
         case .mayMissDeletes(let offset): missedDeletesStart = missedDeletesStart ?? offset
         case .cannotVerify(let end): unverifiedEnd = max(end, unverifiedEnd ?? .zero)
+        case .endsIn(let epoch): sourceEpoch = epoch
         case .begins(let start):
             if let end = historyEnd, end <= start { historyEnd = .zero }
             if let end = unverifiedEnd, end <= start { unverifiedEnd = nil }
@@ -143,6 +149,8 @@ extension Continuity {
         if let missedDeletesStart { fields.integer(10, missedDeletesStart.rawValue) }
         fields.flag(11, acceptsMissedDeletes)
         if let unverifiedEnd { fields.integer(12, unverifiedEnd.rawValue) }
+        if let sourceEpoch { fields.integer(14, sourceEpoch.rawValue) }
+        if let recopied { fields.elements(15, [recopied]) { $1.offsets($0) } }
         if let tailStart { fields.integer(13, tailStart.rawValue) }
     }
 
@@ -159,6 +167,8 @@ extension Continuity {
         }
         (divergence, missedDeletesStart) = (try fields.optionalOffset(9), try fields.optionalOffset(10))
         (acceptsMissedDeletes, unverifiedEnd) = (fields.has(11), try fields.optionalOffset(12))
+        sourceEpoch = fields.has(14) ? LeaderEpoch(try fields.integer(14)) : nil
+        recopied = try fields.elements(15) { fields throws(DecodeError) in try fields.offsets() }.first
         tailStart = try fields.optionalOffset(13)
     }
 }

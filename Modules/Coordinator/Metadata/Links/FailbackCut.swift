@@ -42,7 +42,7 @@ public struct FailbackCut: Hashable, Sendable {
         of topic: TopicImage, after handovers: [Handover], in image: MetadataImage, _ configs: EffectiveConfigs,
         shortensTiers: Bool, end: (PartitionID) -> Offset
     ) -> [FailbackCut] {
-        let compacts = configs.cleanupTerms(of: topic.name).compacts
+        let compacts = image.mirror(topic.id)?.wasCompacted ?? configs.cleanupTerms(of: topic.name).compacts
         let partitions = topic.partitionIDs.enumerated().map { place, id in
             let handover = place < handovers.count ? handovers[place] : Handover(end: .zero)
             return (id: id, handover: handover, hasCompactedTail: compacts && end(id) > handover.stableEnd)

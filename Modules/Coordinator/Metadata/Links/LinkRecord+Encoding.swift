@@ -17,6 +17,7 @@ extension LinkRecord {
             fields.flag(7, mirror.changedSettings != nil)
             fields.texts(8, mirror.changedSettings ?? [])
             fields.elements(9, mirror.attempts ?? []) { $1.integer(1, $0) }
+            if let wasCompacted = mirror.wasCompacted { fields.integer(10, Int64(wasCompacted ? 1 : 0)) }
         case .mirrorPartitionSet(let id, let state):
             fields.integerUnlessZero(2, id.index.rawValue)
             state.write(into: &fields)
@@ -86,6 +87,7 @@ extension Mirror {
         changedSettings = fields.has(7) ? try fields.texts(8) : nil
         let attempts = try fields.elements(9) { fields throws(DecodeError) in try fields.integer(1) as Int64 }
         self.attempts = attempts.isEmpty ? nil : attempts
+        wasCompacted = fields.has(10) ? try fields.integer(10) as Int64 != 0 : nil
     }
 }
 

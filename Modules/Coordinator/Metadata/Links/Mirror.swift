@@ -37,6 +37,9 @@ public struct Mirror: Hashable, Sendable, Codable {
     /// The promotions that have closed a superseded topic and have not given up. Never empty, and nil below metadata
     /// level 12.
     public var attempts: [Int64]?
+    /// Until its failback: whether the topic was compacted when it was superseded. The brokers' default may change
+    /// meanwhile. nil below metadata level 12.
+    public var wasCompacted: Bool?
 
     public init(
         topic: TopicID, link: String, sourceTopic: String, sourceID: TopicID, generation: Int32, state: State

@@ -45,6 +45,11 @@ private final class SimulatedSourceConnection: SourceConnection {
         _ request: ListOffsetsRequest, then reply: @escaping (Result<ListOffsetsResponse, SourceFault>) -> Void
     ) { send(request, version: 7, then: reply) }
 
+    func epochEnds(
+        _ request: OffsetForLeaderEpochRequest,
+        then reply: @escaping (Result<OffsetForLeaderEpochResponse, SourceFault>) -> Void
+    ) { send(request, version: 4, then: reply) }
+
     func settings(
         _ names: [String], of topics: [String],
         then reply: @escaping (Result<[String: [String: String]], SourceFault>) -> Void

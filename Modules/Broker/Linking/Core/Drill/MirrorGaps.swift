@@ -26,10 +26,11 @@ enum MirrorGaps {
             if let (name, continuity) = known.first(where: { $0.continuity.unverifiedEnd != nil }) {
                 round.lacks(
                     "history:\(topic.name)",
-                    "the source deleted the records of \(name) before offset \(continuity.unverifiedEnd ?? .zero) while "
-                        + "the link was disconnected, so nothing shows that the mirror has the same ones",
-                    remedy: "Trim the mirror to that offset. To keep them, if the source has lost no data, run "
-                        + "'myelin link resume \(round.link.name) --accept history:\(topic.name)'.")
+                    "the source deleted or compacted the records of \(name) before offset "
+                        + "\(continuity.unverifiedEnd ?? .zero) while the link was disconnected, and nothing shows "
+                        + "that the mirror has the same ones",
+                    remedy: "If the source has lost no data, run 'myelin link resume \(round.link.name) --accept "
+                        + "history:\(topic.name)'. Otherwise delete the mirror, and the link copies the topic again.")
             }
             let skips = known.flatMap { name, continuity in continuity.skips.map { (name: name, skip: $0) } }
             let counted = skipping[topic.name]?.first.map { "\($0.skippedOffsetCount) offsets of \($0.name)" }
@@ -53,6 +54,18 @@ enum MirrorGaps {
             round.notes(
                 "history:\(topic.name)", "\(place) keeps records before offset \(end) that the source has deleted",
                 remedy: StartDifference.trimming(place, before: end))
+        }
+    }
+
+    /// What a failback says of the records that expired at the new primary before they were copied.
+    static func warnings(aboutSkipsOf topics: [TopicImage], in image: MetadataImage) -> [String] {
+        topics.compactMap { topic in
+            let skips = topic.partitionIDs.flatMap { id in
+                image.continuity(of: id).skips.filter { !$0.isTrim }.map {
+                    (name: "\(topic.name)-\(id.index)", skip: $0)
+                }
+            }
+            return phrase(skips).map { "history:\(topic.name): the new primary deleted \($0) before they were copied" }
         }
     }
 

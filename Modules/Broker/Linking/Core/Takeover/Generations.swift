@@ -86,7 +86,9 @@ extension Admin.Succession {
         (tracksSettings, changedSettings) = (mirror.changedSettings != nil, mirror.changedSettings ?? [])
         guard mirror.state == .writable else { return }
         handovers = topic.partitionIDs.map { id in
-            let handover = image.mirrorPartition(id).handover ?? Handover(end: .zero)
+            // Nothing tells where a diverged mirror began to differ, so a failback may keep no offset of the source.
+            let hasDiverged = image.continuity(of: id).divergence != nil
+            let handover = (hasDiverged ? nil : image.mirrorPartition(id).handover) ?? Handover(end: .zero)
             let aborted = handover.aborted.map { open in
                 Admin.HandoverTransaction.with {
                     ($0.producerID, $0.firstOffset) = (open.producer.rawValue, open.firstOffset)
