@@ -164,8 +164,10 @@ struct Promotion {
         } catch {
             // The caller may be gone, and a cancelled task could not send the request.
             guard let state = await host.runtime.spawn({ await giveUp(plan, behind: gate) }).value else { throw error }
+            // The error's own remedy may say that the source takes writes again.
+            let cause = (error as? RPCError)?.message ?? "\(error)"
             throw RPCError(
-                .refused, "the promotion has failed (\(error)), and \(state)",
+                .refused, "the promotion has failed (\(cause)), and \(state)",
                 remedy: "Promote again, or see 'If a promotion fails' in the manual's page on disaster recovery.")
         }
     }
