@@ -199,6 +199,8 @@ final class StorageSteps {
         for topic in tiered where listed.contains(where: { $0.name == topic.name }) {
             left[topic.name] = try await restore(topic)
         }
+        // Only a restore claims the store by itself.
+        if left.isEmpty { try await op.claimStore(at: op.primary) }
         return left
     }
 
