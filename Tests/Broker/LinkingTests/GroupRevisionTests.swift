@@ -109,10 +109,7 @@ struct GroupRevisionTests {
     }
 
     @Test("a commit beyond a failback's cut moves back to it, if the source has none")
-    mutating func beyondTheCut() throws {
-        var continuity = Continuity()
-        continuity.tailStart = Offset(20)
-        try returned.replay(.link(.continuitySet(id, continuity)))
+    func beyondTheCut() {
         let (unknown, since) = (queue(at: nil, isListed: false), mark(copied: nil, cutEpoch: 5))
         for earlier in [committed(30, nil), committed(30, mark(copied: 3)), committed(30, epoch: 4, since)] {
             let revision = revise(unknown, earlier, isBack: true)

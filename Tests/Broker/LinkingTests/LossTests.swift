@@ -212,6 +212,18 @@ struct LossTests {
         }
     }
 
+    @Test("a failover names the history that the source had and the mirror has dropped")
+    func droppedHistory() async throws {
+        pair.cluster.state.withLock { $0.end = Offset(10) }
+        let topic = try #require(pair.image.topic(named: "orders"))
+        let note = NoteContinuity.Note(
+            [.sourceBeginsEarlier(at: .zero)], of: PartitionID(topic: topic.id, index: orders.partition),
+            in: topic.partitions[0].leaderEpoch)
+        _ = pair.cluster.run(NoteContinuity([note]))
+        let verdict = try await TakeoverService(pair.host).takeOver(.with { $0.link = "west" }).verdict
+        #expect(verdict.checks.flatMap(\.flaws).map(\.name) == ["history:orders", "group:billing"])
+    }
+
     // MARK: A failback
 
     private func history(

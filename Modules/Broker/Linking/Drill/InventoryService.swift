@@ -72,8 +72,10 @@ struct InventoryService: Sendable {
     }
 
     /// Runs a check that asks the source. If it throws, the check is unknown.
-    func report(_ name: String, _ check: (inout LinkRound) async throws -> Void) async -> Admin.LinkDutyReport {
-        var round = LinkRound(of: name, link, .compare, isOnDemand: true, image: await host.cluster.image())
+    func report(_ name: String, _ mode: LinkRound.Mode = .compare, _ check: (inout LinkRound) async throws -> Void)
+        async -> Admin.LinkDutyReport
+    {
+        var round = LinkRound(of: name, link, mode, isOnDemand: true, image: await host.cluster.image())
         round.scope = topics
         do { try await check(&round) } catch { round.fails(with: error) }
         return round.report(at: host.runtime.wallClock)

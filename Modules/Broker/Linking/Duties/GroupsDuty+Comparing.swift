@@ -21,7 +21,8 @@ extension GroupsDuty {
         let groups = source.messages + (try await Self.strays(from: source, in: topics, round, host))
         var (outcomes, open) = ([GroupID: Admin.MirroredGroupOutcome](), groups)
         while !open.isEmpty {
-            let found = try await LinkOffsetsService(host).copy(open, in: topics, of: round.link, comparesOnly: true)
+            let found = try await LinkOffsetsService(host).copy(
+                open, in: topics.map(\.mirror.name), of: round.link, comparesOnly: true)
             outcomes.merge(zip(open.map(\.id), found)) { _, new in new }
             if found.contains(where: { $0.otherCount > 0 }) {
                 // A position above the one that was read is right if the group has moved on at the source too.

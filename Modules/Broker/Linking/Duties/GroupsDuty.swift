@@ -42,6 +42,7 @@ struct GroupsDuty: LinkDuty {
     mutating func run(_ round: inout LinkRound, on host: LinkHost) async throws {
         guard round.link.parts.contains(.groups) else {
             self = GroupsDuty()
+            if round.isOnDemand { try await LinkOffsetsService(host).rewind(in: &round) }
             return try await Self.findQueues(in: &round, on: host)
         }
         guard round.applies else { return try await compare(&round, on: host) }
@@ -64,7 +65,8 @@ struct GroupsDuty: LinkDuty {
         if isReached {
             pending = nil
             let outcomes = try await LinkOffsetsService(host).copy(
-                snapshot.news, in: snapshot.topics, of: round.link, comparesOnly: false, findsRemovals: snapshot.repairs
+                snapshot.news, in: snapshot.topics.map(\.mirror.name), of: round.link, comparesOnly: false,
+                findsRemovals: snapshot.repairs
             )
             let created = copied.settle(Array(zip(snapshot.news, outcomes)), of: snapshot.groups, in: &round)
             await host.record("OffsetCommit", created, in: &round)
@@ -122,7 +124,8 @@ struct GroupsDuty: LinkDuty {
         let others = types.keys.filter { !known.contains($0) }.sorted().map { id in
             Admin.MirroredGroup.with { $0.groupID = id.rawValue }
         }
-        let outcomes = try await LinkOffsetsService(host).copy(others, in: topics, of: round.link, comparesOnly: true)
+        let outcomes = try await LinkOffsetsService(host).copy(
+            others, in: topics.map(\.mirror.name), of: round.link, comparesOnly: true)
         let asked = Set(topics.map(\.source.name))
         var strays: [Admin.MirroredGroup] = []
         for (var group, outcome) in zip(others, outcomes) {

@@ -24,10 +24,10 @@ package struct LinkOffsetsService: Sendable {
     /// Gives the source's offsets to the groups' coordinators, and returns an outcome for each group in order.
     ///
     /// - Parameters:
-    ///   - topics: Those that the source was asked about.
+    ///   - topics: The mirrors of the topics that the source was asked about.
     ///   - findsRemovals: If false, offsets that the source has deleted may stay, which keeps the requests small.
     func copy(
-        _ groups: [Admin.MirroredGroup], in topics: [FollowedTopic], of link: Link, comparesOnly: Bool,
+        _ groups: [Admin.MirroredGroup], in topics: [String], of link: Link, comparesOnly: Bool,
         findsRemovals: Bool = true
     ) async throws -> [Admin.MirroredGroupOutcome] {
         if !comparesOnly, !groups.isEmpty { try await host.groups.ensureOffsetsTopic() }
@@ -45,18 +45,35 @@ package struct LinkOffsetsService: Sendable {
         return outcomes
     }
 
+    /// Moves the groups that stand beyond a failback's cut back to it, without asking the source, and names those that
+    /// stay there.
+    func rewind(in round: inout LinkRound) async throws {
+        let image = round.image
+        let topics = round.mirrors.map(\.topic).filter { topic in
+            topic.partitionIDs.contains { image.mirrorPartition($0).cut != nil }
+        }.map(\.name)
+        guard !topics.isEmpty else { return }
+        let groups = try await host.groups.positions(in: topics).map { group in
+            Admin.MirroredGroup.with { $0.groupID = group.groupID }
+        }
+        let outcomes = try await copy(groups, in: topics, of: round.link, comparesOnly: !round.applies)
+        for (group, outcome) in zip(groups, outcomes) {
+            guard let error = outcome.error else { continue }
+            round.lacks(group.resource, "\(group.title) may skip records: \(error.message)", remedy: error.remedy)
+        }
+    }
+
     private func offer(
-        _ groups: [Admin.MirroredGroup], in topics: [FollowedTopic], of link: Link, comparesOnly: Bool
+        _ groups: [Admin.MirroredGroup], in topics: [String], of link: Link, comparesOnly: Bool
     ) async throws -> [Admin.MirroredGroupOutcome] {
         let metadataOffset = await host.cluster.metadata().offset
-        let names = topics.map(\.mirror.name)
         var outcomes: [Admin.MirroredGroupOutcome] = []
         for batch in Self.batches(of: groups) {
             let byID = Dictionary(uniqueKeysWithValues: batch.map { (GroupID($0.groupID), $0) })
             let request: @Sendable ([String]) -> Admin.LinkOffsetsRequest = { ids in
                 .with {
                     ($0.name, $0.groups) = (link.name, ids.compactMap { byID[GroupID($0)] })
-                    ($0.comparesOnly, $0.metadataOffset, $0.topics) = (comparesOnly, metadataOffset, names)
+                    ($0.comparesOnly, $0.metadataOffset, $0.topics) = (comparesOnly, metadataOffset, topics)
                 }
             }
             outcomes += try await host.peers.askCoordinators(of: batch.map(\.groupID), request, here: commit)

@@ -41,7 +41,7 @@ package struct TakeoverService: Sendable {
         }
         let copying = topics.filter { $0.mirror.state == .mirroring }.map(\.name)
         let plan = copying.isEmpty ? nil : try TakeoverPlan(of: link, named: copying, in: await host.cluster.image())
-        let look = await lastLook(at: copying, of: link)
+        let look = await lastLook(at: copying, of: link, validateOnly: validateOnly)
         if !validateOnly {
             try await takeOver(
                 TakeOver(link: link.name, topics: nil, supersedes: false), topics,
@@ -65,7 +65,7 @@ package struct TakeoverService: Sendable {
     private func failOver(_ request: Admin.LinkTakeOverRequest, _ link: Link) async throws -> Admin.LinkSwitchResponse {
         let plan = try TakeoverPlan(of: link, named: request.topics, in: await host.cluster.image())
         let topics = plan.topics
-        let look = await lastLook(at: topics.map(\.name), of: link)
+        let look = await lastLook(at: topics.map(\.name), of: link, validateOnly: request.validateOnly)
         var response = Admin.LinkSwitchResponse()
         if topics.allSatisfy({ $0.mirror.state == .writable }) {
             response.warnings = ["the topics have taken over already"]
@@ -106,13 +106,21 @@ package struct TakeoverService: Sendable {
         let image: MetadataImage
         var progress: [Admin.MirrorPartition] = []
         var duties: [Admin.LinkDutyReport] = []
+        /// Names the groups that stay beyond the cut of an earlier failback. Empty if there are none.
+        var positions: [Admin.LinkDutyReport] = []
     }
 
-    private func lastLook(at topics: [String], of link: Link) async -> LastLook {
+    /// Also moves back the groups that the keeper has yet to move after a failback, which only a mirror can tell.
+    private func lastLook(at topics: [String], of link: Link, validateOnly: Bool) async -> LastLook {
         let image = await host.cluster.image()
         guard !topics.isEmpty else { return LastLook(image: image) }
         async let duties = link.state == .idle ? [] : DutyService(host).dutyReports(of: link)
-        return LastLook(image: image, progress: await host.mirrors.progress(of: topics), duties: await duties)
+        let positions = await InventoryService(of: link, topics: topics, on: host).report(
+            HistoryCheck.positions, validateOnly ? .compare : .apply
+        ) { try await LinkOffsetsService(host).rewind(in: &$0) }
+        return LastLook(
+            image: image, progress: await host.mirrors.progress(of: topics), duties: await duties,
+            positions: positions.findings.isEmpty ? [] : [positions])
     }
 
     /// The plan of a takeover that does not ask the source.
@@ -134,7 +142,7 @@ package struct TakeoverService: Sendable {
             }
             inventory.reports.append(offsets)
         }
-        inventory.reports += look.duties
+        inventory.reports += look.positions + look.duties
         (inventory.keptUntil, inventory.topics) = (now, Set(names))
         return LinkPlan(inventory)
     }

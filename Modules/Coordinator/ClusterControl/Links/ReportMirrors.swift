@@ -120,7 +120,6 @@ extension Continuity {
     /// for as long as the log stays.
     fileprivate mutating func restart(after cut: FailbackCut, _ handover: Handover?) {
         var new = Continuity()
-        new.tailStart = cut.stableEnd
         if cut.copiesAnew == nil {
             new.unverifiedEnd = unverifiedEnd.map { min($0, cut.offset) }
             new.caughtUp = handover?.time.map { CaughtUp(end: cut.offset, time: $0) }

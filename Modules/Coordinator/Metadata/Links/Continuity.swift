@@ -44,6 +44,7 @@ public struct Continuity: Hashable, Sendable {
         case cannotVerify(below: Offset)
         case begins(at: Offset)
         case endsIn(LeaderEpoch)
+        case sourceBeginsEarlier(at: Offset?)
     }
 
     /// Keeps the record small.
@@ -58,10 +59,10 @@ public struct Continuity: Hashable, Sendable {
     public var sourceEpoch: LeaderEpoch?
     /// The source removed records below this offset before the mirror could show that both have the same log.
     public var unverifiedEnd: Offset?
+    /// The source's log start, if the mirror begins later and has no retention that could explain it.
+    public var earlierSourceStart: Offset?
     /// Where the partition began before a failback emptied it. The new copy begins no earlier.
     public var startMin = Offset.zero
-    /// Where the partition's own records began that a failback has cut off. A log that is copied again is cut lower.
-    public var tailStart: Offset?
     /// The offsets that such a failback has dropped without saving them, because the source was to send them again.
     public var recopied: Range<Offset>?
     /// Ascending, and without overlaps.
@@ -98,6 +99,7 @@ public struct Continuity: Hashable, Sendable {
         case .mayMissDeletes(let offset): missedDeletesStart = missedDeletesStart ?? offset
         case .cannotVerify(let end): unverifiedEnd = max(end, unverifiedEnd ?? .zero)
         case .endsIn(let epoch): sourceEpoch = epoch
+        case .sourceBeginsEarlier(let start): earlierSourceStart = start
         case .begins(let start):
             if let end = historyEnd, end <= start { historyEnd = .zero }
             if let end = unverifiedEnd, end <= start { unverifiedEnd = nil }
@@ -151,7 +153,7 @@ extension Continuity {
         if let unverifiedEnd { fields.integer(12, unverifiedEnd.rawValue) }
         if let sourceEpoch { fields.integer(14, sourceEpoch.rawValue) }
         if let recopied { fields.elements(15, [recopied]) { $1.offsets($0) } }
-        if let tailStart { fields.integer(13, tailStart.rawValue) }
+        if let earlierSourceStart { fields.integer(13, earlierSourceStart.rawValue) }
     }
 
     init(reading fields: FieldReader) throws(DecodeError) {
@@ -169,7 +171,7 @@ extension Continuity {
         (acceptsMissedDeletes, unverifiedEnd) = (fields.has(11), try fields.optionalOffset(12))
         sourceEpoch = fields.has(14) ? LeaderEpoch(try fields.integer(14)) : nil
         recopied = try fields.elements(15) { fields throws(DecodeError) in try fields.offsets() }.first
-        tailStart = try fields.optionalOffset(13)
+        earlierSourceStart = try fields.optionalOffset(13)
     }
 }
 

@@ -45,6 +45,19 @@ enum MirrorGaps {
         }
     }
 
+    /// Names the mirrors that began later than their source when it last answered. A drill compares the starts instead.
+    static func checkStarts(of topics: [TopicImage], in round: inout LinkRound) {
+        for topic in topics {
+            for id in topic.partitionIDs {
+                guard let start = round.image.continuity(of: id).earlierSourceStart else { continue }
+                round.lacks(
+                    "history:\(topic.name)",
+                    "\(topic.name)-\(id.index) lacks the oldest records of the source, which begins at offset \(start)")
+                break
+            }
+        }
+    }
+
     /// Names the mirrors that have not followed their source's start. A drill compares the starts instead.
     static func noteKeptHistory(in round: inout LinkRound) {
         for topic in round.mirrors.map(\.topic) {

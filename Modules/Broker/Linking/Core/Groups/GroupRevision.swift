@@ -28,7 +28,7 @@ package struct GroupRevision: Sendable {
     package private(set) var commits: [OffsetCommitRequest.Partition] = []
     /// The link's copies of offsets that the source has deleted.
     package private(set) var removals: [TopicPartition] = []
-    /// Commits that follow records which a failback has cut off, and the offsets at which those records began.
+    /// Commits that follow records which a failback has cut off, and the offsets of the cuts.
     package private(set) var rewinds: [(place: TopicPartition, from: CommittedOffset, to: Offset)] = []
     package private(set) var replacements: [ShareStore.Replacement] = []
     package private(set) var outcome = Admin.MirroredGroupOutcome()
@@ -134,9 +134,9 @@ package struct GroupRevision: Sendable {
     ) {
         for (place, own) in committed {
             guard let id = mirrors.id(of: place), let cut = mirrors.cut(of: id), own.isFromBefore(cut),
-                let start = mirrors.image.continuity(of: id).tailStart, own.offset > start
+                own.offset > cut.offset
             else { continue }
-            rewinds.append((place, own, start))
+            rewinds.append((place, own, cut.offset))
         }
         guard !rewinds.isEmpty else { return }
         let (sent, asked) = (Set(source.offsets.map(\.place)), Set(topics))

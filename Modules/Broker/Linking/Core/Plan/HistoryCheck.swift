@@ -81,19 +81,18 @@ package enum HistoryCheck {
     package static func checkGroups(
         of pairs: [Pair], former: Positions, successor: Positions, in round: inout LinkRound
     ) {
-        let cuts = Dictionary(pairs.map { ($0.name, $0.cuts) }) { $1 }
+        let named = Dictionary(pairs.map { ($0.name, $0) }) { $1 }
         round.checkedCount = former.count
         for (group, positions) in former.sorted(by: { $0.key < $1.key }) {
             for (place, offset) in positions.sorted(by: { $0.key < $1.key }) where successor[group]?[place] == nil {
-                guard let cut = cuts[place.topic]?.dropFirst(max(0, Int(place.partition.rawValue))).first, offset > cut
+                guard let pair = named[place.topic],
+                    let cut = pair.cuts.dropFirst(max(0, Int(place.partition.rawValue))).first, offset > cut
                 else { continue }
                 round.lacks(
                     "group:\(group)",
                     "group '\(group)' of the former source is at offset \(offset) of \(place), which is cut at \(cut), "
-                        + "and would skip the records between",
-                    remedy:
-                        "Reset it there with 'myelin group reset-offsets'. Otherwise stop its consumers, and a link "
-                        + "that replicates groups moves it back after the cut.")
+                        + "and would \(pair.isCopiedAnew ? "read it again" : "skip the records between")",
+                    remedy: "Stop its consumers there, so that the link can move it back to the cut.")
                 break
             }
         }

@@ -130,6 +130,7 @@ enum TakeoverChecks {
             }
         }
         MirrorGaps.check(images, progress, in: &round)
+        MirrorGaps.checkStarts(of: images, in: &round)
     }
 
     static func checkCutTransactions(

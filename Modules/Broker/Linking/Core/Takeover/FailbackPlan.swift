@@ -171,7 +171,7 @@ extension HistoryCheck.Pair {
         isCopiedAnew = result.isCopiedAnew
         guard result.unmirroredCount > 0 else { return }
         cuts = (0..<max(0, Int(result.partitionCount))).map {
-            successor.handovers.dropFirst($0).first?.stableEnd ?? .zero
+            result.isCopiedAnew ? .zero : successor.handovers.dropFirst($0).first?.stableEnd ?? .zero
         }
     }
 }
