@@ -151,9 +151,9 @@ extension Continuity {
         if let missedDeletesStart { fields.integer(10, missedDeletesStart.rawValue) }
         fields.flag(11, acceptsMissedDeletes)
         if let unverifiedEnd { fields.integer(12, unverifiedEnd.rawValue) }
+        if let earlierSourceStart { fields.integer(13, earlierSourceStart.rawValue) }
         if let sourceEpoch { fields.integer(14, sourceEpoch.rawValue) }
         if let recopied { fields.elements(15, [recopied]) { $1.offsets($0) } }
-        if let earlierSourceStart { fields.integer(13, earlierSourceStart.rawValue) }
     }
 
     init(reading fields: FieldReader) throws(DecodeError) {
