@@ -87,8 +87,11 @@ struct SnapshotWriter {
         (index.level, index.defaults) = (metadata.image.featureLevel(Features.metadata.name), metadata.configs.defaults)
         if let key = folder.key { index.signature = index.signature(under: key) }
         try await put(index.encoded(), as: index.name)
-        try await remove(listing.garbage(keeping: [index] + earlier))
-        if faults.isEmpty, let restore = metadata.image.restore { try await conclude(restore) }
+        // The first snapshot after a grace period removes what those within it have left.
+        if metadata.image.storeGraceEnd(after: host.runtime.wallClock) == nil {
+            try await remove(listing.garbage(keeping: [index] + earlier))
+            if faults.isEmpty, let restore = metadata.image.restore { try await conclude(restore) }
+        }
         return Outcome(index: index, uploadedByteCount: uploadedByteCount, faults: faults)
     }
 
@@ -200,8 +203,6 @@ struct SnapshotWriter {
     }
 
     private func remove(_ names: [SnapshotName]) async throws {
-        // A later snapshot finds the same garbage again.
-        guard await host.cluster.image().storeGraceEnd(after: host.runtime.wallClock) == nil else { return }
         for name in names {
             try await requireLease()
             try await folder.store.delete(name.path)

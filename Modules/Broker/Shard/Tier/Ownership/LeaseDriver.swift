@@ -136,7 +136,7 @@ final class LeaseDriver {
         case .owner where folder != .same: break
         case .owner where ownership.graceEnd != nil && store.graceEnd == nil && facts.isKeeper:
             command.graceMilliseconds = 0
-        case .waiting where folder == .moved && lease.hasStoodStill:
+        case .waiting where folder == .moved && lease.hasStoodStill && !isSubmitting:
             command.graceMilliseconds = max(1, Int64(shard.node.settings[.storeTakeoverGraceMilliseconds]))
             shard.logger.warning(
                 "\(StoreRefusal.inGracePeriod); if it is the original, 'myelin tier claim' ends that",
