@@ -96,6 +96,17 @@ def test_a_mirror_elsewhere_is_refused_audited_and_shown(home, abroad):
     assert copies(home, "people") == []
 
 
+def test_a_tiered_mirror_blocks_a_residency_that_excludes_its_store(home: Site) -> None:
+    with closing(Site("eu-north")) as source:
+        links.create(source.start(), "trades", settings={"remote.storage.enable": "true"})
+        home.myelin("link", "create", "north", *links.source_flags(source), "--topics", "trades")
+        until(lambda: links.ends(home, "trades"), "the mirror exists")
+        refused = refusal(source, "topic", "alter", "trades", "--set", f"{RESIDENCY}=eu-*")
+        assert "link 'north' is tiered" in refused and "us-east" in refused
+        source.myelin("topic", "alter", "trades", "--set", f"{RESIDENCY}=eu-*,us-east")
+        home.myelin("link", "delete", "north", "--yes")
+
+
 def test_fetches_from_elsewhere_are_refused_and_audited(home):
     for topic, settings in [("bound", {RESIDENCY: "eu-*"}), ("free", {})]:
         links.create(home, topic, settings=settings)

@@ -130,7 +130,7 @@ def test_a_copy_or_a_clone_of_a_stopped_owner_destroys_nothing(own_node: Callabl
     copy = own_node(data=shutil.copytree(live.data, tmp_path / "copy"), settings=settings)
     copy.myelin("topic", "delete", "orders", "--yes")
     copy.says("belongs to another copy of this cluster's data folders")
-    assert "another copy of this cluster" in copy.myelin("tier", "status").stdout
+    assert "another copy of this cluster" in copy.myelin("tier", "status", check=False).stdout
     assert (store / "owner").read_bytes() == owner and objects(store, "orders") == before
     copy.stop()
 
