@@ -89,7 +89,7 @@ class ScriptedSource(socketserver.ThreadingTCPServer):
     def __init__(self, site: Site, profile: Profile, tokens: TokenEndpoint | None = None) -> None:
         super().__init__(("127.0.0.1", 0), _Session)
         self.site, self.profile, self.tokens, self.inner = site, profile, tokens, site.proxy.target
-        self.throttle_ms = self.throttled_count = 0
+        self.throttle_ms = self.throttled_count = self.replaced_count = 0
         self.accepted_tokens: set[str] = set()
         self.replacements: dict[int, tuple[bytes, bytes]] = {}
         """By API, bytes of the node's answers and what the link gets instead."""
@@ -173,7 +173,10 @@ class _Session(socketserver.StreamRequestHandler):
             # From version 12 on the header's tagged fields come first.
             start = int(version >= 12)
             return body[:start] + int32(milliseconds) + body[start + 4:]
-        return body.replace(*self.server.replacements.get(key, (b"", b"")))
+        if (replacement := self.server.replacements.get(key)) and replacement[0] in body:
+            self.server.replaced_count += 1
+            return body.replace(*replacement)
+        return body
 
 
 def _has_passed(moment: float) -> bool:

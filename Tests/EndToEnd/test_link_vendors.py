@@ -125,7 +125,7 @@ def test_a_drained_queue_of_kafka_is_no_loss_although_its_start_offset_trails(
     assert result.returncode == 0, result.stderr
     target.myelin("link", "promote", topic, "--producers-stopped", "--yes")
     links.produce(target, jobs, "5")
-    assert list(work(target, jobs, jobs, 1)) == [5]
+    assert list(work(target, jobs, jobs, 1)) == [5] and service.replaced_count > 0
 
 
 def test_link_create_names_the_true_cause(tokens: TokenEndpoint, script: Script, create: Create) -> None:
