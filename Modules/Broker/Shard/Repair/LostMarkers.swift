@@ -8,8 +8,8 @@ internal import Tiering
 
 /// The outcomes of the transactions whose records the tier has, and whose markers the log has lost.
 ///
-/// A piece has only decided transactions, and the last footer lists every aborted one that is open at the tier's end. So
-/// all others were committed.
+/// A piece has only decided transactions, and the last footer lists every aborted one that is open at the tier's end.
+/// So all others were committed.
 struct LostMarkers {
     private let end: Offset
     /// Nil if the footer is lost. The transactions are then aborted, so that no reader gets an aborted record.
@@ -23,9 +23,9 @@ struct LostMarkers {
         let deadline = shard.now.advanced(byMilliseconds: ReplicaRoles.storeMilliseconds)
         let reply = shard.answering(by: deadline, else: nil, reply)
         indexes.history(of: partition) { manifest in
-            let done = { (footer: PieceFooter?) in
+            let done = { (footer: PieceFooter?, isGone: Bool) in
                 if footer == nil {
-                    guard partition.tier.currentFault(at: shard.now) != nil else { return reply(nil) }
+                    guard isGone || partition.tier.currentFault(at: shard.now) != nil else { return reply(nil) }
                     shard.logger.error(
                         "\(partition.folder) aborts the transactions that are open at offset \(end), because the "
                             + "last piece cannot be read", limitedBy: "lost markers")
@@ -33,10 +33,11 @@ struct LostMarkers {
                 let areForeign = manifest?.topic.clusterID != shard.node.clusterID
                 reply(LostMarkers(end: end, aborted: footer?.aborted, areForeign: areForeign))
             }
-            guard manifest != nil, let folder = partition.objectFolder else { return done(nil) }
+            guard manifest != nil, let folder = partition.objectFolder else { return done(nil, false) }
             indexes.find(TierQuery(from: end - 1), of: partition, in: folder) { found in
-                guard let piece = found?.piece else { return done(nil) }
-                indexes.footer(of: piece, of: partition.id, in: folder, reply: done)
+                // The retention of a cluster that owns the store may have removed the piece.
+                guard let piece = found?.piece else { return done(nil, found != nil) }
+                indexes.footer(of: piece, of: partition.id, in: folder) { done($0, false) }
             }
         }
     }
