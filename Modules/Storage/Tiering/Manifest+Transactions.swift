@@ -3,7 +3,7 @@
 public import StorageEngine
 
 extension Manifest {
-    /// The transactions that have records in the remote log, and whose markers follow it. An earlier release lists none.
+    /// The transactions that have records in the remote log, and whose markers follow it. Old releases list none.
     public var openTransactions: [OpenTransaction] {
         isEmpty ? [] : LogHistory(producers: producers).openTransactions(before: end)
     }

@@ -284,6 +284,38 @@ struct LinkTests {
         #expect(pointer.sequence == commit.pointer.sequence && pointer.epoch == commit.pointer.epoch)
     }
 
+    @Test(
+        "a failback cuts by the cleanup policy that the topic had when it was superseded",
+        arguments: [("compact", "delete", 0), ("delete", "compact", 30)] as [(String, String, Int64)])
+    func changedDefault(before: String, after: String, cut: Int64) throws {
+        var linked = try Linked(configs: [:], level: Features.recoveryLevel)
+        for policy in [before, after] {
+            let change = AlterConfigs.Change(.set, name: "log.cleanup.policy", value: policy)
+            _ = try linked.deciding.run(AlterConfigs([(ConfigTarget(.broker, name: ""), [change])]))[0].get()
+            try linked.supersede(.stopWrites)
+        }
+        try linked.supersede(.failBack)
+        try linked.saveTails()
+        let id = linked.partitions[0]
+        // `checked` also encodes and decodes these fields.
+        let changes: [Continuity.Change] = [.endsIn(LeaderEpoch(3)), .sourceBeginsEarlier(at: .zero)]
+        try linked.deciding.checked(NoteContinuity([.init(changes, of: id, in: linked.deciding[id].leaderEpoch)]))
+        #expect(linked.cuts == [cut, 40] && linked.image.mirror(linked.id)?.wasCompacted == nil)
+        #expect(linked.image.continuity(of: id).sourceEpoch == LeaderEpoch(3))
+    }
+
+    @Test("a partition that is copied anew remembers the offsets that it has dropped without saving them")
+    func recopied() throws {
+        var linked = try Linked(configs: ["cleanup.policy": "compact"], level: Features.recoveryLevel)
+        var handover = Handover(end: Offset(40))
+        handover.start = Offset(25)
+        let successor = Successor(
+            of: linked.id, name: "t", id: remoteID, generation: 1, handovers: [handover, handover])
+        _ = try linked.deciding.checked(Supersede(.failBack, link: west, [successor])).get()
+        try linked.saveTails()
+        #expect(linked.partitions.map { linked.image.continuity(of: $0).recopied } == [Offset(25)..<Offset(40), nil])
+    }
+
     @Test("a partition that is copied anew names the history that its successor lacks")
     func history() throws {
         let linked = try Linked(configs: ["cleanup.policy": "compact"])

@@ -8,8 +8,8 @@ internal import StorageEngine
 /// Finds out whether a mirror's log is a prefix of the log that a source's leader has now.
 ///
 /// It compares the newest batch of which both still have a record. That is the mirror's last one, unless compaction or
-/// erasure has been there. The search then goes back in windows that double, and the source's leader epochs have to vouch
-/// for the records after that batch.
+/// erasure has been there. The search then goes back in windows that double, and the source's leader epochs have to
+/// vouch for the records after that batch.
 final class SourceMatcher {
     private enum State {
         case unmatched

@@ -67,7 +67,7 @@ extension PartitionLog {
         stageAtEnd(BatchBuilder.producerReset(timestamp: now), epoch: epoch, at: now)
     }
 
-    /// Stages a marker for each open transaction that began before `end`. The caller knows their outcomes from elsewhere.
+    /// Stages a marker for each open transaction that began before `end`. The caller knows their outcomes.
     public mutating func endTransactions(
         begunBefore end: Offset, committing isCommitted: (ProducerID) -> Bool, epoch: LeaderEpoch, at now: Timestamp
     ) throws(AppendRefusal) {
