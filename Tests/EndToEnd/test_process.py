@@ -366,7 +366,7 @@ def test_pages_are_read_by_every_method_that_reads(node):
 
 
 def test_a_service_that_sees_only_processes_knows_when_it_started(own_node):
-    """As the units of infra/systemd do it (ProcSubset=pid)."""
+    """As under ProcSubset=pid of systemd."""
     wrapper = ["unshare", "-m", "sh", "-c", 'mount -t proc -o subset=pid proc /proc && exec "$@"', "sh"]
     needs.mount_namespaces()
     began = time.time()
