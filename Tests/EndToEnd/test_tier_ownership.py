@@ -143,7 +143,8 @@ def test_a_copy_or_a_clone_of_a_stopped_owner_destroys_nothing(own_node: Callabl
     fill(clone, "own", words("test"))
     assert "deletes nothing" in clone.myelin("doctor", "object-store", check=False).stdout
     assert standing(clone) == "owner" and objects(store, "orders") == before
-    assert ask(clone, "tier", "claim", "--yes")["claimed"]
+    claim = ask(clone, "tier", "claim", "--yes")
+    assert claim["claimed"] and "Deletions resume" in claim["warnings"][0]
     until(lambda: not objects(store, "orders"))
 
 

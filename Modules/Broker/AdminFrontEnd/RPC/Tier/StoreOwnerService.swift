@@ -30,7 +30,11 @@ struct StoreOwnerService: RPCSubject {
             }
             try await pursue(.claim)
         }
-        let warnings = Self.warnings(ofClaimingFrom: former, in: await node.image())
+        var warnings = Self.warnings(ofClaimingFrom: former, in: await node.image())
+        // The claim also ends a grace period that a waiting broker is about to begin.
+        if former.standing != .reader, former.graceEnd != nil || former.standing == .waiting && former.hasSameID {
+            warnings.append("Deletions resume. On a clone, they destroy the original's history.")
+        }
         return .with { ($0.former, $0.warnings) = (former, warnings) }
     }
 
@@ -47,9 +51,7 @@ struct StoreOwnerService: RPCSubject {
 
     /// What an operator should know before this cluster takes the store from `former`.
     static func warnings(ofClaimingFrom former: Admin.StoreOwner, in image: MetadataImage) -> [String] {
-        guard former.standing == .reader else {
-            return former.graceEnd == nil ? [] : ["Deletions resume. On a clone, they destroy the original's history."]
-        }
+        guard former.standing == .reader else { return [] }
         let owner = former.hasSameID ? "the other copy of this cluster" : "cluster \(former.clusterID)"
         var warnings = [
             former.clusterID.isEmpty
