@@ -131,6 +131,7 @@ def test_a_copy_or_a_clone_of_a_stopped_owner_destroys_nothing(own_node: Callabl
     copy.myelin("topic", "delete", "orders", "--yes")
     copy.says("belongs to another copy of this cluster's data folders")
     assert "another copy of this cluster" in copy.myelin("tier", "status", check=False).stdout
+    assert "If this is the original" in copy.myelin("doctor", "object-store", check=False).stdout
     assert (store / "owner").read_bytes() == owner and objects(store, "orders") == before
     copy.stop()
 

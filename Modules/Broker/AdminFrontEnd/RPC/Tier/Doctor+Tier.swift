@@ -24,7 +24,7 @@ extension Doctor {
         guard let error = state.error ?? probed else {
             guard let refusal = state.owner.deletionRefusal else { return [] }
             let isReader = state.owner.standing == .reader
-            let effect = isReader ? "New records stay on the local disk." : "Purges and erasures wait."
+            let effect = isReader ? "New records stay on the local disk." : "Retention, purges and erasures wait."
             return [
                 finding(
                     .objectStore, isReader ? .error : .warning, broker, "On \(broker), \(refusal.message). \(effect)",

@@ -115,6 +115,12 @@ extension RPCError {
                     + "myelin tier claim")
         case .ownerIsAlive:
             self.init(.refused, "\(refusal)", remedy: "Stop that cluster first, or use a myelin.store.url of your own.")
+        case .owned(by: .twin):
+            self.init(
+                .refused, "\(refusal)",
+                remedy:
+                    "That is right for a copy. If this is the original, stop the other now, because a clone deletes "
+                    + "objects after myelin.store.takeover.grace.ms. Then run: myelin tier claim")
         case .owned:
             self.init(
                 .refused, "\(refusal)",
