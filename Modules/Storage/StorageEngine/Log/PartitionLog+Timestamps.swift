@@ -37,7 +37,8 @@ extension PartitionLog {
         for round in 0...Self.markerRoundCountMax {
             if round == Self.markerRoundCountMax { excluded = Timestamp.none }
             var largest = Timestamp.none
-            for number in segments.indices
+            // Times usually rise, so the newest segment with a record spares the reading of all others.
+            for number in segments.indices.reversed()
             where segments[number].nextOffset > logStartOffset && segments[number].baseOffset < limit {
                 let segment = segments[number]
                 guard segment.largestTimestamp.timestamp > largest else { continue }
