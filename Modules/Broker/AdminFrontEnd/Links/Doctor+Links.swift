@@ -114,8 +114,9 @@ extension Doctor {
             finding(
                 .standby, .info, about: link,
                 "leads to cluster \(link.sourceClusterID), which has taken over \(topics.phrase). This cluster refuses "
-                    + "their producers, and gets no new records",
-                "To make this cluster the standby, run 'myelin link failback \(link.name)'.")
+                    + "their producers, and gets no new records. Their retention and compaction pause, so nothing expires",
+                "To make this cluster the standby, run 'myelin link failback \(link.name)'. If it will not become "
+                    + "one, delete those topics.")
         ]
     }
 
