@@ -25,7 +25,7 @@ struct LostMarkers {
         indexes.history(of: partition) { manifest in
             let done = { (footer: PieceFooter?, isGone: Bool) in
                 if footer == nil {
-                    guard isGone || partition.tier.currentFault(at: shard.now) != nil else { return reply(nil) }
+                    guard isGone || partition.tier.lacksObject(at: shard.now) else { return reply(nil) }
                     shard.logger.error(
                         "\(partition.folder) aborts the transactions that are open at offset \(end), because the "
                             + "last piece cannot be read", limitedBy: "lost markers")

@@ -31,7 +31,8 @@ extension ReplicaRoles {
         partition.tier.isRestarting = true
         let deadline = shard.now.advanced(byMilliseconds: Self.storeMilliseconds)
         let reply = shard.answering(by: deadline, else: nil) { (manifest: Manifest?) in
-            guard manifest != nil || partition.tier.currentFault(at: shard.now) != nil else {
+            // An empty tier has no transaction that could lack a marker.
+            guard manifest != nil || pointer.start >= pointer.end || partition.tier.lacksObject(at: shard.now) else {
                 return awaitStore(for: partition)
             }
             // The ids of a restored topic's producers may be another cluster's, which this one hands out again. The log
@@ -47,6 +48,7 @@ extension ReplicaRoles {
 
     /// Leaves the partition without a leader, and tries again. Only the store knows which markers the log lacks.
     func awaitStore(for partition: Partition) {
+        partition.tier.hasMissedStore = true
         shard.logger.warning(
             "\(partition.folder) has no leader until the object store answers, because its log has lost records",
             limitedBy: "tier restart waits")

@@ -120,6 +120,7 @@ struct ReplicaRoles {
         if partition.topic == OffsetsTopic.name { shard.groups.stop(partition.id.index) }
         shard.queues.stopLeading(partition)
         shard.tierWriter.forget(partition.id)
+        partition.tier.hasMissedStore = false
         shard.mirrors.forget(partition.id)
         shard.lossReports.ledgers.removeValue(forKey: partition.id)?.stop()
         if partition.topic == TransactionStateTopic.name { shard.transactions.stop(partition.id.index) }

@@ -60,11 +60,28 @@ extension Doctor {
     }
 
     /// One finding for each topic whose uploads are behind, or whose uploads or reads fail.
-    func tierUploads() -> [Admin.Finding] {
+    func tierUploads() -> [Admin.Finding] { partitionsAwaitingStore() + troubledUploads() }
+
+    /// The metadata names a leader for these, so the check for offline partitions does not see them.
+    private func partitionsAwaitingStore() -> [Admin.Finding] {
+        let waiting = (facts.tier?.status.partitions ?? []).filter { $0.stableOffset == nil }
+        return Dictionary(grouping: waiting, by: \.topic).sorted { $0.key < $1.key }.map { topic, rows in
+            let count = rows.count == 1 ? "1 partition" : "\(rows.count) partitions"
+            return finding(
+                .tierUploads, .critical, "topic \(topic)",
+                "Nothing can be read or written in \(count) of \(topic): \(broker) has lost records there, and cannot "
+                    + "lead until it has read the object store.",
+                "Fix the object store, or the broker's access to it.", command: "myelin tier check")
+        }
+    }
+
+    private func troubledUploads() -> [Admin.Finding] {
         guard let status = facts.tier?.status, status.brokers.first?.error == nil else { return [] }
         guard status.brokers.first?.owner.standing != .reader else { return [] }
         let limit = facts.view.wallClock.advanced(byMilliseconds: -Self.uploadMillisecondsMax)
-        let troubled = status.partitions.filter { $0.error != nil || $0.dueSince ?? limit < limit }
+        let troubled = status.partitions.filter { $0.stableOffset != nil }.filter {
+            $0.error != nil || $0.dueSince ?? limit < limit
+        }
         return Dictionary(grouping: troubled, by: \.topic).sorted { $0.key < $1.key }.map { topic, rows in
             let fault = rows.sorted { $0.partition < $1.partition }.compactMap(\.error).first
             let pending = rows.reduce(0) { $0 + $1.pendingByteCount }

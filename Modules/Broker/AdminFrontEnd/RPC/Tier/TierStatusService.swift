@@ -109,10 +109,18 @@ struct ShardTier {
         }
     }
 
-    /// nil unless the partition is tiered and led here.
+    /// nil unless the partition is tiered and led here. A replica that waits for the store has no stable offset.
     fileprivate func tierStatus(of partition: Partition) -> Admin.TierPartition? {
-        guard let leader = shard.tierWriter[partition.id] else { return nil }
+        guard shard.tierWriter[partition.id] != nil || partition.tier.awaitsStore else { return nil }
         var row = Admin.TierPartition(partition.topic, partition.id.index, shard.image.tierPointer(of: partition.id))
+        guard let leader = shard.tierWriter[partition.id] else {
+            row.error = RPCError(
+                .storageFault,
+                "\(partition.topic)-\(partition.id.index) has lost records of its log, and has no leader until broker "
+                    + "\(shard.node.id) can read the object store", remedy: "'myelin tier check' tests the store.",
+                isRetryable: true)
+            return row
+        }
         row.stableOffset = partition.lastStableOffset
         (row.localByteCount, row.pendingByteCount) = (partition.log.byteCount, leader.pendingByteCount)
         row.dueSince = leader.uploadDueSince.map {
@@ -201,7 +209,7 @@ extension Admin.TierStatusResponse {
             var row = reported[id] ?? Admin.TierPartition(name, id.index, image.tierPointer(of: id))
             row.isPaused =
                 Bool.read(image.configValue(TopicKey<Bool>.tierCopyIsDisabled.name, of: .topic(name))) ?? false
-            if row.stableOffset == nil {
+            if row.stableOffset == nil, row.error == nil {
                 row.error = partition.isOffline ? .leaderless(name, id.index) : .ledElsewhere(name, id.index)
                 if case .failure(let error)? = answers[partition.leader] { row.error = error }
                 row.error?.isRetryable = true

@@ -19,11 +19,25 @@ package struct ReplicaTier {
     var mayBeSuperseded = false
     /// Whether the shard is about to restart the log at the tier's end, or to append its lost markers.
     var isRestarting = false
+    /// Whether the store has failed an attempt at that since the replica last changed its role.
+    var hasMissedStore = false
     /// The latest object that a reader could not get although the store works.
     var readFault: (fault: TierFault, at: Instant)?
 
     /// A reader that is held up fails far more often than this.
     private static let readFaultMilliseconds: Int64 = 10_000
+
+    /// Whether the replica is elected, and cannot lead until the store answers.
+    package var awaitsStore: Bool { isRestarting && hasMissedStore }
+
+    /// Whether an object is missing or damaged. Another attempt, broker or release would not read it either.
+    func lacksObject(at now: Instant) -> Bool {
+        switch currentFault(at: now) {
+        case .unreadable(_, .newer)?: false
+        case .missing?, .unreadable?: true
+        default: false
+        }
+    }
 
     /// What holds up readers of the tier at present, other than an outage of the store.
     package func currentFault(at now: Instant) -> TierFault? {
