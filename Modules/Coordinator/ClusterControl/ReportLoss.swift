@@ -21,6 +21,8 @@ public struct ReportLoss: ControllerCommand {
         case held(ReplicaAccount)
         /// From a group coordinator: the groups that had committed offsets in the lost range.
         case committed([TouchedGroup], leftOutCount: Int32)
+        /// From an elected replica, before it writes: see `LossManifest.undecidedEnd`. It needs no unclean election.
+        case lacksOutcomes(end: Offset)
     }
 
     public var partition: PartitionID
@@ -37,17 +39,31 @@ public struct ReportLoss: ControllerCommand {
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
         let known = state.image.losses(of: partition).first { $0.leaderEpoch == leaderEpoch }
-        guard let known else { return Decision(.failure(.unknownLoss)) }
-        var manifest = known
+        guard var manifest = known ?? newManifest(on: state) else { return Decision(.failure(.unknownLoss)) }
         switch fact {
         case .began(let logEnd, let highWatermark):
-            manifest.logEnd = known.logEnd ?? logEnd
-            if let mark = highWatermark { manifest.highWatermark = max(known.highWatermark ?? mark, mark) }
+            manifest.logEnd = manifest.logEnd ?? logEnd
+            if let mark = highWatermark { manifest.highWatermark = max(manifest.highWatermark ?? mark, mark) }
         case .held(let account):
             guard account.from <= account.end else { return Decision(.failure(.impossibleAccount)) }
             manifest.add(account)
         case .committed(let groups, let leftOutCount): manifest.add(groups, leftOutCount: leftOutCount)
+        case .lacksOutcomes(let end):
+            guard state.image.allowsRecovery else { return Decision(.failure(.unknownLoss)) }
+            manifest.undecidedEnd = end
         }
         return Decision(.success(manifest), records: manifest == known ? [] : [.lossRecorded(manifest)])
+    }
+
+    /// A replica that has lost its disk can be elected cleanly, as the only one is.
+    private func newManifest(on state: ControllerState) -> LossManifest? {
+        guard case .lacksOutcomes = fact, let current = state.image.partition(partition),
+            current.leaderEpoch == leaderEpoch, current.leader != .none
+        else { return nil }
+        var manifest = LossManifest(
+            partition: partition, leaderEpoch: leaderEpoch, electedLeader: current.leader, lastKnownLeader: .none,
+            inSyncReplicas: [], eligibleLeaderReplicas: [], time: state.time)
+        manifest.cause = LossManifest.Cause.lostMarkers
+        return manifest
     }
 }

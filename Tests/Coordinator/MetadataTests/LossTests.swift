@@ -59,6 +59,20 @@ struct LossTests {
         #expect(last.acknowledgedEnd == Offset(20))
     }
 
+    @Test("lost outcomes need level 12 and the current leader, and no unclean election", arguments: [true, false])
+    func lostOutcomes(isUpgraded: Bool) throws {
+        var deciding = try Deciding(stores: ["s"], level: isUpgraded ? Features.recoveryLevel : Features.tierLevel)
+        let partition = try deciding.partition([1], topic: "t")
+        let epoch = deciding[partition].leaderEpoch
+        for reported in [epoch.next, epoch, epoch] {
+            _ = try deciding.run(
+                ReportLoss(partition: partition, leaderEpoch: reported, fact: .lacksOutcomes(end: Offset(7))))
+        }
+        let losses = deciding.image.losses()
+        #expect(losses.map(\.undecidedEnd) == (isUpgraded ? [Offset(7)] : []))
+        #expect(losses.allSatisfy { $0.cause == .lostMarkers && $0.leaderEpoch == epoch })
+    }
+
     @Test("a report that comes twice changes nothing")
     func idempotent() throws {
         var (deciding, partition) = try elected()

@@ -279,8 +279,25 @@ extension Doctor {
         return "Start the brokers that are down: \(down.map { "\($0)" }.joined(separator: ", "))."
     }
 
-    func losses() -> [Admin.Finding] {
-        facts.view.image.losses().map { loss in
+    func losses() -> [Admin.Finding] { lostRecords() + lostOutcomes() }
+
+    private func lostOutcomes() -> [Admin.Finding] {
+        facts.view.image.losses().compactMap { loss in
+            guard let end = loss.undecidedEnd else { return nil }
+            let place = facts.view.place(of: loss.partition)
+            let age = facts.view.wallClock.rawValue - loss.time.rawValue
+            return finding(
+                .losses, age < Self.lossNewsMilliseconds ? .warning : .info, "partition \(place)",
+                "The log of \(place) has lost records, and an object of its remote log could not be read. Any transaction "
+                    + "that was open at offset \(end) has lost its outcome: consumers and mirrors may miss its committed "
+                    + "records, and mirrors may show its aborted ones.",
+                "Run 'myelin tier verify'. If the topic has transactional producers, tell its consumers.",
+                command: "myelin topic consume \(InternalTopic.lossManifest.name)")
+        }
+    }
+
+    private func lostRecords() -> [Admin.Finding] {
+        facts.view.image.losses().filter { $0.cause != .lostMarkers }.map { loss in
             let place = facts.view.place(of: loss.partition)
             let age = facts.view.wallClock.rawValue - loss.time.rawValue
             guard loss.cause != .failback else {

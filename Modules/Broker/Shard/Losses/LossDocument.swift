@@ -52,6 +52,7 @@ struct LossDocument: Encodable {
     var firstLostOffset: Int64?
     var endLostOffset: Int64?
     var acknowledgedEndOffset: Int64?
+    var undecidedEndOffset: Int64?
     var replicas: [Account]
     var groups: [Group]
     var leftOutGroupCount: Int32
@@ -74,6 +75,7 @@ struct LossDocument: Encodable {
         firstLostOffset = loss.lost?.lowerBound.rawValue
         endLostOffset = loss.lost?.upperBound.rawValue
         acknowledgedEndOffset = loss.acknowledgedEnd?.rawValue
+        undecidedEndOffset = loss.undecidedEnd?.rawValue
         replicas = loss.accounts.map(Account.init)
         groups = loss.groups.map { Group(group: $0.group, committedOffset: $0.committedOffset.rawValue) }
         leftOutGroupCount = loss.leftOutGroupCount

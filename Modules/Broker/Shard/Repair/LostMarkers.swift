@@ -19,7 +19,7 @@ struct LostMarkers {
 
     /// - Parameter reply: Gets nil if the store is unavailable.
     static func load(of partition: Partition, on shard: BrokerShard, reply: @escaping (LostMarkers?) -> Void) {
-        let (end, indexes) = (partition.decidedEnd, shard.tierReader.indexes)
+        let (end, epoch, indexes) = (partition.decidedEnd, partition.leaderEpoch, shard.tierReader.indexes)
         let deadline = shard.now.advanced(byMilliseconds: ReplicaRoles.storeMilliseconds)
         let reply = shard.answering(by: deadline, else: nil, reply)
         indexes.history(of: partition) { manifest in
@@ -31,7 +31,9 @@ struct LostMarkers {
                             + "last piece cannot be read", limitedBy: "lost markers")
                 }
                 let areForeign = manifest?.topic.clusterID != shard.node.clusterID
-                reply(LostMarkers(end: end, aborted: footer?.aborted, areForeign: areForeign))
+                let markers = LostMarkers(end: end, aborted: footer?.aborted, areForeign: areForeign)
+                guard footer == nil, !isGone else { return reply(markers) }
+                shard.lossReports.reportLostOutcomes(of: partition.id, at: end, in: epoch) { reply($0 ? markers : nil) }
             }
             guard manifest != nil, let folder = partition.objectFolder else { return done(nil, false) }
             indexes.find(TierQuery(from: end - 1), of: partition, in: folder) { found in

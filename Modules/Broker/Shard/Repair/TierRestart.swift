@@ -29,6 +29,7 @@ extension ReplicaRoles {
     func restartAtTierEnd(_ partition: Partition) {
         guard !partition.tier.isRestarting, let pointer = partition.tier.pointer else { return }
         partition.tier.isRestarting = true
+        let epoch = partition.leaderEpoch
         let deadline = shard.now.advanced(byMilliseconds: Self.storeMilliseconds)
         let reply = shard.answering(by: deadline, else: nil) { (manifest: Manifest?) in
             // An empty tier has no transaction that could lack a marker.
@@ -41,7 +42,13 @@ extension ReplicaRoles {
                 let areOwn = !pointer.isAdopted && $0.topic.clusterID == shard.node.clusterID
                 return areOwn || !$0.openTransactions.isEmpty ? $0.producers : .empty
             }
-            shard.discardInTurn { self.restart(partition, at: pointer, producers: producers) }
+            let proceed = { shard.discardInTurn { self.restart(partition, at: pointer, producers: producers) } }
+            guard manifest == nil, pointer.start < pointer.end, partition.tier.pointer == pointer else {
+                return proceed()
+            }
+            shard.lossReports.reportLostOutcomes(of: partition.id, at: pointer.end, in: epoch) { isNamed in
+                if isNamed { proceed() } else { assignLater(partition) }
+            }
         }
         shard.tierReader.indexes.manifest(of: partition, reply: reply)
     }

@@ -21,6 +21,7 @@ extension LossManifest {
         }
         fields.integerUnlessZero(13, leftOutGroupCount)
         if let cause { fields.text(14, cause.rawValue) }
+        if let undecidedEnd { fields.integer(15, undecidedEnd.rawValue) }
     }
 
     init(reading fields: FieldReader) throws(DecodeError) {
@@ -37,6 +38,7 @@ extension LossManifest {
         }
         leftOutGroupCount = try fields.integer(13)
         if fields.has(14) { cause = try fields.word(14) as Cause }
+        undecidedEnd = try fields.optionalOffset(15)
     }
 }
 

@@ -15,6 +15,8 @@ public struct LossManifest: Hashable, Sendable, Codable {
     public enum Cause: String, Sendable, Codable {
         /// A failback has cut the log, after it had saved the committed records. Its manifest is complete at once.
         case failback
+        /// Without an unclean election, a leader has found that it must set `undecidedEnd`. From level 12 on.
+        case lostMarkers
     }
 
     /// nil for an unclean election.
@@ -40,6 +42,9 @@ public struct LossManifest: Hashable, Sendable, Codable {
     public var groups: [TouchedGroup] = []
     /// The number of affected groups that did not fit into `groups`.
     public var leftOutGroupCount: Int32 = 0
+    /// The remote log's end, if neither the log nor the store could tell the outcomes of the transactions that were
+    /// open there. From level 12 on.
+    public var undecidedEnd: Offset?
 
     public init(
         partition: PartitionID, leaderEpoch: LeaderEpoch, electedLeader: NodeID, lastKnownLeader: NodeID,
