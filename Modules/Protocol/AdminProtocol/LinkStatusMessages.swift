@@ -137,6 +137,8 @@ extension Admin {
         /// Whether the leader has found its records equal to those of the source's present leader, or has copied them
         /// from it.
         public var isVerified = false  // field 11
+        /// The leader could not show that the source had the mirror's records below this offset.
+        public var unverifiedEndOffset: Offset?  // field 12
 
         public init() {}
 

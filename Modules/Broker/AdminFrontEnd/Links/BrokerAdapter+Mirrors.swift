@@ -77,7 +77,7 @@ extension Admin.MirrorPartition {
         (endOffset, highWatermark) = (progress.logEnd, progress.highWatermark)
         (stableOffset, sourceEndOffset) = (progress.lastStableOffset, progress.sourceEnd)
         (lagMilliseconds, skippedOffsetCount) = (progress.lagMilliseconds, progress.skippedOffsetCount)
-        isVerified = progress.isVerified
+        (isVerified, unverifiedEndOffset) = (progress.isVerified, progress.unverifiedEnd)
         trouble = progress.fault.map { fault in
             .with {
                 ($0.cause, $0.message, $0.remedy) = (

@@ -141,7 +141,8 @@ package struct FailbackService: Sendable {
         let topics = successors.compactMap { before.topic($0.topic) }
         let names = topics.map(\.name)
         let patience = Patience(milliseconds: request.timeoutMilliseconds, host.runtime)
-        try await host.linkCommand(Supersede(.failBack, link: link, try await withStarts(successors, at: source)))
+        let started = try await withStarts(successors, at: source)
+        try await host.linkCommand(Supersede(.failBack, link: link, started))
         try await patience.wait(
             remedy: "The failback continues in the background. 'myelin link status \(link.name)' shows it."
         ) {
@@ -154,12 +155,17 @@ package struct FailbackService: Sendable {
         var response = Admin.LinkSwitchResponse.with {
             $0.topics = topics.map { FailbackPlan.result(of: $0, in: after) }
         }
+        var caughtUp: [Successor] = []
         do {
             try await catchUp(names, with: successors, at: source, patience)
+            if !after.allowsRecovery { caughtUp = try await withStarts(successors, at: source) }
         } catch let error as RPCError where error.code == .deadlineExceeded {
             response.warnings.append("the mirrors are still catching up: \(error.message)")
         }
-        response.warnings += MirrorGaps.warnings(aboutSkipsOf: topics, in: await host.cluster.image())
+        response.warnings +=
+            after.allowsRecovery
+            ? MirrorGaps.warnings(aboutSkipsOf: topics, in: await host.cluster.image())
+            : MirrorGaps.warnings(aboutCopiesOf: started, after: caughtUp, in: after)
         return response
     }
 

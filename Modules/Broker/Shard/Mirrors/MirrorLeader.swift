@@ -90,7 +90,8 @@ final class MirrorLeader {
             partition: partition.id, topic: partition.topic, link: mirror.link, logEnd: logEnd,
             highWatermark: partition.highWatermark, lastStableOffset: partition.lastStableOffset,
             isWritable: partition.mirror.readOnlyState == nil, sourceEnd: sourceEnd, fault: halt ?? fault,
-            byteCount: byteCount, skippedOffsetCount: notes.known.missedOffsetCount, isVerified: matcher.isVerified)
+            byteCount: byteCount, skippedOffsetCount: notes.known.missedOffsetCount, isVerified: matcher.isVerified,
+            unverifiedEnd: notes.known.unverifiedEnd)
         // A source without new records answers only when its wait is over.
         let silence = now.milliseconds(since: caughtUpAt)
         let keepsUp = sourceEnd.map { $0 <= logEnd } == true && silence < 2 * Int64(LinkFetcher.waitMilliseconds)

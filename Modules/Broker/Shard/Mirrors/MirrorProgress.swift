@@ -57,6 +57,8 @@ package struct MirrorProgress: Sendable {
     package var skippedOffsetCount: Int64 = 0
     /// Whether the leader has found its records equal to those of the source's present leader, or has copied from it.
     package var isVerified = false
+    /// The leader could not show that the source had the mirror's records below this offset.
+    package var unverifiedEnd: Offset?
 
     package var lagRecordCount: Int64 { max(0, sourceEnd?.distance(from: highWatermark) ?? 0) }
 }
