@@ -47,17 +47,33 @@ package struct LinkOffsetsService: Sendable {
 
     /// Moves the groups that stand beyond a failback's cut back to it, without asking the source, and names those that
     /// stay there.
-    func rewind(in round: inout LinkRound) async throws {
+    ///
+    /// - Throws: If a coordinator does not answer in time.
+    func rewind(in round: inout LinkRound, withinMilliseconds milliseconds: Int64 = 60_000) async throws {
         let image = round.image
         let topics = round.mirrors.map(\.topic).filter { topic in
             topic.partitionIDs.contains { image.mirrorPartition($0).cut != nil }
         }.map(\.name)
         guard !topics.isEmpty else { return }
-        let groups = try await host.groups.positions(in: topics).map { group in
-            Admin.MirroredGroup.with { $0.groupID = group.groupID }
+        let (link, comparesOnly) = (round.link, !round.applies)
+        let answer = await Patience(milliseconds: milliseconds, host.runtime).value {
+            () -> Result<[(Admin.MirroredGroup, Admin.MirroredGroupOutcome)], any Error> in
+            do {
+                let groups = try await host.groups.positions(in: topics).map { group in
+                    Admin.MirroredGroup.with { $0.groupID = group.groupID }
+                }
+                let outcomes = try await copy(groups, in: topics, of: link, comparesOnly: comparesOnly)
+                return .success(Array(zip(groups, outcomes)))
+            } catch {
+                return .failure(error)
+            }
         }
-        let outcomes = try await copy(groups, in: topics, of: round.link, comparesOnly: !round.applies)
-        for (group, outcome) in zip(groups, outcomes) {
+        guard let answer else {
+            throw RPCError(
+                .deadlineExceeded, "a coordinator has not answered, so a group may stand beyond a failback's cut",
+                remedy: "Check the groups that have not run since the failback with 'myelin group describe'.")
+        }
+        for (group, outcome) in try answer.get() {
             guard let error = outcome.error else { continue }
             round.lacks(group.resource, "\(group.title) may skip records: \(error.message)", remedy: error.remedy)
         }

@@ -2,6 +2,7 @@
 
 internal import BrokerPorts
 internal import Primitives
+internal import Synchronization
 internal import WireProtocol
 
 /// The deadline of a promotion, failover or failback.
@@ -35,5 +36,19 @@ struct Patience: Sendable {
             try await runtime.sleep(milliseconds: pauseMilliseconds)
             pauseMilliseconds = min(pauseMilliseconds + 10, Self.pauseMillisecondsMax)
         }
+    }
+
+    /// Waits for work that may not heed a cancellation.
+    ///
+    /// - Returns: nil if the time is up. The work may still finish then.
+    func value<Value: Sendable>(of work: @escaping @Sendable () async -> Value) async -> Value? {
+        let result = Mutex<Value?>(nil)
+        let task = runtime.spawn {
+            let value = await work()
+            result.withLock { $0 = value }
+        }
+        defer { task.cancel() }
+        try? await wait(remedy: "") { result.withLock { $0 == nil } ? "the work continues" : nil }
+        return result.withLock { $0 }
     }
 }

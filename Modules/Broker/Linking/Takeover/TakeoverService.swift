@@ -14,6 +14,8 @@ internal import WireProtocol
 package struct TakeoverService: Sendable {
     /// How long a failover tries to reach the source. After that it leaves this to the link's keeper.
     private static let farewellMilliseconds: Int64 = 1_000
+    /// How long a failover waits for the coordinators before the mirrors take over.
+    private static let rewindMilliseconds: Int64 = 5_000
 
     private let host: LinkHost
 
@@ -117,7 +119,7 @@ package struct TakeoverService: Sendable {
         async let duties = link.state == .idle ? [] : DutyService(host).dutyReports(of: link)
         let positions = await InventoryService(of: link, topics: topics, on: host).report(
             HistoryCheck.positions, validateOnly ? .compare : .apply
-        ) { try await LinkOffsetsService(host).rewind(in: &$0) }
+        ) { try await LinkOffsetsService(host).rewind(in: &$0, withinMilliseconds: Self.rewindMilliseconds) }
         return LastLook(
             image: image, progress: await host.mirrors.progress(of: topics), duties: await duties,
             positions: positions.findings.isEmpty ? [] : [positions])
