@@ -73,4 +73,17 @@ struct KeeperTests {
         #expect(response.warnings == [])
         #expect(pair.state.withLock { $0.fenced == ["orders"] && $0.committed == Offset(7) })
     }
+
+    @Test("a promotion that fails says that an interrupted one keeps a Kafka source closed, and how to open it")
+    func interruptedPromotion() async throws {
+        let pair = try LinkedPair()
+        let mark = CopiedItemsChange(link: "west", .acls, added: [CopiedItem(fenceOf: "orders")])
+        _ = try pair.cluster.run(NoteCopiedItems(mark)).get()
+        pair.state.withLock { $0.fenced = ["orders"] }
+        let request = Admin.LinkTakeOverRequest.with { ($0.link, $0.isPlanned) = ("west", true) }
+        let error = try #require(
+            await #expect(throws: RPCError.self) { try await TakeoverService(pair.host).takeOver(request) })
+        #expect(error.message.contains("keeps 'orders' closed") && error.message.contains("remove the source's ACLs"))
+        #expect(!error.remedy.contains("takes writes again") && pair.state.withLock { $0.fenced } == ["orders"])
+    }
 }

@@ -31,6 +31,8 @@ struct MyelinWriteGate: WriteGate {
     private let request: Admin.LinkSupersedeRequest
     private let sourceNames: [String]
     private let reverses: Bool
+    /// Whether the link has no topic that has taken over, whose source must stay closed.
+    private let isFirst: Bool
     let sourceGenerations: [TopicID: Int32]
 
     init(
@@ -38,6 +40,7 @@ struct MyelinWriteGate: WriteGate {
         at source: any SourceCluster, on host: LinkHost
     ) async throws {
         sourceNames = mirrors.map(\.mirror.sourceTopic)
+        isFirst = await !host.cluster.image().mirrors(of: link.name).contains { $0.state != .mirroring }
         let known = try await source.successions(of: sourceNames)
         let (successors, generations) = Generations.promoting(mirrors, over: known)
         (self.source, sourceGenerations, reverses) = (source, generations, promotion.reverse)
@@ -64,10 +67,12 @@ struct MyelinWriteGate: WriteGate {
     }
 
     func reopen() async throws {
-        guard try await send({ $0.resumesWrites = true })?.tracksAttempts == true else { return }
+        guard let response = try await send({ $0.resumesWrites = true }), response.tracksAttempts else { return }
         let known = try await source.successions(of: sourceNames)
         if let name = sourceNames.first(where: { known[$0]?.state == Mirror.State.superseded.rawValue }) {
-            throw RPCError(.refused, "another promotion, running or interrupted, keeps '\(name)' closed")
+            throw RPCError(
+                keptClosed: name,
+                unless: isFirst ? "run 'myelin link delete \(response.link)' at the source" : nil)
         }
     }
 
@@ -92,6 +97,8 @@ struct KafkaWriteGate: WriteGate {
     private let allTopics: [String]
     /// Only those that lack the rule, so that a promotion that fails leaves its operator's own rules alone.
     private let topics: [String]
+    /// A topic that has the rule of another promotion, although its mirror has not taken over.
+    private let keptClosed: String?
     private let link: Link
     private let host: LinkHost
     var sourceGenerations: [TopicID: Int32] { [:] }
@@ -101,6 +108,12 @@ struct KafkaWriteGate: WriteGate {
         let fenced = topics.isEmpty ? [] : try await source.fencedTopics()
         (self.source, self.topics, self.link, self.host) = (source, topics.filter { !fenced.contains($0) }, link, host)
         allTopics = topics
+        let image = await host.cluster.image()
+        let own = image.copiedItems(of: link.name, .acls)
+        let copying = Set(image.mirrors(of: link.name).filter { $0.state == .mirroring }.map(\.sourceTopic))
+        keptClosed = topics.first {
+            fenced.contains($0) && copying.contains($0) && own.contains(CopiedItem(fenceOf: $0))
+        }
     }
 
     /// The source has just listed its rules, and tells nothing else in advance.
@@ -127,5 +140,17 @@ struct KafkaWriteGate: WriteGate {
         if !topics.isEmpty { try await source.unfence(topics) }
         // The source is open whether or not this succeeds, and a mark without its rule does no harm.
         try? await host.disown(topics.map(CopiedItem.init(fenceOf:)), .acls, of: link)
+        guard let keptClosed else { return }
+        throw RPCError(
+            keptClosed: keptClosed, unless: "remove the source's ACLs that deny User:* to write to the mirrored topics")
+    }
+}
+
+extension RPCError {
+    /// - Parameter opening: How an operator opens the source, if that is safe.
+    fileprivate init(keptClosed topic: String, unless opening: String?) {
+        self.init(
+            .refused, "another promotion, running or interrupted, keeps '\(topic)' closed",
+            remedy: opening.map { "If none runs and the mirrors take no writes, \($0)." } ?? "")
     }
 }
