@@ -86,4 +86,20 @@ struct KeeperTests {
         #expect(error.message.contains("keeps 'orders' closed") && error.message.contains("remove the source's ACLs"))
         #expect(!error.remedy.contains("takes writes again") && pair.state.withLock { $0.fenced } == ["orders"])
     }
+
+    @Test("the keeper looks at the source again after a takeover, and names a Kafka topic that has been opened")
+    func secondLook() async throws {
+        let pair = try LinkedPair()
+        pair.cluster.state.withLock { $0.end = Offset(10) }
+        _ = try await TakeoverService(pair.host).takeOver(.with { ($0.link, $0.isPlanned) = ("west", true) })
+        pair.state.withLock { $0.fenced = [] }
+        let isNamed: @Sendable () -> Bool = {
+            pair.keeper.reports()["west"]?.flatMap(\.findings).contains { $0.problem.contains("no ACL") } == true
+        }
+        pair.keeper.start(on: pair.host)
+        try await pair.cluster.until { _ in isNamed() }
+        pair.state.withLock { $0.fenced = ["orders"] }
+        try await pair.cluster.until { _ in !isNamed() }
+        await pair.keeper.stop()
+    }
 }
