@@ -69,6 +69,13 @@ struct TopicRestoreTests {
         let plan = try await Site("other", in: bucket).plan()
         #expect(plan.erasures.map(\.scopes[0].ends) == [[Offset(80), Offset(90)]] && plan.erasures[0].id != "e1")
         #expect(plan.topic.configs["retention.ms"] == "-1" && plan.verdict.flawNames == ["records:orders"])
-        #expect(try await Site("keyless", in: bucket, key: nil).plan().unaccepted == ["erasure:e1"])
+        #expect(try await Site("keyless", in: bucket, key: nil).plan().unaccepted == ["erasure:e1", "unsigned:lost"])
+    }
+
+    @Test("an unsigned snapshot needs consent if there is a key, and is a note otherwise", arguments: [nil, Site.key])
+    func unsigned(key: [UInt8]?) async throws {
+        let plan = try await Site("other", in: try await Site.lost(key: nil).bucket, key: key).plan()
+        #expect(plan.unaccepted.contains("unsigned:lost") == (key != nil))
+        #expect(plan.verdict["schemas"]?.notes.map(\.name) == (key == nil ? ["unsigned:lost"] : []))
     }
 }

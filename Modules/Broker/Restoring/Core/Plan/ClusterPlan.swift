@@ -67,7 +67,7 @@ struct ClusterPlan: Sendable {
     }
 
     private mutating func planSnapshot() {
-        let flaws = [lost.damageFlaw, lost.expectsSignature ? lost.signatureFlaw : nil].compactMap(\.self)
+        let flaws = lost.snapshotFlaws
         for flaw in flaws { _ = consent.require(flaw) }
         isWhole = flaws.isEmpty
         let reason =
@@ -78,7 +78,7 @@ struct ClusterPlan: Sendable {
                 "snapshot", unknownBecause: reason,
                 remedy: "Groups get the records again that they read since. Repeat later revocations, deletions and "
                     + "erasures.", flaws: flaws))
-        if !lost.expectsSignature, let note = lost.signatureFlaw { verdict.checks[0].notes = [note] }
+        verdict.checks[0].notes = lost.snapshotNotes
     }
 
     /// - Returns: The defaults of topics once the settings are restored.

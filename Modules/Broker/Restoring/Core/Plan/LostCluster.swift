@@ -23,8 +23,12 @@ struct LostCluster: Sendable {
     /// Why the newest snapshot was passed over.
     var damage: String?
 
+    /// What an operator must accept before anything is taken from the snapshot.
+    var snapshotFlaws: [Admin.Flaw] { [damageFlaw, expectsSignature ? signatureFlaw : nil].compactMap(\.self) }
+    var snapshotNotes: [Admin.Flaw] { [expectsSignature ? nil : signatureFlaw].compactMap(\.self) }
+
     /// An older snapshot may lack a revocation or an erasure that the newest has.
-    var damageFlaw: Admin.Flaw? {
+    private var damageFlaw: Admin.Flaw? {
         let instead = index == nil ? "no other is whole" : "an older one is used"
         return damage.map {
             Admin.Flaw(
@@ -34,16 +38,17 @@ struct LostCluster: Sendable {
     }
 
     /// Nil if this cluster's key has signed the snapshot, or there is none.
-    var signatureFlaw: Admin.Flaw? {
+    private var signatureFlaw: Admin.Flaw? {
         guard let index, !isUnlocked else { return nil }
         let cause =
             index.keyID.isEmpty
             ? "the snapshot is not signed" : "this cluster lacks the key that has signed the snapshot"
         return Admin.Flaw(
-            "unsigned:\(id)", "\(cause), so anybody who can write to the store may have changed its ACLs and settings",
+            "unsigned:\(id)",
+            "\(cause), so anybody who can write to the store may have changed its ACLs, settings, schemas and erasures",
             remedy:
                 "If the lost cluster had a key, set myelin.snapshot.key.file to it, and remove any newer snapshot that "
-                + "it has not signed. Otherwise review the ACLs after the restore.")
+                + "it has not signed. Otherwise review them after the restore.")
     }
 
     /// Whether the part is in the snapshot, and this cluster can read it.

@@ -38,12 +38,12 @@ package struct TopicRestorePlan: Sendable {
         var consent = Consent(request.accepted)
         let pinned = inventory.lost?.pinRetention(of: &topic, under: inventory.defaults, except: request.removedConfigs)
         verdict.checks = [topic].checks(under: inventory.defaults, at: inventory.now, notes: pinned.map { [$0] } ?? [])
-        if let flaw = inventory.lost?.damageFlaw {
-            verdict.checks.append(
-                Admin.Check("snapshot", compared: 1, of: 1, "snapshots", flaws: [consent.require(flaw)]))
-        }
         if let lost = inventory.lost {
-            let check = planSchemas(from: lost, into: inventory.schemas, &consent)
+            if case let flaws = lost.snapshotFlaws.map({ consent.require($0) }), !flaws.isEmpty {
+                verdict.checks.append(Admin.Check("snapshot", compared: 1, of: 1, "snapshots", flaws: flaws))
+            }
+            var check = planSchemas(from: lost, into: inventory.schemas, &consent)
+            check.notes = lost.snapshotNotes
             verdict.checks.append(check)
         }
         let check = planErasures(inventory, &consent)
