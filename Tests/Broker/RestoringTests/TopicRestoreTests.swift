@@ -78,4 +78,17 @@ struct TopicRestoreTests {
         #expect(plan.unaccepted.contains("unsigned:lost") == (key != nil))
         #expect(plan.verdict["schemas"]?.notes.map(\.name) == (key == nil ? ["unsigned:lost"] : []))
     }
+
+    @Test("a name that accepts nothing is noted, in the restore of a topic and of a cluster")
+    func stranger() async throws {
+        let site = try Site("keyless", in: try await Site.lost().bucket, key: nil)
+        let verdicts = [
+            try await site.plan(accepting: "erasure:e1", "erasure:e2").verdict,
+            try await site.restore(accepting: "erasure:e1", "erasure:e2", validateOnly: true).verdict,
+        ]
+        for verdict in verdicts {
+            let notes = verdict.checks.flatMap(\.notes).map(\.name)
+            #expect(notes.filter { $0.hasPrefix("accept:") } == ["accept:erasure:e2"])
+        }
+    }
 }

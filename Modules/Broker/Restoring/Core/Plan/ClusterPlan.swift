@@ -60,6 +60,7 @@ struct ClusterPlan: Sendable {
         planErasures()
         planLinks()
         planServices()
+        verdict.checks[0].notes += consent.strangers
     }
 
     var firstProducerID: ProducerID {

@@ -130,6 +130,13 @@ struct Consent {
         required.sorted { $0.key < $1.key }.flatMap { LossSet($1, in: $0).unaccepted(after: accepted) }
     }
 
+    /// A note for each accepted name that is not required.
+    var strangers: [Admin.Flaw] {
+        required.map { LossSet($1, in: $0) }.strangers(among: accepted.sorted()).prefix(Admin.Check.flawCountMax).map {
+            Admin.Flaw("accept:\($0)", "the plan has no loss '\($0)' to accept, so that name accepts nothing")
+        }
+    }
+
     func names(_ name: String) -> Bool { accepted.contains(name) }
 
     mutating func require(_ flaw: Admin.Flaw) -> Admin.Flaw {

@@ -52,6 +52,7 @@ package struct TopicRestorePlan: Sendable {
             Admin.Flaw("groups", "the offsets of groups do not come back with a single topic"),
             Admin.Flaw("access", "nor do the ACLs that were bound to it"),
         ]
+        verdict.checks[0].notes += consent.strangers
         unaccepted = consent.unaccepted
     }
 
