@@ -81,6 +81,10 @@ extension GapFigures {
 
 private let estimate = ["Some figures are estimates, because transaction markers take up offsets too."].asWarnings
 
+private func warnings(aboutRestored topics: [String]) -> [String] {
+    topics.map { "The period begins before '\($0)' was restored, and records from then may be lost." }.asWarnings
+}
+
 extension TopicCompleteness: Tabular {
     func lines(on terminal: Terminal) -> [String] {
         var facts = Facts()
@@ -96,7 +100,7 @@ extension TopicCompleteness: Tabular {
         return .sections(
             facts.lines(on: terminal), groups.lines(on: terminal),
             Table(GapFigures.columns, gaps.map { $0.cells(in: topic) }).section(on: terminal) + more,
-            isExact ? [] : estimate)
+            (isExact ? [] : estimate) + warnings(aboutRestored: precedesRestore == true ? [topic] : []))
     }
 }
 
@@ -120,6 +124,7 @@ extension PipelineCompleteness: Tabular {
         let gaps = Table(GapFigures.columns, hops.flatMap { hop in hop.gaps.map { $0.cells(in: hop.topic) } })
         return .sections(
             facts.lines(on: terminal), hops.lines(on: terminal), gaps.section(on: terminal),
-            hops.allSatisfy(\.isExact) ? [] : estimate)
+            (hops.allSatisfy(\.isExact) ? [] : estimate)
+                + warnings(aboutRestored: hops.filter { $0.precedesRestore == true }.map(\.topic)))
     }
 }

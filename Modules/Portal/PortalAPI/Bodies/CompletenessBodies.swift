@@ -33,12 +33,15 @@ package struct TopicCompleteness: APIBody {
     package var gaps: [GapFigures]
     /// It includes the gaps that are not listed.
     package var gapCount: Int
+    /// Whether the period begins before the topic was restored. Absent from an earlier release.
+    package var precedesRestore: Bool?
 
     package init(
         topic: String, from: Moment, to: Moment, verdict: Completeness.Verdict, written: Int64, stored: Int64,
         lost: Int64, uncounted: Int64, isExact: Bool, lastWritten: Moment? = nil, groups: [GroupFigures],
-        windows: [Window], gaps: [GapFigures], gapCount: Int
+        windows: [Window], gaps: [GapFigures], gapCount: Int, precedesRestore: Bool? = nil
     ) {
+        self.precedesRestore = precedesRestore
         (self.topic, self.from, self.to, self.verdict) = (topic, from, to, verdict)
         (self.written, self.stored, self.lost, self.uncounted) = (written, stored, lost, uncounted)
         (self.isExact, self.lastWritten, self.groups) = (isExact, lastWritten, groups)
@@ -49,7 +52,7 @@ package struct TopicCompleteness: APIBody {
         topic: "payments.orders", from: .example, to: .example, verdict: .incomplete, written: 10_000, stored: 10_000,
         lost: 0, uncounted: 0, isExact: true, lastWritten: .example, groups: [.example],
         windows: [Window(start: .example, written: 10_000, stored: 10_000, lost: 0, groups: [.example])],
-        gaps: [.example], gapCount: 1)
+        gaps: [.example], gapCount: 1, precedesRestore: false)
 }
 
 package struct PipelineCompleteness: APIBody {
@@ -63,11 +66,14 @@ package struct PipelineCompleteness: APIBody {
         /// Absent for the last topic, and if no such user is known.
         package var reader: GroupFigures?
         package var gaps: [GapFigures]
+        /// As for one topic.
+        package var precedesRestore: Bool?
 
         package init(
             topic: String, verdict: Completeness.Verdict, written: Int64, stored: Int64, lost: Int64, isExact: Bool,
-            applications: [String], reader: GroupFigures? = nil, gaps: [GapFigures]
+            applications: [String], reader: GroupFigures? = nil, gaps: [GapFigures], precedesRestore: Bool? = nil
         ) {
+            self.precedesRestore = precedesRestore
             (self.topic, self.verdict, self.written) = (topic, verdict, written)
             (self.stored, self.lost, self.isExact) = (stored, lost, isExact)
             (self.applications, self.reader, self.gaps) = (applications, reader, gaps)
@@ -90,7 +96,7 @@ package struct PipelineCompleteness: APIBody {
         hops: [
             HopFigures(
                 topic: "payments.orders", verdict: .incomplete, written: 10_000, stored: 10_000, lost: 0, isExact: true,
-                applications: ["payments.billing"], reader: .example, gaps: [.example])
+                applications: ["payments.billing"], reader: .example, gaps: [.example], precedesRestore: false)
         ])
 }
 

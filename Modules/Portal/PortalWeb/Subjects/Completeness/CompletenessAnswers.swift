@@ -24,7 +24,8 @@ extension TopicCompleteness {
                 Window(
                     start: Moment($0.start), written: $0.figures.written, stored: $0.figures.stored,
                     lost: $0.figures.lost, groups: groups(of: $0.figures))
-            }, gaps: completeness.gaps.prefix(gapCountMax).map(GapFigures.init), gapCount: completeness.gaps.count)
+            }, gaps: completeness.gaps.prefix(gapCountMax).map(GapFigures.init), gapCount: completeness.gaps.count,
+            precedesRestore: completeness.precedesRestore)
     }
 }
 
@@ -38,7 +39,8 @@ extension PipelineCompleteness {
             return HopFigures(
                 topic: audit.topic, verdict: hop.verdict, written: total.written, stored: total.stored,
                 lost: total.lost, isExact: audit.isExact, applications: hop.applications, reader: reader,
-                gaps: hop.gaps.prefix(gapCountMax).map(GapFigures.init))
+                gaps: hop.gaps.prefix(gapCountMax).map(GapFigures.init),
+                precedesRestore: hop.completeness.precedesRestore)
         }
         self.init(
             from: Moment(pipeline.times.lowerBound), to: Moment(pipeline.times.upperBound),
