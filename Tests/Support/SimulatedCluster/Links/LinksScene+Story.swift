@@ -143,6 +143,7 @@ extension LinksScene {
         story.step("orders the takeover", until: { new.mirror?.generation == generation }) { [self] in
             _ = new.submit(TakeOver(link: Self.linkName, topics: nil))
             reportAsFormerLeaders(of: new, in: generation)
+            for cluster in clusters { commitAsFormerLeaders(of: cluster) }
         }
         story.once("starts producers") { [self] in startProducers(at: new, generation: generation) }
         story.step("awaits the takeover") { new.mirror?.state == .writable }
@@ -158,6 +159,19 @@ extension LinksScene {
             return MirrorReport(.stopped(handover), of: id, in: epoch, generation: generation)
         }
         _ = cluster.submit(ReportMirrors(reports))
+    }
+
+    /// Submits tier commits of the previous epoch, which are valid in all else.
+    private func commitAsFormerLeaders(of cluster: LinkedCluster) {
+        guard let topic = cluster.topic, let tier = cluster.image.tier(of: topic.id) else { return }
+        for (id, state) in zip(topic.partitionIDs, topic.partitions) where state.leaderEpoch.rawValue > 0 {
+            guard let old = tier.pointer(of: id.index) else { continue }
+            var late = old
+            (late.epoch, late.sequence) = (LeaderEpoch(state.leaderEpoch.rawValue - 1), old.sequence + 1)
+            let commit = TierCommit(
+                partition: id, folder: tier.folder.id, previousSequence: old.sequence, pointer: late)
+            _ = cluster.submit(CommitTier(broker: state.leader, commits: [commit]))
+        }
     }
 
     private func stopWrites(of old: LinkedCluster, for new: LinkedCluster, in generation: Int32) {

@@ -10,22 +10,23 @@ import StorageEngine
 
 /// A second link, to a topic that the source replaces with a longer one while the link is paused.
 ///
-/// The mirror knows no topic id, as with an old Kafka. Only its last batch tells it that the history is another one.
+/// The mirror knows no topic id, as with an old Kafka. Only its last batch tells it that the history is another one, and
+/// in some runs its retention has removed that batch.
 final class ReplacedSource {
     private static let name = "replaced"
     private static let mirroredEnd = Offset(3)
+    private static let dayMilliseconds: Int64 = 86_400_000
 
     let script: Script
     private unowned let scene: LinksScene
     private unowned let source: LinkedCluster
     private unowned let target: LinkedCluster
     private let caller: KafkaCaller
-    private let topic = NewTopic(
-        name: name, partitionCount: 1, replicationFactor: 3,
-        configs: [.init(name: "message.timestamp.after.max.ms", value: "1000000000000")])
     private let partition = TopicPartition(topic: name, partition: PartitionIndex(0))
 
     private var progress: MirrorProgress? { target.id(of: partition).flatMap(target.progress) }
+    /// Only in runs with a tier do the brokers check their retention every second.
+    private var emptiesMirror: Bool { target.has(.tier) }
 
     init(in scene: LinksScene) {
         (self.scene, source, target) = (scene, scene.clusters[0], scene.clusters[1])
@@ -33,6 +34,11 @@ final class ReplacedSource {
         caller = KafkaCaller(of: scene.newClient(), in: source)
         write("the first history", upTo: Self.mirroredEnd)
         startMirror()
+        if emptiesMirror {
+            script.step("awaits the mirror's retention") { [self] in
+                target.leadingReplica(of: partition)?.startOffset == Self.mirroredEnd
+            }
+        }
         setLink(.paused)
         script.step("deletes the source", until: { [self] in source.id(of: partition) == nil }) { [self] in
             _ = source.submit(DeleteTopics([.name(Self.name)]))
@@ -48,17 +54,24 @@ final class ReplacedSource {
         script.once("has diverged") { scene.world.tally.reach(.divergenceNoticed) }
     }
 
+    private func topic(retentionMilliseconds: Int64 = -1) -> NewTopic {
+        NewTopic(
+            name: Self.name, partitionCount: 1, replicationFactor: 3,
+            configs: [.init(name: "retention.ms", value: "\(retentionMilliseconds)")])
+    }
+
     /// Creates the topic and fills it. The condition on each append keeps a repeated one from counting twice.
     private func write(_ value: String, upTo end: Offset) {
         script.step("creates the source", until: { [self] in source.id(of: partition) != nil }) { [self] in
-            if source.hasAllBrokers { _ = source.submit(CreateTopics([topic])) }
+            if source.hasAllBrokers { _ = source.submit(CreateTopics([topic()])) }
         }
         script.step("fills the source", until: { [self] in source.leadingReplica(of: partition)?.highWatermark == end })
         {
             [self] in
             guard let next = source.leadingReplica(of: partition)?.log.logEndOffset, next < end else { return }
             var builder = BatchBuilder()
-            builder.append(timestamp: LinksScene.recordTime, key: nil, value: SharedBytes(value))
+            let timestamp = LinksScene.recordTime.advanced(byMilliseconds: -30 * Self.dayMilliseconds)
+            builder.append(timestamp: timestamp, key: nil, value: SharedBytes(value))
             let request = ProduceRequest(builder.build(using: scene.compressor), to: partition, ifEndsAt: next)
             caller.call(request, version: 11, at: .leader(partition)) { [self] _ in caller.forget(.leader(partition)) }
         }
@@ -69,7 +82,8 @@ final class ReplacedSource {
             if target.image.link(named: Self.name) == nil {
                 _ = target.submit(AlterLink(Self.name, [.create(target.link(Self.name, topic: Self.name))]))
             } else if target.id(of: partition) == nil, target.hasAllBrokers {
-                _ = target.submit(StartMirrors(link: Self.name, [NewMirror(topic, of: Self.name, id: .zero)]))
+                let mirror = topic(retentionMilliseconds: emptiesMirror ? Self.dayMilliseconds : -1)
+                _ = target.submit(StartMirrors(link: Self.name, [NewMirror(mirror, of: Self.name, id: .zero)]))
             }
         }
     }
