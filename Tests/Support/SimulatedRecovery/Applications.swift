@@ -98,8 +98,17 @@ final class Applications {
         if writers.transactional.undecided.isEmpty { applyTerms() }
     }
 
-    func endTransaction() async throws(Stall) {
-        let (entries, commits) = (writers.transactional.undecided, dice.chance(2, in: 3))
+    /// Writes a transaction whose records fill one piece of 1,024 bytes, and not two.
+    func writePieceOfTransaction(to topic: Topic) async throws(Stall) {
+        for _ in 0..<2 {
+            try await writers.transactional.write(
+                (0..<2).map { _ in model.add(to: topic.partitions[0], key: model.entries.count) })
+        }
+        try await endTransaction(committing: dice.chance(1, in: 2))
+    }
+
+    func endTransaction(committing: Bool? = nil) async throws(Stall) {
+        let (entries, commits) = (writers.transactional.undecided, committing ?? dice.chance(2, in: 3))
         if !entries.isEmpty { world.tell("\(commits ? "commits" : "aborts") \(entries.map(\.number))") }
         try await writers.transactional.end(committing: commits)
         applyTerms()
@@ -136,10 +145,22 @@ final class Applications {
             for partition in topic.partitions {
                 let view = try await settledView(of: partition, by: client)
                 lost += model.adopt(view, but: excuse(topic))
+                if topic.terms.isTiered { try await checkFirstEpoch(in: view) }
                 try await checkGroups(in: view, by: client)
             }
         }
         return lost
+    }
+
+    /// A consumer that is told a later end skips records, and one that is told an earlier end repeats some.
+    private func checkFirstEpoch(in view: Model.View) async throws(Stall) {
+        guard let (epoch, end) = view.outline.firstEpoch, let next = view.outline.secondEpochStart else { return }
+        let told = try await client.end(of: epoch, in: view.partition)
+        // Retention may have moved on since the view was read.
+        let start = try await client.start(of: view.partition)
+        model.expect(
+            end <= told && told <= max(next, start), "a consumer learns where an epoch ends",
+            "epoch \(epoch) of \(view.partition) ends at \(end), not \(told)")
     }
 
     /// Holds a standby against the model.

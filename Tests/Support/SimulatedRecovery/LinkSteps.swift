@@ -40,7 +40,7 @@ final class LinkSteps {
             .init("fails over", 6, for: [.switches, .history, .groups], if: self.op.phase == .linked, failOver),
             .init("fails back", 20, for: Dice.Focus.allCases, if: self.op.phase == .takenOver, failBack),
             .init(
-                "promotes again", 16, for: [.switches], if: self.op.phase == .takenOver && self.wasPlanned, promoteAgain
+                "promotes again", 8, for: [.switches], if: self.op.phase == .takenOver && self.wasPlanned, promoteAgain
             ),
         ]
     }
@@ -68,7 +68,7 @@ final class LinkSteps {
 
     /// Long enough for compaction to remove tombstones, and for retention to pass the mirror.
     private func pause() async throws {
-        try await op.standby.insist(Admin.linkAlter, .with { ($0.name, $0.isPaused) = (Self.name, true) })
+        try await setPaused(true)
         for round in 0..<(dice.chance(1, in: 2, favoured: .compaction) ? 5 : 1) {
             for topic in apps.topics { try await apps.write(to: topic, overwrite: round == 0) }
             await op.wait(milliseconds: 1_300)
@@ -76,15 +76,18 @@ final class LinkSteps {
         if dice.chance(1, in: 8) { try await drill() }
         if dice.chance(1, in: 8), op.phase == .linked { try await failOver() }
         guard op.phase == .linked else { return }
-        try await op.standby.insist(Admin.linkAlter, .with { ($0.name, $0.isPaused) = (Self.name, false) })
+        try await setPaused(false)
         op.wantsDrill = dice.chance(1, in: 2)
+    }
+
+    private func setPaused(_ isPaused: Bool) async throws(Stall) {
+        try await op.standby.insist(Admin.linkAlter, .with { ($0.name, $0.isPaused) = (Self.name, isPaused) })
     }
 
     /// The standby becomes the archive of a topic, and the source drops its old records.
     private func keepMore() async throws {
         let topic = dice.pick(apps.topics)
-        try await op.standby.insist(
-            Admin.linkAlter, .with { ($0.name, $0.addedMirrorSettings) = (Self.name, ["retention.ms=-1"]) })
+        try await makeArchive()
         await op.wait(milliseconds: 2_500)
         guard op.standby.id(of: topic.name) != nil, try await apps.terms(of: topic, by: op.standby).keepsOld else {
             return
@@ -95,6 +98,45 @@ final class LinkSteps {
         await op.wait(milliseconds: 4_000)
         let after = try await op.standby.read(topic.partitions[0]).view.records.map(\.number)
         model.expect(archived.allSatisfy(after.contains), "a mirror keeps what its own retention keeps", topic.name)
+    }
+
+    private func makeArchive() async throws(Stall) {
+        try await op.standby.insist(
+            Admin.linkAlter, .with { ($0.name, $0.addedMirrorSettings) = (Self.name, ["retention.ms=-1"]) })
+    }
+
+    /// The source's retention deletes records before an archive has copied them. Only the archive's readers miss those.
+    func outrunArchive() async throws(Stall) {
+        guard op.phase == .linked else { return }
+        try await makeArchive()
+        let partition = TopicPartition(topic: "shop.events", partition: PartitionIndex(0))
+        let topic = Admin.NewTopic.with {
+            ($0.name, $0.partitionCount, $0.replicationFactor) = (partition.topic, 1, 1)
+            $0.configs = [.with { ($0.name, $0.value) = ("retention.ms", Operator.day) }]
+        }
+        try await op.primary.insist(Admin.topicCreate, .with { $0.topics = [topic] }) { $0.topics[0].error }
+        await op.wait(milliseconds: 3_000)
+        // What a source deletes before the copy begins is no loss.
+        guard let id = op.standby.id(of: partition.topic),
+            op.standby.site.image.continuity(of: PartitionID(topic: id, index: partition.partition)).historyEnd != nil
+        else { return }
+        try await setPaused(true)
+        await op.wait(milliseconds: 100)
+        let entry = model.add(to: partition, key: 0)
+        entry.isOld = true
+        try await Writer(op.primary, model).write([entry])
+        await op.wait(milliseconds: 2_500)
+        try await setPaused(false)
+        await op.wait(milliseconds: 1_500)
+        let view = try await op.standby.read(partition).view
+        var request = takeOverRequest(isPlanned: false)
+        request.validateOnly = true
+        guard view.records.isEmpty, view.end > .zero,
+            case .success(let plan) = await op.standby.call(Admin.linkTakeOver, request)
+        else { return }
+        (losses, model.suspect) = (Losses(), "a pause")
+        losses.add(failover: plan)
+        model.expect(losses.coverHistory(of: partition.topic), "a gap in an archive is named", "\(losses)")
     }
 
     // MARK: Drills
@@ -122,13 +164,19 @@ final class LinkSteps {
         }
         (model.suspect, op.promisedUntil) = (suspect, began)
         if dice.chance(1, in: 4) { return try await promote(afterDrill: true) }
-        let movable = apps.readers.filter { $0 != .queue }
+        let movable = apps.readers.filter { $0 != .queue && apps.movedReaders[$0] == nil }
         guard dice.chance(1, in: 4, favoured: .groups), !movable.isEmpty,
             apps.topics.allSatisfy({ $0.name.hasPrefix("shop.") })
         else { return }
         let reader = dice.pick(movable)
         world.tell("\(reader.rawValue) moves to the standby")
         apps.movedReaders[reader] = SiteClient(of: op.standby.site, op.scene.tasks)
+        // It gets ahead of its position at the source, which the next drill compares.
+        let topic = dice.pick(apps.topics)
+        try await apps.write(to: topic, inTransactions: false)
+        await op.wait(milliseconds: 100)
+        try await apps.read(topic, by: reader)
+        op.wantsDrill = dice.chance(1, in: 2)
     }
 
     /// Deletes the mirrors that cannot go on, as the status advises. The link then copies their topics again.
@@ -149,7 +197,11 @@ final class LinkSteps {
     }
 
     /// Shows the plan and then runs the command, as the tool does.
-    private func takeOver(_ request: Admin.LinkTakeOverRequest, at tool: SiteClient) async throws(Stall) -> RPCError? {
+    ///
+    /// - Parameter planned: Called between the two.
+    private func takeOver(
+        _ request: Admin.LinkTakeOverRequest, at tool: SiteClient, planned: () -> Void = {}
+    ) async throws(Stall) -> RPCError? {
         var dryRun = request
         dryRun.validateOnly = true
         var request = request
@@ -158,6 +210,7 @@ final class LinkSteps {
         case .success(let plan): losses.add(failover: plan)
         case .failure(let error): return error
         }
+        planned()
         switch try await op.run(Admin.linkTakeOver, request, at: tool) {
         case .success(let response) where request.isPlanned: losses.add(planned: response)
         case .success(let response): losses.add(failover: response)
@@ -180,19 +233,27 @@ final class LinkSteps {
         try await tool.insist(Admin.linkStatus, .with { $0.skipsProgress = true }).links.flatMap(\.mirrors).map(\.state)
     }
 
-    private func promote(afterDrill: Bool) async throws {
+    private func promote(afterDrill: Bool, mayReverse: Bool = true) async throws {
         var request = takeOverRequest(isPlanned: true)
-        request.reverse = dice.chance(2, in: 3)
+        request.reverse = mayReverse && dice.chance(2, in: 3)
         losses = Losses()
-        var isWriting = dice.chance(1, in: 3)
-        if isWriting {
+        let consumes = !afterDrill && !world.has(.kill) && dice.chance(1, in: 6, favoured: .groups)
+        var isWorking = !consumes && dice.chance(1, in: 3)
+        if isWorking {
             op.scene.tasks.start { [self] in
                 for _ in 0..<3 { try? await apps.write(to: dice.pick(apps.topics)) }
-                isWriting = false
+                isWorking = false
             }
         }
-        let error = try await takeOver(request, at: op.standby)
-        while isWriting { await op.wait(milliseconds: 100) }
+        let error = try await takeOver(request, at: op.standby) {
+            guard consumes else { return }
+            isWorking = true
+            op.scene.tasks.start { [self] in
+                try? await consumeUntilClosed()
+                isWorking = false
+            }
+        }
+        while isWorking { await op.wait(milliseconds: 100) }
         world.tell("promote\(request.reverse ? " --reverse" : ""): \(error, default: "done"); \(losses)")
         if let error, try await !states(at: op.standby).contains(.writable) {
             if afterDrill, !request.reverse, !world.has(.kill) {
@@ -206,6 +267,22 @@ final class LinkSteps {
         try await moveClients(after: "promote", since: .max)
         wasPlanned = true
         if request.reverse, error == nil { try await auditFormerSource() }
+    }
+
+    /// A group follows its topic while a promotion begins. What it has committed while the source was open must count.
+    private func consumeUntilClosed() async throws(Stall) {
+        guard apps.readers.contains(.assigner), apps.movedReaders[.assigner] == nil,
+            let topic = apps.topics.first(where: { $0.name.hasPrefix("shop.") }), let id = op.primary.id(of: topic.name)
+        else { return }
+        let source = op.primary.site
+        var isOpen: Bool { source.image.mirror(id)?.state ?? .writable == .writable }
+        for _ in 0..<8 where isOpen {
+            try await apps.write(to: topic, inTransactions: false)
+            guard isOpen else { return }
+            let began = world.now
+            try await apps.read(topic, by: .assigner)
+            if !isOpen { model.mayRepeat(topic.name, since: began, only: .assigner) }
+        }
     }
 
     private func failOver() async throws {
@@ -280,16 +357,18 @@ final class LinkSteps {
         (op.phase, op.promisedUntil, op.shortened, op.flushed, op.era) = (.takenOver, 0, [], [:], op.era + 1)
     }
 
-    /// Repeats the promotion, perhaps after the clients have gone back to the former source.
     private func promoteAgain() async throws {
         losses = Losses()
-        guard dice.chance(1, in: 2), let topic = apps.topics.first else {
-            _ = try await takeOver(takeOverRequest(isPlanned: true), at: op.primary)
-            model.suspect = "a second promote"
-            try await apps.audit()
-            return
-        }
-        op.phase = .over
+        _ = try await takeOver(takeOverRequest(isPlanned: true), at: op.primary)
+        model.suspect = "a second promote"
+        try await apps.audit()
+    }
+
+    /// Opens the former source again after a promotion, writes to it, and repeats the promotion.
+    func returnWithoutFailback() async throws {
+        if op.phase == .linked { try await promote(afterDrill: false, mayReverse: false) }
+        guard op.phase == .takenOver, wasPlanned, let topic = apps.topics.first else { return }
+        losses = Losses()
         guard case .success = await op.standby.call(Admin.linkDelete, .with { $0.name = Self.name }) else { return }
         guard try await Writer(op.standby, model).write(apps.newEntries(for: topic)) else { return }
         guard try await takeOver(takeOverRequest(isPlanned: true), at: op.primary) == nil else { return }
@@ -311,6 +390,10 @@ final class LinkSteps {
         let result = try await op.run(Admin.linkFailback, request, at: tool)
         world.tell("failback: \(result.map(\.topics)); \(losses)")
         switch result {
+        // No topic had taken over, so there is no link back.
+        case .success(let response)
+        where response.topics.isEmpty && op.standby.site.image.link(named: Self.name) == nil:
+            return
         case .success(let response): losses.add(planned: response)
         case .failure(let error) where error.message.contains("not accepted"): return
         case .failure(let error): throw Stall(rule: "a failback ends", details: "\(error)")
@@ -355,5 +438,9 @@ final class LinkSteps {
                 "the former source keeps the \(entry.isOld ? "old " : "")records that only it had",
                 "record \(entry.number) at \(entry.offset, default: "?") of \(entry.partition)")
         }
+        // The former source keeps its own rules, which the link does not remove.
+        guard dice.focus == .access, dice.chance(3, in: 4) else { return }
+        try await op.reverseAccess()
+        op.wantsDrill = true
     }
 }

@@ -55,6 +55,7 @@ final class Model {
         var records: [(number: Int, offset: Offset)] = []
         var start = Offset.zero
         var end = Offset.zero
+        var outline = LogOutline()
     }
 
     /// What a command has said that it may lose of a topic.
@@ -193,6 +194,10 @@ final class Model {
     /// - Returns: The records that were owed, and are lost.
     func adopt(_ view: View, but excuse: Excuse) -> [Entry] {
         let lacking = check(view, but: excuse)
+        // A consumer of a copy of the log, such as a mirror, would wait for ever, or get aborted records.
+        if !excuse.left.isEmpty, let offset = view.outline.misendedTransaction {
+            expect(false, "each transaction has the marker of its outcome", "at \(offset) of \(view.partition)")
+        }
         for (number, offset) in view.records where entries[number].fate != .committed {
             entries[number].offset = offset
             if entries[number].trimmedAt != nil { entries[number].mayBeGone = true }

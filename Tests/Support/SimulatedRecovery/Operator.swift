@@ -26,7 +26,7 @@ final class Operator {
         }
     }
 
-    enum Phase { case unlinked, linked, takenOver, over }
+    enum Phase { case unlinked, linked, takenOver }
 
     static let day = "86400000"
 
@@ -74,8 +74,8 @@ final class Operator {
         }
         // Retention removes whole segments, so old records must reach the mirror before new ones join them.
         if dice.focus == .history, dice.chance(3, in: 4) { try await links.link() }
-        var stepCount = dice.number(in: 4...11)
-        while phase != .over, stepCount > 0 || wantsDrill && stepCount > -3 {
+        var stepCount = dice.number(in: 4...10)
+        while stepCount > 0 || wantsDrill && stepCount > -3 {
             stepCount -= 1
             if apps.topics.isEmpty { try await createTopic() }
             if dice.chance(3, in: 4) { try await apps.act() }
@@ -89,9 +89,12 @@ final class Operator {
             world.tell("the operator \(step.name); clients are at \(primary.site.name)")
             try await step.run()
         }
-        guard phase != .over else { return }
         try await apps.audit()
         for topic in apps.topics { try await apps.read(topic, by: .queue) }
+        // No story could go on after these.
+        if dice.focus == .switches { try await links.returnWithoutFailback() }
+        if dice.focus == .history { try await links.outrunArchive() }
+        if dice.focus == .strangers { try await storage.claimForReader() }
     }
 
     private var steps: [Step] {
@@ -163,7 +166,7 @@ final class Operator {
             dice.focus != .history && dice.chance(1, in: 4, favoured: .compaction),
             dice.chance(1, in: 3, favoured: .restores)
         )
-        var settings = dice.chance(1, in: 3, favoured: .history, .restores, .strangers) ? tierSettings() : [:]
+        var settings = dice.chance(1, in: 3, favoured: .history, .restores, .strangers, .folders) ? tierSettings() : [:]
         if topic.isCompacted {
             settings["cleanup.policy"] = "compact"
             settings["delete.retention.ms"] = dice.pick(["1000", "1000", Self.day])
@@ -266,6 +269,19 @@ final class Operator {
             ]
             rules += request.added
         }
+        try await alterAccess(request)
+    }
+
+    /// Removes all rules that deny, or else all that allow, in the form that a link may have given them.
+    func reverseAccess() async throws(Stall) {
+        let listed = try await primary.insist(Admin.accessList, .init()).rules
+        let permission = listed.contains { $0.permission == "deny" } ? "deny" : "allow"
+        guard !listed.isEmpty else { return }
+        rules.removeAll { $0.permission == permission }
+        try await alterAccess(.with { $0.removed = listed.filter { $0.permission == permission } })
+    }
+
+    private func alterAccess(_ request: Admin.AccessAlterRequest) async throws(Stall) {
         world.tell("adds \(request.added) and removes \(request.removed)")
         try await primary.insist(Admin.accessAlter, request)
         await wait(milliseconds: 20)

@@ -134,7 +134,10 @@ final class SiteClient {
                 view.start = try await start(of: partition)
                 next = max(next, view.start)
             } else if case .inline(let bytes) = part.records {
-                view.records += try shown(in: bytes, from: &next, aborted: part.abortedTransactions ?? [])
+                let found = try shown(in: bytes, from: &next, aborted: part.abortedTransactions ?? []) {
+                    view.outline.add($0, isShown: $1)
+                }
+                view.records += found
             }
             view.end = Offset(part.highWatermark)
             if part.errorCode == 0, next.rawValue >= part.lastStableOffset {
@@ -145,7 +148,7 @@ final class SiteClient {
         throw Stall(rule: "a consumer reaches the end", details: "\(partition) of \(site.name) at \(next)")
     }
 
-    private func start(of partition: TopicPartition) async throws(Stall) -> Offset {
+    func start(of partition: TopicPartition) async throws(Stall) -> Offset {
         var (request, topic) = (ListOffsetsRequest(), ListOffsetsRequest.ListOffsetsTopic())
         var wanted = ListOffsetsRequest.ListOffsetsPartition()
         (wanted.partitionIndex, wanted.timestamp) = (partition.partition.rawValue, -2)
@@ -157,15 +160,33 @@ final class SiteClient {
         return Offset(response.topics[0].partitions[0].offset)
     }
 
+    /// Where a consumer is told that the records of a leader epoch end (KIP-320).
+    func end(of epoch: LeaderEpoch, in partition: TopicPartition) async throws(Stall) -> Offset {
+        var (request, topic) = (OffsetForLeaderEpochRequest(), OffsetForLeaderEpochRequest.OffsetForLeaderTopic())
+        var wanted = OffsetForLeaderEpochRequest.OffsetForLeaderPartition()
+        (wanted.partition, wanted.leaderEpoch) = (partition.partition.rawValue, epoch.rawValue)
+        (topic.topic, topic.partitions) = (partition.topic, [wanted])
+        (request.replicaID, request.topics) = (-1, [topic])
+        let response = try await insist(request, version: 4, at: .leader(partition)) {
+            $0.topics.first?.partitions.first?.errorCode
+        }
+        return Offset(response.topics[0].partitions[0].endOffset)
+    }
+
     /// The numbers and offsets of the records from `next` on, which moves past them.
+    ///
+    /// - Parameter passed: Gets each batch, and whether the consumer is shown its records.
     func shown(
-        in bytes: SharedBytes, from next: inout Offset, aborted: [FetchResponse.AbortedTransaction] = []
+        in bytes: SharedBytes, from next: inout Offset, aborted: [FetchResponse.AbortedTransaction] = [],
+        passed: (Batch, Bool) -> Void = { _, _ in }
     ) throws(Stall) -> [(number: Int, offset: Offset)] {
         var filter = AbortFilter(aborted.map { (Offset($0.firstOffset), ProducerID($0.producerID)) })
         var (batches, found) = (Batches(bytes), [(number: Int, offset: Offset)]())
         do {
             while let batch = try batches.next() {
-                if filter.shows(batch) {
+                let isShown = filter.shows(batch)
+                passed(batch, isShown)
+                if isShown {
                     var records = try Records(batch, using: decompressor)
                     for record in try records.remaining() where record.offset >= next {
                         var reader = ByteReader(record.headers.first { $0.key == Self.numberHeader }?.value ?? .empty)

@@ -152,23 +152,57 @@ final class StorageSteps {
 
     /// Both sites lose their folders. The primary comes back from its store, and gets a new standby.
     private func loseCluster() async throws {
+        if !apps.readers.isEmpty, dice.chance(1, in: 3) { return try await loseClusterTwice() }
         if dice.chance(3, in: 4) {
             try await op.claimStore(at: op.primary)
             _ = await op.primary.call(Admin.clusterSnapshot, .init())
             if dice.chance(1, in: 2) { try await apps.act() }
         }
         for topic in tiered { try await apps.write(to: topic) }
+        let torn = tiered.first { $0.isTransactional && dice.chance(1, in: 2) }
+        if let torn {
+            // Only full pieces are uploaded, so the store lacks the transaction's marker.
+            let settings = ["myelin.tier.piece.bytes": "1024", "myelin.tier.upload.interval.ms": "60000"]
+            await op.alter(.topic, torn.name, settings, at: op.primary)
+            try await apps.endTransaction()
+            _ = await op.flush(torn)
+            // It begins a segment, where the leader knows its backlog to the byte.
+            await op.wait(milliseconds: 1_100)
+            try await apps.writePieceOfTransaction(to: torn)
+        }
         if dice.chance(1, in: 3) {
             // Its groups have read more than the store has.
             for topic in apps.topics { try await apps.read(topic) }
             _ = await op.primary.call(Admin.clusterSnapshot, .init())
         }
         if dice.chance(3, in: 4) { try await apps.endTransaction() }
-        if dice.chance(1, in: 4) {
+        if torn == nil, dice.chance(1, in: 3) {
             for topic in tiered { _ = await op.flush(topic) }
         } else {
             await op.wait(milliseconds: 600)
         }
+        try await replaceSites(restoringCluster: dice.chance(2, in: 3))
+    }
+
+    /// The first heir restores only the topics, and gives other records the offsets that the snapshot's groups have passed.
+    private func loseClusterTwice() async throws {
+        try await op.claimStore(at: op.primary)
+        try await apps.endTransaction()
+        for topic in tiered { _ = await op.flush(topic) }
+        for topic in tiered {
+            try await apps.write(to: topic, inTransactions: false)
+            for reader in apps.readers { try await apps.read(topic, by: reader) }
+        }
+        _ = await op.primary.call(Admin.clusterSnapshot, .init())
+        try await replaceSites(restoringCluster: false)
+        for topic in tiered {
+            try await apps.write(to: topic, inTransactions: false)
+            _ = await op.flush(topic)
+        }
+        try await replaceSites(restoringCluster: true)
+    }
+
+    private func replaceSites(restoringCluster: Bool) async throws {
         // What a group has read on the standby is lost with that site.
         for reader in apps.movedReaders.keys {
             for topic in apps.topics { model.mayRepeat(topic.name, since: 0, only: reader) }
@@ -178,7 +212,7 @@ final class StorageSteps {
         (op.phase, op.shortened, op.era) = (.unlinked, [], op.era + 1)
         try await op.calm()
         model.suspect = "a restore"
-        let (left, since) = try await dice.chance(2, in: 3) ? restoreCluster() : (restoreTopics(), 0)
+        let (left, since) = try await restoringCluster ? restoreCluster() : (restoreTopics(), 0)
         for topic in apps.topics where left[topic.name] == nil {
             checkPromises(about: topic, [])
             model.expect(topic.createdAt >= since, "no topic is missing", topic.name)
@@ -288,6 +322,28 @@ final class StorageSteps {
         }
     }
 
+    /// A cluster that has restored a topic read-only claims the store, after the owner has uploaded more and was lost.
+    func claimForReader() async throws {
+        guard let topic = tiered.first, isSettled else { return }
+        try await op.claimStore(at: op.primary)
+        guard await op.flush(topic) else { return }
+        var identity = op.primary.site.identity
+        identity.name = "reader"
+        let reader = SiteClient(of: op.scene.addStranger(identity), op.scene.tasks)
+        try await op.calm([reader.site])
+        let request = Admin.TopicRestoreRequest.with { ($0.name, $0.isReadOnly) = (topic.name, true) }
+        guard case .success = await reader.call(Admin.topicRestore, request) else { return }
+        try await apps.write(to: topic, inTransactions: false)
+        guard await op.flush(topic) else { return }
+        for site in [op.primary.site, op.standby.site] { await op.scene.remove(site) }
+        (op.primary, apps.topics, model.suspect) = (reader, [topic], "a claim by a read-only restore")
+        try await op.claimStore(at: reader)
+        let left = try await catchUpWithTier(of: topic)
+        model.mayRepeat(topic.name, since: 0)
+        try await apps.move(to: reader.site)
+        try await apps.audit { _ in Model.Excuse(left: left) }
+    }
+
     /// Nothing that the other cluster does names a loss of this one.
     private func runBeside(
         _ stranger: Site, as suspect: String, prepare: (SiteClient, Applications.Topic) async -> Void
@@ -341,15 +397,16 @@ final class StorageSteps {
         }
         backup = Backup(site: site, disks: disks, time: time, era: op.era)
         world.tell("has a backup of \(site.name)")
+        // The tier is then a single commit ahead, which looks like a failed one.
+        if dice.chance(1, in: 2) { try await startOldFolders() }
     }
 
     private func startOldFolders() async throws {
         guard let backup = backup.take() else { return }
         for topic in apps.topics { try await apps.write(to: topic, inTransactions: false) }
         if op.phase == .linked, dice.chance(2, in: 3) { try await tier(at: op.standby) }
-        if dice.chance(1, in: 2) { for topic in tiered { _ = await op.flush(topic) } }
-        for machine in backup.site.machines { machine.kill() }
-        for (machine, disk) in zip(backup.site.machines, backup.disks) { machine.replaceDisk(with: disk) }
+        if dice.chance(3, in: 4) { for topic in tiered { _ = await op.flush(topic) } }
+        backup.site.replaceFolders(with: backup.disks)
         (op.promisedUntil, op.era) = (0, op.era + 1)
         try await op.calm()
         world.tally.reach(.oldFoldersStarted)
@@ -362,11 +419,7 @@ final class StorageSteps {
         for topic in apps.topics {
             model.mayRepeat(topic.name, since: backup.time)
             topic.terms = try await apps.terms(of: topic, by: op.primary)
-            // The runbook's step for a tier that has moved on since the backup.
-            guard topic.terms.isTiered else { continue }
-            let (promised, isFlushed) = (op.flushed, await op.flush(topic))
-            op.flushed = promised
-            if !isFlushed || dice.chance(1, in: 4) { left[topic.name] = try await deleteAndRestore(topic) }
+            if topic.terms.isTiered { left[topic.name] = try await catchUpWithTier(of: topic) }
         }
         op.flushed = [:]
         try await moveStrandedGroups()
@@ -377,6 +430,17 @@ final class StorageSteps {
         // Other records get the offsets that the mirror has.
         for topic in apps.topics { for _ in 0..<4 { try await apps.write(to: topic) } }
         op.wantsDrill = true
+    }
+
+    /// The runbook's step for a tier that may have moved on beyond what the cluster knows.
+    ///
+    /// - Returns: The offsets that a restore has stated; none if a flush has shown that none is needed.
+    private func catchUpWithTier(of topic: Applications.Topic) async throws(Stall) -> [Range<Offset>] {
+        let (promised, isFlushed) = (op.flushed, await op.flush(topic))
+        let ends = exchange(&op.flushed, with: promised)
+        guard isFlushed, dice.chance(3, in: 4) else { return try await deleteAndRestore(topic) }
+        checkPromises(about: topic, topic.partitions.map { .zero..<(ends[$0] ?? .zero) })
+        return []
     }
 
     /// The link copies a mirror anew whose tier has moved on.

@@ -5,7 +5,7 @@ import Consensus
 package import Metadata
 package import Primitives
 import Shard
-import Simulation
+package import Simulation
 import StorageEngine
 import Transport
 package import WireProtocol
@@ -34,7 +34,7 @@ package final class Site: BrokerHost {
     var brokers: [NodeID: SimulatedBroker] = [:]
     package private(set) var image = MetadataImage()
     let shardCount: Int
-    let folderMark: FolderMark?
+    private(set) var folderMark: FolderMark?
     let inFlightByteCountMax = 1 << 20
     var store: SimulatedStore? { identity.store }
     var source: LinkedCluster? { nil }
@@ -80,6 +80,13 @@ package final class Site: BrokerHost {
             && image.topicsByName().flatMap(\.partitionIDs).compactMap(image.partition).allSatisfy {
                 $0.leader != .none && $0.inSyncReplicas.count == $0.replicas.count
             }
+    }
+
+    /// Stops the machines, and replaces their folders with copies, in the order of `machines`.
+    package func replaceFolders(with disks: [SimulatedDisk]) {
+        for machine in machines { machine.kill() }
+        for (machine, disk) in zip(machines, disks) { machine.replaceDisk(with: disk) }
+        folderMark?.files += 2
     }
 
     /// Ends the cluster for good, with its folders.
