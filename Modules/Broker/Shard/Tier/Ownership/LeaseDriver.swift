@@ -134,6 +134,8 @@ final class LeaseDriver {
         var command = ConfirmStoreUse(by: shard.node.id, in: shard.node.folderMark)
         switch store.standing {
         case .owner where folder != .same: break
+        // Before the first lease, or a copy that is made as it begins would pass for the first folder too.
+        case .waiting where folder == .first && facts.isKeeper: break
         case .owner where ownership.graceEnd != nil && store.graceEnd == nil && facts.isKeeper:
             command.graceMilliseconds = 0
         case .waiting where folder == .moved && lease.hasStoodStill && !isSubmitting:
