@@ -66,9 +66,8 @@ final class StartFollower {
             notes.note(.keepsHistory(below: hasBegunCopy || seen <= partition.startOffset ? .zero : seen))
         }
         notes.note(.begins(at: partition.startOffset))
-        let log = partition.settings.log
-        let isUnlimited = log.retentionMilliseconds == nil && log.retentionByteCount == nil
-        notes.note(.sourceBeginsEarlier(at: isUnlimited && seen < partition.startOffset ? seen : nil))
+        let lacksHistory = seen < partition.startOffset && !partition.settings.hasRetention
+        notes.note(.sourceBeginsEarlier(at: lacksHistory ? seen : nil))
         advance()
     }
 
