@@ -25,6 +25,17 @@ struct InventoryService: Sendable {
     ///
     /// - Parameter milliseconds: How long the mirrors may take to reach the source's ends.
     func compare(milliseconds: Int64) async -> LinkInventory {
+        let before = await mirrorIDs()
+        let first = await compareOnce(milliseconds: milliseconds)
+        // The keeper may have begun a mirror meanwhile, which the earlier checks have not seen.
+        return await mirrorIDs().isSubset(of: before) ? first : compareOnce(milliseconds: milliseconds)
+    }
+
+    private func mirrorIDs() async -> Set<TopicID> {
+        Set(await host.cluster.image().mirrors(of: link.name).map(\.topic))
+    }
+
+    private func compareOnce(milliseconds: Int64) async -> LinkInventory {
         let records = await records(milliseconds: milliseconds)
         return inventory([records] + (await compareTwice()) + [await transactions()])
     }
