@@ -237,6 +237,8 @@ final class LinkSteps {
         var request = takeOverRequest(isPlanned: true)
         request.reverse = mayReverse && dice.chance(2, in: 3)
         losses = Losses()
+        // A topic that a failback has left out is writable already.
+        let writableCount = try await states(at: op.standby).count { $0 == .writable }
         let consumes = !afterDrill && !world.has(.kill) && dice.chance(1, in: 6, favoured: .groups)
         var isWorking = !consumes && dice.chance(1, in: 3)
         if isWorking {
@@ -255,7 +257,7 @@ final class LinkSteps {
         }
         while isWorking { await op.wait(milliseconds: 100) }
         world.tell("promote\(request.reverse ? " --reverse" : ""): \(error, default: "done"); \(losses)")
-        if let error, try await !states(at: op.standby).contains(.writable) {
+        if let error, try await states(at: op.standby).count(where: { $0 == .writable }) <= writableCount {
             if afterDrill, !request.reverse, !world.has(.kill) {
                 world.report("a promotion succeeds after a passed drill", "\(error)")
             }
