@@ -29,8 +29,10 @@ extension Partition {
         let epoch = log.epoch(of: max(cut.offset, log.logStartOffset))
         // An empty log without an epoch has begun at a leader's log start, before the cut or after it. It has nothing
         // to lose by going back once, while the mirror can still copy what lies between.
-        guard epoch != .none else { return mirror.readOnlyState == .mirroring && mirror.obeyedCutEpoch < cut.epoch }
-        return epoch < cut.epoch
+        guard epoch == .none else { return epoch < cut.epoch }
+        // The cut has lowered the tier's end, so a tier that reaches the log has those records already.
+        let isCopied = tier.pointer?.end ?? .zero >= log.logEndOffset
+        return !isCopied && mirror.readOnlyState == .mirroring && mirror.obeyedCutEpoch < cut.epoch
     }
 }
 
