@@ -69,7 +69,8 @@ final class Operator {
         for _ in 0..<(dice.focus == .access ? 3 : dice.pick([0, 0, 1])) { try await changeAccess() }
         if dice.focus == .history, dice.chance(1, in: 3) { try await limitBatches(at: standby) }
         let (links, storage) = (LinkSteps(self), StorageSteps(self))
-        let steps = (self.steps + links.steps + storage.steps).map {
+        let copies = CopySteps(op: self, storage: storage)
+        let steps = (self.steps + links.steps + storage.steps + copies.steps).map {
             (step: $0, factor: $0.focuses.contains(dice.focus) ? 4 : dice.focus == .nothing ? 2 : dice.pick([0, 0, 1]))
         }
         // Retention removes whole segments, so old records must reach the mirror before new ones join them.
@@ -94,7 +95,7 @@ final class Operator {
         // No story could go on after these.
         if dice.focus == .switches { try await links.returnWithoutFailback() }
         if dice.focus == .history { try await links.outrunArchive() }
-        if dice.focus == .strangers { try await storage.claimForReader() }
+        if dice.focus == .strangers { try await copies.claimForReader() }
     }
 
     private var steps: [Step] {
