@@ -7,16 +7,17 @@ public import Primitives
 public struct CommitHorizon: Sendable {
     /// That of the pointer; nil before the first commit.
     public let manifest: ObjectName?
-    private let isAdopted: Bool
+    private let adoptedUpTo: LeaderEpoch?
     private let epoch: LeaderEpoch
     private let claim: UInt32
 
     /// - Parameters:
-    ///   - isAdopted: Whether a restore has set the pointer, and no leader has committed since.
+    ///   - adoptedUpTo: If a restore has set the pointer and no leader has committed since, an epoch between those of
+    ///     the former topic and those of the restored one.
     ///   - epoch: The highest that the partition has had.
     ///   - claim: What marks the cluster's names since an operator has claimed the store for it; 0 if none has.
-    public init(manifest: ObjectName?, isAdopted: Bool, epoch: LeaderEpoch, claim: UInt32) {
-        (self.manifest, self.isAdopted, self.epoch, self.claim) = (manifest, isAdopted, epoch, claim)
+    public init(manifest: ObjectName?, adoptedUpTo: LeaderEpoch?, epoch: LeaderEpoch, claim: UInt32) {
+        (self.manifest, self.adoptedUpTo, self.epoch, self.claim) = (manifest, adoptedUpTo, epoch, claim)
     }
 
     /// Whether the store may have had another owner since the pointer was committed.
@@ -26,7 +27,7 @@ public struct CommitHorizon: Sendable {
         // A restore gives its leaders later epochs.
         if name.epoch > epoch { return true }
         // The restore has chosen among the manifests, and the former cluster may have been writing meanwhile.
-        guard !isAdopted else { return false }
+        if let adoptedUpTo, name.epoch <= adoptedUpTo { return false }
         guard name.kind == .manifest else { return name.sequence > (manifest?.sequence ?? 0) + 1 }
         // A later manifest is normally a failed attempt. One from before a claim may be a commit of the former owner.
         guard predatesClaim, name.claim != claim, name != manifest else { return false }

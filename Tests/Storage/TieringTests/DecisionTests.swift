@@ -64,11 +64,13 @@ struct DecisionTests {
             name(.piece, at: 0, epoch: 2, sequence: 6), .manifest(epoch: LeaderEpoch(4), sequence: 1),
         ]
         let known = ObjectName.manifest(epoch: LeaderEpoch(3), sequence: 4)
-        func exceeding(isAdopted: Bool) -> [Bool] {
-            names.map(CommitHorizon(manifest: known, isAdopted: isAdopted, epoch: LeaderEpoch(3), claim: 0).isExceeded)
+        func exceeding(adoptedUpTo former: LeaderEpoch?) -> [Bool] {
+            names.map(CommitHorizon(manifest: known, adoptedUpTo: former, epoch: LeaderEpoch(3), claim: 0).isExceeded)
         }
-        #expect(exceeding(isAdopted: false) == [false, false, true, true])
-        #expect(exceeding(isAdopted: true) == [false, false, false, true])
+        #expect(exceeding(adoptedUpTo: nil) == [false, false, true, true])
+        #expect(exceeding(adoptedUpTo: LeaderEpoch(2)) == [false, false, false, true])
+        // A backup from just after a restore lacks the commits of the restored topic.
+        #expect(exceeding(adoptedUpTo: LeaderEpoch(1)) == [false, false, true, true])
     }
 
     @Test("after a claim, a single unknown manifest shows that the folder is ahead, also if it is the first")
@@ -79,7 +81,7 @@ struct DecisionTests {
         let known = manifest(4, claim: 0)
         let names = [manifest(3, claim: 0), known, manifest(4, claim: 0, random: 2), manifest(5, claim: 0)]
         func exceeding(_ pointer: ObjectName?) -> [Bool] {
-            let horizon = CommitHorizon(manifest: pointer, isAdopted: false, epoch: LeaderEpoch(3), claim: 7)
+            let horizon = CommitHorizon(manifest: pointer, adoptedUpTo: nil, epoch: LeaderEpoch(3), claim: 7)
             return (names + [manifest(5, claim: 7)]).map(horizon.isExceeded)
         }
         #expect(exceeding(known) == [false, false, true, true, false])

@@ -207,7 +207,7 @@ struct SurveyTests {
     @Test("it is the cluster's own only if the metadata knows its objects, and none is newer")
     func judgement() {
         let live = Survey.Knowledge.live(
-            CommitHorizon(manifest: manifest, isAdopted: false, epoch: LeaderEpoch(3), claim: 0))
+            CommitHorizon(manifest: manifest, adoptedUpTo: nil, epoch: LeaderEpoch(3), claim: 0))
         let (attempt, newer) = (name(.piece, at: 0, sequence: 5), name(.piece, at: 9, sequence: 6))
         let sightings = [
             sighting([manifest], live), sighting([manifest, attempt], live),

@@ -17,8 +17,7 @@ extension TierLeader {
 
     private func verifyFolder(after last: String?, hasManifest: Bool, _ body: @escaping () -> Void) {
         list(after: last) { [self] listed, last in
-            let horizon = CommitHorizon(
-                manifest: pointer?.manifestName, isAdopted: pointer?.isAdopted == true, epoch: epoch, claim: claim)
+            let horizon = CommitHorizon(at: pointer, epoch: epoch, claim: claim)
             if let ahead = listed.first(where: { horizon.isExceeded(by: $0.name) }) {
                 return endTurn(.overtaken(ahead.path))
             }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 package import Metadata
 package import Primitives
 package import Tiering
@@ -31,10 +32,15 @@ extension MetadataImage {
     package var storeClaim: UInt32 { storeOwnership?.claim ?? 0 }
 
     package func horizon(of index: PartitionIndex, in tier: TierImage) -> CommitHorizon {
-        let pointer = tier.pointer(of: index)
         let live = tier.topic.flatMap { partition(PartitionID(topic: $0, index: index)) }
-        return CommitHorizon(
-            manifest: pointer?.manifestName, isAdopted: pointer?.isAdopted == true,
-            epoch: live?.leaderEpoch ?? tier.retirement?.leaderEpoch ?? .zero, claim: storeClaim)
+        let epoch = live?.leaderEpoch ?? tier.retirement?.leaderEpoch ?? .zero
+        return CommitHorizon(at: tier.pointer(of: index), epoch: epoch, claim: storeClaim)
+    }
+}
+
+extension CommitHorizon {
+    init(at pointer: TierPointer?, epoch: LeaderEpoch, claim: UInt32) {
+        let former = pointer?.isAdopted == true ? LeaderEpoch(epoch.rawValue - RestoreTopic.epochGap / 2) : nil
+        self.init(manifest: pointer?.manifestName, adoptedUpTo: former, epoch: epoch, claim: claim)
     }
 }
