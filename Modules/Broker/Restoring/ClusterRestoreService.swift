@@ -87,7 +87,11 @@ package struct ClusterRestoreService {
         let id = try await source(named: begun?.source ?? asked)
         let lost = try await SnapshotFolder(of: id, on: host).lostCluster(Self.parts, pinned: begun?.snapshot)
         let found = try await host.store.folders { [image = lost.image] in image.tier(inFolder: $0.id)?.topic == nil }
-        let topics = LostTopics(of: lost, found, here: here)
+        let rivals = Set(
+            found.compactMap { lost.image.topic(named: $0.manifest.outline.name) }
+                .compactMap { lost.image.tier(of: $0.id)?.folder })
+        let namesakes = rivals.isEmpty ? [] : try await host.store.folders { rivals.contains($0) }
+        let topics = LostTopics(of: lost, found, namesakes: namesakes, here: here)
         guard lost.index != nil || !topics.topics.isEmpty || begun != nil else {
             throw RPCError(.notFound, "the object store has nothing of cluster \(id) that can be read")
         }

@@ -259,6 +259,18 @@ struct ClusterRestoreTests {
         #expect(site.now.openErasures().first?.order.scopes[0].id == orders)
     }
 
+    @Test("a folder from just before the snapshot does not replace the topic that has its name and later records")
+    func abandonedFolder() async throws {
+        let lost = try await Site.lost()
+        let abandoned = try #require(lost.bucket.folders.withLock { $0.values.first })
+        lost.bucket.folders.withLock { $0[TierFolder(name: "orders", id: TopicID(high: 7, low: 7))] = abandoned }
+        try await lost.memory.sleep(milliseconds: 10)
+        try lost.upload("orders", to: 90, 100)
+        try await lost.snapshot()
+        let restored = try await Site("successor", in: lost.bucket).restore()
+        #expect(restored.topics.first { $0.name == "orders" }?.endOffsets == [90, 100])
+    }
+
     @Test("other defaults delete nothing that the lost cluster would have kept")
     func retention() async throws {
         let lost = try await Site.lost()

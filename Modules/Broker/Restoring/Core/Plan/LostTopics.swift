@@ -53,13 +53,21 @@ struct LostTopics: Sendable {
 
     /// - Parameters:
     ///   - found: The folders that no topic of the snapshot has.
+    ///   - namesakes: The folders of the snapshot's topics that have the name of a found one.
     ///   - here: This cluster, which an interrupted restore may have given some of the folders.
-    init(of lost: LostCluster, _ found: [FoundFolder], here: MetadataImage) {
+    init(of lost: LostCluster, _ found: [FoundFolder], namesakes: [FoundFolder], here: MetadataImage) {
         var byName: [String: Topic] = [:]
         for topic in lost.image.topicsByName() where InternalTopic(rawValue: topic.name) == nil {
             byName[topic.name] = Topic(topic, of: lost)
         }
-        let since = lost.index?[.metadata]?.time.advanced(byMilliseconds: -Self.skewMilliseconds) ?? .none
+        let time = lost.index?[.metadata]?.time
+        let writtenAt = Dictionary(namesakes.map { ($0.folder, $0.manifest.writtenAt) }) { $1 }
+        /// A cluster that has started from a backup leaves folders behind, which the allowance for skew must not admit.
+        func earliestTime(of name: String) -> Timestamp {
+            guard let time else { return .none }
+            let own = byName[name]?.remote.folder.flatMap { writtenAt[$0] } ?? .none
+            return max(time.advanced(byMilliseconds: -Self.skewMilliseconds), min(own, time))
+        }
         var later: [String: FoundFolder] = [:]
         func rank(_ one: FoundFolder) -> (Int, Timestamp, TierFolder) {
             (here.tier(inFolder: one.folder.id)?.topic == nil ? 0 : 1, one.manifest.writtenAt, one.folder)
@@ -68,12 +76,13 @@ struct LostTopics: Sendable {
             // A deleted topic that was restored afterwards has objects of a later epoch.
             let retirement = lost.image.tier(inFolder: one.folder.id)?.retirement
             if let retirement, one.manifest.pointer.epoch <= retirement.leaderEpoch { continue }
-            let isLater = one.manifest.outline.clusterID == lost.id && one.manifest.writtenAt >= since
+            let outline = one.manifest.outline
+            let isLater = outline.clusterID == lost.id && one.manifest.writtenAt >= earliestTime(of: outline.name)
             guard isLater || rank(one).0 == 1 else {
                 strangers.append(one)
                 continue
             }
-            if let older = later.updateValue(one, forKey: one.manifest.outline.name) { strangers.append(older) }
+            if let older = later.updateValue(one, forKey: outline.name) { strangers.append(older) }
         }
         for (name, one) in later {
             let outline = one.manifest.outline
