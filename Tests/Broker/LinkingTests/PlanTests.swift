@@ -125,4 +125,17 @@ struct PlanTests {
         #expect(
             plan.predecessors.isEmpty && cut.map(\.unmirroredCount) == [4] && cut.map(\.savedIn) == ["old.unmirrored"])
     }
+
+    @Test("a failback refuses a topic that has taken over in both clusters, in the same generation")
+    func tie() async throws {
+        _ = try await TakeoverService(pair.host).takeOver(.with { $0.link = "west" })
+        let ends = try FailbackPlan.ends(of: pair.link, named: ["orders"], in: pair.image)
+        var there = Admin.Succession.with { ($0.name, $0.id, $0.state) = ("orders", sourceID, "writable") }
+        func plan() throws -> FailbackPlan {
+            try FailbackPlan(ends, of: pair.link, ["orders": there], localOnly: false, in: pair.image)
+        }
+        #expect(try plan().predecessors == ["orders"])
+        there.generation = 1
+        #expect(throws: RPCError.self) { try plan() }
+    }
 }

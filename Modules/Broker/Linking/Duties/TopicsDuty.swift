@@ -155,7 +155,12 @@ struct TopicsDuty: LinkDuty {
             return
         }
         try await host.own(ready.flatMap(\.settings.fingerprints), .settings, of: round.link)
-        let command = StartMirrors(link: round.link.name, ready.map { $0.newMirror(with: $1.wanted, in: round) })
+        let source = try host.source(of: round.link)
+        let known = try await source.isMyelin() ? source.successions(of: ready.map(\.topic.name)) : [:]
+        var command = StartMirrors(link: round.link.name, ready.map { $0.newMirror(with: $1.wanted, in: round) })
+        for (place, new) in command.mirrors.enumerated() where known[new.sourceTopic]?.id == new.sourceID {
+            command.mirrors[place].generation = known[new.sourceTopic]?.generation
+        }
         var started: [LinkChange] = []
         for (topic, result) in zip(ready.map(\.topic), try await host.cluster.command(command)) {
             if case .failure(let refusal) = result {

@@ -11,6 +11,8 @@ public struct NewMirror: Hashable, Sendable, Codable {
     public var sourceTopic: String
     /// `.zero` if the source has no topic ids.
     public var sourceID: TopicID
+    /// The source's, so that a takeover goes above it even if the source is never reached again. Nil is read as 0.
+    public var generation: Int32?
 
     public init(_ topic: NewTopic, of sourceTopic: String, id sourceID: TopicID) {
         (self.topic, self.sourceTopic, self.sourceID) = (topic, sourceTopic, sourceID)
@@ -49,8 +51,8 @@ public struct StartMirrors: ControllerCommand {
                     if isBelowUsual { topic.replicationFactor = -1 }
                     let id = try plan.add(topic, using: &entropy).id
                     started[new.topic.name] = Mirror(
-                        topic: id, link: link, sourceTopic: new.sourceTopic, sourceID: new.sourceID, generation: 0,
-                        state: .mirroring)
+                        topic: id, link: link, sourceTopic: new.sourceTopic, sourceID: new.sourceID,
+                        generation: max(0, new.generation ?? 0), state: .mirroring)
                     return id
                 } catch {
                     throw .topic(new.topic.name, error)

@@ -27,6 +27,11 @@ package struct FailbackPlan {
             guard Self.isSucceeded(topic, by: known[name], in: image) else { throw .noSuccessor(of: topic, in: link) }
         }
         let pairs = ends.compactMap { end in known[end.sourceTopic].map { (here: end.topic, there: $0) } }
+        if let tie = pairs.first(where: { Self.isTied($0.here, with: $0.there, in: image) }) {
+            throw RPCError(
+                .refused, "topic '\(tie.here.name)' has taken over in both clusters, and each copy takes writes",
+                remedy: "Move its clients to one cluster. In the other, save the records that you need, and delete it.")
+        }
         successors = pairs.filter { Self.isSucceeded($0.here, by: $0.there, in: image) }.map { Successor($0.there) }
         predecessors = pairs.filter { !localOnly && Self.succeeds($0.here, $0.there, in: image) }.map(\.there.name)
     }
@@ -54,6 +59,14 @@ package struct FailbackPlan {
         let own = image.mirror(topic.id)
         return other.generation > own?.generation ?? 0
             || other.generation == own?.generation && own?.hasTakenOver == false
+    }
+
+    /// Whether one has taken over from the other without knowing of the other's own takeover.
+    private static func isTied(_ topic: TopicImage, with other: Admin.Succession, in image: MetadataImage) -> Bool {
+        guard let own = image.mirror(topic.id), own.sourceID == other.id || other.predecessor == topic.id else {
+            return false
+        }
+        return own.state == .writable && other.state == own.state.rawValue && own.generation == other.generation
     }
 
     /// Whether this topic has taken over from the other cluster's.
