@@ -38,9 +38,9 @@ final class Applications {
     var movedReaders: [Model.Reader: SiteClient] = [:]
     /// Whether the guest is refused, by topic.
     private var refusals: [String: Bool] = [:]
-    /// The sites that have let the guest read the future topic. A link may narrow such a rule for the other site, and
+    /// The sites with a rule that allows the future topic. A link may narrow such a rule for the other site, and
     /// the refusal that follows there is nobody's choice.
-    private var openSites: Set<String> = []
+    var openSites: Set<String> = []
 
     init(at site: Site, _ model: Model, _ tasks: TaskScheduler, _ dice: Dice) {
         (self.model, self.tasks, self.dice, world) = (model, tasks, dice, site.world)

@@ -269,6 +269,9 @@ final class Operator {
                 }
             ]
             rules += request.added
+            if request.added[0].permission == "allow", name == "*" || name == "s" {
+                apps.openSites.insert(primary.site.name)
+            }
         }
         try await alterAccess(request)
     }
