@@ -295,6 +295,14 @@ struct ClusterRestoreTests {
         #expect(site.values(in: .schemas) == [#"{"id":1000000}"#])
     }
 
+    @Test("a topic that the snapshot lacks gets all its partitions, also if the first has uploaded nothing")
+    func emptyFirstPartition() async throws {
+        let lost = try Site("lost", in: Bucket())
+        try lost.upload("orders", to: 10, 20)
+        lost.bucket.folders.withLock { $0 = $0.mapValues { [PartitionRemains(), $0[1]] } }
+        #expect(try await Site("successor", in: lost.bucket).restore().topics.map(\.endOffsets) == [[0, 20]])
+    }
+
     @Test("an older snapshot, or a topic without its manifest, needs consent")
     func damage() async throws {
         let lost = try await Site.lost()

@@ -202,14 +202,18 @@ final class Site: LocalCluster, RestoreStore, RestoreState {
     func folders(where isWanted: @Sendable (TierFolder) -> Bool) -> [FoundFolder] {
         bucket.folders.withLock { $0 }.filter { isWanted($0.key) }.sorted { $0.key < $1.key }.compactMap {
             folder, partitions in
-            partitions[0].adopted.map { FoundFolder(folder, $0) }
+            partitions.compactMap(\.adopted).first.map { FoundFolder(folder, $0) }
         }
     }
 
     func remains(of queries: [FolderQuery]) -> [Result<[PartitionRemains], RPCError>] {
         queries.map { query in
-            bucket.folders.withLock { $0[query.folder] }.map { .success($0) }
-                ?? .failure(RPCError(.refused, "partition 0 has no manifest"))
+            guard let all = bucket.folders.withLock({ $0[query.folder] }) else {
+                return .failure(RPCError(.refused, "partition 0 has no manifest"))
+            }
+            // Only a manifest reveals further partitions.
+            let asked = Array(all.prefix(query.partitionCount))
+            return .success(asked.contains { $0.adopted != nil } ? all : asked)
         }
     }
 

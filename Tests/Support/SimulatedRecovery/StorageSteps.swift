@@ -138,8 +138,9 @@ final class StorageSteps {
     }
 
     private func checkPromises(about topic: Applications.Topic, _ left: [Range<Offset>]) {
+        model.expect(left.isEmpty || left.count == topic.partitions.count, "topics keep their partitions", topic.name)
         for (place, partition) in topic.partitions.enumerated() {
-            let (end, promised) = (left.isEmpty ? .zero : left[place].upperBound, op.flushed[partition] ?? .zero)
+            let (end, promised) = (left.dropFirst(place).first?.upperBound ?? .zero, op.flushed[partition] ?? .zero)
             model.expect(
                 end >= promised, "the store has what a flush has promised", "\(partition): \(end) of \(promised)")
         }

@@ -35,6 +35,8 @@ struct LostTopics: Sendable {
         let id: TopicID
         var remote: RemoteTopic
         var replicaCount: Int
+        /// As a manifest or the snapshot says. Partitions that have uploaded nothing have no manifest.
+        var partitionCount: Int
         var lastEpoch = LeaderEpoch.zero
         /// The snapshot's topic of this name, if it had another folder or none. It may or may not be the same topic.
         var namesake: TopicID?
@@ -89,7 +91,8 @@ struct LostTopics: Sendable {
             let partitions = [PartitionRemains()]
             byName[name] = Topic(
                 id: one.folder.id, remote: RemoteTopic(name, in: one.folder, partitions, configs: outline.settings),
-                replicaCount: outline.replicaCount, lastEpoch: byName[name]?.lastEpoch ?? .zero,
+                replicaCount: outline.replicaCount, partitionCount: max(1, outline.partitionCount),
+                lastEpoch: byName[name]?.lastEpoch ?? .zero,
                 namesake: byName[name]?.id)
         }
         topics = byName.sorted { $0.key < $1.key }.map(\.value)
@@ -98,7 +101,7 @@ struct LostTopics: Sendable {
     func queries(of lost: LostCluster) -> [FolderQuery] {
         topics.compactMap { topic in
             topic.remote.folder.map {
-                FolderQuery($0, partitionCount: topic.remote.partitions.count, known: lost.image.tier(inFolder: $0.id))
+                FolderQuery($0, partitionCount: topic.partitionCount, known: lost.image.tier(inFolder: $0.id))
             }
         }
     }
@@ -117,6 +120,7 @@ extension LostTopics.Topic {
         self.init(
             id: topic.id, remote: remote,
             replicaCount: topic.partitions.first.map { $0.replicas.count - $0.addingReplicas.count } ?? 1,
+            partitionCount: partitions.count,
             lastEpoch: topic.partitions.map(\.leaderEpoch).max() ?? .zero)
     }
 
