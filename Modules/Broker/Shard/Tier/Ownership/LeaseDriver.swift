@@ -98,7 +98,8 @@ final class LeaseDriver {
         // One whose folder has moved takes over only after `confirmUse` has begun the grace period.
         let folder = folder
         let mayKeep = isInUse && !reader.isInDoubt && (folder != .moved || store.standing.mayWrite)
-        facts.isCopy = folder == .other
+        // The original has recorded its folder before it wrote a record.
+        facts.isCopy = folder == .other || folder == .first
         if folder == .same, image.storeOwnership?.graceEnd == nil {
             facts.original = tokens.filter { $0.offset != .zero }.map(\.value)
         }
@@ -135,7 +136,7 @@ final class LeaseDriver {
         switch store.standing {
         case .owner where folder != .same: break
         // Before the first lease, or a copy that is made as it begins would pass for the first folder too.
-        case .waiting where folder == .first && facts.isKeeper: break
+        case .waiting where folder == .first && facts.isKeeper && lease.access.sighting?.record == nil: break
         case .owner where ownership.graceEnd != nil && store.graceEnd == nil && facts.isKeeper:
             command.graceMilliseconds = 0
         case .waiting where folder == .moved && lease.hasStoodStill && !isSubmitting:
