@@ -4,7 +4,7 @@ internal import KafkaProtocol
 internal import Metadata
 package import Primitives
 internal import Settings
-internal import WireProtocol
+package import WireProtocol
 
 extension Queues {
     /// A leader that takes longer counts as unreachable.
@@ -40,7 +40,9 @@ extension Queues {
     }
 
     /// The leader's end of `Replicas.highWatermarks`.
-    func serve(_ request: Replicas.HighWatermarksRequest, reply: @escaping (Replicas.HighWatermarksResponse) -> Void) {
+    package func serve(
+        _ request: Replicas.HighWatermarksRequest, reply: @escaping (Replicas.HighWatermarksResponse) -> Void
+    ) {
         shard.askLeaders(
             request.partitions.map { (id: shard.resolve($0.topic, $0.index.rawValue).id, item: ()) },
             { _, partition, _, reply in reply(.success(partition.highWatermark.rawValue)) },
