@@ -8,6 +8,7 @@ import KafkaClient
 import Linking
 import Metadata
 import Primitives
+import ShareGroups
 import Testing
 import WireProtocol
 
@@ -78,6 +79,16 @@ struct GroupInventoryTests {
         }
         source.cut(at: [epoch: .failure(RemoteFault(.unreachable, "no answer"))])
         #expect(source.offsets.isEmpty && names { GroupInventory.check(source, in: &$0) } == ["failure group:billing"])
+    }
+
+    @Test("a share state in records that the source has lost is cut where its epoch ends")
+    func lostJobs() {
+        var source = SourceGroups()
+        let epoch = SourceGroups.Epoch(LeaderEpoch(2), of: orders)
+        source.shares["workers"] = [.with { ($0.topic, $0.state) = ("orders", ShareState(end: Offset(9)).encoded()) }]
+        source.epochs["workers"] = [orders: epoch]
+        source.cut(at: [epoch: .success(Offset(4))])
+        #expect(source.shares["workers"]?.map(\.state) == [ShareState(end: Offset(4)).encoded()])
     }
 
     // MARK: Settings

@@ -34,13 +34,8 @@ struct ShareExportService {
             ShareOffsets(shard: shard).states(of: group) { found in
                 var answer = Admin.ExportedShares()
                 if case .failure(let code) = found { answer.errorCode = code.rawValue }
-                for (id, var state) in ((try? found.get()) ?? [:]).sorted(by: { $0.key < $1.key }) {
+                for (id, state) in ((try? found.get()) ?? [:]).sorted(by: { $0.key < $1.key }) {
                     guard let topic = shard.image.topic(id.topic) else { continue }
-                    // The copy loses the epoch, by which the next leader here would cut the state after a loss.
-                    for loss in shard.image.losses(of: id)
-                    where state.logEpoch != .none && state.logEpoch < loss.leaderEpoch {
-                        if let end = loss.logEnd { state.truncate(to: end) }
-                    }
                     answer.shares.append(
                         .with { ($0.topic, $0.partition, $0.state) = (topic.name, id.index, state.encoded()) })
                 }

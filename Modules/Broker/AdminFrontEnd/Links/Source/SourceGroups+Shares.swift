@@ -125,6 +125,11 @@ extension SourceGroups {
             let bytes = ShareState(end: state.end, runs: state.runs).encoded()
             return .with { ($0.topic, $0.partition, $0.state) = (name, place.partition, bytes) }
         }
+        for (place, state) in states where state.logEpoch != .none {
+            guard let name = mirrorNames[place.topic] else { continue }
+            let here = TopicPartition(topic: name, partition: place.partition)
+            epochs[id, default: [:]][here] = Epoch(state.logEpoch, of: place)
+        }
         if !found.isEmpty { shares[id] = found.sorted { $0.place < $1.place } }
         let others = Set(states.keys.map(\.topic)).filter { mirrorNames[$0] == nil }
         if !others.isEmpty { otherTopics[id] = others.sorted() }

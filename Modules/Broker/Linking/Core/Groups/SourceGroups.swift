@@ -4,6 +4,7 @@ package import AdminProtocol
 package import Groups
 package import KafkaClient
 package import Primitives
+internal import ShareGroups
 internal import WireProtocol
 
 /// Where the groups of a link's source stand in the mirrored topics.
@@ -29,7 +30,7 @@ package struct SourceGroups: Sendable {
 
     /// Sorted, under the names of the mirrors. A group without an offset in any mirror is left out.
     package var offsets: [GroupID: [Admin.MirroredOffset]] = [:]
-    /// The leader epochs of those offsets that were committed with one.
+    /// The leader epochs of those offsets and share states that have one.
     package var epochs: [GroupID: [TopicPartition: Epoch]] = [:]
     /// The same as `offsets` for share groups. Their states have no leader epoch.
     package var shares: [GroupID: [Admin.MirroredShare]] = [:]
@@ -81,8 +82,8 @@ package struct SourceGroups: Sendable {
         shares = shares.mapValues { $0.filter { topics.contains($0.topic) } }.filter { !$0.value.isEmpty }
     }
 
-    /// Moves each offset back to the end of its epoch, as its consumer would at the source after an unclean election
-    /// (KIP-320). The copy has no epoch, so here the consumer would skip the records that have replaced the lost ones.
+    /// Moves each position back to the end of its epoch, as the source or its consumer would after a loss of records
+    /// (KIP-320). The copy has no epoch, so here the group would skip the records that have replaced the lost ones.
     package mutating func cut(at ends: [Epoch: Result<Offset, RemoteFault>]) {
         for (id, epochs) in epochs where !ends.isEmpty {
             do throws(RemoteFault) {
@@ -92,8 +93,17 @@ package struct SourceGroups: Sendable {
                     cut.offset = min(committed.offset, try end.get())
                     return cut
                 }
+                shares[id] = try shares[id]?.map { share throws(RemoteFault) in
+                    guard let end = epochs[share.place].flatMap({ ends[$0] }),
+                        var state = try? ShareState(decoding: share.state)
+                    else { return share }
+                    state.truncate(to: try end.get())
+                    var cut = share
+                    cut.state = state.encoded()
+                    return cut
+                }
             } catch {
-                offsets[id] = nil
+                (offsets[id], shares[id]) = (nil, nil)
                 groupFaults[id] = RemoteFault(
                     error.kind, "the offsets of group '\(id)' cannot be validated: \(error.message)")
             }
