@@ -316,7 +316,7 @@ final class LinkSteps {
         let mirrors = try await op.standby.insist(Admin.linkStatus, .with { $0.skipsProgress = true }).links.flatMap(
             \.mirrors)
         let missing = apps.topics.filter { topic in
-            !mirrors.contains { $0.topic == topic.name && $0.state == .writable }
+            !mirrors.contains { $0.topic == topic.name && [.takingOver, .writable].contains($0.state) }
         }
         for topic in missing where apps.isNeeded(topic) {
             let isNamed =

@@ -216,7 +216,8 @@ final class StorageSteps {
         apps.topics.removeAll { left[$0.name] == nil }
         if op.changedAt.settings >= since { try await op.configureQueue() }
         try await apps.move(to: primary)
-        try await apps.audit { Model.Excuse(left: left[$0.name] ?? []) }
+        // Without a snapshot the settings are unknown, and with them how long compaction has to wait.
+        try await apps.audit { Model.Excuse(left: left[$0.name] ?? [], coversOverwritten: since == 0) }
         for topic in apps.topics { try await apps.adoptTerms(of: topic, mayKeepLess: op.changedAt.settings >= since) }
         try await apps.checkAccess(mayDiffer: op.changedAt.access >= since)
         op.changedAt = (world.now, world.now)
