@@ -127,12 +127,15 @@ struct PlanTests {
     }
 
     @Test("a failback refuses a topic that has taken over in both clusters, in the same generation")
-    func tie() async throws {
-        _ = try await TakeoverService(pair.host).takeOver(.with { $0.link = "west" })
-        let ends = try FailbackPlan.ends(of: pair.link, named: ["orders"], in: pair.image)
+    func tie() throws {
+        var image = pair.image
+        var mirror = try #require(image.mirrors(of: "west").first)
+        (mirror.state, mirror.generation) = (.writable, 1)
+        try image.replay(.link(.mirrorSet(mirror)))
+        let ends = try FailbackPlan.ends(of: pair.link, named: ["orders"], in: image)
         var there = Admin.Succession.with { ($0.name, $0.id, $0.state) = ("orders", sourceID, "writable") }
         func plan() throws -> FailbackPlan {
-            try FailbackPlan(ends, of: pair.link, ["orders": there], localOnly: false, in: pair.image)
+            try FailbackPlan(ends, of: pair.link, ["orders": there], localOnly: false, in: image)
         }
         #expect(try plan().predecessors == ["orders"])
         there.generation = 1
