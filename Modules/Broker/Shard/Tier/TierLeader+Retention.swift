@@ -37,7 +37,9 @@ extension TierLeader {
     /// Retention takes at most one page in a turn.
     private func review(_ manifest: Manifest, beginningWith pieces: [PieceEntry]) {
         (oldest, isOutlineCurrent) = (pieces.first, true)
-        let start = max(manifest.start, start(afterExpiring: pieces) ?? .zero, requestedStart ?? .zero)
+        // A mirror may be unable to drop all that has expired. The first piece has made this turn due, so it must go.
+        let expired = start(afterExpiring: pieces) ?? start(afterExpiring: Array(pieces.prefix(1)))
+        let start = max(manifest.start, expired ?? .zero, requestedStart ?? .zero)
         let isAdopted = pointer?.isAdopted == true
         guard start > manifest.start || manifest.topic != outline || isAdopted || needsFirstManifest else {
             return endTurn()
