@@ -57,6 +57,7 @@ package struct AccessPlan {
         let wanted = rules.entries.filter { !isFrozen($0) }
         var copied = round.copiedItems(.acls)
         let ownFences = Set(isFromMyelin ? [] : names.map(\.0).filter { copied.remove(CopiedItem(fenceOf: $0)) != nil })
+        let wasSource = copied.remove(.formerSource) != nil
         let plan = CopyPlan(
             wanted: Dictionary(uniqueKeysWithValues: wanted.map { ($0, true) }),
             present: Dictionary(uniqueKeysWithValues: image.security.entries().map { ($0, true) }),
@@ -80,10 +81,12 @@ package struct AccessPlan {
                 remedy: "If the topic is to stay read-only, add the rule here with 'myelin acl deny'.")
         }
         unruled = policy == nil ? [] : Self.unruled(among: followed, by: wanted, in: round)
-        if round.hasSwappedRoles { Self.reportFormerRules(on: followed, beyond: wanted, copied: copied, in: &round) }
+        if wasSource || round.hasSwappedRoles {
+            Self.reportFormerRules(on: followed, beyond: wanted, copied: copied, in: &round)
+        }
         // A rule that a portal here has bound since is the portal's.
         (added, removed) = (plan.writes.map(\.key), plan.removals.filter { image.security.topicID(of: $0) == nil })
-        (gained, lost) = (plan.gained, plan.lost)
+        (gained, lost) = (plan.gained + (round.hasSwappedRoles && !wasSource ? [.formerSource] : []), plan.lost)
     }
 
     func reportChanges(in round: inout LinkRound) {
@@ -180,6 +183,9 @@ package struct AccessPlan {
 }
 
 extension CopiedItem {
+    /// Marks a cluster that has been the source. Its rules outlast the mirrors whose generations show that.
+    fileprivate static let formerSource = CopiedItem("former source")
+
     /// Marks the rule with which a promotion has closed this topic of a source that is not Myelin.
     package init(fenceOf topic: String) { self.init("fence", topic) }
 
