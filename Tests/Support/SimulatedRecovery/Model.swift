@@ -171,7 +171,10 @@ final class Model {
         return lacking.map { entry in
             // A transaction whose marker is cut off is aborted, also if other records follow it.
             let isHistory = entry.offset ?? view.start < view.start
-            let isCut = !isHistory && excuse.undoes(entry) && (entry.number > last || entry.isTransactional)
+            let isCompacted =
+                excuse.coversOverwritten && shown.contains { $0.key == entry.key && $0.number > entry.number }
+            let isCut =
+                !isHistory && excuse.undoes(entry) && (entry.number > last || entry.isTransactional && !isCompacted)
             guard !isCut, !excuse.coversAll else { return (entry, isCut) }
             let place = "record \(entry.number) at \(entry.offset, default: "?") of \(view.partition)"
             let isReplaced =
