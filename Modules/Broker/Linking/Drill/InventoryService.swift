@@ -36,8 +36,11 @@ struct InventoryService: Sendable {
     }
 
     private func compareOnce(milliseconds: Int64) async -> LinkInventory {
-        let records = await records(milliseconds: milliseconds)
-        return inventory([records] + (await compareTwice()) + [await transactions()])
+        let first = await records(milliseconds: milliseconds)
+        let (duties, hasChanged) = await compareTwice()
+        // A setting that has been corrected since may have explained missing records.
+        let records = hasChanged ? await records(milliseconds: milliseconds) : first
+        return inventory([records] + duties + [await transactions()])
     }
 
     /// The inventory before a promotion closes the source. It spares the source a needless closing, and the one behind
@@ -113,15 +116,18 @@ struct InventoryService: Sendable {
 
     /// Compares once more what was lacking, after the keeper has had time for a round. A rule or a schema that the
     /// source got a moment ago thus fails no drill.
-    private func compareTwice() async -> [Admin.LinkDutyReport] {
+    ///
+    /// - Returns: The reports, and whether a lack of the topics has ended between the two comparisons.
+    private func compareTwice() async -> (reports: [Admin.LinkDutyReport], hasChanged: Bool) {
         let first = await DutyService(host).compare(link)
         // The comparison of offsets waits for the keeper by itself.
         let lacking = first.filter { $0.duty != GroupsDuty.name && $0.findings.contains { $0.kind == .lack } }
             .map(\.duty)
         let intervals = LinkDuties.of(link, named: lacking).map { $0.intervalMilliseconds }
-        guard link.state == .active, let longest = intervals.max() else { return first }
+        guard link.state == .active, let longest = intervals.max() else { return (first, false) }
         try? await host.runtime.sleep(milliseconds: min(longest, 5_000) + 1_000)
         let second = await DutyService(host).compare(link, only: lacking)
-        return first.map { report in second.first { $0.duty == report.duty } ?? report }
+        let hasChanged = second.contains { $0.duty == TopicsDuty.name && !$0.findings.contains { $0.kind == .lack } }
+        return (first.map { report in second.first { $0.duty == report.duty } ?? report }, hasChanged)
     }
 }
