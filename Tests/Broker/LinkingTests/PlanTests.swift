@@ -126,7 +126,7 @@ struct PlanTests {
             plan.predecessors.isEmpty && cut.map(\.unmirroredCount) == [4] && cut.map(\.savedIn) == ["old.unmirrored"])
     }
 
-    @Test("a failback refuses a topic that has taken over in both clusters, in the same generation")
+    @Test("a failback refuses a topic that has taken over in both clusters, and names one that was recreated")
     func tie() throws {
         var image = pair.image
         var mirror = try #require(image.mirrors(of: "west").first)
@@ -140,5 +140,7 @@ struct PlanTests {
         #expect(try plan().predecessors == ["orders"])
         there.generation = 1
         #expect(throws: RPCError.self) { try plan() }
+        there.id = TopicID(high: 9, low: 9)
+        #expect(try plan().predecessors.isEmpty && plan().warnings.count == 1)
     }
 }

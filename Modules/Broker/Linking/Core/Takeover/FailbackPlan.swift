@@ -15,6 +15,8 @@ package struct FailbackPlan {
     package let successors: [Successor]
     /// The other cluster's topics from which topics here have taken over.
     package let predecessors: [String]
+    /// Names the topics that a failback leaves out, because the other cluster has another topic of that name by now.
+    package let warnings: [String]
 
     /// - Parameters:
     ///   - known: What the other cluster says of the topics of `ends`.
@@ -34,6 +36,13 @@ package struct FailbackPlan {
         }
         successors = pairs.filter { Self.isSucceeded($0.here, by: $0.there, in: image) }.map { Successor($0.there) }
         predecessors = pairs.filter { !localOnly && Self.succeeds($0.here, $0.there, in: image) }.map(\.there.name)
+        warnings = pairs.compactMap { here, there in
+            guard let own = image.mirror(here.id), own.state == .writable, own.sourceID != there.id,
+                there.predecessor != here.id
+            else { return nil }
+            return "topic '\(here.name)' is left out, because the other cluster has recreated '\(there.name)'. "
+                + "Both may take writes"
+        }
     }
 
     /// The topics of a link, and those that it would mirror if they did not exist: an operator can create the link back
