@@ -101,6 +101,20 @@ struct ClusterRestoreTests {
         #expect(site.values(in: .schemas) == lost.values(in: .schemas) + [#"{"id":1000001}"#])
     }
 
+    @Test("a standby's snapshot is named, because its offsets lag behind its time")
+    func standby() async throws {
+        let lost = try await Site.lost()
+        let orders = try #require(lost.now.topic(named: "orders")).id
+        let source = TopicID(high: 9, low: 9)
+        let mirror = Mirror(
+            topic: orders, link: "east", sourceTopic: "orders", sourceID: source, generation: 0, state: .mirroring)
+        try lost.replay(.link(.mirrorSet(mirror)))
+        try await lost.memory.sleep(milliseconds: 10)
+        try await lost.snapshot()
+        let plan = try await Site("successor", in: lost.bucket).restore(validateOnly: true)
+        #expect(plan.verdict.flawNames.contains("standby:east"))
+    }
+
     @Test("no group is left beyond the end of a log, and a queue keeps its unfinished jobs")
     func groups() async throws {
         let lost = try await Site.lost()

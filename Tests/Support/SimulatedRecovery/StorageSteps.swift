@@ -252,7 +252,8 @@ final class StorageSteps {
         }
         let flaws = response.verdict.checks.flatMap(\.flaws).map(\.name)
         let age = response.parts.map { op.primary.wallClock.rawValue - $0.time.rawValue + 1 }.max()
-        let since = age.map { max(0, world.now - .milliseconds($0)) } ?? 0
+        let wasStandby = flaws.contains { $0.hasPrefix("standby:") }
+        let since = wasStandby ? 0 : age.map { max(0, world.now - .milliseconds($0)) } ?? 0
         world.tell(
             "restores the cluster as of \(since / .milliseconds(1)) ms: \(flaws) \(response.topics.map { ($0.name, $0.startOffsets, $0.endOffsets) })"
         )

@@ -142,7 +142,16 @@ extension ClusterPlan {
                 remedy:
                     "Its mirrors may have records that are lost here. Erasures wait for it until 'myelin link forget'.")
         }
-        var check = lost.check("links", of: .metadata, [links.count.of("link")], count: links.count, flaws: copies)
+        // A standby's snapshot is as old as what its link had last copied.
+        let standbys = links.filter { lost.image.mirrors(of: $0.name).contains { $0.state != .writable } }.map {
+            Admin.Flaw(
+                "standby:\($0.name)",
+                "the snapshot is of a standby, so the offsets, permissions and settings that link '\($0.name)' copies "
+                    + "may be older than its time",
+                remedy: "If the link's source still runs, resume the link. Otherwise expect repeated records.")
+        }
+        var check = lost.check(
+            "links", of: .metadata, [links.count.of("link")], count: links.count, flaws: copies + standbys)
         check.notes = links.filter { $0.state == .active }.prefix(Admin.Check.flawCountMax).map {
             Admin.Flaw("link:\($0.name)", "link '\($0.name)' is paused until 'myelin link resume \($0.name)'")
         }
