@@ -141,6 +141,6 @@ struct PlanTests {
         there.generation = 1
         #expect(throws: RPCError.self) { try plan() }
         there.id = TopicID(high: 9, low: 9)
-        #expect(try plan().predecessors.isEmpty && plan().warnings.count == 1)
+        #expect(try plan().predecessors.isEmpty && plan().leftOut.map(\.name) == ["topic:orders"])
     }
 }

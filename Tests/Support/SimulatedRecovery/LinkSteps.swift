@@ -394,9 +394,12 @@ final class LinkSteps {
         switch result {
         // No topic had taken over, so there is no link back.
         case .success(let response)
-        where response.topics.isEmpty && op.standby.site.image.link(named: Self.name) == nil:
+        where response.topics.isEmpty
+            && (op.standby.site.image.link(named: Self.name) == nil || !response.recreatedTopics.isEmpty):
             return
-        case .success(let response): losses.add(planned: response)
+        case .success(let response):
+            losses.add(planned: response)
+            stranded.removeAll { response.recreatedTopics.contains($0.partition.topic) }
         case .failure(let error) where error.message.contains("not accepted"): return
         case .failure(let error): throw Stall(rule: "a failback ends", details: "\(error)")
         }
@@ -444,5 +447,12 @@ final class LinkSteps {
         guard dice.focus == .access, dice.chance(3, in: 4) else { return }
         try await op.reverseAccess()
         op.wantsDrill = true
+    }
+}
+
+extension Admin.LinkSwitchResponse {
+    /// The topics that a failback has left as they are.
+    fileprivate var recreatedTopics: [String] {
+        verdict.leftOut.filter { $0.name.hasPrefix("topic:") }.map { String($0.name.dropFirst("topic:".count)) }
     }
 }

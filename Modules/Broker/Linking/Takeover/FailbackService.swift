@@ -37,7 +37,8 @@ package struct FailbackService: Sendable {
             var response = try await rehearse(plan, of: link, known, request, source)
             response.warnings += differences
             if response.topics.isEmpty { response.warnings = ["no topic of link '\(link.name)' waits for a failback"] }
-            response.warnings += plan.warnings
+            response.warnings += plan.leftOut.map(\.problem)
+            response.verdict.leftOut += plan.leftOut
             let command = PlannedCommand(request).fitted(to: response.verdict)
             guard !request.validateOnly else {
                 response.acceptingCommand = command.line(accepting: response.unaccepted)

@@ -15,8 +15,8 @@ package struct FailbackPlan {
     package let successors: [Successor]
     /// The other cluster's topics from which topics here have taken over.
     package let predecessors: [String]
-    /// Names the topics that a failback leaves out, because the other cluster has another topic of that name by now.
-    package let warnings: [String]
+    /// The topics that a failback leaves out, because the other cluster has another topic of that name by now.
+    package let leftOut: [Admin.Flaw]
 
     /// - Parameters:
     ///   - known: What the other cluster says of the topics of `ends`.
@@ -36,12 +36,15 @@ package struct FailbackPlan {
         }
         successors = pairs.filter { Self.isSucceeded($0.here, by: $0.there, in: image) }.map { Successor($0.there) }
         predecessors = pairs.filter { !localOnly && Self.succeeds($0.here, $0.there, in: image) }.map(\.there.name)
-        warnings = pairs.compactMap { here, there in
+        leftOut = pairs.compactMap { here, there in
             guard let own = image.mirror(here.id), own.state == .writable, own.sourceID != there.id,
                 there.predecessor != here.id
             else { return nil }
-            return "topic '\(here.name)' is left out, because the other cluster has recreated '\(there.name)'. "
-                + "Both may take writes"
+            return Admin.Flaw(
+                "topic:\(here.name)",
+                "topic '\(here.name)' is left out, because the other cluster has recreated '\(there.name)'. "
+                    + "Both may take writes",
+                remedy: "In the other cluster, save the records that you need, and delete the topic.")
         }
     }
 
