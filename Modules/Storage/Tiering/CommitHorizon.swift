@@ -23,6 +23,12 @@ public struct CommitHorizon: Sendable {
     /// Whether the store may have had another owner since the pointer was committed.
     public var predatesClaim: Bool { claim != 0 && manifest?.claim != claim }
 
+    /// Whether only the contents of this object can tell a failed attempt from a commit. See `LaterManifest`.
+    public func isInDoubt(about name: ObjectName) -> Bool {
+        guard name.kind == .manifest, adoptedUpTo.map({ name.epoch > $0 }) ?? true else { return false }
+        return manifest.map { (name.epoch, name.sequence) > ($0.epoch, $0.sequence) } ?? true
+    }
+
     public func isExceeded(by name: ObjectName) -> Bool {
         // A restore gives its leaders later epochs.
         if name.epoch > epoch { return true }

@@ -12,10 +12,11 @@ extension TierLeader {
     /// describe the folder, and what looks like garbage may be the only copy of some records.
     func verifyFolder(_ body: @escaping () -> Void) {
         let from = pointer.map { folder.path(before: $0.manifestName) }
-        verifyFolder(after: from, hasManifest: pointer == nil, body)
+        verifyFolder(after: from, hasManifest: pointer == nil, later: [], body)
     }
 
-    private func verifyFolder(after last: String?, hasManifest: Bool, _ body: @escaping () -> Void) {
+    private func verifyFolder(after last: String?, hasManifest: Bool, later: [ObjectName], _ body: @escaping () -> Void)
+    {
         list(after: last) { [self] listed, last in
             let horizon = CommitHorizon(at: pointer, epoch: epoch, claim: claim)
             if let ahead = listed.first(where: { horizon.isExceeded(by: $0.name) }) {
@@ -26,13 +27,17 @@ extension TierLeader {
                 lastSequence = max(lastSequence, object.name.sequence)
             }
             let hasManifest = hasManifest || listed.contains { $0.isWhole && $0.name == pointer?.manifestName }
-            if let last { return verifyFolder(after: last, hasManifest: hasManifest, body) }
+            // A manifest that lands after the first check is a failed attempt, because the cluster has had the lease.
+            let later = later + listed.filter { !isVerified && $0.isWhole }.map(\.name).filter(horizon.isInDoubt)
+            if let last { return verifyFolder(after: last, hasManifest: hasManifest, later: later, body) }
             if let pointer, !hasManifest {
                 shard.metrics.tier.damagedReadCount += 1
                 return endTurn(.missing(folder.path(of: pointer.manifestName)))
             }
-            isVerified = true
-            body()
+            RollbackCheck(leader: self).run(on: later[...]) { [self] in
+                isVerified = true
+                body()
+            }
         }
     }
 
