@@ -2,7 +2,9 @@
 """A store has one owner. A copy of its data folder reads the history and harms nothing, and a backup takes over only
 when an operator says so."""
 
+import os
 import shutil
+import signal
 import urllib.request
 from collections.abc import Callable
 from pathlib import Path
@@ -119,6 +121,53 @@ def test_a_backup_needs_a_claim_and_then_keeps_what_is_newer(own_node: Callable[
     assert values_in(node, "busy") == words("old") and values_in(node, "busy-old") == words("old") + words("newer")
 
 
+def test_a_short_rollback_keeps_the_last_commit(own_node: Callable[..., Node], tmp_path: Path) -> None:
+    store, snapshot = tmp_path / "store", tmp_path / "snapshot"
+    node = own_node(settings=QUICK | {"myelin.store.url": f"file://{store}"})
+    # The manifests that the snapshot names must still be there after the rollback.
+    topics, kept = ("deleted", "disabled"), ["--set", "file.delete.delay.ms=3600000"]
+    for topic in (*topics, "uploaded"):
+        node.myelin("topic", "create", topic, "--set", "remote.storage.enable=true", *kept)
+        write(node, topic, words("old"))
+    node.myelin("tier", "flush", *topics)
+    node.process.send_signal(signal.SIGSTOP)
+    os.waitpid(node.process.pid, os.WUNTRACED)
+    shutil.copytree(node.data, snapshot, ignore=shutil.ignore_patterns("meta.properties"))
+    owner = (store / "owner").read_bytes()
+    node.process.send_signal(signal.SIGCONT)
+    for topic in topics:
+        write(node, topic, words("newer"))
+    node.myelin("tier", "flush", *topics, "uploaded")
+    node.kill()
+
+    # The identity keeps its inode, and the store its token, as if no time had passed.
+    for path in node.data.iterdir():
+        if path.is_dir():
+            shutil.rmtree(path)
+    shutil.copytree(snapshot, node.data, dirs_exist_ok=True)
+    (store / "owner").write_bytes(owner)
+    node.start()
+    for topic in topics:
+        write(node, topic, words("local", 30))
+        assert "newer than the metadata" in refusal(node, "tier", "flush", topic)
+        assert results(node, topic)["manifests"] == "failed"
+    # This log has all records of the commit that the metadata lacks.
+    node.myelin("tier", "flush", "uploaded")
+
+    node.myelin("topic", "delete", "deleted", "--yes")
+    node.myelin("topic", "restore", "deleted", "--yes")
+    write(node, "deleted", words("more"))
+    node.myelin("tier", "flush", "deleted")
+    assert values_in(node, "deleted") == words("old") + words("newer") + words("more")
+
+    node.myelin("topic", "alter", "disabled", "--set", "remote.storage.enable=false", "--set", "remote.log.delete.on.disable=true")
+    node.says("they are newer than the metadata")
+    until(lambda: ask(node, "tier", "list", "disabled")["topics"])
+    node.myelin("topic", "restore", "disabled", "--as", "stored", "--yes")
+    assert values_in(node, "disabled") == words("old") + words("local", 30)
+    assert values_in(node, "stored") == words("old") + words("newer")
+
+
 def test_a_copy_or_a_clone_of_a_stopped_owner_destroys_nothing(own_node: Callable[..., Node], tmp_path: Path) -> None:
     store = tmp_path / "store"
     settings = QUICK | {"myelin.store.url": f"file://{store}", "myelin.tier.deleted.retention.ms": 0}
@@ -170,6 +219,17 @@ def test_a_store_of_an_earlier_release_gets_its_owner_with_the_upgrade(own_node:
     node.myelin("cluster", "upgrade", "--finalize", "--yes")
     assert set(results(node).values()) == {"passed"} and stored_records(node) == records
     assert len(newest_manifest()) == 3 and (store / "owner").exists()
+
+
+def test_a_log_that_restarts_after_an_old_upload_names_its_transactions(own_node: Callable[..., Node], tmp_path: Path) -> None:
+    unpack(WITH_TIER / "standalone.tar.zst", tmp_path)
+    node = own_node(data=tmp_path / "data", settings=QUICK, environment=clock_at(TIERED_AT, tmp_path))
+    node.myelin("cluster", "upgrade", "--finalize", "--yes")
+    node.stop()
+    shutil.rmtree(node.data / "history-0")
+    node.start()
+    node.says("gets no marker")
+    until(lambda: "has lost its outcome" in " ".join(node.myelin("doctor", check=False).stdout.split()))
 
 
 def test_a_quiet_topic_that_is_tiered_later_frees_its_one_large_segment(own_node: Callable[..., Node]) -> None:

@@ -90,6 +90,60 @@ struct DecisionTests {
         #expect(exceeding(manifest(4, claim: 7)) == [false, false, false, false, false])
     }
 
+    @Test("a later manifest is read, unless a restore has passed it over")
+    func doubt() {
+        let known = ObjectName.manifest(epoch: LeaderEpoch(2), sequence: 4)
+        let names = [known, name(.piece, at: 0), .manifest(epoch: LeaderEpoch(2), sequence: 5)]
+        func doubtful(_ pointer: ObjectName?, adoptedUpTo former: LeaderEpoch? = nil) -> [Bool] {
+            names.map(CommitHorizon(manifest: pointer, adoptedUpTo: former, epoch: LeaderEpoch(3), claim: 0).isInDoubt)
+        }
+        #expect(doubtful(known) == [false, false, true])
+        #expect(doubtful(nil) == [true, false, true])
+        #expect(doubtful(known, adoptedUpTo: LeaderEpoch(2)) == [false, false, false])
+    }
+
+    @Test("a later manifest is the only copy of what follows the end of its last epoch in the log")
+    func rollback() {
+        func epochs(_ starts: [(Int32, Int64)]) -> [EpochStart] {
+            starts.map { EpochStart(epoch: LeaderEpoch($0.0), startOffset: Offset($0.1)) }
+        }
+        var draft = ManifestDraft(after: Manifest(of: outline, at: .zero))
+        draft.append([entry(0..<10), entry(10..<20)], epochs: epochs([(1, 0), (3, 12)]))
+        let later = LaterManifest(draft.manifest, named: .manifest(epoch: LeaderEpoch(3), sequence: 5))
+        func sole(_ log: [(Int32, Int64)], end: Int64, committed: Int64 = 10) -> Int64? {
+            later.soleOffsets(committedEnd: Offset(committed), logEpochs: epochs(log), logEnd: Offset(end))?
+                .lowerBound.rawValue
+        }
+        #expect(sole([(1, 0), (3, 12)], end: 20) == nil)
+        #expect(sole([(1, 0), (3, 12), (5, 20)], end: 30) == nil)
+        #expect(sole([(1, 0), (3, 12)], end: 15) == 15)
+        // New records have taken the offsets.
+        #expect(sole([(1, 0), (3, 12), (5, 15)], end: 30) == 15)
+        #expect(sole([(1, 0), (5, 11)], end: 30) == 11)
+        // Retention and compaction add no records.
+        #expect(sole([(5, 0)], end: 30, committed: 20) == nil)
+
+        let known = ObjectName.manifest(epoch: LeaderEpoch(3), sequence: 4)
+        for epoch: Int32 in [5, 5_000] {
+            let horizon = CommitHorizon(manifest: known, adoptedUpTo: nil, epoch: LeaderEpoch(epoch), claim: 0)
+            #expect(horizon.isExceeded(by: later.mark(by: LeaderEpoch(5), nonce: 1)))
+        }
+    }
+
+    @Test("a manifest from below level 12 may omit open transactions, and so may a successor with the same end")
+    func omittedTransactions() throws {
+        let old = ObjectName.manifest(epoch: LeaderEpoch(3), sequence: 4)
+        let new = ObjectName.manifest(epoch: LeaderEpoch(3), sequence: 5, nonce: 1)
+        var draft = ManifestDraft(after: Manifest(of: outline, at: .zero))
+        #expect(!draft.manifest.mayOmitTransactions(named: old))
+        draft.append([entry(0..<10)], epochs: [])
+        _ = draft.seal { name(.page, at: $0.rawValue) }
+        #expect([old, new].map(draft.manifest.mayOmitTransactions) == [true, false])
+        draft.manifest.keepDoubtAboutTransactions()
+        let stored = try Manifest(decoding: draft.manifest.encoded(as: new), named: new)
+        #expect(stored.mayOmitTransactions(named: new) && stored.openTransactions.isEmpty)
+    }
+
     @Test("garbage waits for its grace, and sweeps recur at growing pauses until more garbage is suspected")
     func garbage() {
         func time(_ seconds: Int64) -> Instant { Instant(nanoseconds: seconds * 1_000_000_000) }

@@ -38,13 +38,18 @@ extension ReplicaRoles {
             }
             // The ids of a restored topic's producers may be another cluster's, which this one hands out again. The log
             // needs them only to end their transactions, and forgets them then.
-            let producers = manifest.map {
-                let areOwn = !pointer.isAdopted && $0.topic.clusterID == shard.node.clusterID
-                return areOwn || !$0.openTransactions.isEmpty ? $0.producers : .empty
-            }
+            let areOwn = !pointer.isAdopted && manifest?.topic.clusterID == shard.node.clusterID
+            let producers = manifest.map { areOwn || !$0.openTransactions.isEmpty ? $0.producers : .empty }
+            // A restore has sealed the remote log, or has named its open transactions itself.
+            let mayOmit = areOwn && manifest?.mayOmitTransactions(named: pointer.manifestName) == true
             let proceed = { shard.discardInTurn { self.restart(partition, at: pointer, producers: producers) } }
-            guard manifest == nil, pointer.start < pointer.end, partition.tier.pointer == pointer else {
+            guard manifest == nil || mayOmit, pointer.start < pointer.end, partition.tier.pointer == pointer else {
                 return proceed()
+            }
+            if mayOmit {
+                shard.logger.warning(
+                    "\(partition.folder): a transaction that was open at offset \(pointer.end) gets no marker, because "
+                        + "the last upload is from below metadata level 12", limitedBy: "tier omits transactions")
             }
             shard.lossReports.reportLostOutcomes(of: partition.id, at: pointer.end, in: epoch) { isNamed in
                 if isNamed { proceed() } else { assignLater(partition) }

@@ -60,6 +60,12 @@ extension TierLeader {
         lastSequence += 1
         let nonce = shard.image.allowsRecovery ? ObjectName.nonce(claim: claim, random: shard.entropy.next()) : 0
         let name = ObjectName.manifest(epoch: epoch, sequence: lastSequence, nonce: nonce)
+        // Only an upload finds out which transactions are open. None is if the log ends where the remote log does.
+        if nonce != 0, let pointer, !pointer.isAdopted, pointer.end == draft.manifest.end,
+            pointer.end < partition.log.logEndOffset, draft.manifest.mayOmitTransactions(named: pointer.manifestName)
+        {
+            draft.manifest.keepDoubtAboutTransactions()
+        }
         let bytes = draft.manifest.encoded(as: name)
         let new = TierPointer(to: draft.manifest, named: name, storedAs: bytes)
         put(pages) { [self, draft] in put([(name, bytes)]) { [self] in propose(new, for: draft, confirmed) } }
