@@ -32,7 +32,9 @@ extension Partition {
         guard epoch == .none else { return epoch < cut.epoch }
         // The cut has lowered the tier's end, so a tier that reaches the log has those records already.
         let isCopied = tier.pointer?.end ?? .zero >= log.logEndOffset
-        return !isCopied && mirror.readOnlyState == .mirroring && mirror.obeyedCutEpoch < cut.epoch
+        // A leader has made the cut before it leads. It would not notice that a matched follower goes back.
+        let isConfirmed = isMatched && leaderEpoch >= cut.epoch
+        return !isCopied && !isConfirmed && mirror.readOnlyState == .mirroring && mirror.obeyedCutEpoch < cut.epoch
     }
 }
 

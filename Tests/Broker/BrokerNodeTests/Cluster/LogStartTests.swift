@@ -49,6 +49,28 @@ struct LogStartTests {
         #expect(copy.logStartOffset == Offset(4) && copy.logEndOffset == Offset(6))
     }
 
+    @Test("an empty replica that its leader has restarted does not go back to a failback's cut")
+    func afterFailback() throws {
+        let cluster = HandDrivenCluster(brokerCount: 2)
+        let id = PartitionID(topic: cluster.create(Self.topic), index: PartitionIndex(0))
+        try cluster.produce(5, to: Self.topic)
+        try cluster.delete(before: 5, of: Self.topic)
+        let mirror = Mirror(
+            topic: id.topic, link: "west", sourceTopic: Self.topic, sourceID: .zero, generation: 1, state: .mirroring)
+        let both = [NodeID(1), NodeID(2)]
+        cluster.restartFromHistory(2)
+        cluster.publish([
+            .link(.linkSet(Link(name: "west", source: ["a:1"], topics: []))), .link(.mirrorSet(mirror)),
+            .link(.mirrorPartitionSet(id, MirrorPartition(cut: LogCut(offset: Offset(2), epoch: LeaderEpoch(0))))),
+            .partitionChanged(PartitionChangeRecord(id: id, replicas: both)),
+        ])
+        for record in [cluster.brokers[1].registration, .partitionChanged(.init(id: id, inSyncReplicas: both))] {
+            cluster.publish([record])
+            cluster.run(milliseconds: 1_000)
+            #expect(cluster.brokers.map { $0.partition(of: id.topic)?.log.logEndOffset } == [Offset(5), Offset(5)])
+        }
+    }
+
     @Test("a replica without records begins where the leader's log begins now")
     func newReplica() throws {
         let cluster = HandDrivenCluster(brokerCount: 2)
