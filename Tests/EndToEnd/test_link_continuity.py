@@ -71,6 +71,12 @@ def drill(site: Site, name: str) -> dict[str, list[str]]:
     return found
 
 
+def until_failover_names(site: Site, name: str, topic: str) -> None:
+    until(
+        lambda: f"{topic}-0 lacks the oldest records" in site.myelin("link", "failover", name, "--dry-run").stdout,
+        f"a failover names the history of {topic}")
+
+
 def test_only_a_mirror_with_the_retention_of_its_source_follows_a_start(source: Site, target: Site) -> None:
     topics = ("purged", "archived", "unseen")
     for topic in topics:
@@ -164,6 +170,7 @@ def test_a_mirror_without_local_records_notices_a_source_from_a_backup(source: S
     free(target, "tiered")
     until_start(target, "emptied", 2)
     assert "lack" not in drill(target, "restored")
+    until_failover_names(target, "restored", "emptied")
 
     for site in (target, source):
         site.kill()
@@ -289,6 +296,22 @@ def test_a_rewritten_source_is_named_after_compaction_and_loses_nothing_in_a_fai
         target.myelin("link", "failback", name, "--topics", topic, "--yes")
         assert b"real" in links.values(source, f"{topic}.unmirrored")
     assert_same(target, source, "unnoticed")
+
+
+def test_a_failover_names_what_retention_has_dropped_while_the_source_was_away(source: Site, target: Site) -> None:
+    topics = ("brief", "brief-tiered")
+    for topic in topics:
+        links.create(source, topic)
+        links.produce(source, topic, ["kept at the source"])
+    link_records(target, source, "brevity", ",".join(topics))
+    target.myelin("link", "pause", "brevity")
+    until(lambda: links.mirror(target, "brevity", "brief")["lagMilliseconds"] > 0, "the mirrors have stopped")
+    alter(target, "brief-tiered", TIERED)
+    free(target, "brief-tiered")
+    assert "history:" not in target.myelin("link", "failover", "brevity", "--dry-run").stdout
+    for topic in topics:
+        alter(target, topic, LONG_AGO)
+        until_failover_names(target, "brevity", topic)
 
 
 def test_a_failback_saves_an_old_tail_and_names_what_expires_before_it_is_copied_again(source: Site, target: Site) -> None:

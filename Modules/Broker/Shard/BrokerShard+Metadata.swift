@@ -81,7 +81,10 @@ extension BrokerShard {
         for partition in reconfigured {
             partition.settings = PartitionSettings(configs, topic: partition.topic)
         }
-        for partition in publication.delta.tiers.compactMap({ partitions[$0] }) { roles.noteTier(of: partition) }
+        for partition in publication.delta.tiers.compactMap({ partitions[$0] }) {
+            roles.noteTier(of: partition)
+            mirrors.startMoved(of: partition)
+        }
         maintenance.maintainSoon(reconfigured.map(\.id))
         groups.follow(publication.delta)
         for topic in publication.delta.removedTopics { replicas.remove(topic) }

@@ -57,6 +57,7 @@ package struct Maintenance {
             partition.scheduled.retention = .idle
             if hasMoved { shard.metrics.removed(decision) }
             guard shard.partitions[partition.id] === partition else { return }
+            shard.mirrors.startMoved(of: partition)
             if isDue { maintainSoon([partition.id]) } else { purge(partition) }
         }
     }

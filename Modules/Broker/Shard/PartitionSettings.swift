@@ -89,12 +89,6 @@ package struct PartitionSettings: Sendable {
         log.keepLocally(milliseconds: Int64(milliseconds), byteCount: Int64(byteCount))
     }
 
-    /// Whether records are deleted by age or size. With a tier, the limits of `log` only free the disk.
-    var hasRetention: Bool {
-        if let tier { return tier.retentionMilliseconds != nil || tier.retentionByteCount != nil }
-        return log.retentionMilliseconds != nil || log.retentionByteCount != nil
-    }
-
     /// The rules for a batch that arrives at `wall`.
     func batchRules(at wall: Timestamp) -> BatchRules {
         guard !stampsAppendTime else { return BatchRules(batchBytesMax: batchBytesMax, requiresKeys: compacts) }

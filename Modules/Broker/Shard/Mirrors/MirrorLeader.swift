@@ -41,7 +41,7 @@ final class MirrorLeader {
     }
     let notes: ContinuityNotes
     let matcher: SourceMatcher
-    private let start: StartFollower
+    let start: StartFollower
     private let deletes: DeletesWatch
     /// The source's log start, as far as a fetch below it has made the leader ask.
     private var sourceStart = Offset.zero

@@ -62,6 +62,12 @@ package final class Mirrors {
         return false
     }
 
+    /// Takes note that a partition may begin later now. Retention goes on while the source is out of reach.
+    func startMoved(of partition: Partition) {
+        guard let leader = leaders[partition.id], leader.mirror.state == .mirroring else { return }
+        leader.start.compareStarts()
+    }
+
     /// Takes note of changed links and mirrors, after the partitions have their roles.
     func follow(_ delta: MetadataDelta) {
         var changed = Set(delta.mirrors)

@@ -55,7 +55,7 @@ enum MirrorGaps {
         }
     }
 
-    /// Names the mirrors that began later than their source when it last answered. A drill compares the starts instead.
+    /// Names the mirrors that begin later than their source last did. A drill compares the starts instead.
     static func checkStarts(of topics: [TopicImage], in round: inout LinkRound) {
         for topic in topics {
             for id in topic.partitionIDs {
