@@ -298,6 +298,34 @@ def test_a_rewritten_source_is_named_after_compaction_and_loses_nothing_in_a_fai
     assert_same(target, source, "unnoticed")
 
 
+def test_a_source_that_repeats_an_epoch_is_named_if_a_key_differs(source: Site, target: Site, tmp_path: Path) -> None:
+    compacted = {"cleanup.policy": "compact", "segment.ms": "50", "min.cleanable.dirty.ratio": "0.01"}
+    lost_keys = {"forked": "bob", "overwritten": "tick"}
+    for topic in lost_keys:
+        links.create(source, topic, settings=compacted)
+        links.produce(source, topic, [("ann", "common")])
+    source.stop()
+    shutil.copytree(source.data, tmp_path / "backup")
+    source.start()
+    for topic, key in lost_keys.items():
+        links.produce(source, topic, [(key, "undone")])
+    link_records(target, source, "epochs", ",".join(lost_keys))
+    target.myelin("link", "pause", "epochs")
+    until(lambda: links.mirror(target, "epochs", "forked")["lagMilliseconds"] > 0, "the mirrors have stopped")
+    replace_data(source, tmp_path / "backup")
+
+    def is_compacted() -> bool:
+        for topic in lost_keys:
+            links.produce(source, topic, [("tick", "rolls the segment")], settings={"enable.idempotence": False})
+        return all((0, 1) not in links.dump(source, topic) for topic in lost_keys)
+
+    until(is_compacted, "the mirrors' last offsets are compacted away")
+    target.myelin("link", "resume", "epochs")
+    for topic in lost_keys:
+        links.until_mirrored(source, target, topic)
+    assert drill(target, "epochs")["lack"] == ["history:forked"]
+
+
 def test_a_failover_names_what_retention_has_dropped_while_the_source_was_away(source: Site, target: Site) -> None:
     topics = ("brief", "brief-tiered")
     for topic in topics:

@@ -64,13 +64,20 @@ final class DeletesWatch {
     /// - Parameter lastTimestamp: Of the mirror's last batch. It stands in for a catch-up that no leader has stored.
     func allowsHole(after lastTimestamp: Timestamp) -> Bool {
         guard !notes.known.acceptsMissedDeletes else { return true }
-        needsTerms = source.map { shard.now.milliseconds(since: $0.at) > Self.termsMilliseconds } ?? true
-        guard !needsTerms else { return false }
+        guard hasCurrentTerms() else { return false }
         guard let milliseconds = retentionMilliseconds,
             (caughtUp?.time ?? lastTimestamp).advanced(byMilliseconds: milliseconds) < shard.wallClock
         else { return true }
         notes.note(.mayMissDeletes(from: partition.log.logEndOffset))
         return false
+    }
+
+    /// Whether either side compacts the topic. Nil if the watch first needs the source's terms.
+    func isCompacted() -> Bool? { source != nil || hasCurrentTerms() ? retentionMilliseconds != nil : nil }
+
+    private func hasCurrentTerms() -> Bool {
+        needsTerms = source.map { shard.now.milliseconds(since: $0.at) > Self.termsMilliseconds } ?? true
+        return !needsTerms
     }
 
     /// Forgets the source's settings, which may have changed while it was out of reach.

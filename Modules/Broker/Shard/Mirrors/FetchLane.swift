@@ -41,6 +41,7 @@ final class FetchLane {
     private var isBusy = false
     private var timer: TimerID?
     private var uncommittedByteCount = 0
+    private let keyBudget = KeyCheck.Budget()
 
     init(_ connection: any SourceConnection, to address: String, for fetcher: LinkFetcher, on shard: BrokerShard) {
         (self.connection, self.address, self.fetcher, self.shard) = (connection, address, fetcher, shard)
@@ -77,7 +78,9 @@ final class FetchLane {
         let order = order ?? members.values.sorted { $0.partition.id < $1.partition.id }
         self.order = order
         let wake = { [self] in fetch(afterMilliseconds: 0) }
-        let asked = order.compactMap { leader in leader.fetchOffset(wake: wake).map { (leader: leader, offset: $0) } }
+        let asked = order.compactMap { leader in
+            leader.fetchOffset(within: keyBudget, wake: wake).map { (leader: leader, offset: $0) }
+        }
         if case let waiting = order.filter(\.needsTerms), !waiting.isEmpty { return askForTerms(of: waiting) }
         if case let waiting = order.filter({ $0.matcher.epochInQuestion != nil }), !waiting.isEmpty {
             return askForEpochEnds(of: waiting)

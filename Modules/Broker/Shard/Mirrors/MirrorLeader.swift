@@ -79,6 +79,12 @@ final class MirrorLeader {
                 + "delete.retention.ms, so it may have missed tombstones or transaction markers")
     }
 
+    /// Keeps a drill from passing while the keys are compared, if no lag does.
+    private var doubt: MirrorFault? {
+        guard matcher.awaitsKeys, sourceEnd.map({ $0 <= logEnd }) == true else { return nil }
+        return MirrorFault(.unreachable, "the mirror is still comparing its keys with the source's")
+    }
+
     /// Takes note of changed metadata.
     func refresh() {
         notes.refresh()
@@ -89,7 +95,7 @@ final class MirrorLeader {
         var progress = MirrorProgress(
             partition: partition.id, topic: partition.topic, link: mirror.link, logEnd: logEnd,
             highWatermark: partition.highWatermark, lastStableOffset: partition.lastStableOffset,
-            isWritable: partition.mirror.readOnlyState == nil, sourceEnd: sourceEnd, fault: halt ?? fault,
+            isWritable: partition.mirror.readOnlyState == nil, sourceEnd: sourceEnd, fault: halt ?? fault ?? doubt,
             byteCount: byteCount, skippedOffsetCount: notes.known.missedOffsetCount, isVerified: matcher.isVerified,
             unverifiedEnd: notes.known.unverifiedEnd)
         // A source without new records answers only when its wait is over.
@@ -144,22 +150,45 @@ final class MirrorLeader {
 extension MirrorLeader {
     /// Where the next fetch begins; nil if the leader cannot take records now.
     ///
-    /// - Parameter wake: Called when the leader has read its last batch, if it first has to.
-    func fetchOffset(wake: @escaping () -> Void) -> Offset? {
-        guard !notes.known.awaitsOperator, restsUntil <= shard.now, canWrite() else { return nil }
+    /// - Parameter wake: Called when the leader has read its own log, if it first has to.
+    func fetchOffset(within budget: KeyCheck.Budget, wake: @escaping () -> Void) -> Offset? {
+        guard !notes.known.awaitsOperator, restsUntil <= shard.now, canWrite() else {
+            // Other partitions may wait for its share of the budget.
+            matcher.keyCheck = nil
+            return nil
+        }
         askedAt = shard.roundTime.wall
         do throws(MirrorFault) {
             if let probe = try matcher.probe(from: sourceStart, wake: wake) { return probe }
+            if matcher.awaitsKeys, let probe = try compareKeys(within: budget, wake: wake) { return probe }
         } catch {
             note(error)
             restsUntil = shard.now.advanced(byMilliseconds: Self.restMilliseconds)
         }
-        guard matcher.isMatched, !notes.isDoubtUnsent else { return nil }
+        guard matcher.isMatched, !matcher.awaitsKeys, !notes.isDoubtUnsent else { return nil }
         guard !start.isNewCopy else { return start.firstOffset(ofCopyFrom: sourceStart) }
         guard sourceStart > logEnd else { return logEnd }
         if !matcher.isVerified { start.seeUnverified(sourceStart) }
         start.see(sourceStart)
         return notes.hasStoredSkip(of: logEnd..<sourceStart) ? sourceStart : nil
+    }
+
+    /// Where the comparison of keys has to fetch. Nil while it waits for something else, and once it has ended.
+    private func compareKeys(within budget: KeyCheck.Budget, wake: @escaping () -> Void) throws(MirrorFault) -> Offset?
+    {
+        guard let isCompacted = deletes.isCompacted() else { return nil }
+        // Accepted missed deletes make the keys differ, and remain a loss of every plan.
+        guard isCompacted, !notes.known.acceptsMissedDeletes else {
+            matcher.take(keysAgree: true)
+            return nil
+        }
+        matcher.keyCheck = matcher.keyCheck ?? KeyCheck(of: partition, within: budget, on: shard)
+        switch try matcher.keyCheck?.next(from: sourceStart, wake: wake) {
+        case .readSource(let offset): return offset
+        case .done(let agrees): matcher.take(keysAgree: agrees)
+        case .readMirror, nil: break
+        }
+        return nil
     }
 
     /// Whether the leader waits for the settings of the source's topic.
@@ -194,6 +223,11 @@ extension MirrorLeader {
         guard canWrite() else { return nil }
         sourceEnd = max(.zero, end)
         do throws(MirrorFault) {
+            guard !matcher.awaitsKeys else {
+                // A missed tombstone stops the mirror, and is no sign of another log.
+                if mayAppend(bytes, from: offset) { try matcher.keyCheck?.take(source: bytes, sourceEnd: end) }
+                return nil
+            }
             try matcher.take(bytes, fetchedAt: offset, sourceEnd: end)
             if matcher.isMatched, !matcher.isVerified { start.seeUnverified(reportedSourceStart) }
             guard matcher.isMatched, !notes.isDoubtUnsent, mayAppend(bytes, from: offset) else { return nil }

@@ -9,7 +9,8 @@ internal import StorageEngine
 ///
 /// It compares the newest batch of which both still have a record. That is the mirror's last one, unless compaction or
 /// erasure has been there. The search then goes back in windows that double, and the source's leader epochs have to
-/// vouch for the records after that batch.
+/// vouch for the records after that batch. A source that returns from a backup can repeat an epoch, so the leader then
+/// compares the keys too.
 final class SourceMatcher {
     private enum State {
         case unmatched
@@ -54,6 +55,10 @@ final class SourceMatcher {
     /// Rises when a read that is under way becomes useless.
     private var attempt = 0
     private var shortSince: Instant?
+    /// Whether only a leader epoch vouches for the mirror's last records. The leader appends nothing meanwhile.
+    private(set) var awaitsKeys = false
+    /// The comparison that is to end that, once it has begun.
+    var keyCheck: KeyCheck?
     /// The present epoch of the source's leader.
     var sourceLeaderEpoch = LeaderEpoch.none
     /// The largest timestamp in the last batch; `.none` if it is not known.
@@ -68,7 +73,7 @@ final class SourceMatcher {
     var isVerified: Bool { if case .matched(true) = state { true } else { false } }
 
     /// Begins again, because the source may have another log now.
-    func reset() { (state, attempt) = (.unmatched, attempt + 1) }
+    func reset() { (state, attempt, awaitsKeys, keyCheck) = (.unmatched, attempt + 1, false, nil) }
 
     /// Begins again, because a write has failed.
     func forgetLog() {
@@ -207,13 +212,19 @@ final class SourceMatcher {
     /// The epoch whose end the source is to tell.
     var epochInQuestion: LeaderEpoch? { if case .askingForEpoch(let epoch, _) = state { epoch } else { nil } }
 
-    /// Takes the answer to that. A source that has kept the epoch up to the mirror's end has only compacted (KIP-320).
+    /// Takes the answer to that. A source whose epoch does not reach the mirror's end has lost records (KIP-320).
     ///
     /// - Parameter end: Nil if the source does not tell.
     func take(epochEnd end: EpochEnd?) {
         guard case .askingForEpoch(let epoch, let isVerified) = state else { return }
         state = .matched(isVerified: isVerified)
-        if end.map({ $0.epoch != epoch || $0.endOffset < logEnd }) ?? true { giveUpVerifying() }
+        guard let end, end.epoch == epoch, end.endOffset >= logEnd else { return giveUpVerifying() }
+        awaitsKeys = true
+    }
+
+    func take(keysAgree: Bool) {
+        (awaitsKeys, keyCheck) = (false, nil)
+        if !keysAgree { giveUpVerifying() }
     }
 
     /// The mirror continues with the log that the source has now, and that is named as a loss.
