@@ -88,6 +88,10 @@ let portalSettings: [SettingDefinition] = [
         "myelin.portal.oidc.admin.groups", .list, default: "",
         meaning: "Groups of the identity provider whose members are the platform's administrators."),
     SettingDefinition(
+        "myelin.portal.oidc.privacy.groups", .list, default: "",
+        meaning: "Groups of the identity provider whose members are privacy officers: they make privacy requests, see "
+            + "all erasures and read the audit log."),
+    SettingDefinition(
         "myelin.portal.trusted.proxies", .list, default: "",
         meaning: "IP addresses or networks, such as 10.0.0.0/8, of the proxies in front of the portal. It takes the "
             + "client's address from their X-Forwarded-For or Forwarded header."),
@@ -122,6 +126,7 @@ extension BrokerKey where Value == [String] {
     public static var portalWebhookHosts: Self { Self("myelin.portal.webhook.hosts") }
     public static var portalProviderScopes: Self { Self("myelin.portal.oidc.scopes") }
     public static var portalAdminGroups: Self { Self("myelin.portal.oidc.admin.groups") }
+    public static var portalPrivacyGroups: Self { Self("myelin.portal.oidc.privacy.groups") }
     public static var portalTrustedProxies: Self { Self("myelin.portal.trusted.proxies") }
 }
 
