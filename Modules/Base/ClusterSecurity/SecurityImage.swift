@@ -19,6 +19,7 @@ public struct SecurityImage: Equatable, Sendable {
     /// The sorted roles of each member.
     private var roles: PersistentDictionary<Principal, [Principal]> = [:]
     public private(set) var entryCount = 0
+    private var maskedEntryCount = 0
     /// Random bytes, the same on all brokers; empty while no user has a credential.
     public private(set) var decoySecret: [UInt8] = []
 
@@ -76,6 +77,7 @@ public struct SecurityImage: Equatable, Sendable {
         subjects[entry.pattern][entry.principal] = changed?.isEmpty == false ? changed : nil
         if rights[entry.principal]?.isEmpty == true { rights[entry.principal] = nil }
         entryCount += count
+        if entry.operation == .readMasked { maskedEntryCount += count }
     }
 
     // MARK: Questions
@@ -88,6 +90,9 @@ public struct SecurityImage: Equatable, Sendable {
     public func topicID(of entry: AccessControlEntry) -> TopicID? { bindings[entry] }
 
     public var hasBoundEntries: Bool { !bindings.isEmpty }
+
+    /// Whether any rule names the operation `readMasked`.
+    public var hasMaskedEntries: Bool { maskedEntryCount > 0 }
 
     /// Whether any rule, for any principal, covers a resource.
     func hasEntries(covering name: String, _ kind: ResourceKind) -> Bool {

@@ -12,7 +12,7 @@ extension AccessRefusal: CustomStringConvertible {
             "'\(name)' is not the cluster: its name is \(ResourcePattern.clusterName), and its pattern literal"
         case .operationNotOfKind(let operation, let kind):
             "\(operation) is not an operation on a \(kind); the operations are "
-                + kind.operations.map { "\($0)" }.joined(separator: ", ")
+                + kind.ruleOperations.map { "\($0)" }.joined(separator: ", ")
         case .notAnAddress(let text): "'\(text)' is not a numeric address such as 192.0.2.7 or 2001:db8::7, nor *"
         case .invalidName(let name): "'\(name)' is not a valid name for a user or role"
         case .tooManyEntries(let countMax): "the limit of \(countMax) is already reached"
@@ -34,6 +34,9 @@ extension AccessRefusal: CustomStringConvertible {
         case .levelTooLowForSecondCredential(let level, let needed):
             "the cluster has \(Features.metadata.name) level \(level), a second password needs \(needed): run "
                 + "'myelin cluster upgrade --finalize' when every node runs the new version, or replace the password"
+        case .levelTooLowForMaskedGrant(let level, let needed):
+            "the cluster has \(Features.metadata.name) level \(level), read-masked needs \(needed): run "
+                + "'myelin cluster upgrade --finalize' when every node runs the new version"
         case .unknownCredential(let user): "user '\(user)' has no credential of this mechanism"
         case .duplicateUser(let user): "the credential of user '\(user)' is changed more than once"
         case .levelTooLow(let level, let needed):

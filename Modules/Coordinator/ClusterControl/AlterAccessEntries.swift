@@ -124,6 +124,7 @@ public enum AccessRefusal: Error, Hashable, Sendable, Codable {
     /// A second credential does not have the salt and iteration count of the first.
     case otherSalt(user: String)
     case levelTooLowForSecondCredential(Int16, needed: Int16)
+    case levelTooLowForMaskedGrant(Int16, needed: Int16)
 }
 
 extension AccessRefusal {
@@ -139,6 +140,9 @@ extension AccessControlEntry {
     fileprivate func check(on image: MetadataImage) throws(AccessRefusal) {
         guard image.allowsSecurity else { throw .levelTooLow(of: image) }
         try checkForm()
+        if operation == .readMasked, !image.allowsRecovery {
+            throw .levelTooLowForMaskedGrant(image.featureLevel(Features.metadata.name), needed: Features.recoveryLevel)
+        }
         guard image.security.entryCount < AlterAccessEntries.entryCountMax else {
             throw .tooManyEntries(countMax: AlterAccessEntries.entryCountMax)
         }
@@ -150,7 +154,7 @@ extension AccessControlEntry {
             throw .invalidResourceName(byteCountMax: Self.nameByteCountMax)
         }
         if pattern.kind == .cluster, pattern != .cluster { throw .notTheCluster(pattern.name) }
-        guard operation == .all || pattern.kind.operations.contains(operation) else {
+        guard operation == .all || pattern.kind.ruleOperations.contains(operation) else {
             throw .operationNotOfKind(operation, pattern.kind)
         }
         if principal != .everybody, principal != .anonymous { try principal.checkName() }

@@ -127,6 +127,7 @@ extension MetadataImage {
         if level < Features.tierLevel, hasTiers { return true }
         if level < Features.tierLevel, tenantQuotas().keys.contains(where: { $0.key == .tieredBytes }) { return true }
         if level < Features.groupLevel, !configuredGroups().isEmpty { return true }
+        if level < Features.recoveryLevel, security.hasMaskedEntries { return true }
         if level < Features.bindingLevel, security.hasSecondCredentials { return true }
         if level < Features.tenantQuotaLevel, !tenantQuotas().isEmpty { return true }
         if level < Features.validationLevel, hasValidationSettings { return true }

@@ -13,7 +13,7 @@ public enum ResourceKind: Int8, Sendable, CaseIterable, Codable {
     case user = 7
 }
 
-/// What a client does to a resource. Raw values are Kafka's `AclOperation`.
+/// What a client does to a resource. Raw values are Kafka's `AclOperation`, except that of `readMasked`.
 public enum AccessOperation: Int8, Sendable, CaseIterable, Codable {
     /// In a rule, matches every operation.
     case all = 2
@@ -30,10 +30,16 @@ public enum AccessOperation: Int8, Sendable, CaseIterable, Codable {
     case idempotentWrite = 12
     case createTokens = 13
     case describeTokens = 14
+    /// Consumes a topic with its masked fields replaced (docs/decisions/0046-masked-grants.md). The number is far from
+    /// Kafka's, which go on with 15.
+    case readMasked = 100
 }
 
 extension ResourceKind {
-    /// The operations that apply to this kind of resource, in Kafka's order.
+    /// The operations that a rule for this kind of resource can name, besides `all`.
+    public var ruleOperations: [AccessOperation] { self == .topic ? operations + [.readMasked] : operations }
+
+    /// Kafka's operations that apply to this kind of resource, in Kafka's order.
     public var operations: [AccessOperation] {
         switch self {
         case .topic: [.read, .write, .create, .delete, .alter, .describe, .describeConfigs, .alterConfigs]

@@ -6,20 +6,27 @@ struct OperationSet: OptionSet, Hashable, Sendable {
 
     init(rawValue: UInt16) { self.rawValue = rawValue }
 
-    init(_ operation: AccessOperation) { rawValue = 1 << UInt16(operation.rawValue) }
+    /// `readMasked` has the bit of Kafka's `UNKNOWN`, which no rule can name.
+    init(_ operation: AccessOperation) { rawValue = operation == .readMasked ? 1 : 1 << UInt16(operation.rawValue) }
 
     /// The operations that, when allowed, imply `operation`. As in Kafka, read, write, delete and alter imply describe.
     static func allowing(_ operation: AccessOperation) -> OperationSet {
         let own = OperationSet(operation).union(OperationSet(.all))
         return switch operation {
-        case .describe: own.union([Self(.read), Self(.write), Self(.delete), Self(.alter)])
+        case .describe: own.union([Self(.read), Self(.write), Self(.delete), Self(.alter), Self(.readMasked)])
+        case .readMasked: own.union(Self(.read))
         case .describeConfigs: own.union(Self(.alterConfigs))
         default: own
         }
     }
 
-    /// The operations that, when denied, also deny `operation`.
-    static func denying(_ operation: AccessOperation) -> OperationSet { [Self(operation), Self(.all)] }
+    /// The operations that, when denied, also deny `operation`. A deny of either way to read denies both.
+    static func denying(_ operation: AccessOperation) -> OperationSet {
+        switch operation {
+        case .read, .readMasked: [Self(.read), Self(.readMasked), Self(.all)]
+        default: [Self(operation), Self(.all)]
+        }
+    }
 
     var operations: [AccessOperation] { AccessOperation.allCases.filter { contains(OperationSet($0)) } }
 }

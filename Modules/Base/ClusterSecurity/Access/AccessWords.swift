@@ -32,6 +32,7 @@ extension AccessOperation: AccessWord {
         switch self {
         case .all: "all"
         case .read: "read"
+        case .readMasked: "read-masked"
         case .write: "write"
         case .create: "create"
         case .delete: "delete"

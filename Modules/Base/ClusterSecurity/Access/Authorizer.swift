@@ -55,6 +55,11 @@ public struct Authorizer: Sendable {
         return isAllowed || policy.allowsWithoutEntries && !image.hasEntries(covering: name, kind)
     }
 
+    /// Whether the client's only right to the topic's records is a masked grant. A rehearsal does not widen such a grant.
+    public func masks(_ topic: String, for client: ClientIdentity) -> Bool {
+        image.hasMaskedEntries && !grants(client, .read, .topic, topic) && grants(client, .readMasked, .topic, topic)
+    }
+
     /// Whether the client may perform `operation` on the cluster resource.
     public func allows(_ client: ClientIdentity, _ operation: AccessOperation) -> Bool {
         allows(client, operation, .cluster, ResourcePattern.clusterName)

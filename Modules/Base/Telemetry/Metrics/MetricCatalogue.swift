@@ -100,6 +100,17 @@ public enum MetricCatalogue {
     public static let validatingBytes = Metric(
         "myelin_schema_validation_waiting_bytes", .gauge, .bytes,
         help: "Bytes of batches that wait for schema validation or for their dead letters to be stored.")
+    public static let maskedBytes = Metric(
+        "myelin_masked_read_bytes_total", .counter, .bytes, ["topic"],
+        help: "Bytes of record batches that were rewritten for readers with a masked grant.")
+    public static let withheldRecords = Metric(
+        "myelin_masked_withheld_records_total", .counter, .one, ["topic"],
+        help: "Records that readers with a masked grant did not get, because they could not be masked.")
+    public static let deferredMaskedReads = Metric(
+        "myelin_masked_deferred_reads_total", .counter, .one, ["reason"],
+        help: "Masked reads that returned no records and are tried again, by reason: registry, busy.")
+    public static let maskingBytes = Metric(
+        "myelin_masked_waiting_bytes", .gauge, .bytes, help: "Bytes of record batches that wait to be masked.")
     public static let fetchedBytes = Metric(
         "myelin_fetched_bytes_total", .counter, .bytes, ["topic"],
         help: "Bytes of record batches read for fetches; what a long poll reads again counts again.")
@@ -349,7 +360,8 @@ public enum MetricCatalogue {
             throttleTime, tenantQuota, tenantQuotaUsed, tenantQuotaShare, tenantThrottleTime,
             mutedConnections, clientMetric, clientInstances, clientPushes, clientPushBytes, producedRecords,
             producedBytes,
-            producedBatches, rejectedBatches, invalidRecords, validatingBytes, fetchedBytes,
+            producedBatches, rejectedBatches, invalidRecords, validatingBytes, maskedBytes, withheldRecords,
+            deferredMaskedReads, maskingBytes, fetchedBytes,
             fetchSessions, waitingFetches, topics, partitions, logSize, logStartOffset, logEndOffset, logDirectoryState,
             logDirectoryFreeBytes, logDirectoryStrayBytes,
             syncDuration, journalWrites, failedSyncs, failedReads, appendedBytes, appendedRecords, readBytes,

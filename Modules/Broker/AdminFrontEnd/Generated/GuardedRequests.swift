@@ -34,7 +34,7 @@ extension DescribeLogDirsRequest: GuardedRequest {
 extension OffsetDeleteRequest: GuardedRequest {
     package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
         if let code = gate.refusal(.delete, .group, groupID) { return .refused(code) }
-        return keep(\.topics, version) { gate.refusal(.read, .topic, $0.name) }
+        return keep(\.topics, version) { gate.refusal(.readMasked, .topic, $0.name) }
     }
 }
 
@@ -62,6 +62,6 @@ extension ListConfigResourcesRequest: GuardedRequest {
 extension DeleteShareGroupOffsetsRequest: GuardedRequest {
     package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
         if let code = gate.refusal(.delete, .group, groupID) { return .refused(code) }
-        return keep(\.topics, version) { gate.refusal(.read, .topic, $0.topicName) }
+        return keep(\.topics, version) { gate.refusal(.readMasked, .topic, $0.topicName) }
     }
 }

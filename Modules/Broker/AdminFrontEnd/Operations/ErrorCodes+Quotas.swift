@@ -57,7 +57,8 @@ extension AccessRefusal: CodedRefusal {
         case .notScram: .unsupportedSASLMechanism
         case .notOneTopic, .invalidLabel: .invalidRequest
         case .otherTopic: .unknownTopicID
-        case .tooManyCredentials, .otherSalt, .levelTooLowForSecondCredential: .policyViolation
+        case .tooManyCredentials, .otherSalt, .levelTooLowForSecondCredential, .levelTooLowForMaskedGrant:
+            .policyViolation
         case .unknownCredential, .unknownLabel: .resourceNotFound
         case .duplicateUser: .duplicateResource
         case .levelTooLow: .unsupportedVersion

@@ -13,7 +13,7 @@ extension ListOffsetsRequest: GuardedRequest {
 extension OffsetCommitRequest: GuardedRequest {
     package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
         if let code = gate.refusal(.read, .group, groupID) { return .refused(code) }
-        return keep(\.topics, version) { gate.refusal(.read, topic: $0.name, $0.topicID) }
+        return keep(\.topics, version) { gate.refusal(.readMasked, topic: $0.name, $0.topicID) }
     }
 }
 
@@ -95,7 +95,7 @@ extension TxnOffsetCommitRequest: GuardedRequest {
     package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
         if let code = gate.refusal(.write, .transactionalID, transactionalID) { return .refused(code) }
         if let code = gate.refusal(.read, .group, groupID) { return .refused(code) }
-        return keep(\.topics, version) { gate.refusal(.read, .topic, $0.name) }
+        return keep(\.topics, version) { gate.refusal(.readMasked, .topic, $0.name) }
     }
 }
 

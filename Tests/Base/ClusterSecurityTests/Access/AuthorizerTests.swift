@@ -87,11 +87,32 @@ struct AuthorizerTests {
     func implied() {
         for operation in AccessOperation.allCases {
             let rules = authorizer("allow \(operation) topic a User:ann")
-            let describes = [.all, .read, .write, .delete, .alter, .describe].contains(operation)
+            let describes = [.all, .read, .readMasked, .write, .delete, .alter, .describe].contains(operation)
             #expect(rules.allows(client("ann"), .describe, .topic, "a") == describes, "\(operation)")
             let describesConfigs = [.all, .alterConfigs, .describeConfigs].contains(operation)
             #expect(rules.allows(client("ann"), .describeConfigs, .topic, "a") == describesConfigs, "\(operation)")
         }
+    }
+
+    @Test("a masked grant masks unless another rule allows reading in full, and a deny of either way to read wins")
+    func maskedGrants() {
+        let (ann, grant) = (client("ann"), "allow readMasked topic a User:ann")
+        func reading(_ rules: Authorizer) -> [Bool] {
+            [
+                rules.grants(ann, .read, .topic, "a"), rules.grants(ann, .readMasked, .topic, "a"),
+                rules.masks("a", for: ann),
+            ]
+        }
+        #expect(reading(authorizer(grant)) == [false, true, true])
+        #expect(reading(authorizer(grant, policy: AccessPolicy(isRehearsal: true))) == [false, true, true])
+        #expect(reading(authorizer(grant, policy: AccessPolicy(allowsWithoutEntries: true))) == [false, true, true])
+        #expect(reading(authorizer(grant, "allow read topic * User:*")) == [true, true, false])
+        #expect(reading(authorizer("allow all topic a User:ann")) == [true, true, false])
+        #expect(reading(authorizer(grant, "deny read topic a* User:ann")) == [false, false, false])
+        #expect(
+            reading(authorizer("allow read topic a User:ann", "deny readMasked topic a User:*")) == [
+                false, false, false,
+            ])
     }
 
     @Test("who may not read may still describe")

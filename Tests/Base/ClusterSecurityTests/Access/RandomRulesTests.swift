@@ -19,11 +19,14 @@ private struct PlainRules {
         let applying = covering.filter { subjects.contains($0.principal) && ["*", client.host].contains($0.host) }
         let implying: [AccessOperation] =
             switch operation {
-            case .describe: [.all, .describe, .read, .write, .delete, .alter]
+            case .describe: [.all, .describe, .read, .readMasked, .write, .delete, .alter]
+            case .readMasked: [.all, .read, .readMasked]
             case .describeConfigs: [.all, .describeConfigs, .alterConfigs]
             default: [.all, operation]
             }
-        return !applying.contains { $0.permission == .deny && [.all, operation].contains($0.operation) }
+        let reading: [AccessOperation] = [.read, .readMasked]
+        let denying = [.all] + (reading.contains(operation) ? reading : [operation])
+        return !applying.contains { $0.permission == .deny && denying.contains($0.operation) }
             && applying.contains { $0.permission == .allow && implying.contains($0.operation) }
     }
 }

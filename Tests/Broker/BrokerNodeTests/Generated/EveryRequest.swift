@@ -93,7 +93,7 @@ extension ProduceRequest: SampleRequest {
 }
 
 extension FetchRequest: SampleRequest {
-    static let needs: [SampleNeed] = [SampleNeed(.read, .topic, in: 4...18)]
+    static let needs: [SampleNeed] = [SampleNeed(.readMasked, .topic, in: 4...18)]
 
     mutating func fill(_ name: String, _ topic: TopicID, version: Int16) {
         var topics = FetchTopic()
@@ -134,7 +134,7 @@ extension MetadataRequest: SampleRequest {
 extension OffsetCommitRequest: SampleRequest {
     static let needs = [
         SampleNeed(.read, .group, in: 2...10),
-        SampleNeed(.read, .topic, in: 2...10),
+        SampleNeed(.readMasked, .topic, in: 2...10),
     ]
 
     mutating func fill(_ name: String, _ topic: TopicID, version: Int16) {
@@ -351,7 +351,7 @@ extension TxnOffsetCommitRequest: SampleRequest {
     static let needs = [
         SampleNeed(.write, .transactionalID, in: 0...5),
         SampleNeed(.read, .group, in: 0...5),
-        SampleNeed(.read, .topic, in: 0...5),
+        SampleNeed(.readMasked, .topic, in: 0...5),
     ]
 
     mutating func fill(_ name: String, _ topic: TopicID, version: Int16) {
@@ -508,7 +508,7 @@ extension ListPartitionReassignmentsRequest: SampleRequest {
 extension OffsetDeleteRequest: SampleRequest {
     static let needs = [
         SampleNeed(.delete, .group, in: 0...0),
-        SampleNeed(.read, .topic, in: 0...0),
+        SampleNeed(.readMasked, .topic, in: 0...0),
     ]
 
     mutating func fill(_ name: String, _ topic: TopicID, version: Int16) {
@@ -690,7 +690,7 @@ extension ShareGroupDescribeRequest: SampleRequest {
 extension ShareFetchRequest: SampleRequest {
     static let needs = [
         SampleNeed(.read, .group, in: 1...2),
-        SampleNeed(.read, .topic, in: 1...2),
+        SampleNeed(.readMasked, .topic, in: 1...2),
     ]
 
     mutating func fill(_ name: String, _ topic: TopicID, version: Int16) {
@@ -711,7 +711,7 @@ extension ShareFetchRequest: SampleRequest {
 extension ShareAcknowledgeRequest: SampleRequest {
     static let needs = [
         SampleNeed(.read, .group, in: 1...2),
-        SampleNeed(.read, .topic, in: 1...2),
+        SampleNeed(.readMasked, .topic, in: 1...2),
     ]
 
     mutating func fill(_ name: String, _ topic: TopicID, version: Int16) {
@@ -756,7 +756,7 @@ extension DescribeShareGroupOffsetsRequest: SampleRequest {
 extension AlterShareGroupOffsetsRequest: SampleRequest {
     static let needs = [
         SampleNeed(.read, .group, in: 0...0),
-        SampleNeed(.read, .topic, in: 0...0),
+        SampleNeed(.readMasked, .topic, in: 0...0),
     ]
 
     mutating func fill(_ name: String, _ topic: TopicID, version: Int16) {
@@ -771,7 +771,7 @@ extension AlterShareGroupOffsetsRequest: SampleRequest {
 extension DeleteShareGroupOffsetsRequest: SampleRequest {
     static let needs = [
         SampleNeed(.delete, .group, in: 0...0),
-        SampleNeed(.read, .topic, in: 0...0),
+        SampleNeed(.readMasked, .topic, in: 0...0),
     ]
 
     mutating func fill(_ name: String, _ topic: TopicID, version: Int16) {
