@@ -18,6 +18,8 @@ final class HTTPChannelHandler: ChannelInboundHandler {
         case receivingHead
         case receivingBody(HTTPRequestHead)
         case answering(Task<Void, Never>, isLast: Bool)
+        /// The task sends the body of the connection's last answer.
+        case streaming(Task<Void, Never>)
         /// The request is refused, and its rest is dropped. Closing with bytes unread would reset the connection, and
         /// the client would lose the answer (RFC 9112, section 9.6).
         case draining
@@ -28,7 +30,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
     private let connections: HTTPConnections
     private let peer: ChannelListener.Peer
     private let refuse: @Sendable (_ status: Int, _ reason: String, _ target: String) -> HTTPResponse
-    private let respond: @Sendable (HTTPRequest) async -> HTTPResponse
+    private let respond: @Sendable (HTTPRequest) async -> HTTPAnswer
     private var state = State.waiting
     private var body: [UInt8] = []
     private var deadline: Scheduled<Void>?
@@ -38,7 +40,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
     init(
         limits: HTTPLimits, connections: HTTPConnections, peer: ChannelListener.Peer,
         refuse: @escaping @Sendable (_ status: Int, _ reason: String, _ target: String) -> HTTPResponse,
-        respond: @escaping @Sendable (HTTPRequest) async -> HTTPResponse
+        respond: @escaping @Sendable (HTTPRequest) async -> HTTPAnswer
     ) {
         self.limits = limits
         self.connections = connections
@@ -62,6 +64,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         guard event as? ChannelEvent == .inputClosed else { return }
+        if case .streaming = state { return }
         guard case .answering(let task, _) = state else { return closeWhenSent(context) }
         state = .answering(task, isLast: true)
     }
@@ -71,6 +74,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
     func channelInactive(context: ChannelHandlerContext) {
         deadline?.cancel()
         if case .answering(let task, _) = state { task.cancel() }
+        if case .streaming(let task) = state { task.cancel() }
         state = .closing
         context.fireChannelInactive()
     }
@@ -137,11 +141,24 @@ final class HTTPChannelHandler: ChannelInboundHandler {
         let loopBound = NIOLoopBound((self, context), eventLoop: context.eventLoop)
         let request = head.request(with: exchange(&body, with: []), from: peer)
         let task = Task { [respond, eventLoop = context.eventLoop] in
-            let response = await respond(request)
-            eventLoop.execute {
-                let (handler, context) = loopBound.value
-                handler.finishAnswering(response, to: head, context)
+            let answer = await respond(request)
+            guard let stream = answer.stream, head.method != .HEAD else {
+                return eventLoop.execute {
+                    let (handler, context) = loopBound.value
+                    handler.finishAnswering(answer.response, to: head, context)
+                }
             }
+            @Sendable func send(_ part: HTTPPart<HTTPResponseHead, ByteBuffer>) async throws {
+                try await eventLoop.flatSubmit { loopBound.value.0.send(part, loopBound.value.1) }.get()
+            }
+            do {
+                try await send(.head(HTTPResponseHead(answer.response, to: head, isLast: true, isStreamed: true)))
+                try await stream { try await send(.body($0)) }
+                try await send(.end(nil))
+            } catch {
+                // The stream has logged the cause, and the missing last chunk tells the client.
+            }
+            eventLoop.execute { loopBound.value.0.closeWhenSent(loopBound.value.1) }
         }
         state = .answering(task, isLast: !head.allowsNextRequest)
         setDeadline(limits.handlerMilliseconds, context) {
@@ -166,20 +183,25 @@ final class HTTPChannelHandler: ChannelInboundHandler {
         }
     }
 
+    /// Sends a part of a streamed answer, unless the handler's time was up before its head.
+    private func send(
+        _ part: HTTPPart<HTTPResponseHead, ByteBuffer>, _ context: ChannelHandlerContext
+    ) -> EventLoopFuture<Void> {
+        if case .answering(let task, _) = state { state = .streaming(task) }
+        guard case .streaming = state else { return context.eventLoop.makeFailedFuture(ChannelError.ioOnClosedChannel) }
+        close(context, after: limits.handlerMilliseconds)
+        switch part {
+        case .head(let head): return context.writeAndFlush(wrapOutboundOut(.head(head)))
+        case .body(let bytes): return context.writeAndFlush(wrapOutboundOut(.body(.byteBuffer(bytes))))
+        case .end: return context.writeAndFlush(wrapOutboundOut(.end(nil)))
+        }
+    }
+
     private func write(
         _ response: HTTPResponse, to head: HTTPRequestHead, _ context: ChannelHandlerContext, isLast: Bool
     ) {
         guard context.channel.isActive else { return }
-        var headers = HTTPHeaders()
-        if !response.contentType.isEmpty { headers.add(name: "content-type", value: response.contentType) }
-        if response.status != 204 { headers.add(name: "content-length", value: String(response.body.count)) }
-        for (name, value) in response.headers { headers.add(name: name, value: value) }
-        for cookie in response.cookies { headers.add(name: "set-cookie", value: cookie) }
-        if isLast || head.version == .http1_0 {
-            headers.add(name: "connection", value: isLast ? "close" : "keep-alive")
-        }
-        let status = HTTPResponseStatus(statusCode: response.status)
-        let responseHead = HTTPResponseHead(version: head.version, status: status, headers: headers)
+        let responseHead = HTTPResponseHead(response, to: head, isLast: isLast, isStreamed: false)
         context.write(wrapOutboundOut(.head(responseHead)), promise: nil)
         if head.method != .HEAD, !response.body.isEmpty {
             context.write(wrapOutboundOut(.body(.byteBuffer(ByteBuffer(bytes: response.body)))), promise: nil)
@@ -187,5 +209,22 @@ final class HTTPChannelHandler: ChannelInboundHandler {
         let promise = context.eventLoop.makePromise(of: Void.self)
         sent = promise.futureResult
         context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: promise)
+    }
+}
+
+extension HTTPResponseHead {
+    /// - Parameter isStreamed: Leaves out the length, so that NIO sends the body in chunks.
+    fileprivate init(_ response: HTTPResponse, to request: HTTPRequestHead, isLast: Bool, isStreamed: Bool) {
+        var headers = HTTPHeaders()
+        if !response.contentType.isEmpty { headers.add(name: "content-type", value: response.contentType) }
+        if response.status != 204, !isStreamed {
+            headers.add(name: "content-length", value: String(response.body.count))
+        }
+        for (name, value) in response.headers { headers.add(name: name, value: value) }
+        for cookie in response.cookies { headers.add(name: "set-cookie", value: cookie) }
+        if isLast || request.version == .http1_0 {
+            headers.add(name: "connection", value: isLast ? "close" : "keep-alive")
+        }
+        self.init(version: request.version, status: HTTPResponseStatus(statusCode: response.status), headers: headers)
     }
 }

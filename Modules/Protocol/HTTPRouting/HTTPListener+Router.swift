@@ -16,7 +16,8 @@ public struct HTTPRequestSource: RequestContextSource {
 }
 
 extension HTTPListener {
-    /// Serves a Hummingbird router on an `HTTPListener`, within its limits. Bodies are buffered whole in memory.
+    /// Serves a Hummingbird router on an `HTTPListener`, within its limits. Bodies are buffered whole in memory, except
+    /// that of a response without a content length, which is streamed.
     ///
     /// - Parameters:
     ///   - refuse: Makes the response for a request that exceeds a limit, is malformed or fails unexpectedly.
@@ -29,19 +30,19 @@ extension HTTPListener {
         responder: Responder
     ) async throws(ListenerFault) -> HTTPListener
     where Responder.Context: RequestContext, Responder.Context.Source == HTTPRequestSource {
-        try await bind(host: host, port: port, limits: limits, tls: tls, refuse: refuse) {
+        try await serve(host: host, port: port, limits: limits, tls: tls, refuse: refuse) {
             (received: Transport.HTTPRequest) in
             let refuse = { (status: Int, reason: String) in refuse(status, reason, received.path) }
             let source = HTTPRequestSource(logger: logger, host: received.host, certificate: received.certificate)
             let context = Responder.Context(source: source)
             guard let request = Request(received) else {
-                return refuse(400, "bad request")
+                return HTTPAnswer(refuse(400, "bad request"))
             }
             do {
-                return try await Transport.HTTPResponse(responder.respond(to: request, context: context))
+                return try await HTTPAnswer(responder.respond(to: request, context: context), logger: logger)
             } catch let error as any HTTPResponseError {
                 return await failure(logger, refuse) {
-                    try await Transport.HTTPResponse(error.response(from: request, context: context))
+                    try await HTTPAnswer(error.response(from: request, context: context), logger: logger)
                 }
             } catch {
                 return await failure(logger, refuse) { throw error }
@@ -52,13 +53,13 @@ extension HTTPListener {
     /// Returns the response from `body`. If that throws, which means a bug, logs the error and answers 500.
     private static func failure(
         _ logger: Logger, _ refuse: (Int, String) -> Transport.HTTPResponse,
-        _ body: () async throws -> Transport.HTTPResponse
-    ) async -> Transport.HTTPResponse {
+        _ body: () async throws -> HTTPAnswer
+    ) async -> HTTPAnswer {
         do {
             return try await body()
         } catch {
             logger.error("a request over HTTP failed: \(error)")
-            return refuse(500, "internal error")
+            return HTTPAnswer(refuse(500, "internal error"))
         }
     }
 }
@@ -79,21 +80,37 @@ extension Request {
     }
 }
 
-extension Transport.HTTPResponse {
-    fileprivate init(_ response: Response) async throws {
-        let body = CollectedBody()
-        try await response.body.write(body)
+extension HTTPAnswer {
+    fileprivate init(_ routed: Response, logger: Logger) async throws {
+        let (body, collected) = (routed.body, CollectedBody())
+        if body.contentLength != nil { try await body.write(collected) }
         self.init(
-            status: response.status.code, contentType: response.headers[.contentType] ?? "",
-            body: Array(buffer: body.buffer))
-        for field in response.headers where ![.contentType, .contentLength].contains(field.name) {
+            Transport.HTTPResponse(
+                status: routed.status.code, contentType: routed.headers[.contentType] ?? "",
+                body: Array(buffer: collected.buffer)))
+        for field in routed.headers where ![.contentType, .contentLength].contains(field.name) {
             if field.name == .setCookie {
-                cookies.append(field.value)
+                response.cookies.append(field.value)
             } else {
-                headers[field.name.rawName] = field.value
+                response.headers[field.name.rawName] = field.value
+            }
+        }
+        guard body.contentLength == nil else { return }
+        stream = { write in
+            do {
+                try await body.write(StreamedBody(writePart: write))
+            } catch {
+                logger.info("a download was cut short: \(error)")
+                throw error
             }
         }
     }
+}
+
+private struct StreamedBody: ResponseBodyWriter {
+    let writePart: HTTPAnswer.PartWriter
+    func write(_ part: ByteBuffer) async throws { try await writePart(part) }
+    func finish(_ trailingHeaders: HTTPFields?) {}
 }
 
 /// Collects a response body. Only the task that writes the body touches it.

@@ -16,7 +16,7 @@ public struct HTTPLimits: Hashable, Sendable {
     /// How long a connection stays open between requests, unless its place is needed. Load balancers reuse one for
     /// 60 s, and fail a request if the server closes first.
     public var idleMilliseconds: Int64 = 75_000
-    /// The handler's time limit, after which the client gets 503.
+    /// The handler's time limit, after which the client gets 503. A streamed body has it for each part.
     public var handlerMilliseconds: Int64 = 30_000
     public init() {}
 
@@ -48,6 +48,16 @@ public struct HTTPListener: Sendable {
             HTTPResponse(status: status, text: "\(reason)\n")
         },
         respond: @escaping @Sendable (HTTPRequest) async -> HTTPResponse
+    ) async throws(ListenerFault) -> HTTPListener {
+        try await serve(host: host, port: port, limits: limits, tls: tls, refuse: refuse) {
+            HTTPAnswer(await respond($0))
+        }
+    }
+
+    static func serve(
+        host: String, port: Int, limits: HTTPLimits, tls: TLSContext?,
+        refuse: @escaping @Sendable (_ status: Int, _ reason: String, _ target: String) -> HTTPResponse,
+        respond: @escaping @Sendable (HTTPRequest) async -> HTTPAnswer
     ) async throws(ListenerFault) -> HTTPListener {
         let connections = HTTPConnections(countMax: limits.connectionCountMax)
         let listener = try await ChannelListener(
