@@ -5,10 +5,12 @@ package import Primitives
 package import RecordBatch
 internal import WireProtocol
 
-/// What one fetch has brought, without control batches and those of aborted transactions.
+/// What one fetch has brought, without control batches.
 package struct CommittedBatches: Sendable {
     /// Their checksums have not been checked. The first may begin before the offset that was asked for.
     package var batches: [Batch] = []
+    /// Those of aborted transactions, which are not among `batches`.
+    package var aborted: [Batch] = []
     /// Where the next fetch begins.
     package var nextOffset: Offset
     package var byteCount = 0
@@ -69,7 +71,11 @@ extension CommittedBatches {
             var (all, filter) = (Batches(bytes), AbortFilter(answer?.abortedTransactions ?? []))
             // The size limit may have cut the last batch short.
             while let batch = try? all.next() {
-                if filter.takes(batch) { batches.append(batch) }
+                if filter.takes(batch) {
+                    batches.append(batch)
+                } else if !batch.header.isControl {
+                    aborted.append(batch)
+                }
                 nextOffset = max(nextOffset, batch.header.nextOffset)
             }
             byteCount = bytes.count
