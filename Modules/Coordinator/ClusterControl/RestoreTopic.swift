@@ -96,10 +96,7 @@ public struct RestoreTopic: ControllerCommand {
         }
         var records = [.tierRemoved(folder: folder.id)] + plan.records
         records += folder.commits(of: pointers, isAdopted: isReadOnly != true)
-        for var order in erasures ?? [] where order.scopes.count == 1 && state.image.erasure(order.id) == nil {
-            (order.scopes[0].id, order.scopes[0].name) = (created.id, created.name)
-            records += [.erasure(.orderSet(order)), .erasure(.progressSet(id: order.id, ErasureProgress()))]
-        }
+        records += state.image.records(placing: erasures ?? [], on: created.id, named: created.name)
         return Decision(.success(created), records: records)
     }
 

@@ -126,6 +126,10 @@ extension Admin {
         public var link = ""  // field 2
         /// The ids of the source's orders that the target already has.
         public var knownIDs: [String] = []  // field 3
+        /// Extends `history` from the orders in the metadata to all in `__erasures`.
+        public var readsArchive = false  // field 4
+        /// The ids of orders from `history` that the target wants in `orders`.
+        public var wantedIDs: [String] = []  // field 5
         public init() {}
     }
 
@@ -134,6 +138,19 @@ extension Admin {
         public var awaitingIDs: [String] = []  // field 1
         /// A few of those that the target lacks, as in `__erasures`, but with only the topics that the link mirrors.
         public var orders: [String] = []  // field 2
+        /// False from an earlier release, which sends no `history`.
+        public var hasHistory = false  // field 3
+        /// The orders of the topics that the asking cluster mirrors or has taken over, or the reverse.
+        public var history: [ErasureTrace] = []  // field 4
+        public init() {}
+    }
+
+    /// Says that an order has reached one topic.
+    public struct ErasureTrace: Message {
+        public var id = ""  // field 1
+        public var topicID = TopicID.zero  // field 2
+        /// Whether the brokers still erase or scan.
+        public var isRunning = false  // field 3
         public init() {}
     }
 

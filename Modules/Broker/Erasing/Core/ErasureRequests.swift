@@ -62,6 +62,10 @@ extension RPCError {
                 remedy: "Finish the upgrade; then run: myelin cluster upgrade --finalize")
         case .topicGone(let name): self.init(.notFound, "topic '\(name)' was deleted a moment ago")
         case .idTaken(let id): self.init(.alreadyExists, "an order for another topic has the id '\(id)'")
+        case .failbackUnderWay(let name):
+            self.init(
+                .unavailable, "topic '\(name)' is in the middle of a failback",
+                remedy: "Order again when 'myelin link status' shows it as a mirror.")
         case .tooManyOpen(let countMax):
             self.init(
                 .refused, "\(countMax) erasures are open, which is the most",

@@ -10,6 +10,8 @@ public enum ErasureRefusal: Error, Hashable, Sendable, Codable {
     /// An order for another topic has the id.
     case idTaken(String)
     case tooManyOpen(countMax: Int)
+    /// A failback is moving this topic's records, so the order's end offsets would miss some.
+    case failbackUnderWay(String)
 }
 
 /// Places an order. If its topic already has an order of that id, nothing changes, so a lost answer does no harm.
@@ -42,6 +44,9 @@ public struct OrderErasure: ControllerCommand {
             return Decision(known.order.topic == order.topic ? .success(Done()) : .failure(.idTaken(order.id)))
         }
         guard image.topic(order.scopes[0].id) != nil else { return Decision(.failure(.topicGone(order.topic))) }
+        if image.allowsRecovery, let scope = order.scopes.first(where: { image.mirror($0.id)?.state == .savingTail }) {
+            return Decision(.failure(.failbackUnderWay(scope.name)))
+        }
         guard image.openErasures().count < Self.openCountMax else {
             return Decision(.failure(.tooManyOpen(countMax: Self.openCountMax)))
         }
@@ -50,5 +55,16 @@ public struct OrderErasure: ControllerCommand {
         progress.copies = order.scopes.flatMap { image.copies(of: $0.id) }.filter { !image.hasTakenOver($0) }
         return Decision(
             .success(Done()), records: [.erasure(.orderSet(order)), .erasure(.progressSet(id: order.id, progress))])
+    }
+}
+
+extension MetadataImage {
+    /// The records that place orders of one scope each on a topic that the same batch creates.
+    func records(placing orders: [ErasureOrder], on topic: TopicID, named name: String) -> [MetadataRecord] {
+        orders.filter { $0.scopes.count == 1 && erasure($0.id) == nil }.flatMap { given -> [MetadataRecord] in
+            var order = given
+            (order.scopes[0].id, order.scopes[0].name) = (topic, name)
+            return [.erasure(.orderSet(order)), .erasure(.progressSet(id: order.id, ErasureProgress()))]
+        }
     }
 }

@@ -25,6 +25,8 @@ public enum LinkRefusal: Error, Hashable, Sendable, Codable {
     /// The topic's generation is not below that of the topic that is to succeed it.
     case staleGeneration(topic: String, own: Int32, other: Int32)
     case topic(String, CreateTopicRefusal)
+    /// A failback would move records out of the reach of this order.
+    case erasureRuns(topic: String, id: String)
 }
 
 extension LinkRefusal: CustomStringConvertible {
@@ -54,6 +56,7 @@ extension LinkRefusal: CustomStringConvertible {
         case .staleGeneration(let topic, let own, let other):
             "topic '\(topic)' has generation \(own), so a topic of generation \(other) cannot succeed it"
         case .topic(let name, let refusal): "topic '\(name)' cannot be created: \(refusal)"
+        case .erasureRuns(let topic, let id): "erasure \(id) of topic '\(topic)' has not finished"
         }
     }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Metadata
+public import Metadata
 public import Primitives
 internal import Settings
 
@@ -13,6 +13,9 @@ public struct NewMirror: Hashable, Sendable, Codable {
     public var sourceID: TopicID
     /// The source's, so that a takeover goes above it even if the source is never reached again. Nil is read as 0.
     public var generation: Int32?
+    /// Orders of an earlier topic of the name that the source has not had, each with one scope. They are placed
+    /// together with the mirror, so no consumer gets their records.
+    public var erasures: [ErasureOrder]?
 
     public init(_ topic: NewTopic, of sourceTopic: String, id sourceID: TopicID) {
         (self.topic, self.sourceTopic, self.sourceID) = (topic, sourceTopic, sourceID)
@@ -40,6 +43,7 @@ public struct StartMirrors: ControllerCommand {
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
         var plan = TopicPlan(state)
         var started: [String: Mirror] = [:]
+        var orders: [MetadataRecord] = []
         let outcome = mirrors.map { new in
             Result { () throws(LinkRefusal) in
                 if let existing = try existing(new, on: state) { return existing }
@@ -53,6 +57,7 @@ public struct StartMirrors: ControllerCommand {
                     started[new.topic.name] = Mirror(
                         topic: id, link: link, sourceTopic: new.sourceTopic, sourceID: new.sourceID,
                         generation: max(0, new.generation ?? 0), state: .mirroring)
+                    orders += state.image.records(placing: new.erasures ?? [], on: id, named: new.topic.name)
                     return id
                 } catch {
                     throw .topic(new.topic.name, error)
@@ -60,7 +65,7 @@ public struct StartMirrors: ControllerCommand {
             }
         }
         let records = started.sorted { $0.key < $1.key }.map { MetadataRecord.link(.mirrorSet($0.value)) }
-        return Decision(outcome, records: validateOnly ? [] : plan.records + records)
+        return Decision(outcome, records: validateOnly ? [] : plan.records + records + orders)
     }
 
     private func existing(_ new: NewMirror, on state: ControllerState) throws(LinkRefusal) -> TopicID? {

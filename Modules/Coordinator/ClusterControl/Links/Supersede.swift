@@ -70,7 +70,7 @@ public struct Supersede: ControllerCommand {
                 case .resumeWrites: resumeWrites(to: topic, for: successor, in: &draft)
                 case .failBack:
                     try stopWrites(to: topic, for: successor, configs, in: &draft)
-                    failBack(topic, to: successor, in: &draft)
+                    try failBack(topic, to: successor, in: &draft)
                 }
             }
             return Done()
@@ -122,8 +122,12 @@ public struct Supersede: ControllerCommand {
         draft.add(.link(mirror.generation == 0 ? .mirrorRemoved(topic.id) : .mirrorSet(mirror)))
     }
 
-    private func failBack(_ topic: TopicImage, to successor: Successor, in draft: inout Draft) {
+    private func failBack(_ topic: TopicImage, to successor: Successor, in draft: inout Draft) throws(LinkRefusal) {
         guard var mirror = draft.image.mirror(topic.id), mirror.state == .superseded else { return }
+        let running = draft.image.openErasures().first {
+            $0.progress.stage == .running && $0.order.scopes.contains { $0.id == topic.id }
+        }
+        if let running, draft.image.allowsRecovery { throw .erasureRuns(topic: topic.name, id: running.order.id) }
         (mirror.state, mirror.link, mirror.changedSettings, mirror.attempts) = (.savingTail, link.name, nil, nil)
         draft.add(.link(.mirrorSet(mirror)))
         for (place, id) in topic.partitionIDs.enumerated() {
