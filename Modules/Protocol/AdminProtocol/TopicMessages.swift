@@ -53,6 +53,8 @@ extension Admin {
         public var tier: TierSummary?  // field 13
         /// nil unless a link fills the topic or has filled it. It says nothing of lag or troubles.
         public var mirror: MirrorStatus?  // field 14
+        /// The topic's own settings of protection, and `myelin.copy.of`, if the caller may describe its configs.
+        public var protection: [ConfigSetting] = []  // field 15
         public init() {}
     }
 
