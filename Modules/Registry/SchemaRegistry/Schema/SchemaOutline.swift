@@ -9,6 +9,17 @@ public struct SchemaOutline: Sendable {
         /// The name in decoded values comes first. Empty for a step that is no field, such as into an array.
         var names: [String]
         var type: Int
+        var tags: [String] = []
+    }
+
+    /// A field at one place of a record.
+    public struct Place: Hashable, Sendable {
+        /// All names of the fields that lead to it, and its own.
+        public var names: [String] = []
+        /// Likewise, with one name for each field.
+        public var path: [String] = []
+        /// Those that the schema's text gives it, such as `PII`.
+        public var tags: [String] = []
     }
 
     /// Types that are used many times multiply the paths.
@@ -28,21 +39,27 @@ public struct SchemaOutline: Sendable {
             types = avro.definitions.map { definition in
                 guard case .record(let fields, _) = definition.body else { return [] }
                 return fields.flatMap { field in
-                    let names = [field.name] + field.aliases
-                    return (field.type.namedTypes + [-1]).map { Field(names: names, type: $0) }
+                    let (names, tags) = ([field.name] + field.aliases, field.attributes.inlineTags)
+                    return (field.type.namedTypes + [-1]).map { Field(names: names, type: $0, tags: tags) }
                 }
             }
         case .json(let json):
             roots = [Field(names: [], type: 0)]
-            types = json.subschemas.map { Self.fields(of: $0.shape) }
+            types = json.subschemas.map { subschema in
+                Self.fields(of: subschema.shape).map {
+                    Field(names: $0.names, type: $0.type, tags: json.subschemas[safe: $0.type]?.tags ?? [])
+                }
+            }
         case .protobuf(let protobuf):
             // A record may hold any message of the file. The nested ones are reached as fields.
             roots = protobuf.types.ownMessages.map { Field(names: [], type: $0) }
             types = protobuf.types.messages.map { message in
                 message.fields.map { field in
                     let names = message.isMapEntry ? [] : [field.jsonName, field.name]
-                    guard case .message(let type) = field.type else { return Field(names: names, type: -1) }
-                    return Field(names: names, type: type)
+                    let options = protobuf.types.fieldOptions["\(message.name).\(field.name)"]
+                    let tags = options?.inlineTags(in: ProtoOption.fieldMeta) ?? []
+                    guard case .message(let type) = field.type else { return Field(names: names, type: -1, tags: tags) }
+                    return Field(names: names, type: type, tags: tags)
                 }
             }
         }
@@ -61,20 +78,25 @@ public struct SchemaOutline: Sendable {
         return synonyms
     }
 
-    /// For each field, all names of the fields that lead to it and its own; nil if they are too many. A recursive type
-    /// is entered twice.
-    public var paths: [[String]]? {
-        var (paths, byteCount) = ([[String]](), 0)
-        var pending = roots.map { (field: $0, path: [String](), outer: [Int]()) }
+    /// For each field, all names of the fields that lead to it and its own; nil if they are too many.
+    public var paths: [[String]]? { places?.map(\.names) }
+
+    /// nil if they are too many. A recursive type is entered twice, and a place can be listed more than once.
+    public var places: [Place]? {
+        var (places, byteCount) = ([Place](), 0)
+        var pending = roots.map { (field: $0, above: Place(), outer: [Int]()) }
         for _ in 0..<Self.stepCountMax {
-            guard let (field, above, outer) = pending.popLast() else { return paths }
+            guard let (field, above, outer) = pending.popLast() else { return places }
             guard outer.count < Self.depthMax, pending.count < Self.stepCountMax else { return nil }
-            let (path, entered) = (above + field.names, outer + [field.type])
-            byteCount = path.reduce(byteCount) { $0 + 16 + $1.utf8.count }
+            let place = Place(
+                names: above.names + field.names, path: above.path + field.names.prefix(1), tags: field.tags)
+            let entered = outer + [field.type]
+            byteCount = place.names.reduce(byteCount) { $0 + 16 + $1.utf8.count }
             guard byteCount <= Self.pathByteCountMax else { return nil }
-            if !field.names.isEmpty { paths.append(path) }
+            // JSON Schema can tag what a field refers to, or an array's items.
+            if !field.names.isEmpty || !field.tags.isEmpty && !place.path.isEmpty { places.append(place) }
             guard outer.count(where: { $0 == field.type }) < 2, let inner = types[safe: field.type] else { continue }
-            pending += inner.map { ($0, path, entered) }
+            pending += inner.map { ($0, place, entered) }
         }
         return nil
     }
