@@ -27,7 +27,7 @@ package struct FieldMask: Sendable {
     /// - Parameter entries: A topic's masked fields, as people typed them.
     package init(_ entries: [String]) {
         self.entries = entries
-        paths = entries.flatMap { [FieldPath(name: $0)] + FieldPath.list($0).map(FieldPath.init(path:)) }
+        paths = entries.flatMap(FieldPath.readings)
     }
 
     package var isEmpty: Bool { paths.isEmpty }

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The names that lead to a masked field. Other fields may stand before and between them, such as an envelope, the key
-/// of a map or the branch of an Avro union.
-struct FieldPath: Sendable {
+/// The names that lead to a masked field, for the portal and the brokers. Other fields may stand before and between
+/// them, such as an envelope, the key of a map or the branch of an Avro union.
+package struct FieldPath: Hashable, Sendable {
     /// The steps that are still to come. Each is a folded name, cut at its wildcards.
     private var steps: ArraySlice<[Substring]>
 
     /// One name, whatever characters it has.
-    init(name: String) { self.init(steps: [name]) }
+    package init(name: String) { self.init(steps: [name]) }
 
     /// Reads `customer.phone`, and also `/customer/phone`, `$.items[*].price` and `items[0].price`.
-    init(path: String) {
+    package init(path: String) {
         let names = path.split(whereSeparator: "./[]".contains).filter {
             $0 != "$" && $0 != "*" && !$0.allSatisfy(\.isNumber)
         }
@@ -21,22 +21,27 @@ struct FieldPath: Sendable {
         self.steps = steps.map { Self.folded($0).split(separator: "*", omittingEmptySubsequences: false) }[...]
     }
 
+    /// Every way to read a masked field as people type it: as one name, and as a list of paths.
+    package static func readings(of entry: String) -> [FieldPath] {
+        [FieldPath(name: entry)] + list(entry).map(FieldPath.init(path:))
+    }
+
     /// The paths of a text that may list several.
-    static func list(_ text: String) -> [String] {
+    package static func list(_ text: String) -> [String] {
         text.split { $0.isWhitespace || ",;|，、；".contains($0) }.map(String.init)
     }
 
     /// The steps that a member's name takes. A flattened `customer.phone` takes both of its parts, and counts as one
     /// name as well.
-    static func steps(ofMember name: String) -> [String] {
+    package static func steps(ofMember name: String) -> [String] {
         let parts = name.split(separator: ".")
         return (parts.count > 1 ? parts.map { folded(String($0)) } : []) + [folded(name)]
     }
 
-    var isComplete: Bool { steps.isEmpty }
+    package var isComplete: Bool { steps.isEmpty }
 
     /// What is left of the path below fields with these folded names.
-    func passing(_ names: [String]) -> FieldPath {
+    package func passing(_ names: [String]) -> FieldPath {
         var rest = self
         for name in names {
             if let step = rest.steps.first, Self.matches(name, step) { rest.steps.removeFirst() }
