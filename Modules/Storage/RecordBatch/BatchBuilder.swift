@@ -62,13 +62,7 @@ public struct BatchBuilder: Sendable {
         // If the difference overflows, the validator refuses the batch.
         fields.writeVarint64(timestamp.rawValue &- baseTimestamp.rawValue)
         fields.writeVarint32(recordCount)
-        fields.writeNullable(key)
-        fields.writeNullable(value)
-        fields.writeVarint32(Int32(headers.count))
-        for header in headers {
-            fields.writeNullable(header.key)
-            fields.writeNullable(header.value)
-        }
+        fields.writeContent(key: key, value: value, headers: headers)
         records.writeVarint32(Int32(fields.count))
         records.writeBytes(fields.bytes)
         recordCount += 1
@@ -147,7 +141,18 @@ extension Batch {
 }
 
 extension ByteWriter {
-    fileprivate mutating func writeNullable(_ bytes: SharedBytes?) {
+    /// Writes what follows the offset delta of a record.
+    mutating func writeContent(key: SharedBytes?, value: SharedBytes?, headers: [RecordHeader]) {
+        writeNullable(key)
+        writeNullable(value)
+        writeVarint32(Int32(headers.count))
+        for header in headers {
+            writeNullable(header.key)
+            writeNullable(header.value)
+        }
+    }
+
+    private mutating func writeNullable(_ bytes: SharedBytes?) {
         guard let bytes else { return writeVarint32(-1) }
         writeVarint32(Int32(bytes.count))
         writeBytes(bytes)

@@ -64,17 +64,39 @@ public struct BatchRewriter: Sendable {
         return true
     }
 
+    /// Adds a record of the original batch with another key, value or headers, in its original order.
+    ///
+    /// - Precondition: the rewriter was given no delete horizon.
+    package mutating func keep(changed record: Record) {
+        precondition(!isRebased, "the record at \(record.offset) is both changed and rebased")
+        fields.reset()
+        fields.writeInt8(0)
+        fields.writeVarint64(record.timestamp.rawValue &- baseTimestamp.rawValue)
+        fields.writeVarint32(Int32(record.offset.distance(from: original.baseOffset)))
+        fields.writeContent(key: record.key, value: record.value, headers: record.headers)
+        records.writeVarint32(Int32(fields.count))
+        records.writeBytes(fields.bytes)
+        recordCount += 1
+        maxTimestamp = max(maxTimestamp, record.timestamp)
+    }
+
+    /// Size of the batch if it were built now without compression.
+    package var uncompressedByteCount: Int { BatchHeader.byteCount + records.count }
+
     /// The batch with the records kept, compressed as the original was.
     ///
     /// - Precondition: at least one record was kept.
-    public func build(using compressor: Compressor) -> Batch {
+    public func build(using compressor: Compressor) -> Batch { build(as: original.codec ?? .none, using: compressor) }
+
+    /// The same under any codec.
+    package func build(as codec: Codec, using compressor: Compressor) -> Batch {
         precondition(!isEmpty, "a batch without records is emptied, not rewritten")
         var header = original
-        header.attributes = attributes
+        header.attributes = attributes & ~BatchHeader.codecMask | Int16(codec.rawValue)
         header.baseTimestamp = baseTimestamp
         if original.timestampType == .createTime { header.maxTimestamp = maxTimestamp }
         header.recordCount = recordCount
-        return Batch(header, payload: compressor.compress(records.shared, codec: original.codec ?? .none))
+        return Batch(header, payload: compressor.compress(records.shared, codec: codec))
     }
 }
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
-internal import Text
+package import Text
 
 /// A logical type (specification 1.12), which converts between a value in Avro's JSON encoding and its plain form.
-enum AvroLogicalType {
+package enum AvroLogicalType: Sendable {
     /// - Parameter byteCount: Of a fixed type; nil for bytes.
     case decimal(precision: Int, scale: Int, byteCount: Int?)
     /// Each value has its own scale.
@@ -21,7 +21,7 @@ enum AvroLogicalType {
     private static let durationParts = ["months", "days", "milliseconds"]
 
     /// Nil also for an unknown or invalid logical type, which the specification says to ignore.
-    init?(of type: AvroType, among definitions: [AvroDefinition]) {
+    package init?(of type: AvroType, among definitions: [AvroDefinition]) {
         var (attributes, base, byteCount) = (JSONValue.object(type.attributes), "", Int?.none)
         if case .primitive(let primitive) = type.form { base = primitive.rawValue }
         if case .named(let place) = type.form, case .fixed(let count) = definitions[place].body {
@@ -52,7 +52,7 @@ enum AvroLogicalType {
     // MARK: Showing
 
     /// Nil where the encoded value is the best form, as for a date beyond the year 9999.
-    func plain(_ encoded: JSONValue) -> JSONValue? {
+    package func plain(_ encoded: JSONValue) -> JSONValue? {
         let bytes = encoded.stringValue?.unicodeScalars.map { UInt8(truncatingIfNeeded: $0.value) } ?? []
         let count = Int128(encoded.text) ?? 0
         switch self {

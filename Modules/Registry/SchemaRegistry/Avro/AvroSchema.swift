@@ -5,9 +5,9 @@ public import Text
 
 /// An Avro schema (specification 1.11).
 public struct AvroSchema: Schema {
-    let type: AvroType
+    package let type: AvroType
     /// The types with names, those of the references first.
-    let definitions: [AvroDefinition]
+    package let definitions: [AvroDefinition]
     let referencedCount: Int
     private let layout: AvroLayout
 
@@ -57,7 +57,10 @@ public struct AvroSchema: Schema {
     }
 
     /// A value in Avro's binary encoding, from its JSON one.
-    public func encode(_ value: JSONValue) throws(ParseError) -> [UInt8] {
+    public func encode(_ value: JSONValue) throws(ParseError) -> [UInt8] { try encode(value, as: type) }
+
+    /// The same for one of the types within this schema.
+    package func encode(_ value: JSONValue, as type: AvroType) throws(ParseError) -> [UInt8] {
         var encoder = AvroEncoder(definitions: definitions)
         try encoder.encode(value, as: type)
         return encoder.bytes

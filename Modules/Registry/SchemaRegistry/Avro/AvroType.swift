@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
-internal import Text
+package import Text
 
 /// One use of a type in a schema.
-struct AvroType: Equatable, Sendable {
-    indirect enum Form: Equatable, Sendable {
+package struct AvroType: Equatable, Sendable {
+    package indirect enum Form: Equatable, Sendable {
         case primitive(AvroPrimitive)
         case array(AvroType)
         case map(AvroType)
@@ -14,7 +14,7 @@ struct AvroType: Equatable, Sendable {
         case named(Int)
 
         /// The name by which a union tells its types apart.
-        func name(among definitions: [AvroDefinition]) -> String {
+        package func name(among definitions: [AvroDefinition]) -> String {
             switch self {
             case .primitive(let primitive): primitive.rawValue
             case .array: "array"
@@ -25,12 +25,12 @@ struct AvroType: Equatable, Sendable {
         }
     }
 
-    var form: Form
+    package var form: Form
     /// Members without a meaning for Avro, and `logicalType`: they change no byte of a value.
     var attributes: [JSONMember] = []
 }
 
-enum AvroPrimitive: String, Sendable {
+package enum AvroPrimitive: String, Sendable {
     case null, boolean, int, long, float, double, bytes, string
 
     /// Whether a reader that expects this type takes what was written as `writer`.
@@ -44,8 +44,8 @@ enum AvroPrimitive: String, Sendable {
 }
 
 /// A type that has a name.
-struct AvroDefinition: Equatable, Sendable {
-    enum Body: Equatable, Sendable {
+package struct AvroDefinition: Equatable, Sendable {
+    package enum Body: Equatable, Sendable {
         case record([AvroField], isError: Bool)
         case enumeration(symbols: [String], default: String?)
         case fixed(byteCount: Int)
@@ -59,30 +59,32 @@ struct AvroDefinition: Equatable, Sendable {
         }
     }
 
-    var name: AvroName
-    var aliases: [AvroName] = []
+    package var name: AvroName
+    package var aliases: [AvroName] = []
     var documentation: String?
     var attributes: [JSONMember] = []
-    var body: Body
+    package var body: Body
 }
 
-struct AvroField: Equatable, Sendable {
+package struct AvroField: Equatable, Sendable {
     enum Order: String, Sendable {
         case ascending, descending, ignore
     }
 
-    var name: String
-    var type: AvroType
-    var aliases: [String] = []
+    package var name: String
+    package var type: AvroType
+    package var aliases: [String] = []
     var documentation: String?
-    var defaultValue: JSONValue?
+    package var defaultValue: JSONValue?
     var order = Order.ascending
     var attributes: [JSONMember] = []
 }
 
 /// The full name of a record, enum or fixed: with its namespace, if it has one.
-struct AvroName: Name {
-    let rawValue: String
+package struct AvroName: Name {
+    package let rawValue: String
+
+    package init(rawValue: String) { self.rawValue = rawValue }
 }
 
 extension AvroName {
@@ -96,7 +98,7 @@ extension AvroName {
     }
 
     private var dot: String.Index? { rawValue.utf8.lastIndex(of: UInt8(ascii: ".")) }
-    var simple: Substring { dot.map { rawValue[rawValue.utf8.index(after: $0)...] } ?? rawValue[...] }
+    package var simple: Substring { dot.map { rawValue[rawValue.utf8.index(after: $0)...] } ?? rawValue[...] }
     var namespace: Substring { dot.map { rawValue[..<$0] } ?? "" }
 
     /// The shortest text that names the type inside `namespace`.

@@ -9,7 +9,7 @@ public import Text
 public struct JSONSchema: Schema {
     let document: JSONValue
     /// All subschemas; the first is the root.
-    let subschemas: [JSONSubschema]
+    package let subschemas: [JSONSubschema]
     /// Whether a keyword asks which parts of a value other keywords have described.
     let usesUnevaluated: Bool
     /// The dynamic anchors of each schema resource; empty unless a reference looks for one.
@@ -48,6 +48,15 @@ public struct JSONSchema: Schema {
     public func validate(_ value: JSONValue) -> [ParseError] {
         var validation = JSONSchemaValidation(self)
         return validation.run(value)
+    }
+
+    /// Whether `value` is valid by one of `subschemas`; nil if that cannot be checked, or not within the budget.
+    package func accepts(_ value: JSONValue, at index: Int, budget: WorkBudget) -> Bool? {
+        guard budget.spend() else { return nil }
+        var (validation, evaluated) = (JSONSchemaValidation(self), JSONSchemaValidation.Evaluated())
+        let isValid = validation.isValid(value, index, &evaluated)
+        let isPaid = budget.spend(steps: JSONSchemaValidation.stepCountMax - validation.steps)
+        return isPaid && validation.steps > 0 ? isValid : nil
     }
 }
 

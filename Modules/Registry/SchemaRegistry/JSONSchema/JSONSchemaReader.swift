@@ -112,7 +112,8 @@ struct JSONSchemaReader {
         case .boolean(let isAnything): subschemas[index].shape = isAnything ? .anything : .nothing
         case .object(let members):
             subschemas[index].tags = members.inlineTags
-            subschemas[index].hasDefault = value["default"] != nil
+            subschemas[index].defaultValue = value["default"]
+            subschemas[index].format = value["format"]?.stringValue
             subschemas[index].isConnectBytes = value["connect.type"] == .string("bytes")
             warnOfIgnoredKeywords(members, at: index)
             let parts = try readParts(of: index)

@@ -164,7 +164,7 @@ extension JSONSchemaValidation {
 
 extension JSONSubschema.ArrayRules {
     /// The schema of the element at `position`, if there is one.
-    fileprivate func schema(at position: Int) -> Int? {
+    package func schema(at position: Int) -> Int? {
         guard let prefix else { return items }
         return position < prefix.count ? prefix[position] : additional
     }

@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
-internal import Text
+package import Text
 
 /// One schema within a JSON Schema document, or a part of one that is compared by itself.
 ///
 /// Schemas name each other by their index in `JSONSchema.subschemas`, so they may form cycles.
-struct JSONSubschema: Sendable {
+package struct JSONSubschema: Sendable {
     /// The enclosing subschema; nil for a document's root.
     var parent: Int?
     /// The name or position that leads here from `parent`; nil for a part of the schema `parent`.
     var step: PropertyName?
-    var shape = Shape.anything
-    var hasDefault = false
+    package var shape = Shape.anything
+    package var defaultValue: JSONValue?
+    /// Validation does not check it, but some clients do.
+    package var format: String?
     /// Whether Kafka Connect writes bytes under this schema: as a string or a number, depending on its settings.
     var isConnectBytes = false
     /// From `confluent:tags`.
@@ -26,7 +28,9 @@ struct JSONSubschema: Sendable {
     /// Why no value can be checked against this schema.
     var obstacle: String?
 
-    enum Shape: Sendable {
+    var hasDefault: Bool { defaultValue != nil }
+
+    package enum Shape: Sendable {
         case anything
         case nothing
         case null
@@ -46,67 +50,69 @@ struct JSONSubschema: Sendable {
         case parts([Int])
     }
 
-    enum Combination: String, CaseIterable, Sendable {
+    package enum Combination: String, CaseIterable, Sendable {
         case allOf, anyOf, oneOf
     }
 
     // In all rules, `isTyped` says that the schema names the type. Without that, values of other types pass.
 
-    struct NumberRules: Sendable {
-        var isTyped = false
-        var isInteger = false
-        var minimum: JSONNumber?
-        var maximum: JSONNumber?
-        var exclusiveMinimum: JSONNumber?
-        var exclusiveMaximum: JSONNumber?
-        var multipleOf: JSONNumber?
+    package struct NumberRules: Sendable {
+        package var isTyped = false
+        package var isInteger = false
+        package var minimum: JSONNumber?
+        package var maximum: JSONNumber?
+        package var exclusiveMinimum: JSONNumber?
+        package var exclusiveMaximum: JSONNumber?
+        package var multipleOf: JSONNumber?
     }
 
-    struct StringRules: Sendable {
-        var isTyped = false
-        var minLength: Int?
-        var maxLength: Int?
-        var pattern: TextPattern?
+    package struct StringRules: Sendable {
+        package var isTyped = false
+        package var minLength: Int?
+        package var maxLength: Int?
+        package var pattern: TextPattern?
     }
 
-    struct ArrayRules: Sendable {
-        var isTyped = false
+    package struct ArrayRules: Sendable {
+        package var isTyped = false
         /// Schema of all elements; nil when they differ by position.
         var items: Int?
         /// Schemas of the first elements.
         var prefix: [Int]?
         /// Schema of the elements after `prefix`.
-        var additional: Int?
-        var unevaluated: Int?
-        var contains: Int?
-        var minContains: Int?
+        package var additional: Int?
+        package var unevaluated: Int?
+        package var contains: Int?
+        package var minContains: Int?
         var maxContains: Int?
         /// Whether an element that `contains` describes is safe from `unevaluated`.
         var containsEvaluates = false
-        var minItems: Int?
+        package var minItems: Int?
         var maxItems: Int?
-        var isUnique = false
+        package var isUnique = false
     }
 
-    struct ObjectRules: Sendable {
-        var isTyped = false
-        var properties: [PropertyName: Int] = [:]
-        var patterns: [(pattern: TextPattern, schema: Int)] = []
+    package struct ObjectRules: Sendable {
+        package var isTyped = false
+        package var properties: [PropertyName: Int] = [:]
+        package var patterns: [(pattern: TextPattern, schema: Int)] = []
         /// Schema of the properties that neither `properties` nor `patterns` describe.
-        var additional: Int?
-        var unevaluated: Int?
+        package var additional: Int?
+        package var unevaluated: Int?
         var names: Int?
-        var required: Set<PropertyName> = []
+        package var required: Set<PropertyName> = []
         /// For each property, the other properties that are required if it is present.
-        var dependentNames: [PropertyName: Set<PropertyName>] = [:]
+        package var dependentNames: [PropertyName: Set<PropertyName>] = [:]
         /// For each property, the schema that the object must match if it is present.
-        var dependentSchemas: [PropertyName: Int] = [:]
-        var minProperties: Int?
+        package var dependentSchemas: [PropertyName: Int] = [:]
+        package var minProperties: Int?
         var maxProperties: Int?
     }
 }
 
 /// The name of an object's member, compared byte by byte.
-struct PropertyName: Name {
-    let rawValue: String
+package struct PropertyName: Name {
+    package let rawValue: String
+
+    package init(rawValue: String) { self.rawValue = rawValue }
 }

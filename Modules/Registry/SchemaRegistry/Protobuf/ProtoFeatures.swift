@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// What depends on the syntax, and in editions on options named `features`.
-struct ProtoFeatures: Sendable {
+package struct ProtoFeatures: Sendable {
     var presence = ProtoTypes.Presence.explicit
     /// Whether repeated numbers use the packed encoding.
     var isPacked = true
     var isEnumClosed = false
-    var mustBeUTF8 = true
+    package var mustBeUTF8 = true
     /// Whether messages are written as groups.
     var isDelimited = false
 

@@ -1,60 +1,60 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// The messages and enums of a schema and of all that it imports, with their names resolved.
-struct ProtoTypes: Sendable {
+package struct ProtoTypes: Sendable {
     /// An index into `messages` or `enums`.
-    enum Reference: Sendable {
+    package enum Reference: Sendable {
         case message(Int)
         case enumeration(Int)
     }
 
-    enum FieldType: Sendable {
+    package enum FieldType: Sendable {
         case scalar(ProtoScalar)
         case message(Int)
         case enumeration(Int)
     }
 
-    enum Presence: Sendable {
+    package enum Presence: Sendable {
         /// The default value is not written, so it cannot be told from an absent one.
         case implicit
         case explicit
         case required
     }
 
-    struct Field: Sendable {
-        var name: String
+    package struct Field: Sendable {
+        package var name: String
         /// The name in JSON. For an extension, it is the full name in brackets.
-        var jsonName: String
-        var number: Int32
+        package var jsonName: String
+        package var number: Int32
         /// As written.
         var label: ProtoField.Label?
-        var type: FieldType
-        var presence: Presence
+        package var type: FieldType
+        package var presence: Presence
         /// The index of its oneof in the message.
-        var oneof: Int?
-        var features: ProtoFeatures
+        package var oneof: Int?
+        package var features: ProtoFeatures
 
-        var isRepeated: Bool { label == .repeated }
+        package var isRepeated: Bool { label == .repeated }
         var isMessage: Bool { if case .message = type { true } else { false } }
     }
 
-    struct Message: Sendable {
+    package struct Message: Sendable {
         /// The full name, with the package and enclosing messages.
-        var name: String
+        package var name: String
         var package: String
         /// Sorted by number.
-        var fields: [Field] = []
+        package var fields: [Field] = []
         /// The indexes of `fields` by name and by JSON name.
         var places: [String: Int] = [:]
         /// The numbers of the required fields.
         var required: [Int32] = []
-        var oneofs: [String] = []
+        package var oneofs: [String] = []
         /// The nested messages, in source order.
-        var messages: [Int] = []
+        package var messages: [Int] = []
         /// Whether its `key` and `value` are an entry of a map.
-        var isMapEntry = false
+        package var isMapEntry = false
         /// A message with a form of its own in JSON.
-        var wellKnown: ProtoWellKnown?
+        package var wellKnown: ProtoWellKnown?
 
         /// The field with that number.
         ///
@@ -74,22 +74,22 @@ struct ProtoTypes: Sendable {
         var localName: String { package.isEmpty ? name : String(name.dropFirst(package.count + 1)) }
     }
 
-    struct Enumeration: Sendable {
-        var name: String
+    package struct Enumeration: Sendable {
+        package var name: String
         var package: String
         var numbers: [String: Int32] = [:]
         /// The first name of each number.
-        var names: [Int32: String] = [:]
+        package var names: [Int32: String] = [:]
         /// The value of an absent field.
-        var defaultNumber: Int32 = 0
+        package var defaultNumber: Int32 = 0
         /// Whether a number without a name counts as an unknown field.
         var isClosed = false
     }
 
-    var messages: [Message] = []
-    var enums: [Enumeration] = []
+    package var messages: [Message] = []
+    package var enums: [Enumeration] = []
     /// By full name.
-    var references: [String: Reference] = [:]
+    package var references: [String: Reference] = [:]
     /// Fields that files add to messages of others, by full name.
     var extensions: [String: Field] = [:]
     /// The options of the fields that have any, by full name.
@@ -99,7 +99,7 @@ struct ProtoTypes: Sendable {
     /// The package of the schema's own file.
     var package = ""
     /// The messages of the schema's own file, in source order.
-    var ownMessages: [Int] = []
+    package var ownMessages: [Int] = []
 
     func isMap(_ field: Field) -> Bool {
         if case .message(let index) = field.type { messages[index].isMapEntry } else { false }
@@ -131,7 +131,7 @@ struct ProtoTypes: Sendable {
 }
 
 /// The types that protobuf itself has.
-enum ProtoScalar: String, Sendable {
+package enum ProtoScalar: String, Sendable {
     case int32, int64, uint32, uint64, sint32, sint64, bool
     case fixed32, fixed64, sfixed32, sfixed64, float, double
     case string, bytes

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// Messages of `google.protobuf` that have a form of their own in JSON.
-enum ProtoWellKnown: Sendable {
+package enum ProtoWellKnown: Sendable {
     case timestamp, duration, fieldMask, any
     /// A JSON value, an object, an array.
     case value, structure, list

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// The wire type, which tells a reader where a value ends.
-enum ProtoWireType: UInt64 {
+package enum ProtoWireType: UInt64, Sendable {
     case varint = 0
     case fixed64 = 1
     case counted = 2
@@ -11,7 +11,7 @@ enum ProtoWireType: UInt64 {
 }
 
 extension ProtoTypes.Field {
-    var wireType: ProtoWireType {
+    package var wireType: ProtoWireType {
         switch type {
         case .message: features.isDelimited ? .groupStart : .counted
         case .enumeration: .varint
@@ -26,5 +26,5 @@ extension ProtoTypes.Field {
     }
 
     /// Whether the field can use the packed encoding.
-    var canBePacked: Bool { isRepeated && wireType != .counted && wireType != .groupStart }
+    package var canBePacked: Bool { isRepeated && wireType != .counted && wireType != .groupStart }
 }

@@ -57,7 +57,7 @@ extension ProtobufSchema {
         return writer.bytes
     }
 
-    func message(_ indexes: [Int]) throws(ParseError) -> Int {
+    package func message(_ indexes: [Int]) throws(ParseError) -> Int {
         var places = types.ownMessages
         var found: Int?
         for index in indexes {

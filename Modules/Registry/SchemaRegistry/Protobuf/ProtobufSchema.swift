@@ -7,7 +7,7 @@ public import Text
 /// The text may also be a `FileDescriptorProto` in base64, as some clients register their schemas.
 public struct ProtobufSchema: Schema {
     let file: ProtoFile
-    let types: ProtoTypes
+    package let types: ProtoTypes
 
     public init(_ source: SchemaSource, limits: SchemaLimits, budget: WorkBudget) throws(ParseError) {
         file = try Self.readFile(source.text, limits: limits)

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Primitives
+package import SchemaRegistry
+
+/// The masked fields of one topic.
+package struct TopicMask: Hashable, Sendable {
+    /// The entries of `myelin.masked.fields`.
+    package var fields: [String]
+    package var scope: SchemaScope
+
+    package init(fields: [String], scope: SchemaScope) { (self.fields, self.scope) = (fields, scope) }
+}
+
+/// What a masked reader gets of the first batches of a read.
+package struct MaskedBatches: Sendable {
+    /// Why the masker did not go on to the next batch.
+    package enum End: Equatable, Sendable {
+        /// No whole batch is left.
+        case complete
+        /// The limit of bytes, or of work for one call, is reached. At least one batch is done.
+        case limit
+        /// The next batch names a schema that the image lacks. The caller may read the registry to its end, and ask
+        /// again.
+        case missingSchema(SchemaTag)
+        /// The next batch has a wrong checksum or length.
+        case corruptBatch
+    }
+
+    /// Whole batches, with the offsets, producers, sequences and transactions of their originals.
+    package var bytes = SharedBytes.empty
+    /// How many bytes of the input these batches stand for.
+    package var inputByteCount = 0
+    /// The offset after the last of these batches; nil if there is none.
+    package var nextOffset: Offset?
+    /// The records in `bytes`, without transaction markers.
+    package var recordCount = 0
+    /// The records that could not be decoded, and are left out.
+    package var withheldCount = 0
+    /// Their offsets, ascending. For a batch that cannot be read at all, this is its whole range.
+    package var withheldOffsets: [Range<Offset>] = []
+    package var end = End.complete
+
+    package init() {}
+}
