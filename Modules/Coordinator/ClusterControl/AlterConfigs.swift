@@ -39,6 +39,8 @@ public enum AlterConfigRefusal: Error, Hashable, Sendable, Codable {
     case agreedByAll(name: String)
     /// The change would let a mirror be where its present residency does not.
     case widensMirror(residency: String)
+    /// The change would take this away from a topic, and the client lacks Alter on the cluster.
+    case weakensProtection(String)
     /// A failback reads from `cleanup.policy` whether compaction can have been at work, so that has to stay.
     case awaitsFailback
     /// A client metrics subscription needs a name.
@@ -87,8 +89,10 @@ public struct AlterConfigs: ControllerCommand {
     public var validateOnly: Bool
     /// The bounds of the broker that took the request; nil stands for the controller's own.
     public var groupBounds: GroupBounds?
-    /// Whether a link asks, which alone may widen the residency of a mirror. nil means false.
+    /// Whether a link asks, which alone may weaken the protection of a mirror. nil means false.
     var isByLink: Bool?
+    /// Whether the client may lower a classification, and remove masks and edges of copies. nil means false.
+    public var mayWeaken: Bool?
 
     public init(
         _ resources: [(target: ConfigTarget, changes: [Change])], validateOnly: Bool = false,
@@ -104,7 +108,7 @@ public struct AlterConfigs: ControllerCommand {
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
         state.decideEach(resources.map { ($0.target, $0.changes) }, validateOnly, groupBounds, using: &entropy) {
-            target, changes throws(AlterConfigRefusal) in
+            state, target, changes throws(AlterConfigRefusal) in
             let resource = try state.resource(target)
             let names = changes.map(\.name)
             try checkDistinct(names)
@@ -112,13 +116,15 @@ public struct AlterConfigs: ControllerCommand {
             for change in changes {
                 if let record = try state.record(of: change, on: resource) { records.append(record) }
             }
-            return isByLink == true ? records : try state.image.checkedForMirror(records, of: resource)
+            return isByLink == true ? records : try state.image.checked(records, of: resource, mayWeaken: mayWeaken)
         }
     }
 }
 
 /// Replaces all settings of resources by those given (the older AlterConfigs); each resource succeeds or is refused
 /// as a whole.
+///
+/// A topic keeps the protection and the edges that the request does not name. An empty value removes them.
 public struct ReplaceConfigs: ControllerCommand {
     public static var name: String { "ReplaceConfigs" }
 
@@ -133,6 +139,8 @@ public struct ReplaceConfigs: ControllerCommand {
     public var validateOnly: Bool
     /// The bounds of the broker that took the request; nil stands for the controller's own.
     public var groupBounds: GroupBounds?
+    /// Whether the client may lower a classification, and remove masks and edges of copies. nil means false.
+    public var mayWeaken: Bool?
 
     public init(
         _ resources: [(target: ConfigTarget, configs: [NewTopic.Config])], validateOnly: Bool = false,
@@ -148,20 +156,22 @@ public struct ReplaceConfigs: ControllerCommand {
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
         state.decideEach(resources.map { ($0.target, $0.configs) }, validateOnly, groupBounds, using: &entropy) {
-            target, configs throws(AlterConfigRefusal) in
+            state, target, configs throws(AlterConfigRefusal) in
             let resource = try state.resource(target)
             let names = configs.map(\.name)
             try checkDistinct(names)
             var records: [MetadataRecord] = []
             for entry in state.image.configEntries(of: resource)
-            where !names.contains(entry.name) && !state.isAgreed(entry.name, on: resource) {
+            where !names.contains(entry.name) && !state.isAgreed(entry.name, on: resource)
+                && !Protection.settingNames.contains(entry.name) && entry.name != CopyOrigin.settingName
+            {
                 records.append(.configRemoved(resource, name: entry.name))
             }
             for config in configs {
                 let change = AlterConfigs.Change(.set, name: config.name, value: config.value)
                 if let record = try state.record(of: change, on: resource) { records.append(record) }
             }
-            return try state.image.checkedForMirror(records, of: resource)
+            return try state.image.checked(records, of: resource, mayWeaken: mayWeaken)
         }
     }
 }
@@ -172,16 +182,34 @@ private func checkDistinct(_ names: [String]) throws(AlterConfigRefusal) {
 }
 
 extension MetadataImage {
+    /// Checks what a client may not change although the settings would be valid.
+    fileprivate func checked(
+        _ records: [MetadataRecord], of resource: ConfigResource, mayWeaken: Bool?
+    ) throws(AlterConfigRefusal) -> [MetadataRecord] {
+        let checked = try checkedForMirror(records, of: resource)
+        guard case .topic(let name) = resource, mayWeaken != true else { return checked }
+        let own = configs(of: resource, after: records).own
+        let guarded = [Protection.classificationName, Protection.maskedFieldsName]
+        let weakenings = Protection(settings: own).weakenings(from: protection(of: name))
+        let kept = Set(CopyOrigin.list(own[CopyOrigin.settingName]))
+        let lost =
+            weakenings.filter { guarded.contains($0.settingName) }.map(\.description)
+            + CopyGraph(of: self).entries(of: name).filter { !kept.contains($0) }.map { "the edge \($0)" }
+        guard lost.isEmpty else { throw .weakensProtection(lost.joined(separator: " and ")) }
+        return checked
+    }
+
     /// Checks a client's changes to a topic that belongs to a link, and notes them if the topic has taken over.
-    fileprivate func checkedForMirror(
+    private func checkedForMirror(
         _ records: [MetadataRecord], of resource: ConfigResource
     ) throws(AlterConfigRefusal) -> [MetadataRecord] {
         guard case .topic(let name) = resource, var mirror = topic(named: name).flatMap({ mirror($0.id) })
         else { return records }
         let (own, changed) = configs(of: resource, after: records)
-        let wanted = own[Residency.settingName].flatMap(Residency.init) ?? .anywhere
-        guard mirror.state != .mirroring || wanted.isWithin(residency(of: name)) else {
-            throw .widensMirror(residency: residency(of: name).description)
+        if mirror.state == .mirroring {
+            let lost = Protection(settings: own).weakenings(from: protection(of: name))
+            for case .residency(let present, _) in lost { throw .widensMirror(residency: present) }
+            if allowsProtection, !lost.isEmpty { throw .setting(.protection(.weakensMirror(name, lost))) }
         }
         if mirror.state == .superseded || mirror.state == .savingTail, changed.contains("cleanup.policy") {
             throw .awaitsFailback
@@ -223,7 +251,7 @@ extension ControllerState {
     fileprivate func decideEach<Request>(
         _ resources: [(target: ConfigTarget, Request)], _ validateOnly: Bool, _ groupBounds: GroupBounds?,
         using entropy: inout Entropy,
-        _ decideOne: (ConfigTarget, Request) throws(AlterConfigRefusal) -> [MetadataRecord]
+        _ decideOne: (ControllerState, ConfigTarget, Request) throws(AlterConfigRefusal) -> [MetadataRecord]
     ) -> Decision<[Result<Done, AlterConfigRefusal>]> {
         let counts = Dictionary(resources.map { ($0.target, 1) }, uniquingKeysWith: +)
         var draft = Draft(self)
@@ -231,11 +259,11 @@ extension ControllerState {
         lazy var groups = ConfiguredGroups(image)
         lazy var subscriptions = Set(image.clientMetricsSubscriptions())
         lazy var bounds = groupBounds ?? GroupBounds(settings)
-        var deadLetterOrigins = DeadLetterOrigins()
         let outcome = resources.map { target, request in
             Result { () throws(AlterConfigRefusal) in
                 guard counts[target] == 1 else { throw .duplicateResource }
-                var records = try decideOne(target, request)
+                // An earlier topic of the request may have raised this one's protection.
+                var records = try decideOne(target.kind == .topic ? on(draft.image) : self, target, request)
                 if target.kind == .clientMetrics, !subscriptions.contains(target.name) {
                     let countMax = ClientMetricsSubscription.countMax
                     guard subscriptions.count < countMax else { throw .tooManySubscriptions(countMax: countMax) }
@@ -248,12 +276,19 @@ extension ControllerState {
                 if target.kind == .topic, let topic = image.topic(named: target.name) {
                     let violations = check?.violations(topic, in: image, after: records) ?? []
                     guard violations.isEmpty else { throw .policies(violations) }
-                    let (own, changed) = image.configs(of: .topic(topic.name), after: records)
+                    let (own, changed) = draft.image.configs(of: .topic(topic.name), after: records)
                     do throws(SettingError) {
                         try InternalTopic(rawValue: topic.name)?.checkRetention(
                             from: image.ownConfigs(of: topic.name), to: own, settings)
-                        try ResidencyCheck(draft.image, topic: topic.name, own: own)
-                            .check(topic, changing: changed, &deadLetterOrigins)
+                        if changed.contains(where: ResidencyCheck.settingNames.contains),
+                            let problem = ResidencyCheck(draft.image, topic: topic.name, own: own).problem
+                        {
+                            throw .residency(problem)
+                        }
+                        if changed.contains(where: Inheritance.settingNames.contains) {
+                            records += try Inheritance.records(
+                                after: topic.name, changedFrom: draft.image, to: draft.image.applying(records))
+                        }
                         records += try TierSwitch(self, topic: topic.name, own: own)
                             .records(of: topic, changing: changed, using: &entropy)
                     } catch {
@@ -322,8 +357,11 @@ extension ControllerState {
         }
         do throws(SettingError) {
             let definition = try definition(of: change.name, on: resource)
-            try image.checkLevel(forSetting: change.name)
             let value = try value(of: definition, after: change.operation, operand, on: resource)
+            try image.checkLevel(forSetting: change.name, value)
+            if Inheritance.isUnset(change.name, value) {
+                return current == nil ? nil : .configRemoved(resource, name: change.name)
+            }
             return value == current ? nil : .configSet(resource, name: change.name, value: value)
         } catch {
             throw .setting(error)

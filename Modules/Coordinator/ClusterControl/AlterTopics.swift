@@ -58,6 +58,8 @@ public struct AlterTopics: ControllerCommand {
     public var validateOnly: Bool
     /// Whether a link asks, which alone may add partitions to a mirror. nil means false.
     public var isByLink: Bool?
+    /// See `AlterConfigs.mayWeaken`.
+    public var mayWeaken: Bool?
 
     public init(topics: [Alteration], validateOnly: Bool, isByLink: Bool? = nil) {
         self.isByLink = isByLink
@@ -90,7 +92,7 @@ public struct AlterTopics: ControllerCommand {
     ) throws(AlterTopicRefusal) -> [MetadataRecord] {
         guard state.image.topic(named: alteration.name) != nil else { throw .unknownTopic }
         var change = AlterConfigs([(ConfigTarget(.topic, name: alteration.name), alteration.changes)])
-        change.isByLink = isByLink
+        (change.isByLink, change.mayWeaken) = (isByLink, mayWeaken)
         let configs = change.decide(on: state, using: &entropy)
         if case .failure(let refusal)? = configs.outcome.first { throw .configs(refusal) }
         guard let totalCount = alteration.totalCount else { return configs.records }

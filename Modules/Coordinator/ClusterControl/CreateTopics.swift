@@ -153,6 +153,8 @@ public struct CreateTopics: ControllerCommand {
 struct TopicPlan {
     private(set) var records: [MetadataRecord] = []
     private let state: ControllerState
+    /// The image with the names and settings of this request's topics, which may be copies of each other.
+    private var named: MetadataImage
     /// The brokers, with the replicas of this request counted in.
     private var candidates: [PlacementCandidate]
     private let configs: EffectiveConfigs
@@ -166,7 +168,7 @@ struct TopicPlan {
     private var namesByLowercased: [String: String] = [:]
 
     init(_ state: ControllerState, ignoresPolicies: Bool = false) {
-        self.state = state
+        (self.state, named) = (state, state.image)
         check = ignoresPolicies ? nil : state.topicCheck
         candidates = state.image.placementCandidates()
         configs = EffectiveConfigs(settings: state.settings)
@@ -184,13 +186,18 @@ struct TopicPlan {
         try checkRoom(for: replicas.count)
         if let excess = quotas.excess(adding: replicas.count, to: topic.name) { throw .tenantIsFull(excess) }
         if let shortage = state.sessions.shortage(of: candidates, for: replicas) { throw .brokerIsFull(shortage) }
-        let overrides = try checkedConfigs(of: topic)
+        var overrides = try checkedConfigs(of: topic)
         let violations = check?.violations(
             topic.name, partitionCount: replicas.count, replicationFactor: replicas[0].count, overrides)
         if let violations, !violations.isEmpty { throw .policies(violations) }
         let id = id ?? state.image.freshTopicID(using: &entropy)
         let own = Dictionary(uniqueKeysWithValues: overrides)
-        do { try ResidencyCheck(state.image, topic: topic.name, own: own).checkCreation() } catch {
+        if let problem = ResidencyCheck(state.image, topic: topic.name, own: own).problem {
+            throw .config(.residency(problem))
+        }
+        let created = named.applying(Self.records(naming: topic.name, id, overrides))
+        let inherited: [MetadataRecord]
+        do { inherited = try Inheritance.records(after: topic.name, changedFrom: named, to: created) } catch {
             throw .config(error)
         }
         let tier = TierSwitch(state, topic: topic.name, own: own)
@@ -200,6 +207,9 @@ struct TopicPlan {
             records.append(.tierSet(folder, .live(id)))
         }
         record(topic.name, id, replicas, overrides, firstEpoch)
+        records += inherited
+        named = created.applying(inherited)
+        if !inherited.isEmpty { overrides = named.configEntries(of: .topic(topic.name)) }
         return CreatedTopic(
             name: topic.name, id: id, partitionCount: Int32(replicas.count),
             replicationFactor: Int16(replicas[0].count),
@@ -269,8 +279,9 @@ struct TopicPlan {
             }
             do throws(SettingError) {
                 let definition = try SettingsTable.topic.definition(of: config.name)
-                try state.image.checkLevel(forSetting: config.name)
-                checked.append((config.name, try definition.checked(value)))
+                let value = try definition.checked(value)
+                try state.image.checkLevel(forSetting: config.name, value)
+                checked.append((config.name, value))
             } catch {
                 throw .config(error)
             }
@@ -281,17 +292,21 @@ struct TopicPlan {
             do { try kind.checkRetention(from: [:], to: given, state.settings) } catch { throw .config(error) }
             checked += kind.retention(state.settings).filter { given[$0.name] == nil }
         }
-        return checked.sorted { $0.name < $1.name }
+        return checked.filter { !Inheritance.isUnset($0.name, $0.value) }.sorted { $0.name < $1.name }
+    }
+
+    private static func records(
+        naming name: String, _ id: TopicID, _ configs: [(name: String, value: String)]
+    ) -> [MetadataRecord] {
+        [.topicCreated(TopicRecord(name: name, id: id))]
+            + configs.map { .configSet(.topic(name), name: $0.name, value: $0.value) }
     }
 
     private mutating func record(
         _ name: String, _ id: TopicID, _ replicas: [[NodeID]], _ configs: [(name: String, value: String)],
         _ firstEpoch: LeaderEpoch
     ) {
-        records.append(.topicCreated(TopicRecord(name: name, id: id)))
-        for config in configs {
-            records.append(.configSet(.topic(name), name: config.name, value: config.value))
-        }
+        records += Self.records(naming: name, id, configs)
         records += state.image.newPartitions(of: id, from: 0, replicas, in: firstEpoch)
         partitionCount += replicas.count
         quotas.add(replicas.count, to: name)

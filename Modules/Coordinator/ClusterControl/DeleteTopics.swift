@@ -40,6 +40,7 @@ public struct DeleteTopics: ControllerCommand {
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
         var deleted: Set<TopicID> = []
         var decision = Decision<Outcome>([])
+        var image = state.image
         for reference in topics {
             guard let topic = state.image.topic(reference) else {
                 decision.outcome.append(.failure(.unknown(reference)))
@@ -57,7 +58,9 @@ public struct DeleteTopics: ControllerCommand {
                 let remains = state.image.remains(of: topic)
                 decision.records.append(state.retirement(of: tier, from: topic, leaving: remains))
             }
-            decision.records.append(.topicRemoved(topic.id))
+            let records = Inheritance.records(bridging: topic.name, in: image) + [.topicRemoved(topic.id)]
+            decision.records += records
+            image = image.applying(records)
             decision.outcome.append(.success(DeletedTopic(name: topic.name, id: topic.id)))
         }
         return decision

@@ -17,7 +17,8 @@ public enum Features {
     /// credentials, roles and access rules. Level 5 adds topic policies. Level 6 adds the settings of schema
     /// validation. Level 7 adds quotas of tenants. Level 8 adds access rules that are bound to a topic, and a user's
     /// second credential. Level 9 adds the consumer protocol, share groups and the settings of groups. Level 10
-    /// adds the tier. Level 11 adds links, residency and erasure. Level 12 adds what disaster recovery relies on.
+    /// adds the tier. Level 11 adds links, residency and erasure. Level 12 adds what disaster recovery relies on,
+    /// and the protection that copies inherit.
     /// A level can be lowered as long as nothing that it added is in use.
     public static let metadata = FeatureRange(name: "myelin.metadata", levelMin: 1, levelMax: 12)
     /// From this level of `metadata` on a cluster may have several brokers.
@@ -83,6 +84,9 @@ extension MetadataImage {
     /// Whether every node understands the records, commands and objects of `Features.recoveryLevel`.
     public var allowsRecovery: Bool { featureLevel(Features.metadata.name) >= Features.recoveryLevel }
 
+    /// Whether every broker enforces classifications, masks and masked grants, and records the copies that it makes.
+    public var allowsProtection: Bool { allowsRecovery }
+
     /// The features that are on, as Kafka's clients are told: the stored ones and those that they imply, by name.
     public func announcedFeatures() -> [(name: String, level: Int16)] {
         let implied = allowsNewGroups ? Features.implied.map { (name: $0.name, level: $0.levelMax) } : []
@@ -90,8 +94,11 @@ extension MetadataImage {
     }
 
     /// Refuses a setting of topics that a broker of the cluster might not enforce.
-    func checkLevel(forSetting name: String) throws(SettingError) {
+    func checkLevel(forSetting name: String, _ value: String) throws(SettingError) {
         let level = featureLevel(Features.metadata.name)
+        if !allowsProtection, Self.needsProtection(name, value) || name == CopyOrigin.settingName && !value.isEmpty {
+            throw .levelTooLow(name: name, level: level, needed: Features.recoveryLevel)
+        }
         if !allowsNewGroups, name == TopicKey<Bool>.takesDeadLetters.name {
             throw .levelTooLow(name: name, level: level, needed: Features.groupLevel)
         }
@@ -108,6 +115,16 @@ extension MetadataImage {
         TopicKey<Residency>.residency.name, TopicKey<ErasureSubject>.erasureSubject.name,
     ]
 
+    /// Whether a broker without `allowsProtection` would ignore or misread the value.
+    private static func needsProtection(_ name: String, _ value: String) -> Bool {
+        if name == Protection.subjectName, case .field? = ErasureSubject.read(value) { return true }
+        return (name == Protection.classificationName || name == Protection.maskedFieldsName) && !value.isEmpty
+    }
+
+    private var hasProtectionSettings: Bool {
+        configs.values.contains { entries in entries.contains { Self.needsProtection($0.key, $0.value) } }
+    }
+
     private var hasPersonalDataSettings: Bool {
         configs.values.contains { entries in Self.personalDataSettingNames.contains { entries[$0] != nil } }
     }
@@ -118,7 +135,7 @@ extension MetadataImage {
 
     /// Whether the image holds anything that metadata level `level` cannot represent.
     fileprivate func hasFacts(above level: Int16) -> Bool {
-        if level < Features.recoveryLevel, hasMirrorSettings { return true }
+        if level < Features.recoveryLevel, hasMirrorSettings || hasProtectionSettings { return true }
         // At this level the leaders of any tier may be writing manifests with nonces.
         if level < Features.recoveryLevel, allowsRecovery, hasTiers || storeOwnership != nil { return true }
         if level < Features.recoveryLevel, hasContinuities { return true }

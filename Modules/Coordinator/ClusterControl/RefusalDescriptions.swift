@@ -108,6 +108,7 @@ extension AlterConfigRefusal: CustomStringConvertible {
         case .duplicateConfig(let name): "\(name) is changed more than once"
         case .awaitsFailback:
             "the topic is superseded, and its failback depends on cleanup.policy: change that after 'myelin link failback'"
+        case .weakensProtection(let lost): "removing \(lost) needs Alter on the cluster"
         case .widensMirror(let residency):
             "the topic is a mirror, and stays in \(residency): change myelin.residency at the source of its link"
         case .agreedByAll(let name):

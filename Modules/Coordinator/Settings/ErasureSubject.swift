@@ -6,6 +6,8 @@ public enum ErasureSubject: SettingReadable, Hashable, CustomStringConvertible {
     case unnamed
     case key
     case header(String)
+    /// The path of a field of the decoded record, written like a masked field.
+    case field(String)
 
     public static func read(_ text: String?) -> ErasureSubject? {
         let parts = (text ?? "").split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
@@ -14,6 +16,7 @@ public enum ErasureSubject: SettingReadable, Hashable, CustomStringConvertible {
         case ("", nil): return .unnamed
         case ("key", nil): return .key
         case ("header", let name?) where !name.isEmpty: return .header(name)
+        case ("field", let path?) where !path.isEmpty: return .field(path)
         default: return nil
         }
     }
@@ -23,6 +26,7 @@ public enum ErasureSubject: SettingReadable, Hashable, CustomStringConvertible {
         case .unnamed: ""
         case .key: "key"
         case .header(let name): "header:\(name)"
+        case .field(let path): "field:\(path)"
         }
     }
 }

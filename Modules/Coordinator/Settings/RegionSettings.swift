@@ -23,9 +23,21 @@ let personalDataSettings: [SettingDefinition] = [
         Residency.settingName, .list, default: "", .residency,
         meaning: "Regions allowed for the topic, its tiered storage and its mirrors, such as eu-*. Empty: anywhere."),
     SettingDefinition(
-        "myelin.erasure.subject", .string, default: "", .erasureSubject,
-        meaning: "Where a record names the person that it is about: key, or header:NAME. Empty: records cannot be "
-            + "erased."),
+        Protection.subjectName, .string, default: "", .erasureSubject,
+        meaning: "Where a record names the person that it is about: key, header:NAME or field:PATH. Empty: records "
+            + "cannot be erased."),
+    SettingDefinition(
+        Protection.classificationName, .string, default: "",
+        .oneOfInAnyCase([""] + Protection.Classification.allCases.map(\.rawValue)),
+        meaning: "How sensitive the records are. Copies inherit it, and lowering it needs Alter on the cluster."),
+    SettingDefinition(
+        Protection.maskedFieldsName, .list, default: "",
+        meaning: "Fields that readers with a masked grant do not get, such as card,customer.phone. Copies inherit "
+            + "them, and removing one needs Alter on the cluster."),
+    SettingDefinition(
+        CopyOrigin.settingName, .list, default: "", .copyOrigins,
+        meaning: "Topics whose records this one holds, as KIND:TOPIC. It inherits their protection, and their "
+            + "erasures reach it. Removing one needs Alter on the cluster."),
 ]
 
 extension BrokerSettings {
@@ -47,5 +59,9 @@ extension TopicKey where Value == Residency {
 }
 
 extension TopicKey where Value == ErasureSubject {
-    public static var erasureSubject: Self { Self("myelin.erasure.subject") }
+    public static var erasureSubject: Self { Self(Protection.subjectName) }
+}
+
+extension TopicKey where Value == [String] {
+    public static var maskedFields: Self { Self(Protection.maskedFieldsName) }
 }

@@ -16,6 +16,8 @@ public struct ResidencyProblem: Error, Hashable, Sendable, Codable, CustomString
         case copy(cluster: String, link: String, region: String?)
         /// The object store of a cluster whose mirror is tiered.
         case storeOfCopy(cluster: String, link: String, region: String?)
+        /// A copy of a mirror, which that link has reported: a topic of any cluster, or its objects.
+        case behindCopy(topic: String, isStore: Bool, cluster: String, link: String, region: String?)
         /// The topic's dead-letter topic, whose own residency is wider. It is empty if that topic has none.
         case deadLetters(topic: String, residency: String)
     }
@@ -39,6 +41,9 @@ public struct ResidencyProblem: Error, Hashable, Sendable, Codable, CustomString
                 "the target of link '\(link)', cluster \(cluster), \(lies(in: region))"
             case .storeOfCopy(let cluster, let link, let region):
                 "its mirror by link '\(link)' is tiered, and the object store of cluster \(cluster) \(lies(in: region))"
+            case .behindCopy(let name, let isStore, let cluster, let link, let region):
+                "its mirror by link '\(link)' is copied to \(isStore ? "the tiered storage of " : "")topic '\(name)' of "
+                    + "cluster \(cluster), which \(lies(in: region))"
             case .deadLetters(let name, let wider):
                 "its dead-letter topic '\(name)' may be \(wider.isEmpty ? "anywhere" : "in \(wider)")"
             }

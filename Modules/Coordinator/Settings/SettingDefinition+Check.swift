@@ -71,6 +71,7 @@ extension SettingDefinition {
             case .oneOrMoreOf(let values): !elements.isEmpty && elements.allSatisfy(values.contains)
             case .nonEmpty: !elements.isEmpty
             case .residency: Residency.read(value) != nil
+            case .copyOrigins: elements.allSatisfy { CopyOrigin($0) != nil }
             case .oneElement: elements.count == 1
             case .listeners: ListenerAddress.parse(elements) != nil
             case .listenerProtocols: ListenerProtocols(parsing: elements) != nil

@@ -60,6 +60,8 @@ public enum AllowedValues: Hashable, Sendable, Codable {
     case residency
     /// Text that reads as an `ErasureSubject`.
     case erasureSubject
+    /// A list of `CopyOrigin`.
+    case copyOrigins
 }
 
 /// What a number counts.
@@ -181,7 +183,8 @@ extension AllowedValues: CustomStringConvertible {
         case .shareOffsetReset: "earliest, latest, or by_duration: with a duration such as PT2H"
         case .region: "the name of a region, of letters, digits, '.', '_' and '-'"
         case .residency: "names of regions, or their beginnings followed by '*', such as eu-*"
-        case .erasureSubject: "key, or header:NAME"
+        case .erasureSubject: "key, header:NAME or field:PATH"
+        case .copyOrigins: "KIND:TOPIC, separated by commas, where KIND is dead-letters, unmirrored, archive or derived"
         case .someOf(let values): "any of \(values.joined(separator: ", "))"
         case .nonEmpty: "text that is not empty"
         case .beginning(let beginnings): "text that begins with \(beginnings.joined(separator: " or "))"

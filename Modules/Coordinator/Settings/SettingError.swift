@@ -22,6 +22,7 @@ public enum SettingError: Error, Hashable, Sendable, Codable {
     case notBelow(name: String, value: Int64, other: String, otherValue: Int64)
     case tier(TierProblem)
     case residency(ResidencyProblem)
+    case protection(ProtectionProblem)
     /// An internal topic would lose records that the platform needs.
     case losesInternalRecords(topic: String, name: String, needed: String)
 }
@@ -47,6 +48,7 @@ extension SettingError: CustomStringConvertible {
             "\(name) is \(value) and must be lower than \(other), which is \(otherValue)"
         case .tier(let problem): problem.description
         case .residency(let problem): problem.description
+        case .protection(let problem): problem.description
         case .losesInternalRecords(let topic, let name, let needed):
             "topic '\(topic)' is internal, and would lose records that the cluster needs: it must have "
                 + "\(name)=\(needed)\(name == "retention.ms" ? " or more" : "")"

@@ -33,6 +33,7 @@ public enum Admin {
         UnaryMethod<TopicDeleteRequest, TopicDeleteResponse>(0x0114, "TopicDelete", isMutating: true)
     public static let topicTrim =
         UnaryMethod<TopicTrimRequest, TopicTrimResponse>(0x0115, "TopicTrim", isMutating: true)
+    public static let copyGraph = UnaryMethod<CopyGraphRequest, CopyGraphResponse>(0x0116, "CopyGraph")
     public static let partitionList = UnaryMethod<PartitionListRequest, PartitionListResponse>(0x0118, "PartitionList")
     public static let partitionMove =
         UnaryMethod<PartitionMoveRequest, PartitionMoveResponse>(0x0119, "PartitionMove", isMutating: true)
@@ -183,7 +184,7 @@ public enum Admin {
         balance, featureUpdate, brokerDrain, brokerStop,
         brokerUnregister, voterChange,
         topicList, topicDescribe, topicCreate, topicAlter,
-        topicDelete, topicTrim, partitionList,
+        topicDelete, topicTrim, copyGraph, partitionList,
         partitionMove, partitionMoveList, leaderElect,
         groupList, groupDescribe, groupLag, groupOffsetReset,
         groupDelete,

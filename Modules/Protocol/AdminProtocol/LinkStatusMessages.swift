@@ -160,6 +160,8 @@ extension Admin {
         public var region = ""  // field 4
         /// The name there.
         public var mirrorName = ""  // field 5
+        /// Why the mirror gets no records; empty if nothing is in the way.
+        public var problem = ""  // field 6
         public init() {}
     }
 

@@ -25,6 +25,24 @@ extension Admin {
         public var name = ""  // field 2
         /// Whether the mirror is tiered, or may be once it is created.
         public var isTiered = false  // field 3
+        /// What protects the mirror. An earlier release does not say.
+        public var hasProtection = false  // field 4
+        public var protection = TopicProtection()  // field 5
+        /// Where the mirror's records go from there, besides its own tier.
+        public var places: [AnnouncedPlace] = []  // field 6
+        public init() {}
+    }
+
+    public struct AnnouncedPlace: Message {
+        /// As in `CopyNode`.
+        public var kind = ""  // field 1
+        public var cluster = ""  // field 2
+        public var name = ""  // field 3
+        public var region = ""  // field 4
+        /// The earlier place from which the records come, counted from 1. The mirror is 0.
+        public var parent: Int32 = 0  // field 5
+        /// As `CopyEdge.kind`.
+        public var route = ""  // field 6
         public init() {}
     }
 

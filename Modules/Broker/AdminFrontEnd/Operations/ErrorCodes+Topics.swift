@@ -39,6 +39,7 @@ extension AlterConfigRefusal: CodedRefusal {
         case .unsupportedResource, .duplicateResource, .invalidBrokerID, .unknownBroker: .invalidRequest
         case .unknownTopic: .unknownTopicOrPartition
         case .illegalTopicName: .invalidTopicException
+        case .weakensProtection: .clusterAuthorizationFailed
         case .setting, .nullValue, .duplicateConfig, .agreedByAll, .widensMirror, .awaitsFailback: .invalidConfig
         case .missingName, .invalidGroupID: .invalidRequest
         case .tooManySubscriptions, .tooManyGroups, .policies: .policyViolation

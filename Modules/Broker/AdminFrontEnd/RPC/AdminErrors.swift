@@ -142,7 +142,7 @@ extension RPCError {
                 "'myelin config explain \(name)' tells what it means."
             case .readOnly: "Change it where the node is started, and restart the node."
             case .levelTooLow: "'myelin cluster features' shows the levels."
-            case .tier, .residency, .losesInternalRecords: ""
+            case .tier, .residency, .protection, .losesInternalRecords: ""
             }
         self.init(kafka: .invalidConfig, error.description, remedy: remedy)
     }

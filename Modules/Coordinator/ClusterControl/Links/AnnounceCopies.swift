@@ -18,6 +18,9 @@ public struct AnnounceCopies: ControllerCommand {
         public var name: String
         /// See `TopicCopy.storeRegions`. They refuse no copy, because the link tiers none outside its residency.
         public var storeRegions: [String]?
+        /// See `TopicCopy`.
+        public var protection: Protection?
+        public var places: [ReportedPlace]?
 
         public init(of topic: TopicID, named name: String, storeRegions: [String] = []) {
             (self.topic, self.name, self.storeRegions) = (topic, name, storeRegions.isEmpty ? nil : storeRegions)
@@ -70,6 +73,7 @@ public struct AnnounceCopies: ControllerCommand {
                 }
                 var new = TopicCopy(topic: copy.topic, cluster: cluster, link: link, region: region, name: copy.name)
                 if state.image.allowsRecovery { new.storeRegions = copy.storeRegions }
+                if state.image.allowsProtection { (new.protection, new.places) = (copy.protection, copy.places) }
                 guard !draft.image.copies(of: copy.topic).contains(new) else { continue }
                 draft.add(.link(.copySet(new)))
                 guard draft.image.copies(of: copy.topic).count <= AlterLink.linkCountMax else {

@@ -30,7 +30,9 @@ extension MetadataImage {
         case .partitionCreated(let partition): try create(partition)
         case .partitionChanged(let change): try apply(change)
         case .topicRemoved(let id): try remove(id)
-        case .configSet(let resource, let name, let value): configs[resource, default: [:]][name] = value
+        case .configSet(let resource, let name, let value):
+            indexConfig(name, of: resource, value)
+            configs[resource, default: [:]][name] = value
         case .configRemoved(let resource, let name): removeConfig(name, of: resource)
         case .producerIDsAllocated(let block): try allocate(block)
         case .featureLevelSet(let name, let level): featureLevels[name] = level == 0 ? nil : level
@@ -75,6 +77,7 @@ extension MetadataImage {
         catalog.topics[record.id] = TopicImage(name: record.name, id: record.id, partitions: [])
         if let key = TopicName.collisionKey(of: record.name) { namesByCollisionKey[key] = record.name }
         capitalizedNames.insert(record.name)
+        copyIndex.note(topic: record.name, exists: true)
     }
 
     private mutating func create(_ record: PartitionRecord) throws(ReplayError) {
@@ -151,6 +154,8 @@ extension MetadataImage {
         guard let topic = catalog.topics[id] else { throw .topicUnknown(id) }
         catalog.topics[id] = nil
         catalog.ids[topic.name] = nil
+        for name in CopyIndex.settingNames { indexConfig(name, of: .topic(topic.name), nil) }
+        copyIndex.note(topic: topic.name, exists: false)
         configs[.topic(topic.name)] = nil
         if let key = TopicName.collisionKey(of: topic.name) { namesByCollisionKey[key] = nil }
         capitalizedNames.remove(topic.name)
@@ -163,7 +168,14 @@ extension MetadataImage {
         }
     }
 
+    /// Comes before the setting changes.
+    private mutating func indexConfig(_ name: String, of resource: ConfigResource, _ value: String?) {
+        guard case .topic(let topic) = resource, CopyIndex.settingNames.contains(name) else { return }
+        copyIndex.note(name, of: topic, from: configValue(name, of: resource), to: value)
+    }
+
     private mutating func removeConfig(_ name: String, of resource: ConfigResource) {
+        indexConfig(name, of: resource, nil)
         guard var entries = configs[resource] else { return }
         entries[name] = nil
         configs[resource] = entries.isEmpty ? nil : entries

@@ -87,6 +87,7 @@ public struct MetadataImage: Equatable, Sendable {
     var partitionCountsByTenant: PersistentDictionary<String, Int> = [:]
     var tierCatalog = TierCatalog()
     var linkCatalog = LinkCatalog()
+    var copyIndex = CopyIndex()
     var erasureCatalog = ErasureCatalog()
     /// Access rules, roles and credentials.
     public internal(set) var security = SecurityImage()

@@ -2,6 +2,7 @@
 
 internal import Governance
 public import Primitives
+public import Settings
 
 /// A connection to another cluster, the *source*, from which this cluster copies topics.
 ///
@@ -66,6 +67,9 @@ public struct Link: Hashable, Sendable, Codable {
     /// The client id at the source, which tells it where the records go.
     public func clientID(region: String?) -> String { "\(Self.clientIDPrefix)\(name)@\(region ?? "")" }
 
+    /// The rack that a link names in its fetches. It tells the source which of its announced copies is fetching.
+    public static func rack(ofCluster id: String) -> String { clientIDPrefix + id }
+
     /// The name that mirrored bytes are metered under.
     public var principal: String { Self.principalPrefix + name }
 }
@@ -105,6 +109,10 @@ public struct TopicCopy: Hashable, Sendable, Codable {
     /// The regions of the other cluster's object store if the mirror is tiered, where "" stands for none that is set.
     /// Never empty, and nil below metadata level 12.
     public var storeRegions: [String]?
+    /// What protects the mirror. nil if its cluster is of an earlier release, and below metadata level 12.
+    public var protection: Protection?
+    /// Where the mirror's records go from there. Never empty, and nil below metadata level 12.
+    public var places: [ReportedPlace]?
 
     public init(topic: TopicID, cluster: String, link: String, region: String?, name: String) {
         (self.topic, self.cluster, self.link, self.region, self.name) = (topic, cluster, link, region, name)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Settings
 
 extension LinkRecord {
     func write(into fields: inout FieldWriter) {
@@ -32,6 +33,19 @@ extension LinkRecord {
             if let region = copy.region { fields.text(4, region) }
             fields.text(5, copy.name)
             fields.texts(6, copy.storeRegions ?? [])
+            fields.flag(7, copy.protection != nil)
+            fields.elements(8, (copy.protection?.settings ?? [:]).sorted { $0.key < $1.key }) { setting, fields in
+                fields.text(1, setting.key)
+                fields.text(2, setting.value)
+            }
+            fields.elements(9, copy.places ?? []) { place, fields in
+                fields.text(1, place.kind.rawValue)
+                fields.text(2, place.cluster)
+                fields.text(3, place.name)
+                if let region = place.region { fields.text(4, region) }
+                if let parent = place.parent { fields.integer(5, Int64(parent)) }
+                fields.text(6, place.route.rawValue)
+            }
         case .copyRemoved(_, let cluster, let link):
             fields.text(2, cluster)
             fields.text(3, link)
@@ -134,5 +148,14 @@ extension TopicCopy {
             region: try fields.optionalText(4), name: try fields.text(5))
         let regions = try fields.texts(6)
         storeRegions = regions.isEmpty ? nil : regions
+        let settings = try fields.elements(8) { fields throws(DecodeError) in (try fields.text(1), try fields.text(2)) }
+        protection = fields.has(7) ? Protection(settings: Dictionary(settings) { $1 }) : nil
+        let places = try fields.elements(9) { fields throws(DecodeError) in
+            ReportedPlace(
+                try fields.word(1), cluster: try fields.text(2), name: try fields.text(3),
+                region: try fields.optionalText(4), parent: fields.has(5) ? try fields.integer(5) as Int : nil,
+                route: try fields.word(6))
+        }
+        self.places = places.isEmpty ? nil : places
     }
 }

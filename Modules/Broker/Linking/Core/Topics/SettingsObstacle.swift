@@ -61,8 +61,13 @@ extension SettingError {
             switch problem.place {
             case .store: return [tier, Residency.settingName]
             case .deadLetters: return [letters, Residency.settingName]
-            case .broker, .copy, .storeOfCopy: return [Residency.settingName]
+            case .broker, .copy, .storeOfCopy, .behindCopy: return [Residency.settingName]
             }
+        case .protection(.weakerThanOrigin(_, _, let lost)), .protection(.weakensMirror(_, let lost)):
+            return lost.map(\.settingName)
+        case .protection(.copyCannotObey):
+            return [TopicKey<String>.deadLetterTopic.name, Residency.settingName, tier, CopyOrigin.settingName]
+        case .protection(.edgeInUse), .protection(.tooManyOrigins): return [CopyOrigin.settingName]
         }
     }
 }

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Metadata
+internal import Primitives
+internal import Settings
+
+/// Works out what a change of one topic means for the graph of copies: the edges to record and the copies to raise.
+///
+/// Afterwards every copy that the change concerns is protected at least like its origins.
+/// - SeeAlso: docs/decisions/0047-graph-of-copies.md
+struct Inheritance {
+    /// The settings that can add an edge, or change what a copy has to inherit.
+    static let settingNames = Protection.settingNames + [CopyOrigin.settingName, TopicKey<String>.deadLetterTopic.name]
+
+    private let name: String
+    /// With the change applied.
+    private let image: MetadataImage
+    private let graph: CopyGraph
+    /// The new protection of each raised topic, and the origin of the last raise.
+    private var raised: [String: (protection: Protection, origin: String)] = [:]
+    private var newEntries: [String: [CopyOrigin]] = [:]
+
+    /// The records that have to follow a change of the topic's settings, or its creation.
+    ///
+    /// - Parameters:
+    ///   - old: The image before the change.
+    ///   - new: The image after it. A new topic need not have its partitions there.
+    static func records(
+        after name: String, changedFrom old: MetadataImage, to new: MetadataImage
+    ) throws(SettingError) -> [MetadataRecord] {
+        var inheritance = Inheritance(name, in: new)
+        guard new.allowsProtection else {
+            try inheritance.checkDeadLetters(changedFrom: old)
+            return []
+        }
+        try inheritance.checkOrigins(changedFrom: old)
+        // A former dead-letter topic keeps its letters, and may have got them before edges were recorded.
+        inheritance.spread(along: CopyGraph(of: old).edges(from: name) + inheritance.graph.edges(into: name))
+        return try inheritance.records()
+    }
+
+    /// The records that keep the copies of a topic connected to its origins when it is deleted.
+    static func records(bridging name: String, in image: MetadataImage) -> [MetadataRecord] {
+        let graph = CopyGraph(of: image)
+        let below = graph.edges(from: name)
+        guard image.allowsProtection, !below.isEmpty else { return [] }
+        // Dead letters keep the header that names their first topic. Any other records are the origin's as a whole.
+        let above = graph.edges(into: name).map {
+            CopyOrigin($0.kind == .deadLetters ? $0.kind : .derived, of: $0.origin)
+        }
+        return Dictionary(grouping: below, by: \.copy).sorted { $0.key < $1.key }.compactMap { copy, edges in
+            guard image.topic(named: copy) != nil, !graph.isRecorded(.anyDeadLetters, in: copy) else { return nil }
+            let added = (edges.map(\.entry) + above).filter { $0.topic != copy && !graph.isRecorded($0, in: copy) }
+            guard !added.isEmpty else { return nil }
+            let text = CopyOrigin.text(of: graph.entries(of: copy) + added)
+            return .configSet(.topic(copy), name: CopyOrigin.settingName, value: text)
+        }
+    }
+
+    /// Whether a value is not stored. Tools write back the defaults that they have read, also at a level without them.
+    static func isUnset(_ setting: String, _ value: String) -> Bool {
+        value.isEmpty
+            && [Protection.classificationName, Protection.maskedFieldsName, CopyOrigin.settingName].contains(setting)
+    }
+
+    private init(_ name: String, in image: MetadataImage) {
+        (self.name, self.image, graph) = (name, image, CopyGraph(of: image))
+    }
+
+    private func protection(of topic: String) -> Protection { raised[topic]?.protection ?? image.protection(of: topic) }
+
+    /// Refuses what the change itself takes away. What the topic merely lacks, such as after a new edge, it inherits.
+    private func checkOrigins(changedFrom old: MetadataImage) throws(SettingError) {
+        for entry in CopyGraph(of: old).entries(of: name)
+        where graph.isImplied(entry, in: name) && !graph.isRecorded(entry, in: name) {
+            throw .protection(.edgeInUse(copy: name, edge: entry.description))
+        }
+        let own = protection(of: name)
+        let weakened = own.weakenings(from: old.protection(of: name)).map(\.settingName)
+        for edge in weakened.isEmpty ? [] : graph.edges(into: name) {
+            let lost = own.weakenings(from: protection(of: edge.origin)).filter { weakened.contains($0.settingName) }
+            guard lost.isEmpty else { throw .protection(.weakerThanOrigin(copy: name, origin: edge.origin, lost)) }
+        }
+    }
+
+    /// Ends in spite of cycles, because a topic is visited again only after its protection has grown.
+    private mutating func spread(along first: [CopyGraph.Edge]) {
+        var (edges, next) = (first + graph.edges(from: name), 0)
+        var visited: Set<String> = [name]
+        while next < edges.count {
+            let edge = edges[next]
+            next += 1
+            guard image.topic(named: edge.copy) != nil else { continue }
+            if !graph.isRecorded(edge.entry, in: edge.copy) { newEntries[edge.copy, default: []].append(edge.entry) }
+            let present = protection(of: edge.copy)
+            let joined = present.joined(with: protection(of: edge.origin))
+            if joined != present { raised[edge.copy] = (joined, edge.origin) }
+            // A copy that needs nothing may still have copies from before edges were recorded.
+            let isNew = !joined.isEmpty && visited.insert(edge.copy).inserted
+            if joined != present || isNew { edges += graph.edges(from: edge.copy) }
+        }
+    }
+
+    private func records() throws(SettingError) -> [MetadataRecord] {
+        var records: [MetadataRecord] = []
+        for topic in Set(newEntries.keys).union([name]).sorted() {
+            let present = image.configValue(CopyOrigin.settingName, of: .topic(topic)) ?? ""
+            let text = CopyOrigin.text(of: CopyOrigin.list(present) + (newEntries[topic] ?? []))
+            guard text.utf8.count <= CopyOrigin.settingByteCountMax else {
+                throw .protection(.tooManyOrigins(copy: topic))
+            }
+            if text != present { records.append(.configSet(.topic(topic), name: CopyOrigin.settingName, value: text)) }
+        }
+        for (topic, (protection, origin)) in raised.sorted(by: { $0.key < $1.key }) {
+            let present = image.protection(of: topic)
+            if protection.residency != present.residency {
+                var own = image.ownConfigs(of: topic)
+                own[Residency.settingName] = protection.residency.description
+                if let problem = ResidencyCheck(image, topic: topic, own: own).problem {
+                    throw .protection(.copyCannotObey(origin: origin, problem))
+                }
+            }
+            let before = present.settings
+            for (setting, value) in protection.settings.sorted(by: { $0.key < $1.key }) where before[setting] != value {
+                records.append(.configSet(.topic(topic), name: setting, value: value))
+            }
+        }
+        return records
+    }
+
+    /// Below the level of protection nothing is inherited, so a dead-letter topic needs a residency of its own.
+    ///
+    /// One that is created after it was named is checked by the broker that writes to it.
+    private func checkDeadLetters(changedFrom old: MetadataImage) throws(SettingError) {
+        let isMoved = old.topic(named: name) != nil && old.residency(of: name) != image.residency(of: name)
+        guard isMoved || graph.edges(from: name) != CopyGraph(of: old).edges(from: name) else { return }
+        for edge in graph.edges(from: name) + (isMoved ? graph.edges(into: name) : [])
+        where edge.kind == .deadLetters && image.topic(named: edge.copy) != nil {
+            let (strict, wider) = (image.residency(of: edge.origin), image.residency(of: edge.copy))
+            guard !wider.isWithin(strict) else { continue }
+            let place = ResidencyProblem.Place.deadLetters(topic: edge.copy, residency: wider.description)
+            throw .residency(ResidencyProblem(topic: edge.origin, strict, place))
+        }
+    }
+}
+
+extension MetadataImage {
+    /// The image after records that the controller has decided on it.
+    func applying(_ records: [MetadataRecord]) -> MetadataImage {
+        var image = self
+        for record in records {
+            do throws(ReplayError) { try image.replay(record) } catch {
+                preconditionFailure("decided \(record), which does not follow: \(error)")
+            }
+        }
+        return image
+    }
+}
