@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// One key, or one cell of a row.
+struct SubjectCell {
+    var text: String
+    /// From 1.
+    let line: Int
+    /// Whether the digits are known to be as their author meant them, as in `="004711"`.
+    var isExact = false
+    var isQuoted = false
+}
+
+/// Finds the keys in a text that may be a table.
+struct SubjectTable {
+    private typealias Refusal = SubjectList.Refusal
+
+    /// Keys such as auth0|4711 have a bar, so it separates only where the file says so.
+    private static let separators: [Character] = ["\t", ";", ","]
+    /// What the titles of columns with keys are made of. A key has digits, an @, or some other word.
+    private static let titleWords: Set<String> = [
+        "account", "address", "card", "client", "code", "customer", "customers", "data", "e", "email", "emails", "id",
+        "identifier", "ids", "key", "keys", "loyalty", "mail", "member", "name", "no", "nr", "number", "people",
+        "person", "subject", "subjects", "user", "username", "users", "uuid",
+    ]
+
+    private(set) var cells: [SubjectCell] = []
+    private(set) var notes: [String] = []
+
+    init(_ text: String, _ options: SubjectList.Options) throws(SubjectList.Refusal) {
+        let body = String(text.unicodeScalars.drop { $0 == "\u{feff}" })
+        var lines = body.split(omittingEmptySubsequences: false) { $0 == "\n" || $0 == "\r\n" || $0 == "\r" }
+            .enumerated().map { SubjectCell(text: String($1), line: $0 + 1) }
+        let column = options.column?[...].trimmed ?? ""
+        guard !options.isVerbatim || !column.isEmpty else {
+            cells = lines.map { SubjectCell(text: $0.text[...].trimmed, line: $0.line) }.filter { !$0.text.isEmpty }
+            return
+        }
+        let separator = Self.takeSeparator(from: &lines)
+        var rows: [[SubjectCell]] = []
+        var rest = lines[...]
+        while !rest.isEmpty {
+            let row = try Self.takeRow(from: &rest, separator)
+            if row.contains(where: { !$0.text.isEmpty }) { rows.append(row) }
+        }
+        cells = try column.isEmpty ? onlyColumn(of: rows) : self.column(column, of: rows)
+    }
+
+    /// Follows Excel's first line `sep=;`, or else takes the separator that most lines have outside quotes.
+    private static func takeSeparator(from lines: inout [SubjectCell]) -> Character {
+        let first = (lines.first?.text ?? "").filter { $0 != "\"" }
+        if first.lowercased().hasPrefix("sep="), let declared = first.dropFirst(4).first {
+            lines.removeFirst()
+            return declared
+        }
+        let unquoted = lines.map { line in
+            line.text.split(separator: "\"", omittingEmptySubsequences: false).enumerated()
+                .filter { $0.offset.isMultiple(of: 2) }.map(\.element).joined()
+        }
+        let counts = separators.map { separator in unquoted.count { $0.contains(separator) } }
+        return separators[counts.firstIndex(of: counts.max() ?? 0) ?? 0]
+    }
+
+    /// Reads a row as RFC 4180 writes it. A quoted cell may go on in the next line.
+    private static func takeRow(from lines: inout ArraySlice<SubjectCell>, _ separator: Character) throws(Refusal)
+        -> [SubjectCell]
+    {
+        let first = lines.removeFirst()
+        var (row, rest) = ([SubjectCell](), first.text[...])
+        while true {
+            rest = rest.drop { $0.isWhitespace && $0 != separator }
+            var cell = SubjectCell(text: "", line: first.line, isExact: rest.hasPrefix("=\""))
+            if cell.isExact { rest.removeFirst() }
+            cell.isQuoted = rest.first == "\""
+            if cell.isQuoted { cell.text = try takeQuoted(from: &rest, &lines, at: first.line) }
+            let tail = rest.prefix { $0 != separator }
+            guard !cell.isQuoted || tail.trimmed.isEmpty else { throw strayQuote(at: first.line) }
+            cell.text = (cell.text + tail)[...].trimmed
+            // A formula that was quoted once more.
+            if cell.text.count >= 3, cell.text.hasPrefix("=\""), cell.text.hasSuffix("\"") {
+                (cell.text, cell.isExact) = (String(cell.text.dropFirst(2).dropLast()), true)
+            }
+            row.append(cell)
+            guard tail.endIndex < rest.endIndex else { return row }
+            rest = rest[tail.endIndex...].dropFirst()
+        }
+    }
+
+    private static func takeQuoted(
+        from rest: inout Substring, _ lines: inout ArraySlice<SubjectCell>, at line: Int
+    ) throws(Refusal) -> String {
+        var text = ""
+        rest.removeFirst()
+        while true {
+            guard let character = rest.popFirst() else {
+                guard let next = lines.popFirst() else { throw strayQuote(at: line) }
+                text.append("\n")
+                rest = next.text[...]
+                continue
+            }
+            if character == "\"" {
+                guard rest.first == "\"" else { return text }
+                rest.removeFirst()
+            }
+            text.append(character)
+        }
+    }
+
+    private static func strayQuote(at line: Int) -> Refusal {
+        Refusal("line \(line) has a quotation mark that does not enclose a cell", remedy: "remove it", or: .verbatim)
+    }
+
+    private mutating func onlyColumn(of rows: [[SubjectCell]]) throws(Refusal) -> [SubjectCell] {
+        let filled = rows.map { $0.filter { !$0.text.isEmpty } }
+        if let wide = filled.first(where: { $0.count > 1 }) {
+            let isJSON = wide[0].text.hasPrefix("{") || wide[0].text.hasPrefix("[")
+            throw Refusal(
+                "line \(wide[0].line) has several cells, between commas, semicolons or tabs",
+                remedy: "put one key on each line", or: isJSON ? .verbatim : .column)
+        }
+        var cells = filled.flatMap(\.self)
+        guard let first = cells.first, cells.count > 1 else { return try Self.withoutBlanks(cells) }
+        if Self.isTitle(first.text) {
+            notes.append("line \(first.line) is taken as a title, and left out")
+            cells.removeFirst()
+        } else if !Self.looksLikeKey(first.text), cells.dropFirst().allSatisfy({ Self.looksLikeKey($0.text) }),
+            cells.count > 2
+        {
+            throw Refusal(
+                "line \(first.line) may be a title, because it is the only one without a digit or an @",
+                remedy: "remove it if it is one", or: .verbatim)
+        }
+        return try Self.withoutBlanks(cells)
+    }
+
+    private mutating func column(_ name: String, of rows: [[SubjectCell]]) throws(Refusal) -> [SubjectCell] {
+        func isNamed(_ cell: SubjectCell) -> Bool { cell.text.lowercased() == name.lowercased() }
+        var rows = rows[...]
+        let index: Int
+        if let number = Int(name), number >= 1 {
+            index = number - 1
+        } else {
+            // A heading may stand above the titles.
+            guard let titles = rows.firstIndex(where: { $0.contains(where: isNamed) }),
+                rows[titles].count(where: isNamed) == 1, let found = rows[titles].firstIndex(where: isNamed)
+            else {
+                throw Refusal(
+                    "no column, or more than one, has that title",
+                    remedy: "check the title, or give the column's number")
+            }
+            notes.append("the keys begin below the titles in line \(rows[titles][0].line)")
+            (index, rows) = (found, rows[(titles + 1)...].filter { !($0.count > found && isNamed($0[found])) }[...])
+        }
+        // Such a row may be a person's whose key has slipped into another column.
+        if let short = rows.first(where: { $0.count <= index || $0[index].text.isEmpty }) {
+            throw Refusal(
+                "line \(short[0].line) has nothing in that column", remedy: "fill in the key, or remove the line")
+        }
+        var cells = rows.map { $0[index] }
+        if Int(name) != nil, cells.count > 1, Self.isTitle(cells[0].text) {
+            notes.append("line \(cells.removeFirst().line) is taken as a title, and left out")
+        }
+        return cells
+    }
+
+    /// A line such as `ann bob` would match no record.
+    private static func withoutBlanks(_ cells: [SubjectCell]) throws(Refusal) -> [SubjectCell] {
+        let odd = cells.first { cell in
+            !cell.isQuoted && cell.text.contains { $0 == " " || "\t,;\"".contains($0) }
+                || cell.text.contains { $0.isNewline }
+        }
+        guard let odd else { return cells }
+        throw Refusal(
+            "line \(odd.line) has a blank, a separator or a quotation mark inside its key",
+            remedy: "put one key on each line", or: .verbatim)
+    }
+
+    private static func isTitle(_ text: String) -> Bool {
+        // The words of customer_id, Customer ID and customerId.
+        var spaced = ""
+        for character in text {
+            if character.isUppercase, spaced.last?.isLowercase == true { spaced.append(" ") }
+            spaced.append(character)
+        }
+        let words = spaced.lowercased().split { " _-.:#".contains($0) }
+        return !words.isEmpty && words.allSatisfy { titleWords.contains(String($0)) }
+    }
+
+    private static func looksLikeKey(_ text: String) -> Bool { text.contains { $0.isNumber || $0 == "@" } }
+}
+
+extension Substring {
+    fileprivate var trimmed: String {
+        guard let last = lastIndex(where: { !$0.isWhitespace }) else { return "" }
+        return String(self[...last].drop(while: \.isWhitespace))
+    }
+}
