@@ -58,6 +58,18 @@ public struct BoundedStore: ObjectStore {
         try await writes.run("deleting \(name)") { () throws(ObjectStoreFault) in try await store.delete(name) }
     }
 
+    public func oldVersions(_ prefix: String, after last: String?) async throws(ObjectStoreFault) -> VersionPage {
+        try await reads.run("listing the versions of '\(prefix)'") { () throws(ObjectStoreFault) in
+            try await store.oldVersions(prefix, after: last)
+        }
+    }
+
+    public func delete(_ version: ObjectVersion) async throws(ObjectStoreFault) {
+        try await writes.run("deleting a version of \(version.name)") { () throws(ObjectStoreFault) in
+            try await store.delete(version)
+        }
+    }
+
     public func hazards() async throws(ObjectStoreFault) -> [String] {
         try await reads.run("reading the settings") { () throws(ObjectStoreFault) in try await store.hazards() }
     }

@@ -72,6 +72,10 @@ public final class FolderStore: ObjectStore {
         }
     }
 
+    /// A folder keeps no versions.
+    public func oldVersions(_ prefix: String, after last: String?) -> VersionPage { .empty }
+    public func delete(_ version: ObjectVersion) {}
+
     public func hazards() -> [String] { [] }
 
     private func path(of name: String) -> String {

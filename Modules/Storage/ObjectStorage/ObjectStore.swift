@@ -22,6 +22,12 @@ public protocol ObjectStore: Sendable {
     /// Succeeds also if there is no such object.
     func delete(_ name: String) async throws(ObjectStoreFault)
 
+    /// The old versions and delete markers of the next objects whose names begin with `prefix` and follow `last`.
+    func oldVersions(_ prefix: String, after last: String?) async throws(ObjectStoreFault) -> VersionPage
+
+    /// Removes a version for good. Succeeds also if there is none; a lock makes it fail as `.refused`.
+    func delete(_ version: ObjectVersion) async throws(ObjectStoreFault)
+
     /// What is set on the store that keeps deleted records, or can remove live ones, as sentences.
     func hazards() async throws(ObjectStoreFault) -> [String]
 }
@@ -39,6 +45,31 @@ public struct StoredObject: Hashable, Sendable {
     public let byteCount: Int
 
     public init(name: String, byteCount: Int) { (self.name, self.byteCount) = (name, byteCount) }
+}
+
+/// What a bucket with versioning keeps of an object that was deleted or overwritten.
+public struct ObjectVersion: Hashable, Sendable {
+    public let name: String
+    /// `null` for what was written while versioning was off.
+    public let id: String
+    /// A delete marker has no bytes. Removing it brings the latest version of its object back.
+    public let isMarker: Bool
+
+    public init(name: String, id: String, isMarker: Bool = false) {
+        (self.name, self.id, self.isMarker) = (name, id, isMarker)
+    }
+}
+
+/// A part of the list of old versions.
+public enum VersionPage: Hashable, Sendable {
+    /// It has all old versions of each object that it names, and can be empty although more follows. `last` is the
+    /// name after which the next page begins; nil at the end.
+    case versions([ObjectVersion], last: String?)
+    /// The store denies the list or does not implement it. `isVersioned` is whether it is known to keep versions.
+    case unlisted(reason: String, isVersioned: Bool)
+
+    /// The answer of a store that has never kept versions.
+    public static let empty = versions([], last: nil)
 }
 
 /// Why a store has not done what it was asked.

@@ -33,6 +33,14 @@ public struct RetryingStore: ObjectStore {
         try await call { try await store.delete(name) }
     }
 
+    public func oldVersions(_ prefix: String, after last: String?) async throws(ObjectStoreFault) -> VersionPage {
+        try await call { try await store.oldVersions(prefix, after: last) }
+    }
+
+    public func delete(_ version: ObjectVersion) async throws(ObjectStoreFault) {
+        try await call { try await store.delete(version) }
+    }
+
     public func hazards() async throws(ObjectStoreFault) -> [String] { try await call { try await store.hazards() } }
 
     private func call<Value>(_ request: () async throws -> Value) async throws(ObjectStoreFault) -> Value {

@@ -40,6 +40,8 @@ final class Bucket: ObjectStore {
 
     func delete(_ name: String) { objects.withLock { $0[name] = nil } }
 
+    func oldVersions(_ prefix: String, after last: String?) -> VersionPage { .empty }
+    func delete(_ version: ObjectVersion) {}
     func hazards() -> [String] { [] }
 }
 

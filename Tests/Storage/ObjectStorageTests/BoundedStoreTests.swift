@@ -20,6 +20,8 @@ struct BoundedStoreTests {
         func get(_ name: String, _ range: Range<Int>?) -> SharedBytes { [7] }
         func list(_ prefix: String, after last: String?) -> [StoredObject] { [] }
         func delete(_ name: String) {}
+        func oldVersions(_ prefix: String, after last: String?) -> VersionPage { .empty }
+        func delete(_ version: ObjectVersion) {}
         func hazards() -> [String] { [] }
     }
 

@@ -30,6 +30,12 @@ private struct AwaitedStore: ObjectStore {
 
     func delete(_ name: String) async throws(ObjectStoreFault) { _ = try await send(.delete(name)) }
 
+    func oldVersions(_ prefix: String, after last: String?) async throws(ObjectStoreFault) -> VersionPage {
+        try await send(.oldVersions(prefix: prefix, after: last)).versions
+    }
+
+    func delete(_ version: ObjectVersion) async throws(ObjectStoreFault) { _ = try await send(.deleteVersion(version)) }
+
     func hazards() async throws(ObjectStoreFault) -> [String] { try await send(.hazards).hazards }
 
     private func send(_ request: StoreRequest) async throws(ObjectStoreFault) -> StoreAnswer {

@@ -114,7 +114,8 @@ package struct ShardStore {
 
     private func refusal(of request: StoreRequest) -> StoreRefusal? {
         switch request {
-        case .get, .list, .hazards: nil
+        case .get, .list, .oldVersions, .hazards: nil
+        case .deleteVersion: mayDelete ? nil : refusal ?? .inGracePeriod
         case .delete where mayDelete: nil
         case .delete(let name) where !name.hasPrefix(Self.probePrefix): refusal ?? .inGracePeriod
         case .put(let name, _), .delete(let name):

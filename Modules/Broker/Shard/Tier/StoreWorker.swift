@@ -22,16 +22,18 @@ package enum StoreRequest: Sendable {
     case get(String, Range<Int>?)
     case list(prefix: String, after: String?)
     case delete(String)
+    case oldVersions(prefix: String, after: String?)
+    case deleteVersion(ObjectVersion)
     case hazards
 
-    /// Nil for `hazards`, which is not counted, and whose faults do not hinder the tier.
+    /// Nil for the requests that are not counted, and whose faults do not hinder the tier.
     var operation: TierCounters.Operation? {
         switch self {
         case .put(let name, _): name == StoredObject.ownerName ? .renew : .put
         case .get(let name, _): name == StoredObject.ownerName ? .watch : .get
         case .list: .list
         case .delete: .delete
-        case .hazards: nil
+        case .oldVersions, .deleteVersion, .hazards: nil
         }
     }
 
@@ -46,9 +48,13 @@ package struct StoreAnswer: Sendable {
     package let bytes: SharedBytes
     package let objects: [StoredObject]
     package let hazards: [String]
+    package let versions: VersionPage
 
-    package init(bytes: SharedBytes = .empty, objects: [StoredObject] = [], hazards: [String] = []) {
-        (self.bytes, self.objects, self.hazards) = (bytes, objects, hazards)
+    package init(
+        bytes: SharedBytes = .empty, objects: [StoredObject] = [], hazards: [String] = [],
+        versions: VersionPage = .empty
+    ) {
+        (self.bytes, self.objects, self.hazards, self.versions) = (bytes, objects, hazards, versions)
     }
 }
 

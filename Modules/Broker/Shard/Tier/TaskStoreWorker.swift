@@ -41,6 +41,9 @@ package final class TaskStoreWorker: StoreWorker {
             case .get(let name, let range): return .success(StoreAnswer(bytes: try await store.get(name, range)))
             case .list(let prefix, let last):
                 return .success(StoreAnswer(objects: try await store.list(prefix, after: last)))
+            case .oldVersions(let prefix, let last):
+                return .success(StoreAnswer(versions: try await store.oldVersions(prefix, after: last)))
+            case .deleteVersion(let version): try await store.delete(version)
             case .hazards: return .success(StoreAnswer(hazards: try await store.hazards()))
             }
             return .success(StoreAnswer())

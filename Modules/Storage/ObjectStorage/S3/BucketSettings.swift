@@ -20,14 +20,20 @@ package struct BucketSettings {
     /// Also true after a suspension, because the versions that exist then outlast a DELETE.
     package var hasVersions: Bool { !["", "Disabled"].contains(versioning["Status"] ?? "") }
 
+    /// S3 reports no status for a bucket on which versioning has never been switched on.
+    var hasNeverHadVersions: Bool { versioning.root == "VersioningConfiguration" && !hasVersions }
+
     /// What keeps deleted objects below `prefix`, or takes live ones away, as sentences.
-    package func hazards(below prefix: String) -> [String] {
+    ///
+    /// - Parameter old: What the store has listed of its old versions; nil if it was not asked.
+    package func hazards(below prefix: String, _ old: VersionPage? = nil) -> [String] {
         // Myelin gives its objects no tags.
         let rules = lifecycle.all("Rule").filter { $0["Status"] != "Disabled" && $0.all("Tag").isEmpty }
         let covering = rules.filter { prefix.hasPrefix($0["Prefix"] ?? "") }
         let touching = rules.filter { prefix.hasPrefix($0["Prefix"] ?? "") || $0["Prefix"]?.hasPrefix(prefix) == true }
         return Self.unreadable("versioning", versioning, unless: "Versioning")
-            + Self.unreadable("lifecycle rules", lifecycle, unless: "Lifecycle") + keptVersions(despite: covering)
+            + Self.unreadable("lifecycle rules", lifecycle, unless: "Lifecycle") + keptVersions(despite: covering, old)
+            + Self.hazards(of: old)
             + touching.filter(Self.mayTakeAway).map {
                 "the bucket's lifecycle rule '\($0["ID"] ?? "")' can take away objects that are still needed"
             }
@@ -52,8 +58,23 @@ package struct BucketSettings {
         return ["the bucket's \(setting) cannot be checked, because the store's answer is not in the format of S3"]
     }
 
-    private func keptVersions(despite rules: [XMLElements]) -> [String] {
+    private static func hazards(of old: VersionPage?) -> [String] {
+        switch old {
+        case .unlisted(let reason, _): ["an erasure cannot delete old versions of objects, because \(reason)"]
+        case .versions(let versions, _) where !versions.allSatisfy(\.isMarker):
+            [
+                "the bucket has old versions of deleted objects, which keep their records until an erasure or a lifecycle rule deletes them"
+            ]
+        case .versions, nil: []
+        }
+    }
+
+    private func keptVersions(despite rules: [XMLElements], _ old: VersionPage?) -> [String] {
         guard hasVersions else { return [] }
+        if versioning["Status"] == "Suspended", case .versions(let versions, nil) = old, versions.allSatisfy(\.isMarker)
+        {
+            return []
+        }
         // An object has one version, so a rule that spares the newest ones, or those of some sizes, does not help.
         let limits = ["NewerNoncurrentVersions", "ObjectSizeGreaterThan", "ObjectSizeLessThan"]
         let complete = rules.filter { rule in

@@ -15,6 +15,11 @@ public actor S3Store: ObjectStore {
     /// Deleted again at once, should a server keep it.
     private static let probeName = "checksum-probe"
 
+    /// The objects with records. The owner record is overwritten all the time, and its versions are harmless.
+    private static let topicsPrefix = "topics/"
+    /// `hazards` has the deadline of one request.
+    private static let checkedPageCountMax = 5
+
     private let origin, host, bucketPath, prefix, region: String
     private let credentials: CredentialChain
     private let client: HTTPClient
@@ -105,6 +110,35 @@ public actor S3Store: ObjectStore {
         if answer.code != "NoSuchKey" { try answer.require([200, 204]) }
     }
 
+    public nonisolated func oldVersions(_ prefix: String, after last: String?) async throws(ObjectStoreFault)
+        -> VersionPage
+    {
+        let settings = BucketSettings(versioning: try await setting("versioning") ?? [], lifecycle: [])
+        guard !settings.hasNeverHadVersions else { return .empty }
+        var listing = VersionListing(below: self.prefix, after: last)
+        let query = ["versions": "", "prefix": self.prefix + prefix, "max-keys": "\(StoredObject.pageCount)"]
+        while true {
+            let answer = try await send("GET", nil, query: query.merging(listing.markers) { $1 })
+            guard answer.code != "AccessDenied", answer.status != 405, !answer.isAboutRequest else {
+                let reason =
+                    answer.code == "AccessDenied"
+                    ? "the credentials lack s3:ListBucketVersions" : "the store does not implement ListObjectVersions"
+                return .unlisted(reason: reason, isVersioned: settings.hasVersions)
+            }
+            try answer.require([200])
+            switch try listing.add(answer.body.array) {
+            case .unlisted(let reason, _): return .unlisted(reason: reason, isVersioned: settings.hasVersions)
+            case let page?: return page
+            case nil: continue
+            }
+        }
+    }
+
+    public nonisolated func delete(_ version: ObjectVersion) async throws(ObjectStoreFault) {
+        let answer = try await send("DELETE", version.name, query: ["versionId": version.id])
+        if !["NoSuchKey", "NoSuchVersion"].contains(answer.code) { try answer.require([200, 204]) }
+    }
+
     public nonisolated func hazards() async throws(ObjectStoreFault) -> [String] {
         guard let versioning = try await setting("versioning"), let lifecycle = try await setting("lifecycle") else {
             // Throws if the store denies more than its settings.
@@ -117,7 +151,18 @@ public actor S3Store: ObjectStore {
         let settings = BucketSettings(versioning: versioning, lifecycle: lifecycle)
         // Only a bucket with versions can have a lock, so others need no permission to read it.
         guard settings.hasVersions else { return settings.hazards(below: prefix) }
-        return settings.hazards(below: prefix) + BucketSettings.hazards(ofLock: try await setting("object-lock"))
+        let (old, lock) = (try await firstOldVersions(), try await setting("object-lock"))
+        return settings.hazards(below: prefix, old) + BucketSettings.hazards(ofLock: lock)
+    }
+
+    /// The first page that has an old version of a topic's object, or else the last one that was read.
+    private nonisolated func firstOldVersions() async throws(ObjectStoreFault) -> VersionPage {
+        var page = try await oldVersions(Self.topicsPrefix, after: nil)
+        for _ in 1..<Self.checkedPageCountMax {
+            guard case .versions(let versions, let last?) = page, versions.allSatisfy(\.isMarker) else { break }
+            page = try await oldVersions(Self.topicsPrefix, after: last)
+        }
+        return page
     }
 
     /// Nil if the credentials may not read it. Empty if the bucket has no such setting, or the server does not know it.

@@ -13,6 +13,13 @@ package final class SimulatedStore {
     private let world: World
     private let disturbedLatency: Nanoseconds
     private(set) var objects: [String: SharedBytes] = [:]
+    /// Whether the store keeps what is deleted or overwritten, as a bucket with versioning does.
+    package var keepsVersions = false
+    /// While this is true, the store refuses to delete a version, as under an object lock.
+    package var locksVersions = false
+    /// By the name of their object, the oldest first. A delete marker has no bytes.
+    package private(set) var oldVersions: [String: [(id: String, bytes: SharedBytes?)]] = [:]
+    private var versionCount = 0
     /// PUTs and DELETEs that have yet to take effect.
     private(set) var lateWriteCount = 0
     private var outage = (until: Nanoseconds(0), kind: ObjectStoreFault.Kind.away)
@@ -82,13 +89,47 @@ package final class SimulatedStore {
         case .delete(let name): write(nil, as: name)
         case .get(let name, let range): get(name, range)
         case .list(let prefix, let last): .success(StoreAnswer(objects: list(prefix, after: last ?? "")))
+        case .oldVersions(let prefix, let last): .success(StoreAnswer(versions: versions(prefix, after: last ?? "")))
+        case .deleteVersion(let version): delete(version)
         case .hazards: .success(StoreAnswer())
         }
     }
 
     private func write(_ bytes: SharedBytes?, as name: String) -> StoreOutcome {
         willWrite(name, bytes)
+        if keepsVersions {
+            if let replaced = objects[name] { keep(replaced, of: name) }
+            if bytes == nil { keep(nil, of: name) }
+        }
         objects[name] = bytes
+        return .success(StoreAnswer())
+    }
+
+    private func keep(_ bytes: SharedBytes?, of name: String) {
+        versionCount += 1
+        oldVersions[name, default: []].append(("v\(versionCount)", bytes))
+    }
+
+    private func versions(_ prefix: String, after last: String) -> VersionPage {
+        let names = oldVersions.keys.filter { $0.utf8.starts(with: prefix.utf8) && $0 > last }.sorted()
+        let page = names.prefix(Self.pageCount)
+        let versions = page.flatMap { name in
+            oldVersions[name, default: []].map { ObjectVersion(name: name, id: $0.id, isMarker: $0.bytes == nil) }
+        }
+        return .versions(versions, last: page.count < names.count ? page.last : nil)
+    }
+
+    private func delete(_ version: ObjectVersion) -> StoreOutcome {
+        guard version.isMarker || !locksVersions else {
+            return .failure(ObjectStoreFault(.refused, "the version is locked"))
+        }
+        var rest = oldVersions[version.name, default: []].filter { $0.id != version.id }
+        // An object comes back when the marker above its latest version goes.
+        if objects[version.name] == nil, let uncovered = rest.last?.bytes {
+            objects[version.name] = uncovered
+            rest.removeLast()
+        }
+        oldVersions[version.name] = rest.isEmpty ? nil : rest
         return .success(StoreAnswer())
     }
 
@@ -112,8 +153,8 @@ package final class SimulatedStore {
 extension StoreRequest {
     fileprivate var isWrite: Bool {
         switch self {
-        case .put, .delete: true
-        case .get, .list, .hazards: false
+        case .put, .delete, .deleteVersion: true
+        case .get, .list, .oldVersions, .hazards: false
         }
     }
 }
