@@ -7,7 +7,6 @@ internal import ClusterSecurity
 package import Metadata
 internal import Primitives
 internal import Settings
-internal import StorageEngine
 package import WireProtocol
 
 /// Places orders, and answers questions about them. The `Eraser` of each broker does the work.
@@ -46,7 +45,7 @@ package struct ErasureService: Sendable {
         }
         var numbers = runtime.randomNumbers()
         let key = UInt128.random(in: 0...UInt128.max, using: &numbers)
-        let hashes = Set(request.subjects.map { ErasureRule.hash(of: $0, under: key) }).sorted()
+        let hashes = Set(request.subjects.map { SubjectHash.hash(of: $0, under: key) }).sorted()
         var order = ErasureOrder(
             id: request.id.isEmpty ? newID() : request.id,
             scopes: try await scopes(from: [ErasureScope(name: topic.name, id: topic.id, ends: [])]),

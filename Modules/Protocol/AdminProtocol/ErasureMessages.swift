@@ -9,7 +9,8 @@ extension Admin {
         public static let subjectCountMax = 10_000
 
         public var topic = ""  // field 1
-        /// Keys or values of a header, as `myelin.erasure.subject` says. The cluster keeps only their keyed hashes.
+        /// Keys, or values of a header or a field, as `myelin.erasure.subject` says. The cluster keeps only their keyed
+        /// hashes, and names a subject by its position in this list.
         public var subjects: [SharedBytes] = []  // field 2
         /// Free text for the certificate, such as the number of a ticket. It must not contain a subject.
         public var reference = ""  // field 3
@@ -19,6 +20,10 @@ extension Admin {
         public var id = ""  // field 5
         /// Checks everything, changes nothing.
         public var validateOnly = false  // field 6
+        /// In place of `subjects`, for a caller that keeps no names: a random key, and the `SubjectHash` of each subject
+        /// under it, both as `SubjectHash.bytes(of:)` writes them.
+        public var hashKey = SharedBytes.empty  // field 7
+        public var hashes = SharedBytes.empty  // field 8
         public init() {}
     }
 
@@ -79,7 +84,7 @@ extension Admin {
 
         public var id = ""  // field 1
         public var topic = ""  // field 2
-        /// `key` or `header:NAME`.
+        /// `key`, `header:NAME` or `field:PATH`.
         public var subjectField = ""  // field 3
         public var subjectCount: Int32 = 0  // field 4
         public var reference = ""  // field 5
@@ -87,7 +92,7 @@ extension Admin {
         public var orderedBy = ""  // field 6
         public var orderedAt = Timestamp(0)  // field 7
         public var stage = Stage.unspecified  // field 8
-        /// The topic, and then its dead-letter topics and `TOPIC.unmirrored`.
+        /// The topic, and then its copies in this cluster.
         public var topics: [String] = []  // field 9
         /// The places that have reported so far.
         public var places: [ErasedPlace] = []  // field 10
@@ -100,6 +105,25 @@ extension Admin {
         public var certificate = ""  // field 14
         /// The SHA-256 of the certificate's text in hexadecimal, as the audit log has it.
         public var certificateHash = ""  // field 15
+        /// A check for each place. It fails where data is known to remain, and is unknown where the order has not
+        /// looked, or has yet to. A certified order is complete only if this has passed.
+        public var verdict = Verdict()  // field 16
+        /// The topics in which a subject was found, or a record could not be decoded.
+        public var findings: [ErasureFinding] = []  // field 17
+        /// Whether `findings` tell who was found. An order from below metadata level 12 does not know.
+        public var tracksSubjects = false  // field 18
+        public init() {}
+    }
+
+    /// What an order has found in one topic.
+    public struct ErasureFinding: Message {
+        /// Empty for the cluster that answers, else the id of a mirror's cluster.
+        public var clusterID = ""  // field 1
+        public var topic = ""  // field 2
+        /// The subjects that had records, as the bitmap of a `SubjectSet`.
+        public var foundBitmap = SharedBytes.empty  // field 3
+        /// The records that could not be decoded, and stay. Every replica counts its own copy.
+        public var unreadRecordCount: Int64 = 0  // field 4
         public init() {}
     }
 
@@ -116,6 +140,8 @@ extension Admin {
         public var erasedRecordCount: Int64 = 0  // field 5
         /// The records that the last scan has read without finding one of the subjects.
         public var scannedRecordCount: Int64 = 0  // field 6
+        /// Those among them that could not be decoded.
+        public var unreadRecordCount: Int64 = 0  // field 7
         public init() {}
     }
 
@@ -130,6 +156,8 @@ extension Admin {
         public var readsArchive = false  // field 4
         /// The ids of orders from `history` that the target wants in `orders`.
         public var wantedIDs: [String] = []  // field 5
+        /// Whether the target can run orders that decode records, which have version 2.
+        public var decodes = false  // field 6
         public init() {}
     }
 
@@ -169,5 +197,28 @@ extension Admin {
 
     public struct ErasureConfirmResponse: Message {
         public init() {}
+    }
+}
+
+extension Admin.ErasureFinding {
+    public var found: SubjectSet { SubjectSet(bitmap: foundBitmap.array) }
+}
+
+extension Admin.ErasureDescription {
+    /// The subjects that had records in any topic; nil if the order does not know.
+    public var found: SubjectSet? {
+        tracksSubjects ? findings.reduce(into: SubjectSet()) { $0.formUnion($1.found) } : nil
+    }
+
+    /// Such as `records found for 2 of 5 subjects; none for numbers 1-2, 5 of the list`; nil if the order does not know.
+    ///
+    /// - Parameter runCountMax: Further positions are only counted.
+    public func foundText(runCountMax: Int = .max) -> String? {
+        guard let found else { return nil }
+        let missing = found.complement(among: Int(min(subjectCount, Int32(Admin.ErasureStartRequest.subjectCountMax))))
+        let counts = "records found for \(found.count) of \(subjectCount) subject\(subjectCount == 1 ? "" : "s")"
+        guard !missing.isEmpty, !found.isEmpty else { return counts }
+        let positions = missing.positionsText(runCountMax: runCountMax)
+        return "\(counts); none for number\(missing.count == 1 ? "" : "s") \(positions) of the list"
     }
 }

@@ -19,6 +19,22 @@ extension StoredRecord {
         } catch { throw .malformed(error) }
     }
 
+    /// The record with its value and headers, which compaction leaves unread, but without its timestamp.
+    public func contents() throws(RecordsError) -> Record {
+        var reader = ByteReader(afterTimestamp)
+        do throws(DecodeError) {
+            _ = try reader.readVarint32()
+            _ = try Self.readNullable(&reader)
+            let value = try Self.readNullable(&reader)
+            var headers: [RecordHeader] = []
+            for _ in 0..<max(0, try reader.readVarint32()) {
+                let name = try reader.readBytes(count: Int(try reader.readVarint32()))
+                headers.append(RecordHeader(key: name, value: try Self.readNullable(&reader)))
+            }
+            return Record(offset: offset, timestamp: .none, key: key, value: value, headers: headers)
+        } catch { throw .malformed(error) }
+    }
+
     private static func readNullable(_ reader: inout ByteReader) throws(DecodeError) -> SharedBytes? {
         let length = Int(try reader.readVarint32())
         return length == -1 ? nil : try reader.readBytes(count: length)

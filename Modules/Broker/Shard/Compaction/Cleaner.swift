@@ -105,6 +105,7 @@ extension CompactionTrouble {
         case .pass(.disk(let fault)), .log(.disk(let fault)), .log(.failed(let fault)), .noDisk(let fault):
             "\(fault.operation) of \(fault.target) failed with error \(fault.errno)"
         case .pass(.unreadable(let offset)): "the records of the batch at offset \(offset) cannot be read"
+        case .pass(.schemasUnavailable): "the schema registry is not ready"
         case .pass(.tooLarge(let segment)): "what replaces segment \(segment) would be larger than 2 GiB"
         case .log(.closed): "its log is closed"
         case .tier(let fault): fault.description

@@ -40,6 +40,10 @@ public struct OrderErasure: ControllerCommand {
         let image = state.image
         guard !order.scopes.isEmpty else { return Decision(.failure(.topicGone(""))) }
         if let refusal = Self.refusal(ofLevelIn: image) { return Decision(.failure(refusal)) }
+        if order.subjects?.decodes == true, !image.allowsRecovery {
+            let level = image.featureLevel(Features.metadata.name)
+            return Decision(.failure(.levelTooLow(level: level, needed: Features.recoveryLevel)))
+        }
         if let known = image.erasure(order.id) {
             return Decision(known.order.topic == order.topic ? .success(Done()) : .failure(.idTaken(order.id)))
         }

@@ -12,6 +12,8 @@ public struct ErasureWork: Hashable, Sendable, Codable {
         public var partition: PartitionID
         public var erasedCount: Int64
         public var scannedCount: Int64
+        /// The records that could not be decoded; nil if there are none.
+        public var unreadCount: Int64?
 
         public init(_ kind: ErasedPlace.Kind, _ partition: PartitionID, erasedCount: Int64, scannedCount: Int64) {
             (self.kind, self.partition) = (kind, partition)
@@ -41,7 +43,12 @@ public struct ReportErasure: ControllerCommand {
     public enum Fact: Hashable, Sendable, Codable {
         case worked(ErasureWork)
         /// The places and limits are those of the other cluster, and of the clusters behind it.
-        case confirmed(ErasureProgress.Confirmation, places: [ErasedPlace], limits: [String])
+        case confirmed(
+            ErasureProgress.Confirmation, places: [ErasedPlace], limits: [String], evidence: ErasureEvidence? = nil)
+        /// A broker is about to remove records of these subjects. `isDecoded` is whether raw bytes would not have matched.
+        case found(SubjectSet, in: TopicID, isDecoded: Bool)
+        /// After the last round, a broker has searched the object store for old versions and unknown folders.
+        case searchedStore(deletedVersionCount: Int64, gaps: [ErasureGap])
         /// Something that the order waited for is gone: a broker, a replica, a mirror or a retired tier.
         case clusterChanged
         /// `__erasures` and the audit log have the certificate.
@@ -60,11 +67,18 @@ public struct ReportErasure: ControllerCommand {
         var erasure = before
         switch fact {
         case .worked(let work): erasure.note(work)
-        case .confirmed(let confirmation, let places, let limits): erasure.note(confirmation, places, limits)
+        case .confirmed(let confirmation, let places, let limits, let evidence):
+            erasure.note(confirmation, places, limits, state.image.allowsRecovery ? evidence : nil)
+        case .found(let subjects, let topic, let isDecoded): erasure.note(subjects, in: topic, isDecoded: isDecoded)
+        case .searchedStore(let count, let gaps):
+            guard erasure.awaitsStoreSearch(in: state.image) else { break }
+            erasure.progress.deletedVersionCount = count
+            erasure.progress.gaps += gaps
         case .clusterChanged: break
         case .recorded(let certificate):
             guard erasure.progress.stage == .recording else { break }
             (erasure.progress.stage, erasure.progress.certificate) = (.certified, certificate)
+            erasure.progress.hasDecoded = erasure.decodes
             erasure.order.subjects = nil
         }
         erasure.advance(in: state.image, at: state.time)
@@ -94,6 +108,7 @@ extension Erasure {
             guard isNew, let scope = order.scopes.first(where: { $0.id == visit.partition.topic }) else { continue }
             var place = ErasedPlace(visit.kind, of: scope.name, on: visit.kind == .tier ? .none : work.broker)
             (place.erasedCount, place.scannedCount) = (visit.erasedCount, visit.scannedCount)
+            place.unreadCount = visit.unreadCount
             progress.add(place)
             progress.hasFound = progress.hasFound || visit.erasedCount > 0
             hasVisited = true
@@ -106,8 +121,17 @@ extension Erasure {
             .sorted { $0.broker < $1.broker }
     }
 
+    fileprivate mutating func note(_ subjects: SubjectSet, in topic: TopicID, isDecoded: Bool) {
+        guard progress.stage == .running, decodes, let scope = order.scopes.first(where: { $0.id == topic }) else {
+            return
+        }
+        progress.add(ErasureFinding(subjects, in: scope.name), among: order.subjectCount)
+        progress.hasDecodedMatch = progress.hasDecodedMatch || isDecoded
+    }
+
     fileprivate mutating func note(
-        _ confirmation: ErasureProgress.Confirmation, _ places: [ErasedPlace], _ limits: [String]
+        _ confirmation: ErasureProgress.Confirmation, _ places: [ErasedPlace], _ limits: [String],
+        _ evidence: ErasureEvidence?
     ) {
         guard progress.stage == .running || progress.stage == .awaitingMirrors,
             !progress.confirmations.contains(where: {
@@ -116,6 +140,8 @@ extension Erasure {
         else { return }
         progress.confirmations.append(confirmation)
         for place in places { progress.add(place) }
+        for finding in evidence?.findings ?? [] where decodes { progress.add(finding, among: order.subjectCount) }
+        progress.gaps += evidence?.gaps ?? []
         progress.limits += limits.filter { !Self.usualLimits.contains($0) }
             .map { "In cluster \(confirmation.cluster): \($0)" }
     }
@@ -130,11 +156,12 @@ extension Erasure {
     fileprivate mutating func advance(in image: MetadataImage, at time: Timestamp) {
         if progress.stage == .running, debts(in: image).isEmpty {
             guard progress.round > 1, !progress.hasFound else { return progress.beginRound() }
-            guard retiredTiers(in: image).allSatisfy({ $0.retirement.remains != nil }) else { return }
+            guard !awaitsRemovals(in: image), !awaitsStoreSearch(in: image) else { return }
             (progress.stage, progress.accounts) = (.awaitingMirrors, [])
         }
         if progress.stage == .awaitingMirrors, awaitedCopies(in: image).isEmpty {
             progress.limits = limits(in: image)
+            if image.allowsRecovery { (progress.gaps, progress.isJudged) = (gaps(in: image), true) }
             (progress.stage, progress.finishedAt) = (.recording, max(time, order.orderedAt))
         }
     }
@@ -148,10 +175,24 @@ extension ErasureProgress {
         // Other clusters report their counts, and can confirm an order any number of times.
         places[known].erasedCount.addClamping(place.erasedCount)
         places[known].scannedCount.addClamping(place.scannedCount)
+        guard var unreadCount = place.unreadCount else { return }
+        unreadCount.addClamping(places[known].unreadCount ?? 0)
+        places[known].unreadCount = unreadCount
+    }
+
+    fileprivate mutating func add(_ finding: ErasureFinding, among subjectCount: Int) {
+        var subjects = SubjectSet(finding.subjects.indexes.filter { $0 < subjectCount })
+        guard !subjects.isEmpty else { return }
+        subjects.formUnion(found(in: finding.topic, of: finding.cluster))
+        findings.removeAll { ($0.cluster, $0.topic) == (finding.cluster, finding.topic) }
+        findings.append(ErasureFinding(subjects, in: finding.topic, of: finding.cluster))
+        findings.sort { ($0.cluster, $0.topic) < ($1.cluster, $1.topic) }
     }
 
     fileprivate mutating func beginRound() {
         (round, hasFound, accounts) = (round + 1, false, [])
-        for number in places.indices where places[number].cluster.isEmpty { places[number].scannedCount = 0 }
+        for number in places.indices where places[number].cluster.isEmpty {
+            (places[number].scannedCount, places[number].unreadCount) = (0, nil)
+        }
     }
 }

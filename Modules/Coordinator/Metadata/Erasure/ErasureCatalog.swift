@@ -9,6 +9,9 @@ public struct Erasure: Hashable, Sendable {
     public var progress = ErasureProgress()
 
     public init(_ order: ErasureOrder) { self.order = order }
+
+    /// See `HashedSubjects.decodes`.
+    public var decodes: Bool { order.subjects?.decodes ?? progress.hasDecoded }
 }
 
 /// One durable fact about erasures.

@@ -17,7 +17,7 @@ public struct ErasureOrder: Hashable, Sendable, Codable {
     public var id: String
     /// Never empty. The first is the topic that the order names.
     public var scopes: [ErasureScope]
-    /// `key` or `header:NAME`.
+    /// `key`, `header:NAME` or `field:PATH`.
     public var subjectField: String
     public var subjectCount: Int
     /// nil once the order is certified. `__erasures` still has them.
@@ -38,9 +38,18 @@ public struct ErasureOrder: Hashable, Sendable, Codable {
 /// The people of an order, as hashes under a random key of that order.
 public struct HashedSubjects: Hashable, Sendable, Codable {
     public var key: UInt128
+    /// In the order of the list that was given if the order decodes, and else ascending.
     public var hashes: [UInt128]
+    /// 2 if the order decodes. Commands of earlier releases lack it.
+    private var version: Int?
 
-    public init(key: UInt128, hashes: [UInt128]) { (self.key, self.hashes) = (key, hashes) }
+    public init(key: UInt128, hashes: [UInt128], decodes: Bool = false) {
+        (self.key, self.hashes, version) = (key, hashes, decodes ? 2 : nil)
+    }
+
+    /// Whether subjects are compared with decoded keys, headers and fields, and the order notes whom it finds. An order
+    /// from below metadata level 12 compares raw bytes, also when it is repeated.
+    public var decodes: Bool { version != nil }
 }
 
 /// One topic that an order reaches.
@@ -51,6 +60,8 @@ public struct ErasureScope: Hashable, Sendable, Codable {
     public var ends: [Offset]
     /// If not empty, the order removes only dead letters that come from these topics.
     public var lettersOf: [String]
+    /// Where a copy names its subjects, if that differs from the order's field. The order looks in both.
+    public var subjectField: String?
 
     public init(name: String, id: TopicID, ends: [Offset], lettersOf: [String] = []) {
         (self.name, self.id, self.ends, self.lettersOf) = (name, id, ends, lettersOf)

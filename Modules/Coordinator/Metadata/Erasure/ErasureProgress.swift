@@ -53,6 +53,18 @@ public struct ErasureProgress: Hashable, Sendable {
     public var confirmations: [Confirmation] = []
     /// What the certificate cannot vouch for, as sentences. Complete from the stage `recording` on.
     public var limits: [String] = []
+    /// Whose records were found in which topic, sorted. A broker reports them before it removes them.
+    public var findings: [ErasureFinding] = []
+    /// Whether a record of this cluster was found that a comparison of raw bytes would have missed.
+    public var hasDecodedMatch = false
+    /// Whether the order knows whom it has found. Set when the order loses its subjects.
+    public var hasDecoded = false
+    /// The old versions of objects that were deleted after the last round; nil until the store has been searched.
+    public var deletedVersionCount: Int64?
+    /// What brokers and mirrors have reported, and from the stage `recording` on also what the order could not reach.
+    public var gaps: [ErasureGap] = []
+    /// Whether the order has reached the stage `recording` at a metadata level that keeps its gaps.
+    public var isJudged = false
     /// When the stage `recording` began.
     public var finishedAt: Timestamp?
     /// Empty until the order is certified.
@@ -80,6 +92,8 @@ public struct ErasedPlace: Hashable, Comparable, Sendable, Codable {
     public var erasedCount: Int64 = 0
     /// The records that the latest round has read.
     public var scannedCount: Int64 = 0
+    /// Those among them that could not be decoded; nil if there are none.
+    public var unreadCount: Int64?
 
     public init(_ kind: Kind, of topic: String, on broker: NodeID, in cluster: String = "") {
         (self.cluster, self.kind, self.topic, self.broker) = (cluster, kind, topic, broker)

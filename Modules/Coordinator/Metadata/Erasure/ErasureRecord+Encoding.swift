@@ -22,30 +22,28 @@ extension ErasureOrder {
             fields.text(2, scope.name)
             fields.integersUnlessEmpty(3, scope.ends)
             fields.texts(4, scope.lettersOf)
+            if let field = scope.subjectField { fields.text(5, field) }
         }
         fields.text(3, subjectField)
         fields.integer(4, subjectCount)
-        if let subjects {
-            var writer = ByteWriter(capacity: 16 * (subjects.hashes.count + 1))
-            for number in [subjects.key] + subjects.hashes {
-                writer.writeInteger(UInt64(truncatingIfNeeded: number >> 64))
-                writer.writeInteger(UInt64(truncatingIfNeeded: number))
-            }
-            fields.bytes(5, writer.shared.array)
-        }
+        if let subjects { fields.bytes(5, SubjectHash.bytes(of: [subjects.key] + subjects.hashes).array) }
         fields.text(6, reference)
         fields.text(7, orderedBy)
         fields.integer(8, orderedAt.rawValue)
-        guard let origin else { return }
-        fields.text(9, origin.link)
-        fields.text(10, origin.id)
+        if let origin {
+            fields.text(9, origin.link)
+            fields.text(10, origin.id)
+        }
+        fields.flag(11, subjects?.decodes == true)
     }
 
     init(reading fields: FieldReader) throws(DecodeError) {
         let scopes = try fields.elements(2) { fields throws(DecodeError) in
-            ErasureScope(
+            var scope = ErasureScope(
                 name: try fields.text(2), id: try fields.topicID(1), ends: try fields.integers(3),
                 lettersOf: try fields.texts(4))
+            scope.subjectField = try fields.optionalText(5)
+            return scope
         }
         guard !scopes.isEmpty else { throw fields.invalid(2, 0) }
         self.init(
@@ -61,11 +59,10 @@ extension ErasureOrder {
 extension HashedSubjects {
     fileprivate init(reading fields: FieldReader) throws(DecodeError) {
         let bytes = try fields.bytes(5)
-        guard !bytes.isEmpty, bytes.count.isMultiple(of: 16) else { throw fields.invalid(5, Int64(bytes.count)) }
-        let numbers = stride(from: 0, to: bytes.count, by: 16).map { start in
-            bytes[start..<start + 16].reduce(0) { $0 << 8 | UInt128($1) }
+        guard let numbers = SubjectHash.numbers(in: SharedBytes(bytes)), let key = numbers.first else {
+            throw fields.invalid(5, Int64(bytes.count))
         }
-        self.init(key: numbers[0], hashes: Array(numbers.dropFirst()))
+        self.init(key: key, hashes: Array(numbers.dropFirst()), decodes: fields.has(11))
     }
 }
 
@@ -88,6 +85,7 @@ extension ErasureProgress {
             fields.integerUnlessZero(4, place.broker.rawValue)
             fields.integerUnlessZero(5, place.erasedCount)
             fields.integerUnlessZero(6, place.scannedCount)
+            if let count = place.unreadCount { fields.integer(7, count) }
         }
         fields.elements(7, copies) { LinkRecord.copySet($0).write(into: &$1) }
         fields.elements(8, confirmations) { confirmation, fields in
@@ -99,6 +97,21 @@ extension ErasureProgress {
         fields.texts(9, limits)
         if let finishedAt { fields.integer(10, finishedAt.rawValue) }
         if !certificate.isEmpty { fields.text(11, certificate) }
+        fields.elements(12, findings) { finding, fields in
+            fields.text(1, finding.cluster)
+            fields.text(2, finding.topic)
+            fields.bytes(3, finding.subjects.bitmap)
+        }
+        fields.flag(13, hasDecodedMatch)
+        fields.flag(14, hasDecoded)
+        if let deletedVersionCount { fields.integer(15, deletedVersionCount) }
+        fields.elements(16, gaps) { gap, fields in
+            fields.text(1, gap.kind.rawValue)
+            fields.text(2, gap.name)
+            fields.text(3, gap.problem)
+            fields.text(4, gap.remedy)
+        }
+        fields.flag(17, isJudged)
     }
 
     init(reading fields: FieldReader) throws(DecodeError) {
@@ -114,6 +127,7 @@ extension ErasureProgress {
             var place = ErasedPlace(
                 try fields.word(2), of: try fields.text(3), on: NodeID(try fields.integer(4)), in: try fields.text(1))
             (place.erasedCount, place.scannedCount) = (try fields.integer(5), try fields.integer(6))
+            if fields.has(7) { place.unreadCount = try fields.integer(7) as Int64 }
             return place
         }
         copies = try fields.elements(7, TopicCopy.init(reading:))
@@ -125,6 +139,14 @@ extension ErasureProgress {
         limits = try fields.texts(9)
         if fields.has(10) { finishedAt = Timestamp(try fields.integer(10)) }
         certificate = try fields.optionalText(11) ?? ""
+        findings = try fields.elements(12) { fields throws(DecodeError) in
+            ErasureFinding(SubjectSet(bitmap: try fields.bytes(3)), in: try fields.text(2), of: try fields.text(1))
+        }
+        (hasDecodedMatch, hasDecoded, isJudged) = (fields.has(13), fields.has(14), fields.has(17))
+        if fields.has(15) { deletedVersionCount = try fields.integer(15) as Int64 }
+        gaps = try fields.elements(16) { fields throws(DecodeError) in
+            ErasureGap(try fields.word(1), try fields.text(2), try fields.text(3), remedy: try fields.text(4))
+        }
     }
 }
 

@@ -73,6 +73,8 @@ public enum CompactionFault: Error, Hashable, Sendable {
     case unreadable(Offset)
     /// The resulting segment would exceed 2 GiB, the most that an index can address.
     case tooLarge(segment: Offset)
+    /// An erasure needs a schema, and the registry is not ready.
+    case schemasUnavailable
 }
 
 /// The last write of a producer that the log still tracks. Compaction keeps that batch.
@@ -99,6 +101,11 @@ public struct CompactionCounts: Equatable, Sendable {
     /// Distinct keys in the map.
     public var keyCount: Int = 0
     public var mapByteCount: Int = 0
+    /// Of an erasure: the records that stay although their subject could not be decoded.
+    public var unreadRecordCount: Int64 = 0
+    /// Of an erasure: whose records it has removed, and whether a comparison of raw bytes would have missed one.
+    public var found = SubjectSet()
+    public var hasDecodedMatch = false
 
     public init() {}
 }

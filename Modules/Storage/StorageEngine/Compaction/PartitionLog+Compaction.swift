@@ -216,7 +216,8 @@ extension PartitionLog {
         }
     }
 
-    private func removeCleaned(_ cleaned: CleanedSegment, on disk: any Disk) {
+    /// Removes the files of a segment that does not go into service.
+    package func removeCleaned(_ cleaned: CleanedSegment, on disk: any Disk) {
         for suffix in LogFiles.cleanedSuffixes {
             let path = path(LogFiles.name(cleaned.baseOffset, suffix)) + LogFiles.cleaned
             guard disk.exists(path) else { continue }

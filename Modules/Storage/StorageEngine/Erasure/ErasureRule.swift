@@ -14,44 +14,44 @@ package struct ErasureRule: Sendable {
 
     /// The first offset that is left alone.
     package var end = Offset(.max)
+    /// If set, it says whom a record is about, in place of the raw key or header.
+    package var decoder: (any SubjectDecoder)?
     private let header: SharedBytes?
     private let key: UInt128
-    private let hashes: [UInt128]
+    /// Ascending by hash, each with its index in the order's list.
+    private let subjects: [(hash: UInt128, index: Int)]
     private let origins: [SharedBytes]
 
     /// - Parameters:
     ///   - header: The header that names a record's subject; nil if the record's key does.
-    ///   - hashes: Of the subjects under `key`, ascending.
+    ///   - hashes: Of the subjects under `key`.
     ///   - origins: If not empty, only dead letters that come from these topics are removed.
     package init(header: String?, key: UInt128, hashes: [UInt128], lettersOf origins: [String] = []) {
-        precondition(zip(hashes, hashes.dropFirst()).allSatisfy { $0 <= $1 }, "\(hashes.count) hashes do not ascend")
-        (self.header, self.key, self.hashes) = (header.map { SharedBytes($0) }, key, hashes)
+        (self.header, self.key) = (header.map { SharedBytes($0) }, key)
+        subjects = hashes.enumerated().map { (hash: $1, index: $0) }.sorted { $0.hash < $1.hash }
         self.origins = origins.map { SharedBytes($0) }
-    }
-
-    /// The 128-bit SipHash-2-4 of a subject. Orders are kept for years, so this function must never change.
-    package static func hash(of subject: SharedBytes, under key: UInt128) -> UInt128 {
-        let secret = KeyHash.Secret(
-            first: UInt64(truncatingIfNeeded: key >> 64), second: UInt64(truncatingIfNeeded: key))
-        let hash = KeyHash(subject, under: secret)
-        return UInt128(hash.high) << 64 | UInt128(hash.low)
     }
 
     /// The batch without the subjects' records; nil if it has none of them.
     ///
-    /// - Throws: `.unreadable` if the batch has a valid checksum but its records cannot be parsed.
+    /// - Throws: `.unreadable` if the batch has a valid checksum but its records cannot be parsed, and
+    ///   `.schemasUnavailable` if the decoder cannot tell yet.
     package func erase(
         from batch: Batch, with codecs: CompactionCodecs, counting counts: inout CompactionCounts
     ) throws(CompactionFault) -> Batch? {
         let header = batch.header
         guard !header.isControl, !header.isEmpty, header.baseOffset < end else { return nil }
         var kept: [StoredRecord] = []
+        var isDecided = true
         do throws(RecordsError) {
             var records = try StoredRecords(batch, using: codecs.decompressor)
-            while let record = try records.next() {
-                if try !removes(record) { kept.append(record) }
+            while isDecided, let record = try records.next() {
+                let isRemoved = try removes(record, counting: &counts)
+                isDecided = isRemoved != nil
+                if isRemoved == false { kept.append(record) }
             }
         } catch { throw .unreadable(header.baseOffset) }
+        guard isDecided else { throw .schemasUnavailable }
         counts.readRecordCount += Int64(header.recordCount)
         counts.keptRecordCount += Int64(kept.count)
         guard kept.count < Int(header.recordCount) else { return nil }
@@ -74,25 +74,58 @@ package struct ErasureRule: Sendable {
         return counts.removedRecordCount == 0 ? bytes : SharedBytes(joining: pieces)
     }
 
-    private func removes(_ record: StoredRecord) throws(RecordsError) -> Bool {
+    /// Returns nil while the decoder cannot tell.
+    private func removes(_ record: StoredRecord, counting counts: inout CompactionCounts) throws(RecordsError) -> Bool?
+    {
         guard record.offset < end else { return false }
-        if let header {
-            guard try record.hasHeader(where: { $0 == header && isSubject($1) }) else { return false }
-        } else {
-            guard let key = record.key, isSubject(key) else { return false }
+        if !origins.isEmpty, try !record.hasHeader(where: { Self.originHeaders.contains($0) && origins.contains($1) }) {
+            return false
         }
-        guard !origins.isEmpty else { return true }
-        return try record.hasHeader { Self.originHeaders.contains($0) && origins.contains($1) }
+        guard let decoder else { return try matchesRawBytes(record) }
+        guard let reading = try decoder.subjects(of: record) else { return nil }
+        var isFound = false
+        for candidate in reading.candidates {
+            for subject in matches(of: candidate) {
+                counts.found.insert(subject.index)
+                isFound = true
+            }
+        }
+        if isFound, !counts.hasDecodedMatch { counts.hasDecodedMatch = try !matchesRawBytes(record) }
+        if !isFound, !reading.isComplete { counts.unreadRecordCount += 1 }
+        return isFound
     }
 
-    private func isSubject(_ bytes: SharedBytes) -> Bool {
-        let hash = Self.hash(of: bytes, under: key)
-        var (low, high) = (0, hashes.count)
+    private func matchesRawBytes(_ record: StoredRecord) throws(RecordsError) -> Bool {
+        guard let header else { return record.key.map { !matches(of: $0).isEmpty } ?? false }
+        return try record.hasHeader { $0 == header && !matches(of: $1).isEmpty }
+    }
+
+    /// Several if the list repeats a subject.
+    private func matches(of bytes: SharedBytes) -> ArraySlice<(hash: UInt128, index: Int)> {
+        let hash = SubjectHash.hash(of: bytes, under: key)
+        var (low, high) = (0, subjects.count)
         while low < high {
             let middle = (low + high) / 2
-            if hashes[middle] < hash { low = middle + 1 } else { high = middle }
+            if subjects[middle].hash < hash { low = middle + 1 } else { high = middle }
         }
-        return low < hashes.count && hashes[low] == hash
+        return subjects[low...].prefix { $0.hash == hash }
+    }
+}
+
+/// Says whom a record is about. The broker's implementation knows the schemas. Any thread may call it.
+package protocol SubjectDecoder: Sendable {
+    /// Returns nil if the record needs a schema and the registry is not ready.
+    func subjects(of record: StoredRecord) throws(RecordsError) -> DecodedSubjects?
+}
+
+/// The names under which an order may list the person of one record.
+package struct DecodedSubjects: Sendable {
+    package var candidates: [SharedBytes]
+    /// False if the record could not be decoded, so that it may be about somebody else as well.
+    package var isComplete: Bool
+
+    package init(_ candidates: [SharedBytes], isComplete: Bool) {
+        (self.candidates, self.isComplete) = (candidates, isComplete)
     }
 }
 

@@ -71,7 +71,7 @@ package struct SegmentErasure: Sendable {
         reader.close(on: disk)
         reader = SegmentReader(source, in: folder)
         writer = SegmentWriter(replacing: [source], in: folder, configuration: configuration)
-        (counts.readRecordCount, counts.keptRecordCount) = (0, 0)
+        (counts.readRecordCount, counts.keptRecordCount, counts.unreadRecordCount) = (0, 0, 0)
     }
 
     private mutating func finish(on disk: any Disk) throws(CompactionFault) -> Progress {

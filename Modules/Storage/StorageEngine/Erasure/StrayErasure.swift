@@ -16,6 +16,7 @@ package struct StrayErasure: Sendable {
     /// Of the segments that are done.
     package private(set) var erasedCount: Int64 = 0
     package private(set) var scannedCount: Int64 = 0
+    package private(set) var unreadCount: Int64 = 0
     /// Read and written so far.
     package private(set) var byteCount: Int64 = 0
 
@@ -25,6 +26,8 @@ package struct StrayErasure: Sendable {
     private var log: PartitionLog?
     private var erasure: LogErasure?
     private var pass: SegmentErasure?
+    /// The result of `pass`, which the next step swaps in.
+    private var rewritten: CleanedSegment?
 
     /// Returns nil unless `folder` is a stray of a topic of this name. It may be one of an earlier topic of the name.
     ///
@@ -37,12 +40,19 @@ package struct StrayErasure: Sendable {
         (self.folder, self.partition, self.rule, self.now) = (folder, partition, rule, now)
     }
 
+    /// What the next step removes for good; nil if it removes nothing.
+    package var pendingRemoval: CompactionCounts? { rewritten == nil ? nil : pass?.counts }
+
     /// Does a bounded part of the work, blocking on the disk. After a fault the caller must abandon the erasure.
     ///
     /// - Returns: Whether the erasure has finished.
     package mutating func step(on disk: any Disk) throws(Fault) -> Bool {
         guard let erasure else {
             try open(on: disk)
+            return false
+        }
+        if let segment = rewritten.take() {
+            try swap(in: segment, on: disk)
             return false
         }
         let progress: SegmentErasure.Progress?
@@ -55,15 +65,7 @@ package struct StrayErasure: Sendable {
         switch progress {
         case .working: break
         case .unchanged: endPass()
-        case .rewritten(let segment):
-            let isReplaced: Bool?
-            do throws(LogFault) { isReplaced = try log?.replace(with: segment, at: now, on: disk) } catch {
-                throw .log(error)
-            }
-            guard isReplaced == true else {
-                throw .leftover(folder + "/" + LogFiles.name(segment.baseOffset, LogFiles.log))
-            }
-            endPass()
+        case .rewritten(let segment): rewritten = segment
         case nil: try close(on: disk)
         }
         return progress == nil
@@ -71,6 +73,7 @@ package struct StrayErasure: Sendable {
 
     package mutating func abandon(on disk: any Disk) {
         pass?.abandon(on: disk)
+        if let segment = rewritten.take() { log?.removeCleaned(segment, on: disk) }
         log.take()?.closeFiles(on: disk)
     }
 
@@ -81,10 +84,22 @@ package struct StrayErasure: Sendable {
         do throws(LogFault) { erasure = try log?.beginErasure(rule, at: now, on: disk) } catch { throw .log(error) }
     }
 
+    private mutating func swap(in segment: CleanedSegment, on disk: any Disk) throws(Fault) {
+        let isReplaced: Bool?
+        do throws(LogFault) { isReplaced = try log?.replace(with: segment, at: now, on: disk) } catch {
+            throw .log(error)
+        }
+        guard isReplaced == true else {
+            throw .leftover(folder + "/" + LogFiles.name(segment.baseOffset, LogFiles.log))
+        }
+        endPass()
+    }
+
     private mutating func endPass() {
         guard let done = pass.take() else { preconditionFailure("a pass over \(folder) ends that has not begun") }
         erasedCount += done.counts.removedRecordCount
         scannedCount += done.counts.readRecordCount
+        unreadCount += done.counts.unreadRecordCount
         erasure?.next = done.offsets.upperBound
     }
 

@@ -8,7 +8,7 @@ import Testing
 
 extension ErasureRule {
     static func of(_ subjects: String..., header: String? = nil, lettersOf origins: [String] = []) -> ErasureRule {
-        let hashes = subjects.map { ErasureRule.hash(of: SharedBytes($0), under: 7) }.sorted()
+        let hashes = subjects.map { SubjectHash.hash(of: SharedBytes($0), under: 7) }.sorted()
         return ErasureRule(header: header, key: 7, hashes: hashes, lettersOf: origins)
     }
 }

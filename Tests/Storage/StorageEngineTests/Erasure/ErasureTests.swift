@@ -177,7 +177,7 @@ struct ErasureRuleTests {
     // The first vector of the reference implementation's `vectors_sip128`: key 00 to 0f, and no input.
     @Test("the hash is SipHash-2-4 with 128 bits, so that old orders keep their meaning")
     func hash() {
-        let hash = ErasureRule.hash(of: .empty, under: 0x0706_0504_0302_0100_0f0e_0d0c_0b0a_0908)
+        let hash = SubjectHash.hash(of: .empty, under: 0x0706_0504_0302_0100_0f0e_0d0c_0b0a_0908)
         #expect(hash == 0x9302_55c7_1472_f66d_e6a8_25ba_047f_81a3)
     }
 }

@@ -1,29 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Primitives
-
 /// A 128-bit SipHash-2-4 (Aumasson and Bernstein, 2012) of a record key, under a secret hash key.
 ///
 /// Compaction stores hashes instead of keys. The secret prevents a client from choosing two colliding keys, one of
 /// which would delete the other. With 10^9 keys, an accidental collision happens once in 10^20 passes.
-struct KeyHash: Hashable, Sendable {
-    let high: UInt64
-    let low: UInt64
+package struct KeyHash: Hashable, Sendable {
+    package let high: UInt64
+    package let low: UInt64
 
     /// The key of the hash function, drawn afresh for each pass.
-    struct Secret: Sendable {
+    package struct Secret: Sendable {
         let first: UInt64
         let second: UInt64
 
-        init(first: UInt64, second: UInt64) {
+        package init(first: UInt64, second: UInt64) {
             self.first = first
             self.second = second
         }
 
-        init(using entropy: inout Entropy) { self.init(first: entropy.next(), second: entropy.next()) }
+        package init(using entropy: inout Entropy) { self.init(first: entropy.next(), second: entropy.next()) }
     }
 
-    init(_ bytes: SharedBytes, under secret: Secret) {
+    package init(_ bytes: SharedBytes, under secret: Secret) {
         var state = SipState(secret)
         let wordEnd = bytes.count & ~7
         for position in stride(from: 0, to: wordEnd, by: 8) {
