@@ -113,7 +113,7 @@ package struct ErasureRule: Sendable {
 }
 
 /// Says whom a record is about. The broker's implementation knows the schemas. Any thread may call it.
-package protocol SubjectDecoder: Sendable {
+package protocol SubjectDecoder: AnyObject, Sendable {
     /// Returns nil if the record needs a schema and the registry is not ready.
     func subjects(of record: StoredRecord) throws(RecordsError) -> DecodedSubjects?
 }
