@@ -33,6 +33,12 @@ public struct ErasureOrder: Hashable, Sendable, Codable {
     }
 
     public var topic: String { scopes[0].name }
+
+    /// The id of the order that somebody gave. An order that a link takes over, or that is repeated, has that id, a dot
+    /// and more. So it tells in every cluster whether a topic has had these subjects erased.
+    public var rootID: String { Self.rootID(of: id) }
+
+    public static func rootID(of id: String) -> String { String(id.prefix { $0 != "." }) }
 }
 
 /// The people of an order, as hashes under a random key of that order.
