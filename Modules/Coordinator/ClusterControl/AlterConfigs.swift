@@ -362,7 +362,9 @@ extension ControllerState {
             if Inheritance.isUnset(change.name, value) {
                 return current == nil ? nil : .configRemoved(resource, name: change.name)
             }
-            return value == current ? nil : .configSet(resource, name: change.name, value: value)
+            // A broker repeats an edge to have a copy raised that has fallen behind at a lower metadata level.
+            let isRepeated = change.name == CopyOrigin.settingName && change.operation == .append
+            return value == current && !isRepeated ? nil : .configSet(resource, name: change.name, value: value)
         } catch {
             throw .setting(error)
         }

@@ -87,10 +87,13 @@ public struct Protection: Hashable, Sendable {
 
     public var isEmpty: Bool { self == Protection() }
 
-    /// What a mirror must have before it gets records. The two lower classes restrict no reader.
+    /// What a mirror must have before it gets records. The two lower classes restrict no reader, and an
+    /// erasure order brings its subject along, which an earlier release misreads only if it is a field.
     public var binding: Protection {
         var binding = self
         if classification ?? .open < .confidential { binding.classification = nil }
+        if case .field = subject { return binding }
+        binding.subject = .unnamed
         return binding
     }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PersistentCollections
 public import Primitives
 public import Settings
 
@@ -12,6 +13,6 @@ extension MetadataImage {
 
     /// This parses text, so hot paths should read it once for each change of the image.
     public func protection(of topic: String) -> Protection {
-        Protection { configValue($0, of: .topic(topic)) }
+        configs[.topic(topic)].map { own in Protection { own[$0] } } ?? Protection()
     }
 }

@@ -52,8 +52,8 @@ public struct CopyMap: Sendable {
         public var protection: Protection?
         /// Whether the records come from there, and do not go there.
         public var isOrigin = false
-        /// What a mirror lacks of its topic's protection. It gets no records meanwhile.
-        public var shortfall: [Protection.Weakening] = []
+        /// Why a mirror gets no records.
+        public var problem: String?
     }
 
     /// How records get from one place to another.
@@ -167,8 +167,7 @@ public struct CopyMap: Sendable {
     private mutating func add(_ copy: TopicCopy, of origin: Int, in image: MetadataImage) {
         let position = places.count
         var mirror = Place(kind: .topic, cluster: copy.cluster, name: copy.name, region: copy.region, link: copy.link)
-        mirror.protection = copy.protection
-        mirror.shortfall = places[origin].protection?.shortfall(ofMirrorWith: copy.protection) ?? []
+        (mirror.protection, mirror.problem) = (copy.protection, image.problem(of: copy))
         add(mirror, from: origin, by: .mirror)
         for (index, further) in (copy.places ?? []).enumerated() {
             let place = Place(
@@ -184,17 +183,5 @@ public struct CopyMap: Sendable {
                 link: copy.link)
             add(store, from: position, by: .tier)
         }
-    }
-}
-
-extension Protection {
-    /// What a mirror lacks before it may get more records of a topic with this protection.
-    ///
-    /// - Parameter reported: nil if the mirror's cluster has reported none. An earlier release reports none, and knows
-    ///   only residencies and the subjects `key` and `header:NAME`.
-    public func shortfall(ofMirrorWith reported: Protection?) -> [Weakening] {
-        var assumed = Protection(subject: subject, residency: residency)
-        if case .field = subject { assumed.subject = .unnamed }
-        return (reported ?? assumed).weakenings(from: binding)
     }
 }

@@ -67,9 +67,6 @@ public struct Link: Hashable, Sendable, Codable {
     /// The client id at the source, which tells it where the records go.
     public func clientID(region: String?) -> String { "\(Self.clientIDPrefix)\(name)@\(region ?? "")" }
 
-    /// The rack that a link names in its fetches. It tells the source which of its announced copies is fetching.
-    public static func rack(ofCluster id: String) -> String { clientIDPrefix + id }
-
     /// The name that mirrored bytes are metered under.
     public var principal: String { Self.principalPrefix + name }
 }
