@@ -4,7 +4,7 @@ extension Requests<Draft> {
     /// Tells those who decide an open request. Former deciders lose their notice.
     mutating func tellDeciders(of request: ApprovalRequest, delivering: Bool = true) throws {
         try draft.notices.end(request.noticeKey)
-        let text = "\(request.createdBy) asks for \(request.wish): \(request.purpose)"
+        let text = "\(request.createdBy) asks for \(try wish(of: request)): \(request.purpose)"
         let deciders: Audience = request.decider.isEmpty ? .platform : .admins(of: request.decider)
         try draft.notices.raise(request.notice(.requestOpened, to: deciders, text), delivering: delivering)
     }
@@ -19,11 +19,26 @@ extension Requests<Draft> {
     mutating func tellOutcome(of request: ApprovalRequest) throws {
         try draft.notices.end(request.noticeKey)
         guard request.createdBy != request.decidedBy else { return }
-        var text = "The request for \(request.wish) "
+        var text = "The request for \(try wish(of: request)) "
         text += request.state == .expired ? "has expired" : "was \(request.state.rawValue)"
         if let decider = request.decidedBy { text += " by \(decider)" }
         if let reason = request.reason, !reason.isEmpty { text += ": \(reason)" } else { text += "." }
         try draft.notices.announce(request.notice(.requestSettled, to: .team(request.tenant), text))
+    }
+
+    /// Tells a tenant that its full access is masked from now on.
+    mutating func tellOfMasking(_ request: ApprovalRequest, by account: Account) throws {
+        var text = "\(account.email) has masked the access of \(request.application ?? "") to \(request.topicName)"
+        if let reason = request.reason, !reason.isEmpty { text += ": \(reason)" } else { text += "." }
+        try draft.notices.announce(request.notice(.requestSettled, to: .team(request.tenant), text, step: "masked"))
+    }
+
+    /// What a request is for. A read is called full only if there is something to mask.
+    private func wish(of request: ApprovalRequest) throws -> String {
+        guard let access = request.access, access.operation == .read else { return request.wish }
+        if access.isMasked { return "\(request.wish) (masked)" }
+        let hasMasks = try rows.grants.topics(of: access).contains { !$0.maskedFields.isEmpty }
+        return hasMasks ? "\(request.wish) (in full)" : request.wish
     }
 }
 
@@ -46,10 +61,10 @@ extension ApprovalRequest {
             "\(access.application) to \(access.operation.rawValue) \(product == nil ? "" : "the product ")\(topicName)"
     }
 
-    fileprivate func notice(_ type: NoticeType, to audience: Audience, _ text: String) -> Notice {
+    fileprivate func notice(_ type: NoticeType, to audience: Audience, _ text: String, step: String? = nil) -> Notice {
         var notice = Notice(
             type, key: noticeKey, to: audience, about: topicName, text: text, path: "/requests/\(id)",
-            occurrence: "\(id)-\(state.rawValue)")
+            occurrence: "\(id)-\(step ?? state.rawValue)")
         notice.request = id
         return notice
     }

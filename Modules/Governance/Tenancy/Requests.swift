@@ -8,6 +8,18 @@ public struct TopicAccess: ProvisionedRow {
 
     public enum Operation: String, Codable, CaseIterable, Sendable { case read, write }
 
+    /// It is stored in place of the operation. A portal of an earlier release fails on the word `read-masked`, whereas
+    /// it would ignore a flag beside `read`, and grant everything.
+    public enum Right: String, Codable, Sendable {
+        case read, write
+        case readMasked = "read-masked"
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case environment, topic, product, topicID, application, request, expiresAt, asked, wasFull, state, trouble
+        case right = "operation"
+    }
+
     public var environment: String
     /// Empty in a request for a product, which leads to a grant for each of the product's topics.
     public var topic: String
@@ -17,13 +29,21 @@ public struct TopicAccess: ProvisionedRow {
     public var topicID: TopicID?
     /// The application's user name: `tenant.name`.
     public var application: String
-    public var operation: Operation
+    public var right: Right
     /// The id of the request that asked for this access.
     public var request: String
     /// Nil if the access lasts until revoked.
     public var expiresAt: Timestamp?
+    /// What the request has asked for, if its deciders have chosen otherwise.
+    public var asked: Right?
+    /// True for a masked grant that has replaced a full one.
+    public var wasFull: Bool?
     public var state = ProvisioningState.requested
     public var trouble: ProvisioningTrouble?
+
+    public var operation: Operation { right == .write ? .write : .read }
+    /// Whether the brokers replace the topic's masked fields in what the application reads.
+    public var isMasked: Bool { right == .readMasked }
 
     /// An application has a grant for each way by which it may read a topic, so that each can end by itself.
     public var id: String {
@@ -33,8 +53,9 @@ public struct TopicAccess: ProvisionedRow {
     /// The name of what was asked for.
     public var target: String { product ?? topic }
 
-    fileprivate func outlasts(_ other: TopicAccess) -> Bool {
-        expiresAt?.rawValue ?? .max > other.expiresAt?.rawValue ?? .max
+    /// Whether it would change the granted access: between masked and full, or to a later end.
+    func changes(_ granted: TopicAccess) -> Bool {
+        right != granted.right || expiresAt?.rawValue ?? .max > granted.expiresAt?.rawValue ?? .max
     }
 }
 
@@ -78,12 +99,13 @@ public struct Requests<Base: Rows>: TenancySubject {
 extension Requests<Draft> {
     /// Requests access to a topic for an application. It is granted at once if the requester may also approve it.
     ///
-    /// A request for an access that is granted already extends it, and has to end later.
+    /// A request for an access that is granted already replaces it. It has to end later, or to change between masked
+    /// and full.
     ///
     /// - Parameter id: A unique id for the new request.
     public mutating func requestAccess(
         id: String, to topic: String, for application: String, _ operation: TopicAccess.Operation,
-        in environment: String, purpose: String, expiresAt: Timestamp?, by account: Account
+        isMasked: Bool = false, in environment: String, purpose: String, expiresAt: Timestamp?, by account: Account
     ) throws -> ApprovalRequest {
         let application = try draft.applications.application(application, in: environment, for: account, as: .developer)
         guard let owned = try find(OwnedTopic.self, OwnedTopic.id(environment, topic)) else {
@@ -100,7 +122,7 @@ extension Requests<Draft> {
         if operation == .write { try draft.regions.requireNoMirror(owned, so: "ask to write to that") }
         let access = TopicAccess(
             environment: environment, topic: topic, topicID: owned.topicID, application: application.user,
-            operation: operation, request: id,
+            right: try TopicAccess.Right(operation, isMasked: isMasked), request: id,
             expiresAt: expiresAt)
         let asked = try draft.access.openRequests(
             in: AccessScope(environment: environment, user: application.user, topic: topic))
@@ -121,9 +143,10 @@ extension Requests<Draft> {
         if let end = access.expiresAt, end <= now {
             throw TenancyRefusal.invalid(field: "expires", "is in the past", validValue: "")
         }
-        if let earlier, earlier.state != .removing, !access.outlasts(earlier) {
+        if let earlier, earlier.state != .removing, !access.changes(earlier) {
             throw TenancyRefusal.alreadyExists("access", name: "\(application.user) to \(access.target)")
         }
+        try rows.grants.requireMaskable(access)
         if let waiting { throw TenancyRefusal.alreadyExists("open request", name: waiting.id) }
         let request = ApprovalRequest(
             id: access.request, subject: .access(access), topic: access.topic, product: access.product,
@@ -156,8 +179,12 @@ extension Requests<Draft> {
         return try submit(request, by: account)
     }
 
-    public mutating func approve(_ id: String, reason: String?, by account: Account) throws -> ApprovalRequest {
+    /// - Parameter isMasked: The decider's choice for a request to read; nil grants what was asked for.
+    public mutating func approve(_ id: String, isMasked: Bool? = nil, reason: String?, by account: Account) throws
+        -> ApprovalRequest
+    {
         var request = try openRequest(id, for: account)
+        if let isMasked { request = try rows.grants.choosing(isMasked: isMasked, for: request) }
         try approve(&request, by: account, reason: reason)
         return request
     }
@@ -206,6 +233,7 @@ extension Requests<Draft> {
             guard access.expiresAt.map({ $0 > now }) ?? true else {
                 throw TenancyRefusal.conflict("the access would have ended already: request it again")
             }
+            try rows.grants.requireMaskable(access)
             if let product = access.product {
                 try draft.products.grant(product: product, for: request, by: account)
                 break
@@ -236,19 +264,20 @@ extension Requests<Draft> {
     private mutating func grant(_ access: TopicAccess, by account: Account) throws {
         var access = access
         if let earlier = try find(TopicAccess.self, access.id), earlier.state != .removing {
-            access.state = earlier.state
+            access.replace(earlier)
             if let replaced = try find(ApprovalRequest.self, earlier.request), replaced.state == .approved {
-                supersede(replaced, by: access.request, account)
+                supersede(replaced, by: access, account)
             }
         }
         put(access)
     }
 
     /// Ends a request whose grants a later one takes over.
-    mutating func supersede(_ request: ApprovalRequest, by later: String, _ account: Account) {
+    mutating func supersede(_ request: ApprovalRequest, by access: TopicAccess, _ account: Account) {
         var request = request
+        let (later, isChanged) = (access.request, access.right != request.access?.right)
         (request.state, request.decidedBy, request.decidedAt) = (.expired, account.email, now)
-        request.reason = "request \(later) has extended the access"
+        request.reason = "request \(later) has \(isChanged ? "replaced" : "extended") the access"
         put(request)
     }
 

@@ -36,6 +36,11 @@ extension Rows {
         _modify { yield &self[movedInto: Erasures.self] }
     }
 
+    public var grants: Grants<Self> {
+        get { Grants(rows: self) }
+        _modify { yield &self[movedInto: Grants.self] }
+    }
+
     public var groups: ConsumerGroups<Self> {
         get { ConsumerGroups(rows: self) }
         _modify { yield &self[movedInto: ConsumerGroups.self] }

@@ -40,6 +40,7 @@ package final class SelfService: Sendable {
     package var completeness: CompletenessService { .init(service: self) }
     package var contracts: ContractService { .init(service: self) }
     package var erasure: ErasureService { .init(service: self, memory: states.erasure) }
+    package var grants: GrantService { .init(service: self) }
     package var groups: GroupService { .init(service: self) }
     package var home: HomeService { .init(service: self) }
     package var ledger: LedgerService { .init(service: self, metrics: states.costs) }

@@ -35,8 +35,10 @@ extension Comparison {
         let owners = Dictionary(uniqueKeysWithValues: declared.topics.map { ($0.name, $0.owner) })
         return try declared.access.compactMap { access in
             let asked = known.requests["\(access)"]
-            if access.hasEnded(at: now) || asked?.state == .approved && !access.outlasts(asked?.expires) { return nil }
+            let granted = asked?.state == .approved ? asked : nil
+            if access.hasEnded(at: now) || granted.map(access.isMet) == true { return nil }
             if let asked, asked.state == .open { return Change(waitingFor: asked, at: access.place) }
+            let access = access.keepingWhatItOmits(of: granted)
             try check(.developer, in: access.application.tenant, at: access.place)
             guard
                 try found(access.application, at: access.place) != nil || applications.contains("\(access.application)")
@@ -74,6 +76,12 @@ extension Comparison {
         return found
     }
 
+    /// Says whether a read is to be masked, unless it is and stays full.
+    func fields(of access: DeclaredState.Access) -> [Change.Field] {
+        let (old, new) = (known.requests["\(access)"]?.masked, access.isMasked ?? false)
+        return new == old ?? false ? [] : [Change.Field("masked", from: old.map { "\($0)" }, to: "\(new)")]
+    }
+
     /// - Parameter owner: The tenant of the topic; empty if it has none.
     private func request(for access: DeclaredState.Access, of owner: String) throws -> Change {
         guard owner != access.application.tenant else {
@@ -83,9 +91,10 @@ extension Comparison {
         }
         let decides = role(in: owner) == .admin
         var change = Change(
-            action: decides ? .create : .ask, subject: "\(access)",
+            action: decides ? .create : .ask, subject: "\(access)", fields: fields(of: access),
             call: .access(
-                of: "\(access.application)", to: access.topic, access.operation, purpose: access.purpose,
+                of: "\(access.application)", to: access.topic, access.operation, isMasked: access.isMasked ?? false,
+                purpose: access.purpose,
                 expires: access.expires, in: known.environment), place: access.place,
             notes: decides ? [] : ["the administrators of \(owner.isEmpty ? "the platform" : owner) decide"])
         if known.topics[access.topic] == nil { change.prerequisites = ["topic \(access.topic)"] }
@@ -94,8 +103,19 @@ extension Comparison {
 }
 
 extension DeclaredState.Access {
+    fileprivate func isMet(by granted: RequestView) -> Bool {
+        !outlasts(granted.expires) && (isMasked == nil || isMasked == granted.masked ?? false)
+    }
+
+    /// So a later date does not ask for full access, and a change of `masked` does not ask for access without an end.
+    fileprivate func keepingWhatItOmits(of granted: RequestView?) -> Self {
+        var access = self
+        (access.isMasked, access.expires) = (isMasked ?? granted?.masked, expires ?? granted?.expires?.text)
+        return access
+    }
+
     /// Whether the file names a later end than a grant has. A file without an end extends nothing.
-    fileprivate func outlasts(_ granted: Moment?) -> Bool {
+    private func outlasts(_ granted: Moment?) -> Bool {
         guard let granted, let declared = expires.flatMap({ Moment($0) }) else { return false }
         return declared.timestamp > granted.timestamp
     }

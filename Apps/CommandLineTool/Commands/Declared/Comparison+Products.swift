@@ -98,9 +98,10 @@ extension Comparison {
                 access.place, "\(access.application) needs no access to '\(name)': both are of tenant '\(owner)'")
         }
         let decides = role(in: owner) == .admin
-        let wish = ProductAccessWish(application: "\(access.application)", purpose: access.purpose)
+        let wish = ProductAccessWish(
+            application: "\(access.application)", purpose: access.purpose, masked: access.isMasked == true ? true : nil)
         var change = Change(
-            action: decides ? .create : .ask, subject: "\(access)",
+            action: decides ? .create : .ask, subject: "\(access)", fields: fields(of: access),
             call: PortalCall(.post, "products", name, "access", body: wish)
                 .adding(unchecked: ["expires": .optional(access.expires)]), place: access.place,
             notes: decides ? [] : ["the administrators of \(owner) decide"])

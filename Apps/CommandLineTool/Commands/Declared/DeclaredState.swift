@@ -57,6 +57,8 @@ struct DeclaredState {
         let purpose: String
         /// The expiry as written in the file.
         var expires: String?
+        /// Nil if the file leaves it open. A new request is then for a full grant.
+        var isMasked: Bool?
         let place: String
     }
 
@@ -171,14 +173,7 @@ extension DeclaredState.Topic {
         if let residency = fields["residency"] { written.append((Residency.settingName, residency)) }
         try DeclaredState.checkOnce(written.map { ("setting '\($0.lowercased())'", $1.place) })
         settings = try written.map { try $1.setting($0) }
-        keepsForEver = try fields["keepForEver"].map { value in
-            let text = try value.text("keepForEver")
-            let words = ["true": true, "yes": true, "false": false, "no": false]
-            guard let wish = words[text.lowercased()] else {
-                throw value.wrong("'keepForEver' has to be true or false, not '\(text)'")
-            }
-            return wish
-        }
+        keepsForEver = try fields["keepForEver"]?.flag("keepForEver")
         expectedBytesPerDay = try fields["expectedBytesPerDay"].map { value in
             let text = try value.text("expectedBytesPerDay")
             guard let size = SizeText.parse(text.filter { $0 != " " }) else {
@@ -192,7 +187,8 @@ extension DeclaredState.Topic {
 extension DeclaredState.Access {
     fileprivate init(_ value: FileValue) throws {
         let kind = "an access"
-        let fields = try value.fields(kind, ["application", "topic", "product", "operation", "purpose", "expires"])
+        let fields = try value.fields(
+            kind, ["application", "topic", "product", "operation", "masked", "purpose", "expires"])
         let product = try fields["product"]?.text("product")
         self.init(
             application: try value.application(value.required("application", of: kind, in: fields)),
@@ -202,6 +198,8 @@ extension DeclaredState.Access {
         guard product == nil || fields["topic"] == nil && operation == .read else {
             throw value.wrong("the access to a product is for reading, and names no topic")
         }
+        isMasked = try fields["masked"]?.flag("masked")
+        if isMasked == true, operation == .write { throw value.wrong("'masked' is only for an access that reads") }
         expires = try fields["expires"].flatMap { try $0.optionalText("expires") }.map { text in
             guard TimeText.parse(text) != nil else {
                 throw value.wrong("'expires' has to be a date such as 2099-12-31, not '\(text)'")
@@ -222,6 +220,14 @@ extension DeclaredState.Access: CustomStringConvertible {
 }
 
 extension FileValue {
+    fileprivate func flag(_ name: String) throws -> Bool {
+        let text = try text(name)
+        guard let flag = ["true": true, "yes": true, "false": false, "no": false][text.lowercased()] else {
+            throw wrong("'\(name)' has to be true or false, not '\(text)'")
+        }
+        return flag
+    }
+
     fileprivate func application(_ text: String) throws -> ApplicationName {
         guard let name = ApplicationName(text) else {
             throw wrong("application '\(text)' lacks its tenant", advice: "Write it as payments.\(text).")

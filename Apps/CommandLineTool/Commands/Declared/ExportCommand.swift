@@ -133,7 +133,7 @@ extension RequestView {
     fileprivate var declaration: JSONValue {
         .declaration([
             "application": .optional(application), "topic": .string(topic), "product": .optional(product),
-            "operation": .optional(operation?.rawValue),
+            "operation": .optional(operation?.rawValue), "masked": masked == true ? true : .null,
             "purpose": .string(purpose), "expires": .optional(expires?.text),
         ])
     }

@@ -94,7 +94,7 @@ private struct ProductReport: Report {
             [
                 "application": .string($0.application), "tenant": .string($0.tenant),
                 "lastRead": .optional($0.lastRead?.text), "request": .optional($0.request),
-                "move": .optional($0.move?.rawValue),
+                "move": .optional($0.move?.rawValue), "masked": $0.masked.map { .boolean($0) } ?? .null,
             ]
         }
         return product.document.adding(["readers": .array(readers)])
@@ -125,7 +125,8 @@ private struct ProductReport: Report {
 extension ProductReaderView {
     fileprivate var line: String {
         let read = lastRead.map { "last read at \($0.text)" } ?? "no read in 30 days"
-        return "\(application): \(read)" + (move.map { ", \($0.rawValue.replacing("-", with: " "))" } ?? "")
+        return "\(application)\(masked.map { $0 ? " (masked)" : " (full)" } ?? ""): \(read)"
+            + (move.map { ", \($0.rawValue.replacing("-", with: " "))" } ?? "")
     }
 }
 

@@ -40,6 +40,9 @@ struct ProductAccess: ParsableCommand, PortalCommand {
     @Argument(help: "The product, as tenant.name.")
     var product: String
 
+    @Flag(help: "To read without the values of masked fields.")
+    var masked = false
+
     @Option(help: "Why, for those who decide.")
     var purpose: String
 
@@ -49,7 +52,7 @@ struct ProductAccess: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let wish = ProductAccessWish(application: application, purpose: purpose)
+        let wish = ProductAccessWish(application: application, purpose: purpose, masked: masked ? true : nil)
         let state: RequestState = try await portal.call(
             PortalCall(.post, "products", product, "access", body: wish)
                 .adding(unchecked: ["expires": .optional(expires)]))

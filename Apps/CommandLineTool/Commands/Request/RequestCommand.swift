@@ -14,7 +14,8 @@ struct RequestCommand: ParsableCommand {
               myelin request approve fJ2bx7Kq --reason 'as agreed'
             """,
         subcommands: [
-            RequestList.self, RequestAccess.self, RequestCopy.self, RequestApprove.self, RequestReject.self,
+            RequestList.self, RequestDescribe.self, RequestAccess.self, RequestCopy.self, RequestApprove.self,
+            RequestMask.self, RequestReject.self,
             RequestRevoke.self,
         ])
 }
@@ -58,21 +59,22 @@ private struct RequestListReport: Report {
 
 extension RequestView {
     /// What is asked for, in words.
-    fileprivate var wish: String {
+    var wish: String {
         if let copyEnvironment { return "a copy of \(topic) in \(copyEnvironment)" }
         guard let application, let operation else {
             return "topic \(topic), though: \((violations ?? []).joined(separator: "; "))"
         }
         return "\(application) \(operation)s \(product.map { "the product \($0)" } ?? topic)"
-            + (expires.map { " until \($0.text)" } ?? "")
+            + (masked.map { $0 ? " masked" : " in full" } ?? "") + (expires.map { " until \($0.text)" } ?? "")
     }
 
-    fileprivate var document: JSONValue {
+    var document: JSONValue {
         [
             "id": .string(id), "environment": .string(environment), "state": .string(state.rawValue),
             "topic": .string(topic), "product": .optional(product),
             "application": .optional(application),
             "operation": .optional(operation?.rawValue), "expires": .optional(expires?.text),
+            "masked": masked.map { .boolean($0) } ?? .null,
             "violations": .strings(violations ?? []), "copyEnvironment": .optional(copyEnvironment),
             "tenant": .string(tenant), "purpose": .string(purpose), "createdBy": .string(createdBy),
             "createdAt": .string(createdAt.text), "awaitsMe": .boolean(awaitsMe), "decidedBy": .optional(decidedBy),
@@ -85,10 +87,12 @@ struct RequestAccess: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
         commandName: "access", abstract: "Asks for an application's access to a topic of another tenant.",
         discussion: """
-            The administrators of the tenant that owns the topic decide. A later --expires extends an access.
+            The administrators of the tenant that owns the topic decide. A later --expires extends an access. \
+            Asking again with or without --masked changes it.
 
             EXAMPLES:
               myelin request access shop.reports payments.orders --purpose 'daily sales'
+              myelin request access shop.reports payments.orders --masked --purpose 'sums only'
             """)
 
     @Argument(
@@ -102,6 +106,9 @@ struct RequestAccess: ParsableCommand, PortalCommand {
     @Flag(help: "To write to the topic; else to read it.")
     var write = false
 
+    @Flag(help: "To read it without the values of its masked fields.")
+    var masked = false
+
     @Option(help: "Why, for those who decide.")
     var purpose: String
 
@@ -114,7 +121,8 @@ struct RequestAccess: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let state: RequestState = try await portal.call(
             .access(
-                of: application, to: topic, write ? .write : .read, purpose: purpose, expires: expires,
+                of: application, to: topic, write ? .write : .read, isMasked: masked, purpose: purpose,
+                expires: expires,
                 in: environment.environment))
         try context.show(RequestStateReport(requests: [state]), as: common.output)
     }
@@ -122,10 +130,12 @@ struct RequestAccess: ParsableCommand, PortalCommand {
 
 extension PortalCall {
     static func access(
-        of application: String, to topic: String, _ operation: TopicAccess.Operation, purpose: String, expires: String?,
+        of application: String, to topic: String, _ operation: TopicAccess.Operation, isMasked: Bool, purpose: String,
+        expires: String?,
         in environment: String?
     ) -> PortalCall {
-        let wish = AccessWish(application: application, operation: operation, purpose: purpose)
+        let wish = AccessWish(
+            application: application, operation: operation, purpose: purpose, masked: isMasked ? true : nil)
         return PortalCall(.post, "topics", topic, "access", query: ["environment": environment], body: wish)
             .adding(unchecked: ["expires": .optional(expires)])
     }
@@ -135,11 +145,19 @@ struct RequestStateReport: Report {
     let requests: [RequestState]
 
     var document: JSONValue {
-        ["requests": .array(requests.map { ["request": .string($0.request), "state": .string($0.state.rawValue)] })]
+        let documents = requests.map { request -> JSONValue in
+            let document: JSONValue = ["request": .string(request.request), "state": .string(request.state.rawValue)]
+            guard request.masked == true else { return document }
+            return document.adding(["masked": true, "warnings": .strings(request.warnings ?? [])])
+        }
+        return ["requests": .array(documents)]
     }
 
     func lines(on terminal: Terminal) -> [String] {
-        requests.map { "request \($0.request) is \($0.state)".printable }
+        requests.flatMap {
+            ["request \($0.request) is \($0.state)\($0.masked == true ? " (masked)" : "")".printable]
+                + ($0.warnings ?? []).asWarnings
+        }
     }
 }
 
@@ -153,14 +171,15 @@ struct DecisionOptions: ParsableArguments {
     @Option(help: "What those who asked are told.")
     var reason: String?
 
-    fileprivate func decide(
-        _ verb: String, _ portal: PortalSession, as format: OutputFormat, in context: CommandEnvironment
+    func decide(
+        _ verb: String, isMasked: Bool? = nil, _ portal: PortalSession, as format: OutputFormat,
+        in context: CommandEnvironment
     ) async throws {
         var states: [RequestState] = []
         for request in requests {
             states.append(
                 try await portal.call(
-                    PortalCall(.post, "requests", request, verb, body: Decision(reason: reason))))
+                    PortalCall(.post, "requests", request, verb, body: Approval(reason: reason, masked: isMasked))))
         }
         try context.show(RequestStateReport(requests: states), as: format)
     }
@@ -170,15 +189,30 @@ struct RequestApprove: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
         commandName: "approve", abstract: "Approves requests.",
         discussion: """
+            Without --masked or --full it grants what was asked for. 'request describe' shows the fields that \
+            make the difference.
+
             EXAMPLES:
               myelin request approve fJ2bx7Kq
+              myelin request approve fJ2bx7Kq --masked
             """)
+
+    @Flag(help: "Let the application read without the values of masked fields.")
+    var masked = false
+
+    @Flag(help: "Let the application read the masked fields too.")
+    var full = false
 
     @OptionGroup var decision: DecisionOptions
     @OptionGroup var common: CommonPortalOptions
 
+    func validate() throws {
+        if masked, full { throw ValidationError("Give only one of --masked and --full") }
+    }
+
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        try await decision.decide("approve", portal, as: common.output, in: context)
+        try await decision.decide(
+            "approve", isMasked: masked || full ? masked : nil, portal, as: common.output, in: context)
     }
 }
 

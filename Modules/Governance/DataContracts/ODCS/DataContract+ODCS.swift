@@ -68,6 +68,7 @@ extension TopicContract {
             "properties": fields.map { .array($0.map { $0.odcsProperty(below: [], mask) }) },
             "customProperties": .customProperties([
                 "classification": .filled(classification?.rawValue), "maskedFields": .texts(maskedFields),
+                "grants": maskedFields?.isEmpty == false ? ["masked", "full"] : nil,
                 "partitions": partitionCount.map { JSONValue($0) }, "cleanupPolicy": .filled(cleanupPolicy),
                 "withheld": isWithheld ? .string(Self.withheldNote) : nil,
                 "keySchema": schemas[.key]?.odcs(withText: true),

@@ -37,7 +37,10 @@ extension ODCSReader {
         (topic.line, topic.description) = (node.line, try members["description"]?.text())
         let own = try customProperties(
             members["customProperties"],
-            ["classification", "maskedFields", "partitions", "cleanupPolicy", "keySchema", "valueSchema", "withheld"])
+            [
+                "classification", "maskedFields", "partitions", "cleanupPolicy", "keySchema", "valueSchema", "withheld",
+                "grants",
+            ])
         topic.classification = try own["classification"]?.choice()
         if let masks = own["maskedFields"] {
             guard masks.items.count <= Self.maskCountMax else {

@@ -36,6 +36,8 @@ extension AccessControl {
             access.users.insert(user)
             // Earlier releases, and clusters that cannot bind rules yet, have a grant by the topic's name alone.
             access.removable.formUnion(grants.map(\.entry))
+            // A standby or a restored cluster may have the rule of the full grant without its binding.
+            access.removable.formUnion(grants.filter { $0.wasFull == true }.map { $0.entry(allowing: .read) })
             if application.state != .ready {
                 access.removable.formUnion(NameClaim.all(of: tenant).map { $0.entry(for: user) })
             }
@@ -70,7 +72,9 @@ extension OwnedTopic {
     }
 
     /// The application's prefix covers the topic, so all that the present owner has not granted is denied.
+    /// A masked grant opens nothing here: the prefix would allow full reads, and their denial covers masked ones too.
     fileprivate func rules(forFormerOwner user: String, with grants: [TopicAccess]) -> [AccessRule] {
+        let grants = grants.filter { !$0.isMasked }
         guard !grants.isEmpty else { return rules(.deny, [.all], to: user) }
         let allowed = grants.map(\.entry.operation) + [.describe]
         return rules(.deny, ResourceKind.topic.operations.filter { !allowed.contains($0) }, to: user)
@@ -91,8 +95,15 @@ extension OwnedTopic {
 
 extension TopicAccess {
     fileprivate var entry: AccessControlEntry {
-        AccessControlEntry(
-            .allow, operation == .read ? .read : .write, on: ResourcePattern(.topic, topic), to: .user(application))
+        switch right {
+        case .read: entry(allowing: .read)
+        case .readMasked: entry(allowing: .readMasked)
+        case .write: entry(allowing: .write)
+        }
+    }
+
+    fileprivate func entry(allowing operation: AccessOperation) -> AccessControlEntry {
+        AccessControlEntry(.allow, operation, on: ResourcePattern(.topic, topic), to: .user(application))
     }
 
     fileprivate func opens(_ topic: OwnedTopic?) -> Bool {

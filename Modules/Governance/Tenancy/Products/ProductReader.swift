@@ -23,6 +23,8 @@ public struct ProductReader: Hashable, Sendable {
     public var request: String?
     /// Whether it can still read any of the topics.
     public var mayRead = false
+    /// Whether all its grants for these topics are masked.
+    public var isMasked = false
     /// Whether it has access to the successor, or has read a topic that only the successor has.
     public var usesSuccessor = false
 
@@ -51,6 +53,7 @@ extension Products {
         let allowed = Set(granted.filter { $0.product == nil || $0.product == product.name }.map(\.application))
             .union(requests.keys)
         let mayRead = Set(granted.map(\.application))
+        let readsInFull = Set(granted.filter { !$0.isMasked }.map(\.application))
         let shared = Set(product.topics).intersection(successor?.topics ?? [])
         return try allowed.union(product.topics.flatMap { reads[$0, default: [:]].keys }).sorted().compactMap { user in
             guard let application = try find(ClientApplication.self, ClientApplication.id(product.environment, user)),
@@ -65,6 +68,7 @@ extension Products {
             reader.readAloneAt = lastRead(product.topics.filter { !shared.contains($0) })
             reader.request = requests[user]
             reader.mayRead = application.tenant == product.tenant || mayRead.contains(user)
+            reader.isMasked = mayRead.contains(user) && !readsInFull.contains(user)
             reader.usesSuccessor =
                 successorRequests[user] != nil
                 || lastRead(successor?.topics.filter { !shared.contains($0) } ?? []) != nil

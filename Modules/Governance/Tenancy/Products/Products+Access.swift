@@ -6,7 +6,8 @@ public import Primitives
 extension Products<Draft> {
     /// Asks that an application may read all topics of a product, now and later. See `requestAccess(id:to:for:_:…)`.
     public mutating func requestAccess(
-        id: String, toProduct name: String, for application: String, purpose: String, expiresAt: Timestamp?,
+        id: String, toProduct name: String, for application: String, isMasked: Bool = false, purpose: String,
+        expiresAt: Timestamp?,
         by account: Account
     ) throws -> ApprovalRequest {
         let product = try product(name, for: account)
@@ -19,7 +20,7 @@ extension Products<Draft> {
         guard application.state != .removing else { throw TenancyRefusal.conflict("the application is being deleted") }
         let access = TopicAccess(
             environment: product.environment, topic: "", product: name, application: application.user,
-            operation: .read, request: id, expiresAt: expiresAt)
+            right: isMasked ? .readMasked : .read, request: id, expiresAt: expiresAt)
         let granted = try request(like: access, .approved)?.access
         // A reader of a deprecated product may still extend its access, to have time for the move.
         guard product.state == .published || product.state == .deprecated && granted != nil else {
@@ -54,7 +55,7 @@ extension Products<Draft> {
             throw TenancyRefusal.conflict("product '\(name)' was retired since the request was made")
         }
         if let earlier = try self.request(like: access, .approved) {
-            draft.requests.supersede(earlier, by: request.id, account)
+            draft.requests.supersede(earlier, by: access, account)
         }
         try alignGrants(of: request, with: try topics(of: product))
     }
@@ -85,7 +86,7 @@ extension Products<Draft> {
             var grant = asked
             (grant.topic, grant.topicID) = (topic.name, topic.topicID)
             if let earlier = try find(TopicAccess.self, grant.id), earlier.state != .removing {
-                (grant.state, grant.trouble) = (earlier.state, earlier.trouble)
+                grant.replace(earlier)
                 if grant != earlier { put(grant) }
             } else if try !draft.retirements.isRetiring(topic) {
                 put(grant)

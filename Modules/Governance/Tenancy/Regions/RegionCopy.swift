@@ -137,6 +137,14 @@ extension Regions<Draft> {
         }
         try requireNoMirror(topic, so: "ask for a copy of that")
         let place = copy.route.place
+        // That tenant's keys could read the new mirror whole, until the portal has seen it and denied them.
+        if !topic.maskedFields.isEmpty, let claimant = NameClaim.tenant(ofTopic: copy.mirror), claimant != topic.tenant,
+            try find(Tenant.self, claimant) != nil
+        {
+            throw TenancyRefusal.conflict(
+                "the copy in \(place) would be named '\(copy.mirror)', under the prefix of tenant '\(claimant)', "
+                    + "whose applications could read its masked fields")
+        }
         if let earlier = try find(RegionCopy.self, copy.id), earlier.state == .removing {
             throw TenancyRefusal.conflict("the earlier copy in \(place) is being ended: ask again in a moment")
         }

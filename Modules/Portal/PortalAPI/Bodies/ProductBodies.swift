@@ -84,14 +84,16 @@ package struct ProductAccessWish: APIBody {
     package var purpose: String
     /// Absent: until it is revoked.
     package var expires: Moment?
+    /// True to read without the values of masked fields; absent: in full.
+    package var masked: Bool?
 
-    package init(application: String, purpose: String, expires: Moment? = nil) {
-        (self.application, self.purpose, self.expires) = (application, purpose, expires)
+    package init(application: String, purpose: String, expires: Moment? = nil, masked: Bool? = nil) {
+        (self.application, self.purpose, self.expires, self.masked) = (application, purpose, expires, masked)
     }
 
     package static let example = ProductAccessWish(
         application: AccessWish.example.application, purpose: AccessWish.example.purpose,
-        expires: AccessWish.example.expires)
+        expires: AccessWish.example.expires, masked: AccessWish.example.masked)
     package static let rules = AccessWish.rules
 }
 
@@ -152,10 +154,15 @@ package struct ProductReaderView: Codable, Sendable {
     package var request: String?
     /// Only while the product is deprecated.
     package var move: ProductReader.Move?
+    /// Whether it reads masked or in full; absent if it may no longer read.
+    package var masked: Bool?
 
-    package init(application: String, tenant: String, lastRead: Moment?, request: String?, move: ProductReader.Move?) {
+    package init(
+        application: String, tenant: String, lastRead: Moment?, request: String?, move: ProductReader.Move?,
+        masked: Bool?
+    ) {
         (self.application, self.tenant, self.lastRead) = (application, tenant, lastRead)
-        (self.request, self.move) = (request, move)
+        (self.request, self.move, self.masked) = (request, move, masked)
     }
 }
 
@@ -190,7 +197,7 @@ package struct ProductView: APIBody {
         readers = [
             ProductReaderView(
                 application: "reports.daily", tenant: "reports", lastRead: .example, request: "fJ2bx7Kq",
-                move: .notMoved)
+                move: .notMoved, masked: true)
         ]
     }
 

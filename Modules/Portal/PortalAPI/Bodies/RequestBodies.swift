@@ -13,15 +13,24 @@ package struct AccessWish: APIBody {
     package var purpose: String
     /// nil: until it is revoked.
     package var expires: Moment?
+    /// True to read without the values of masked fields; absent: in full.
+    package var masked: Bool?
 
-    package init(application: String, operation: TopicAccess.Operation, purpose: String, expires: Moment? = nil) {
+    package init(
+        application: String, operation: TopicAccess.Operation, purpose: String, expires: Moment? = nil,
+        masked: Bool? = nil
+    ) {
+        self.masked = masked
         (self.application, self.operation, self.purpose, self.expires) = (application, operation, purpose, expires)
     }
 
     package static let example = AccessWish(
         application: "reports.daily", operation: .read, purpose: "Reports of the day's sales",
-        expires: Moment("2099-12-31"))
-    package static let rules: [String: JSONValue] = ["purpose": ["minLength": 1, "maxLength": 1_000]]
+        expires: Moment("2099-12-31"), masked: true)
+    package static let rules: [String: JSONValue] = [
+        "purpose": ["minLength": 1, "maxLength": 1_000],
+        "masked": ["description": "True to read the records without the values of their masked fields"],
+    ]
 }
 
 package struct Decision: APIBody {
@@ -35,17 +44,46 @@ package struct Decision: APIBody {
     package static let rules: [String: JSONValue] = ["reason": .text(1_000)]
 }
 
+package struct Approval: APIBody {
+    package var reason: String?
+    /// The choice for a request to read; absent: what was asked for.
+    package var masked: Bool?
+
+    package init(reason: String?, masked: Bool?) { (self.reason, self.masked) = (reason, masked) }
+
+    package static let example = Approval(reason: Decision.example.reason, masked: false)
+    package static let rules = Decision.rules
+}
+
+/// The fields of one topic that a masked grant hides, and a full one reveals.
+package struct TopicMasks: Codable, Sendable {
+    package var topic: String
+    package var fields: [String]
+
+    package init(topic: String, fields: [String]) { (self.topic, self.fields) = (topic, fields) }
+}
+
 package struct RequestState: APIBody {
     package var request: String
     package var state: ApprovalRequest.State
+    /// True if the request is for a masked grant; absent otherwise.
+    package var masked: Bool?
+    /// How the application gets the masked fields in spite of that; absent if it does not.
+    package var warnings: [String]?
 
-    package init(request: String, state: ApprovalRequest.State) { (self.request, self.state) = (request, state) }
+    package init(request: String, state: ApprovalRequest.State, masked: Bool? = nil, warnings: [String]? = nil) {
+        (self.request, self.state, self.masked, self.warnings) = (request, state, masked, warnings)
+    }
 
-    package static let example = RequestState(request: "fJ2bx7Kq", state: .open)
+    package static let example = RequestState(
+        request: "fJ2bx7Kq", state: .open, masked: true,
+        warnings: ["Even with a masked grant, reports.daily can read payments.orders in full: it is a super user."])
 }
 
 extension RequestState {
-    package init(_ request: ApprovalRequest) { self.init(request: request.id, state: request.state) }
+    package init(_ request: ApprovalRequest) {
+        self.init(request: request.id, state: request.state, masked: request.access?.isMasked == true ? true : nil)
+    }
 }
 
 package struct RequestView: APIBody {
@@ -60,6 +98,12 @@ package struct RequestView: APIBody {
     /// The application that is to get access; absent in a request for a topic.
     package var application: String?
     package var operation: TopicAccess.Operation?
+    /// Whether a read is masked or full: as asked for, and once it is approved, as granted.
+    package var masked: Bool?
+    /// What the choice between masked and full is about. Only for deciders, and not in lists.
+    package var masks: [TopicMasks]?
+    /// Why a masked grant would not hide those fields. Not in lists.
+    package var warnings: [String]?
     package var expires: Moment?
     /// Rules that the new topic would break.
     package var violations: [String]?
@@ -76,7 +120,9 @@ package struct RequestView: APIBody {
     package static let example = RequestView(
         id: "fJ2bx7Kq", request: "fJ2bx7Kq", environment: "production", state: .open, topic: "payments.orders",
         product: "payments.sales", application: "reports.daily",
-        operation: .read, expires: .example, violations: ["has to be at most 12"], copyEnvironment: "overseas",
+        operation: .read, masked: true, masks: [TopicMasks(topic: "payments.orders", fields: ["email"])],
+        warnings: RequestState.example.warnings, expires: .example, violations: ["has to be at most 12"],
+        copyEnvironment: "overseas",
         copyRegion: "us-east", tenant: "reports",
         purpose: "Reports of the day's sales", createdBy: "ann@example.com", createdAt: .example, awaitsMe: false,
         decidedBy: "bob@example.com", decidedAt: .example, reason: "Agreed with Ann")
@@ -95,7 +141,7 @@ extension RequestView {
         switch request.subject {
         case .access(let access):
             (topic, application, operation) = (access.topic, access.application, access.operation)
-            product = access.product
+            (product, masked) = (access.product, access.maskedIfReading)
             (environment, expires) = (access.environment, access.expiresAt.map(Moment.init))
         case .topic(let wanted, let violations):
             (environment, topic, self.violations) = (wanted.environment, wanted.name, violations)

@@ -288,18 +288,21 @@ package struct GroupView: APIBody {
 package struct AccessView: APIBody {
     package var application: String
     package var operation: TopicAccess.Operation
+    /// Whether a read is masked or full.
+    package var masked: Bool?
     /// The id of the request that granted the access. Revoking that request ends the access.
     package var request: String
     package var expires: Moment?
 
     package static let example = AccessView(
-        application: "reports.daily", operation: .read, request: "fJ2bx7Kq", expires: .example)
+        application: "reports.daily", operation: .read, masked: true, request: "fJ2bx7Kq", expires: .example)
 }
 
 extension AccessView {
     package init(_ access: TopicAccess) {
         self.init(
-            application: access.application, operation: access.operation, request: access.request,
+            application: access.application, operation: access.operation, masked: access.maskedIfReading,
+            request: access.request,
             expires: access.expiresAt.map(Moment.init))
     }
 }

@@ -31,6 +31,7 @@ package final class ClusterEnvironment: Sendable {
 
     var applications: ClusterApplications { .init(cluster: self) }
     var completeness: ClusterCompleteness { .init(cluster: self, memory: auditMemory) }
+    var grants: ClusterGrants { .init(cluster: self) }
     var groups: ClusterGroups { .init(cluster: self, memory: groupMemory) }
     var products: ClusterProducts { .init(cluster: self) }
     var regions: ClusterRegions { .init(cluster: self, memory: linkMemory) }

@@ -27,17 +27,19 @@ extension Provisioner {
     /// Gives the cluster the rules that follow from the rows, within a scope.
     ///
     /// It compares again after each change. A right that was revoked while this portal added it is thus removed again.
-    /// - Returns: What was changed.
+    /// - Returns: What was changed, and why a rule for masked reads has to wait, if one does.
     @discardableResult
     func settleAccess(
         _ scope: AccessScope, in environment: ClusterEnvironment
-    ) async throws -> (added: Set<AccessRule>, removed: Set<AccessRule>) {
+    ) async throws -> (added: Set<AccessRule>, removed: Set<AccessRule>, delay: String?) {
         if let topic = scope.topic { try await refresh([topic], in: environment) }
         var (added, removed): (Set<AccessRule>, Set<AccessRule>) = ([], [])
+        var delay: String?
         for pass in 1...Self.passCountMax {
             let drift = try await drift(in: scope, of: environment, added: added)
             // The broker that listed the rules may not have heard of the last pass yet.
-            let missing = drift.missing.filter { !added.contains($0) }
+            var missing = drift.missing.filter { !added.contains($0) }
+            delay = try await withholdEarlyMaskedReads(from: &missing, in: environment)
             let surplus = drift.surplus.filter { !removed.contains($0) }
             guard !missing.isEmpty || !surplus.isEmpty else { break }
             do throws(RPCError) {
@@ -50,6 +52,22 @@ extension Provisioner {
                 try await refresh(missing.filter { $0.topicID != nil }.map(\.entry.pattern.name), in: environment)
             }
         }
-        return (added, removed)
+        return (added, removed, delay)
+    }
+
+    /// Takes out the rules for masked reads of topics whose masks the cluster lacks, since they would reveal everything.
+    ///
+    /// - Returns: Why the first of them has to wait.
+    private func withholdEarlyMaskedReads(
+        from rules: inout [AccessRule], in environment: ClusterEnvironment
+    ) async throws -> String? {
+        let names = Set(rules.filter { $0.entry.operation == .readMasked }.map(\.entry.pattern.name))
+        guard !names.isEmpty else { return nil }
+        let topics = try await store.read { rows in
+            try names.compactMap { try rows.find(OwnedTopic.self, OwnedTopic.id(environment.name, $0)) }
+        }
+        let unready = try await environment.grants.unready(topics)
+        rules.removeAll { $0.entry.operation == .readMasked && unready[$0.entry.pattern.name] != nil }
+        return unready.min { $0.key < $1.key }?.value
     }
 }

@@ -15,6 +15,11 @@ extension Provisionable {
     package var accessScope: AccessScope? { nil }
 }
 
+/// Why a masked grant cannot take effect yet.
+private struct GrantDelay: Error, CustomStringConvertible {
+    let description: String
+}
+
 /// Applies the portal's rows to the clusters.
 struct Provisioner: Sendable {
     private(set) var store: TenancyStore
@@ -41,7 +46,11 @@ struct Provisioner: Sendable {
         while let row = next {
             do {
                 try await row.apply(to: environment)
-                if let scope = row.accessScope { try await settleAccess(scope, in: environment) }
+                if let scope = row.accessScope, let delay = try await settleAccess(scope, in: environment).delay,
+                    row is TopicAccess
+                {
+                    throw GrantDelay(description: delay)
+                }
             } catch {
                 try Task.checkCancellation()
                 let reason = "\(error)"

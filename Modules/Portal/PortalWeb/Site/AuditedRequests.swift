@@ -26,7 +26,8 @@ struct AuditedRequests: RouterMiddleware {
     /// The fields whose values are recorded. Of all others, which may hold a secret, only the name is.
     private static let shownFields = priceFields.union([
         "application", "classification", "cleanup.policy", "environment", "isDisabled", "isPlatformAdmin",
-        "keepForEver", "maskedFields", "myelin.residency", "name", "operation", "partitions", "plan", "region",
+        "keepForEver", "masked", "maskedFields", "myelin.residency", "name", "operation", "partitions", "plan",
+        "region",
         "residency", "retention.ms", "role",
         "team",
         "tenant", "to",

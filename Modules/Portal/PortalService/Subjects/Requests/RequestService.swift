@@ -12,21 +12,30 @@ package struct RequestService: SubjectService {
     ///
     /// - Parameter application: `tenant.name`.
     package func requestAccess(
-        to topic: String, for application: String, _ operation: TopicAccess.Operation, in environment: String?,
+        to topic: String, for application: String, _ operation: TopicAccess.Operation, isMasked: Bool = false,
+        in environment: String?,
         purpose: String, expiresAt: Timestamp? = nil, by account: Account
     ) async throws -> ApprovalRequest {
         let (environment, id) = (try self.environment(environment), Secret.random(count: 12))
         try await service.topics.lookAgain(at: topic, in: environment)
+        if isMasked, operation == .read {
+            let row = try await store.read { try $0.find(OwnedTopic.self, OwnedTopic.id(environment.name, topic)) }
+            try await service.grants.requireEnforcement(of: [row].compactMap(\.self), in: environment.name)
+        }
         let request = try await store.change {
             try $0.requests.requestAccess(
-                id: id, to: topic, for: application, operation, in: environment.name, purpose: purpose,
+                id: id, to: topic, for: application, operation, isMasked: isMasked, in: environment.name,
+                purpose: purpose,
                 expiresAt: expiresAt, by: account)
         }
         try await bringAbout(request)
         return request
     }
 
-    package func approve(_ id: String, reason: String? = nil, by account: Account) async throws -> ApprovalRequest {
+    /// - Parameter isMasked: The decider's choice for a request to read; nil grants what was asked for.
+    package func approve(_ id: String, isMasked: Bool? = nil, reason: String? = nil, by account: Account) async throws
+        -> ApprovalRequest
+    {
         let (asked, isMine) = try await request(id, for: account)
         // The topic's residency, or the link, may have changed since the request was made.
         if isMine, let copy = asked.copy { try await service.regions.check(copy) }
@@ -38,8 +47,14 @@ package struct RequestService: SubjectService {
             for topic in access.product == nil ? [access.topic] : product?.topics ?? [] {
                 try await service.topics.lookAgain(at: topic, in: environment)
             }
+            if isMine, access.operation == .read, isMasked ?? access.isMasked {
+                let topics = try await store.read { try $0.grants.topics(of: access) }
+                try await service.grants.requireEnforcement(of: topics, in: environment.name)
+            }
         }
-        let request = try await store.change { try $0.requests.approve(id, reason: reason, by: account) }
+        let request = try await store.change {
+            try $0.requests.approve(id, isMasked: isMasked, reason: reason, by: account)
+        }
         try await bringAbout(request)
         return request
     }
@@ -108,16 +123,10 @@ package struct RequestService: SubjectService {
     /// What a decider of an access has to know: its topics, and the access that the request would extend.
     package func background(of access: TopicAccess) async throws -> (topics: [OwnedTopic], extended: TopicAccess?) {
         try await store.read { rows in
-            if let product = try access.product.flatMap({ try rows.find(Product.self, $0) }) {
-                return (
-                    try rows.products.topics(of: product), try rows.products.request(like: access, .approved)?.access
-                )
-            }
-            let topic = try rows.find(OwnedTopic.self, OwnedTopic.id(access.environment, access.topic))
-            let granted = try rows.find(TopicAccess.self, access.id)
+            let topics = try rows.grants.topics(of: access)
             return (
-                [topic].compactMap(\.self).filter { $0.topicID == access.topicID },
-                granted?.request != access.request && granted?.state != .removing ? granted : nil
+                topics.filter { access.product != nil || $0.topicID == access.topicID },
+                try rows.grants.replaced(by: access)
             )
         }
     }
@@ -130,7 +139,11 @@ package struct RequestService: SubjectService {
     /// Applies the outcome of the request to the cluster.
     func bringAbout(_ request: ApprovalRequest) async throws {
         switch request.subject {
-        case .access:
+        case .access(let asked):
+            if asked.operation == .read {
+                let word = "access=\(asked.isMasked ? "masked" : "full")"
+                RequestTrail.note { if !$0.fields.contains(word) { $0.fields.append(word) } }
+            }
             for access in try await store.read({ try $0.products.grants(of: request) }) {
                 try await provisioner.settle(access)
             }

@@ -37,7 +37,7 @@ extension TenantService {
     /// Settles the rules of an application outside any change, and records what had drifted.
     func repairAccess(of user: String, in environment: ClusterEnvironment) async throws {
         let (name, provisioner) = (environment.name, provisioner)
-        let (settled, removed) = try await provisioner.settleAccess(
+        let (settled, removed, _) = try await provisioner.settleAccess(
             AccessScope(environment: name, user: user), in: environment)
         let added = try await store.read { rows in
             try settled.filter { try !rows.access.isFirstRule($0, in: name, at: clock.now) }

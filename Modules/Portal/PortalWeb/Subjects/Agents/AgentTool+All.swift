@@ -75,15 +75,21 @@ extension AgentTool {
                 "list_applications", "GET tenants/{tenant}/applications",
                 "Lists a team's applications, which are the logins of its programs. It never gives a key."),
             tool(
+                "describe_request", "GET requests/{request}",
+                "Tells the state of a request, and whether it reads masked or in full. Those who decide it also get "
+                    + "the fields that a masked grant hides. A person decides it, in the portal."),
+            tool(
                 "request_access", "POST topics/{topic}/access",
                 "Asks the owners of a topic to let an application of the user's team read or write it. `application` "
                     + "is a full name from list_applications, and `purpose` tells the owners why. Access begins only "
-                    + "when they approve, unless the answer's `state` says that it is approved already."),
+                    + "when they approve, unless the answer's `state` says that it is approved already. Set `masked` "
+                    + "unless the application needs the values of the topic's masked fields."),
             tool(
                 "request_product_access", "POST products/{product}/access",
                 "Asks the owners of a published data product to let an application of the user's team read all its "
                     + "topics, also those that it gains later. Prefer it to request_access for a topic of a product. "
-                    + "`application` is a full name from list_applications, and `purpose` tells the owners why."),
+                    + "`application` is a full name from list_applications, and `purpose` tells the owners why. Set "
+                    + "`masked` unless the application needs the values of masked fields."),
         ]
     }
 }

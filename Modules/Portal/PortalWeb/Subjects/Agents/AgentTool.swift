@@ -15,6 +15,7 @@ struct AgentTool: Sendable {
         "product": ["type": "string", "description": "The product's full name, such as payments.sales"],
         "group": ["type": "string", "description": "The consumer group's full name, such as reports.daily"],
         "tenant": ["type": "string", "description": "The team's name, such as payments"],
+        "request": ["type": "string", "description": "The request's id, from a notice or from request_access"],
         "part": [
             "type": "string", "description": "The part of the records that the schema describes",
             "enum": .array(RecordPart.words), "default": "value",

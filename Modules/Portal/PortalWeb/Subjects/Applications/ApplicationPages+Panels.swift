@@ -46,7 +46,7 @@ extension ApplicationPages {
                 .init(
                     $0.topic, note: $0.product.map { "through the product \($0)" },
                     href: href(TopicPath.page($0.topic), in: $0.environment)),
-                .init($0.operation.rawValue, note: until),
+                .init($0.operation.rawValue, note: until, tags: $0.readingTags),
             ]
         }
         return Panel(

@@ -70,7 +70,8 @@ struct ProductAPI: SubjectAPI {
         view.readers = details.readers.map {
             ProductReaderView(
                 application: $0.application, tenant: $0.tenant, lastRead: $0.readAt.map(Moment.init),
-                request: $0.request, move: details.product.state == .deprecated ? $0.move(at: .now) : nil)
+                request: $0.request, move: details.product.state == .deprecated ? $0.move(at: .now) : nil,
+                masked: $0.mayRead ? $0.isMasked : nil)
         }
         return OK(view, version: try details.product.version())
     }
@@ -104,9 +105,10 @@ struct ProductAPI: SubjectAPI {
 
     private func requestProduct(_ call: Call, _ wish: ProductAccessWish) async throws -> Accepted<RequestState> {
         let request = try await call.service.products.requestAccess(
-            toProduct: call.path("product"), for: wish.application, purpose: wish.purpose,
+            toProduct: call.path("product"), for: wish.application, isMasked: wish.masked ?? false,
+            purpose: wish.purpose,
             expiresAt: wish.expires?.timestamp, by: call.account)
-        return Accepted(RequestState(request: request.id, state: request.state))
+        return Accepted(try await call.state(of: request))
     }
 
     private func gate(_ call: Call) async throws -> OK<GateView> {

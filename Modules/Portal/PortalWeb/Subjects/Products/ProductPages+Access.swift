@@ -10,14 +10,19 @@ extension ProductPages {
         let details = try await service.products.details(ofProduct: visit.part("product"), for: visit.account)
         let waiting: [[TableView.Cell]] = details.requests.filter { $0.state == .open }.map {
             let tags = [Tag("waits for a decision", .warning)]
-            return [.init($0.application ?? "", href: RequestPath.page($0.id), tags: tags), .init("–"), .init("–")]
+            return [
+                .init($0.application ?? "", href: RequestPath.page($0.id), tags: tags),
+                .init("the product", tags: $0.access?.readingTags ?? []), .init("–"),
+            ]
         }
         let requests = Dictionary(details.requests.map { ($0.id, $0) }) { $1 }
         let readers: [[TableView.Cell]] = details.readers.map { reader in
             let request = reader.request.flatMap { requests[$0] }
             return [
                 .init(reader.application, href: request.map { RequestPath.page($0.id) }),
-                .init(reader.access(to: details.product, until: request?.access?.expiresAt)), .init(reader.lastRead),
+                .init(
+                    reader.access(to: details.product, until: request?.access?.expiresAt),
+                    tags: reader.mayRead ? [.reading(isMasked: reader.isMasked)] : []), .init(reader.lastRead),
             ]
         }
         let table = TableView(
@@ -33,7 +38,8 @@ extension ProductPages {
         let values = visit.values
         return try await RequestPages(self).answerRequest {
             try await service.products.requestAccess(
-                toProduct: visit.part("product"), for: values["application"], purpose: values.oneLine("purpose"),
+                toProduct: visit.part("product"), for: values["application"], isMasked: values.isMasked() ?? false,
+                purpose: values.oneLine("purpose"),
                 expiresAt: values.endOfDay("expires"), by: visit.account)
         }
     }
@@ -71,11 +77,17 @@ extension ProductPages {
             guard details.role == nil else { return Callout("The applications of \(product.tenant) need not ask.") }
             return RequestPages(self).firstApplicationPanel(in: product.environment, returningTo: path)
         }
+        var fields = FormField.request(among: applications.map(\.user), visit.values)
+        if details.topics.contains(where: { !$0.topic.maskedFields.isEmpty }) {
+            let help = "Its topics have masked fields. Ask for them only if the application needs their values."
+            fields.insert(
+                .masking("How is it to read?", isMasked: visit.values["masked"] != "false", help: help), at: 1)
+        }
         return FormView(
             heading: granted.isEmpty ? "Ask for access" : "Ask for another application, or for a later date",
             intro: "The team \(product.tenant) decides once for all topics of the product, also for later ones.",
             action: path, csrf: visit.session.csrfToken,
-            groups: [.init(fields: FormField.request(among: applications.map(\.user), visit.values))],
+            groups: [.init(fields: fields)],
             submit: "Ask for access", isPart: true)
     }
 }

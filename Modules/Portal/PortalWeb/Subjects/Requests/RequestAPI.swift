@@ -20,9 +20,13 @@ struct RequestAPI: SubjectAPI {
                 query: [.tenant, .open] + .paging, use: requests
             ).offered(on: RequestPath.list, by: "request list"),
             Route(.get, "requests/{request}", "One request", .viewer, use: request).offered(
-                on: RequestPath.page(":request"), by: "request list"),
-            Route(.post, "requests/{request}/approve", "Grant what was asked for", .admin, use: approve).offered(
+                on: RequestPath.page(":request"), by: "request describe"),
+            Route(
+                .post, "requests/{request}/approve", "Grant what was asked for, masked or in full", .admin, use: approve
+            ).offered(
                 on: RequestPath.approve(":request"), by: "request approve"),
+            Route(.post, "requests/{request}/mask", "Turn a full grant into a masked one", .admin, use: mask).offered(
+                on: RequestPath.mask(":request"), by: "request mask"),
             Route(.post, "requests/{request}/reject", "Refuse what was asked for", .admin, use: reject).offered(
                 on: RequestPath.reject(":request"), by: "request reject"),
             Route(
@@ -35,9 +39,10 @@ struct RequestAPI: SubjectAPI {
 
     private func requestAccess(_ call: Call, _ wish: AccessWish) async throws -> Accepted<RequestState> {
         let request = try await call.service.requests.requestAccess(
-            to: call.path("topic"), for: wish.application, wish.operation, in: call.query(.environment),
+            to: call.path("topic"), for: wish.application, wish.operation, isMasked: wish.masked ?? false,
+            in: call.query(.environment),
             purpose: wish.purpose, expiresAt: wish.expires?.timestamp, by: call.account)
-        return Accepted(RequestState(request))
+        return Accepted(try await call.state(of: request))
     }
 
     private func requests(_ call: Call) async throws -> OK<List<RequestView>> {
@@ -48,13 +53,26 @@ struct RequestAPI: SubjectAPI {
     }
 
     private func request(_ call: Call) async throws -> OK<RequestView> {
-        OK(RequestView(try await service.requests.request(call.path("request"), for: call.account)))
+        let shown = try await service.requests.request(call.path("request"), for: call.account)
+        var view = RequestView(shown)
+        if let review = try await service.grants.review(of: shown.request, for: call.account) {
+            view.masks =
+                review.decides ? review.masked.map { TopicMasks(topic: $0.name, fields: $0.maskedFields) } : nil
+            view.warnings = review.warnings
+        }
+        return OK(view)
     }
 
-    private func approve(_ call: Call, _ decision: Decision) async throws -> OK<RequestState> {
+    private func approve(_ call: Call, _ approval: Approval) async throws -> OK<RequestState> {
         let request = try await call.service.requests.approve(
-            call.path("request"), reason: decision.reason, by: call.account)
-        return OK(RequestState(request))
+            call.path("request"), isMasked: approval.masked, reason: approval.reason, by: call.account)
+        return OK(try await call.state(of: request))
+    }
+
+    private func mask(_ call: Call, _ decision: Decision) async throws -> OK<RequestState> {
+        let request = try await call.service.grants.mask(
+            request: call.path("request"), reason: decision.reason, by: call.account)
+        return OK(try await call.state(of: request))
     }
 
     private func reject(_ call: Call, _ decision: Decision) async throws -> OK<RequestState> {
@@ -67,6 +85,17 @@ struct RequestAPI: SubjectAPI {
         let request = try await call.service.requests.revoke(
             call.path("request"), reason: decision.reason, by: call.account)
         return OK(RequestState(request))
+    }
+}
+
+extension Call {
+    /// The state of a request, with a warning if it is for a masked grant that hides nothing.
+    func state(of request: ApprovalRequest) async throws -> RequestState {
+        var state = RequestState(request)
+        if state.masked == true, let warnings = try await service.grants.review(of: request, for: account)?.warnings {
+            state.warnings = warnings.isEmpty ? nil : warnings
+        }
+        return state
     }
 }
 

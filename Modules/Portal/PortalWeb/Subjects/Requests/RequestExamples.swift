@@ -19,10 +19,10 @@ extension RequestPage {
                 Line(line: "Topic", text: "payments.orders", lineHref: TopicPath.page("payments.orders")),
                 Line(line: "Purpose", text: "Totals"),
             ],
-            caution: "payments.orders holds personal data.",
+            cautions: ["payments.orders holds personal data."],
             decision: Decision(
                 consequence: "If you approve, it can read within seconds.", approveHref: RequestPath.approve("fJ2b"),
-                rejectHref: RequestPath.reject("fJ2b"), field: .example), actions: [.example])
+                rejectHref: RequestPath.reject("fJ2b"), fields: [.example]), actions: [.example])
     ]
 }
 

@@ -25,7 +25,9 @@ extension RequestRow {
 extension ApprovalRequest {
     var sentence: String {
         switch subject {
-        case .access(let access): "\(access.application) asks to \(access.operation.rawValue) \(access.target)"
+        case .access(let access):
+            "\(access.application) asks to \(access.operation.rawValue) \(access.target)"
+                + (access.isMasked ? " (masked)" : "")
         case .topic(let topic, _): "\(tenant) asks for the topic \(topic.name)"
         case .copy(let copy): "\(tenant) asks for a copy of \(copy.topic) in \(copy.route.place)"
         }
@@ -57,14 +59,14 @@ struct RequestPage: PageContent {
     struct Decision: Sendable {
         let consequence: String
         let approveHref, rejectHref: PagePath
-        let field: FormField
+        let fields: [FormField]
     }
 
     let csrf, sentence, who, state, tone: String
     let at: TimeText
     var lines: [Line]
     /// What the decider should know about the topic.
-    var caution: String?
+    var cautions: [String] = []
     /// nil where the account does not decide, or there is nothing left to decide.
     var decision: Decision?
     var actions: [ActionView] = []
@@ -79,7 +81,13 @@ struct RequestPages: SubjectPages {
             .get(RequestPath.page(":request"), showRequest),
             .post(RequestPath.approve(":request")) { visit in
                 try await decide(visit, .approved) {
-                    try await service.requests.approve($0, reason: $1, by: visit.account)
+                    try await service.requests.approve(
+                        $0, isMasked: visit.values.isMasked(), reason: $1, by: visit.account)
+                }
+            },
+            .post(RequestPath.mask(":request")) { visit in
+                try await decide(visit, .saved) {
+                    try await service.grants.mask(request: $0, reason: $1, by: visit.account)
                 }
             },
             .post(RequestPath.reject(":request")) { visit in
@@ -119,22 +127,31 @@ struct RequestPages: SubjectPages {
             csrf: visit.session.csrfToken, sentence: request.sentence, who: request.createdBy,
             state: request.state.word, tone: request.state.tone, at: TimeText(request.createdAt),
             lines: lines(of: request))
+        let review = try await service.grants.review(of: request, for: visit.account)
+        if let line = request.access.flatMap({ review?.line(for: $0) }) { view.lines.insert(line, at: 1) }
+        var choice: FormField?
         if let access = request.access, request.state == .open {
             let (topics, extended) = try await service.requests.background(of: access)
-            let cautions = topics.compactMap { $0.caution(for: access) }
-            view.caution = cautions.isEmpty ? nil : cautions.joined(separator: " ")
+            let cautions = topics.compactMap(\.caution)
+            view.cautions = cautions.isEmpty ? [] : [cautions.joined(separator: " ")]
+            choice = review?.choice(for: access, replacing: extended)
             if access.product != nil {
                 view.lines.insert(.init(line: "Its topics", text: topics.map(\.name).joined(separator: ", ")), at: 1)
             }
-            if let end = extended?.expiresAt {
+            if let extended, extended.right != access.right {
+                let end = extended.expiresAt.map { "ends on \(Words.date($0))" } ?? "has no expiry"
+                view.lines.append(
+                    .init(line: "Replaces", text: "its \(extended.isMasked ? "masked" : "full") access, which \(end)"))
+            } else if let end = extended?.expiresAt {
                 view.lines.append(.init(line: "Extends", text: "its access, which ends on \(Words.date(end))"))
             }
         }
+        if isMine || request.access?.isMasked == true { view.cautions += review?.warnings ?? [] }
         let reason = FormField.text("reason", "Reason", FormValues(""), help: "The other team reads it.")
         if isMine {
             view.decision = RequestPage.Decision(
                 consequence: request.consequence, approveHref: RequestPath.approve(request.id),
-                rejectHref: RequestPath.reject(request.id), field: reason)
+                rejectHref: RequestPath.reject(request.id), fields: [choice, reason].compactMap(\.self))
         }
         if request.access != nil, request.state == .approved, try await service.requests.mayEnd(request, visit.account)
         {
@@ -160,6 +177,9 @@ struct RequestPages: SubjectPages {
                     csrf: visit.session.csrfToken, does: "Withdraw the request", consequence: "You can ask again.",
                     button: "Withdraw it", href: RequestPath.revoke(request.id))
             ]
+        }
+        if let action = review?.maskingAction(for: request, csrf: visit.session.csrfToken, reason: reason) {
+            view.actions.insert(action, at: 0)
         }
         return .page(PageView(request.sentence, at: .requests, view))
     }
@@ -207,7 +227,7 @@ extension ApprovalRequest {
             "If you approve, \(access.application) can read all topics of \(access.target) within seconds, and those "
                 + "that it gains later. You can end that at any time."
         case .access(let access):
-            "If you approve, \(access.application) can \(access.operation.rawValue) all of \(access.topic) within seconds. "
+            "If you approve, \(access.application) can \(access.operation.rawValue) all records of \(access.topic) within seconds. "
                 + "You can end that at any time."
         case .topic(let topic, _): "If you approve, \(topic.name) is created as asked, past the rules that it breaks."
         case .copy(let copy):
@@ -218,11 +238,8 @@ extension ApprovalRequest {
 }
 
 extension OwnedTopic {
-    fileprivate func caution(for access: TopicAccess) -> String? {
+    fileprivate var caution: String? {
         guard classification.isRestricted else { return nil }
-        let holds = "\(name) holds \(classification == .personal ? "personal" : "confidential") data."
-        guard access.operation == .read, !maskedFields.isEmpty else { return holds }
-        return
-            "\(holds) The application also reads the fields that the portal hides: \(maskedFields.joined(separator: ", "))."
+        return "\(name) holds \(classification == .personal ? "personal" : "confidential") data."
     }
 }

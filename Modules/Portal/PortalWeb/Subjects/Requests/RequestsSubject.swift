@@ -23,6 +23,7 @@ enum RequestPath {
     static let list = PagePath("requests")
     static func page(_ request: String) -> PagePath { PagePath("requests", request) }
     static func approve(_ request: String) -> PagePath { PagePath("requests", request, "approve") }
+    static func mask(_ request: String) -> PagePath { PagePath("requests", request, "mask") }
     static func reject(_ request: String) -> PagePath { PagePath("requests", request, "reject") }
     static func revoke(_ request: String) -> PagePath { PagePath("requests", request, "revoke") }
 }

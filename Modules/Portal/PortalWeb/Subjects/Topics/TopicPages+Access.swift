@@ -38,12 +38,13 @@ extension TopicPages {
 
     @Sendable func askForAccess(_ visit: Visit) async throws -> PageAnswer {
         let values = visit.values
-        guard let operation = TopicAccess.Operation(rawValue: values.filled("operation") ?? "read") else {
+        guard let right = TopicAccess.Right(rawValue: values.filled("operation") ?? "read") else {
             throw TenancyRefusal.invalid(field: "operation", "has to be read or write", validValue: "")
         }
         return try await RequestPages(self).answerRequest {
             try await service.requests.requestAccess(
-                to: try visit.part("topic"), for: values["application"], operation, in: visit.environment,
+                to: try visit.part("topic"), for: values["application"], right == .write ? .write : .read,
+                isMasked: right == .readMasked, in: visit.environment,
                 purpose: values.oneLine("purpose"), expiresAt: values.endOfDay("expires"), by: visit.account)
         }
     }
@@ -51,10 +52,15 @@ extension TopicPages {
     private func accessForm(_ view: TopicView, applications: [String], _ visit: Visit) -> FormView {
         let values = visit.values
         var fields = FormField.request(among: applications, values)
-        let operations = [("read", "Read records")] + (view.mirror == nil ? [("write", "Write records")] : [])
+        // The browser proposes the first.
+        let reading =
+            view.topic.maskedFields.isEmpty
+            ? [("read", "Read records")]
+            : [("read-masked", "Read records, without the masked fields"), ("read", "Read records in full")]
+        let operations = reading + (view.mirror == nil ? [("write", "Write records")] : [])
         fields.insert(.choice("operation", "What is it to do?", values["operation"], operations), at: 1)
         var form = FormView(
-            heading: view.ownAccess.contains { $0.expiresAt != nil }
+            heading: view.ownAccess.contains { $0.expiresAt != nil || $0.isMasked }
                 ? "Ask for more, or for a later date" : "Ask for access",
             intro: "The team that owns the topic decides, and reads what you write here.",
             action: href(TopicPath.access(to: view.topic.name), in: view.topic.environment),
@@ -71,7 +77,7 @@ extension TopicAccess {
             .init(
                 application, href: RequestPath.page(request),
                 tags: isGranted ? [] : [Tag("waits for a decision", .warning)]),
-            .init(operation.rawValue, note: product.map { "through the product \($0)" }),
+            .init(operation.rawValue, note: product.map { "through the product \($0)" }, tags: readingTags),
             .init(expiresAt.map(Words.date) ?? "no expiry"),
         ]
     }

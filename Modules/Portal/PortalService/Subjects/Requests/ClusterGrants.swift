@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+internal import ClusterSecurity
+internal import Primitives
+internal import Settings
+internal import Tenancy
+internal import WireProtocol
+
+/// Whether a masked grant hides anything in one cluster.
+struct ClusterGrants: ClusterPart {
+    private static let authorizerSetting = "authorizer.class.name"
+    private static let rehearsalSetting = "myelin.authorizer.rehearsal"
+
+    let cluster: ClusterEnvironment
+
+    /// Why a client with a masked grant could get the masked fields of the topics; nil if it could not.
+    func obstacle(toMasking topics: [OwnedTopic]) async throws -> String? {
+        let info = try await admin.clusterInfo()
+        guard info.allowsMaskedReads else { return Self.levelIsLow }
+        let brokers = try await admin.describeConfigs(
+            info.brokers.filter { !$0.isFenced }.map { .broker($0.nodeID.rawValue) },
+            names: [Self.authorizerSetting, Self.rehearsalSetting])
+        for broker in brokers {
+            if let error = broker.error { throw error }
+            func value(_ name: String) -> String { broker.entries.first { $0.name == name }?.value ?? "" }
+            if value(Self.authorizerSetting).isEmpty {
+                return "it does not enforce ACLs, because \(Self.authorizerSetting) is not set"
+            }
+            if value(Self.rehearsalSetting) == "true" {
+                return "it only rehearses its ACLs, because \(Self.rehearsalSetting) is set"
+            }
+        }
+        return try await topicsLackingMasks(topics).first.map(Self.lacksMasks)
+    }
+
+    /// The topics that must not get a rule for masked reads yet, each with the reason.
+    func unready(_ topics: [OwnedTopic]) async throws -> [String: String] {
+        guard try await admin.clusterInfo().allowsMaskedReads else {
+            return Dictionary(topics.map { ($0.name, Self.levelIsLow) }) { $1 }
+        }
+        return Dictionary(try await topicsLackingMasks(topics).map { ($0, Self.lacksMasks($0)) }) { $1 }
+    }
+
+    /// For each topic that the user could read in full even with a masked grant, what allows that.
+    ///
+    /// The rules of the portal's grants are left out, because the rows tell of those.
+    func fullReads(of topics: [String], by user: String) async throws -> [String: String] {
+        guard let base = try await admin.authorizer(knowing: .with { $0.resourceType = ResourceKind.cluster.word })
+        else { return [:] }
+        let principal = Principal.user(user)
+        func client(at host: String) -> ClientIdentity { ClientIdentity(principal, host: host, listener: "") }
+        if base.isSuper(client(at: AccessControlEntry.everyHost)) {
+            return Dictionary(topics.map { ($0, "it is a super user") }) { $1 }
+        }
+        var found: [String: String] = [:]
+        for topic in topics {
+            let rules = try await admin.accessRules(
+                .with { ($0.resourceType, $0.resourceName, $0.patternType) = ("topic", topic, "match") })
+            let entries = rules.rules.filter { $0.topicID == nil || $0.principal != principal.description }
+                .compactMap { AccessControlEntry($0) }
+            var denials = Authorizer(AccessPolicy(), base.image)
+            for entry in entries where entry.permission == .deny { denials.image.replay(.entryAdded(entry)) }
+            let allowing = entries.first { entry in
+                var authorizer = denials
+                authorizer.image.replay(.entryAdded(entry))
+                return authorizer.grants(client(at: entry.host), .read, .topic, topic)
+            }
+            found[topic] = allowing.map { "the cluster has the ACL '\(AccessRule($0))'" }
+        }
+        return found
+    }
+
+    /// The controller answers the dry run of an empty change. A rule that is added afterwards follows the masks in the
+    /// metadata log, so no broker knows the rule without them.
+    private func topicsLackingMasks(_ topics: [OwnedTopic]) async throws -> [String] {
+        let masked = topics.filter { !$0.maskedFields.isEmpty }
+        guard !masked.isEmpty else { return [] }
+        let outcomes = try await admin.alterTopics(
+            masked.map { topic in .with { $0.name = topic.name } }, validateOnly: true)
+        let settings = Dictionary(outcomes.map { ($0.name, $0.configs) }) { $1 }
+        return masked.filter { topic in
+            let found = Protection { name in settings[topic.name]?.first { $0.name == name }?.value }
+            return !found.isAtLeast(Protection(maskedFields: topic.maskedFields))
+        }.map(\.name)
+    }
+
+    private static let levelIsLow = "its metadata level is too low: run 'myelin cluster upgrade --finalize'"
+
+    private static func lacksMasks(_ topic: String) -> String { "it does not have the masks of '\(topic)' yet" }
+}
+
+extension Admin.ClusterInfoResponse {
+    /// Metadata level 12 brings the masks of topics and the operation `read-masked`.
+    fileprivate var allowsMaskedReads: Bool {
+        features.contains { $0.name == "myelin.metadata" && $0.finalizedLevel >= 12 }
+    }
+}

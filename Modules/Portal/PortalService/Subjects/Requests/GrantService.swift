@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalAPI
+package import Tenancy
+
+/// What a masked and a full grant would each reveal.
+package struct GrantReview: Sendable {
+    /// The topics of the request that have masked fields.
+    package var masked: [OwnedTopic] = []
+    /// Whether the account decides on the request, and so may know the names of those fields.
+    package var decides = false
+    /// Why the cluster cannot enforce a masked grant, as a sentence; nil if it can, or was not asked.
+    package var obstacle: String?
+    /// Sentences that say how the application gets the masked fields even with a masked grant.
+    package var bypasses: [String] = []
+
+    package var warnings: [String] { [obstacle].compactMap(\.self) + bypasses }
+}
+
+/// Masked grants, and whether their cluster enforces them.
+package struct GrantService: SubjectService {
+    let service: SelfService
+
+    /// Turns the full grant of an approved request into a masked one.
+    package func mask(request id: String, reason: String?, by account: Account) async throws -> ApprovalRequest {
+        if let access = try await service.requests.request(id, for: account).request.access {
+            try await requireEnforcement(
+                of: try await store.read { try $0.grants.topics(of: access) }, in: access.environment)
+        }
+        let request = try await store.change { try $0.grants.mask(request: id, reason: reason, by: account) }
+        try await service.requests.bringAbout(request)
+        return request
+    }
+
+    /// Nil unless the request is for reading, and open or granted. The caller checks that the account sees it.
+    package func review(of request: ApprovalRequest, for account: Account) async throws -> GrantReview? {
+        guard let access = request.access, access.operation == .read, [.open, .approved].contains(request.state)
+        else { return nil }
+        var review = try await store.read { rows in
+            var review = GrantReview(masked: try rows.grants.topics(of: access).filter { !$0.maskedFields.isEmpty })
+            review.decides = try rows.requests.decides(request, account)
+            for topic in review.masked {
+                let other = try rows.grants.reading(topic, by: access.application)
+                    .first { !$0.isMasked && $0.product != access.product }
+                if let other {
+                    let way = other.product.map { "the product \($0)" } ?? "the topic itself"
+                    review.bypasses.append(access.bypass(on: topic.name, "it has a full grant for \(way)"))
+                }
+            }
+            return review
+        }
+        guard !review.masked.isEmpty, let cluster = try? environment(access.environment) else { return review }
+        do {
+            let (obstacle, reads) = try await cluster.ask(within: .pagePart) { [topics = review.masked] _ in
+                async let obstacle = cluster.grants.obstacle(toMasking: topics)
+                async let reads = cluster.grants.fullReads(of: topics.map(\.name), by: access.application)
+                return try await (obstacle, reads)
+            }
+            review.obstacle = obstacle.map { Self.refusal(of: cluster.name, $0).asSentence }
+            review.bypasses += reads.sorted(by: <).map { access.bypass(on: $0, $1) }
+        } catch {
+            try Task.checkCancellation()
+            review.bypasses.append(
+                "The ACLs of cluster '\(cluster.name)' could not be checked, because it does not answer.")
+        }
+        return review
+    }
+
+    /// Refuses a masked grant that would not hide the masked fields of the topics.
+    func requireEnforcement(of topics: [OwnedTopic], in environment: String) async throws {
+        let cluster = try self.environment(environment)
+        try await cluster.topics.probeIfSilent()
+        guard let obstacle = try await cluster.grants.obstacle(toMasking: topics) else { return }
+        throw TenancyRefusal.conflict(Self.refusal(of: cluster.name, obstacle))
+    }
+
+    private static func refusal(of cluster: String, _ obstacle: String) -> String {
+        "cluster '\(cluster)' cannot enforce a masked grant: \(obstacle)"
+    }
+}
+
+extension TopicAccess {
+    fileprivate func bypass(on topic: String, _ cause: String) -> String {
+        "Even with a masked grant, \(application) can read \(topic) in full: \(cause)."
+    }
+}
