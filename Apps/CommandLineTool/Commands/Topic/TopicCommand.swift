@@ -8,7 +8,8 @@ struct TopicCommand: ParsableCommand {
         subcommands: [
             TopicCreate.self, TopicList.self, TopicDescribe.self, TopicAlter.self, TopicDelete.self, TopicProduce.self,
             TopicConsume.self, TopicTrim.self, TopicRestore.self, TopicSearchCommand.self, TopicPromote.self,
-            TopicKeep.self, TopicDeleted.self, TopicUndelete.self, TopicCopiesCommand.self, TopicErase.self,
+            TopicKeep.self, TopicDeleted.self, TopicUndelete.self, TopicCopiesCommand.self, TopicPlaces.self,
+            TopicErase.self,
             TopicErasures.self, TopicCertificate.self,
         ])
 }

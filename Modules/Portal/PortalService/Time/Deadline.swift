@@ -14,7 +14,7 @@ package struct Deadline: Sendable {
 
     /// A new survey of a small cluster, if there is a recent one to fall back on.
     static let freshSurvey = Deadline(milliseconds: 70)
-    /// The chart of a topic's writes.
+    /// The chart of a topic's writes, and the graph of its copies.
     static let activity = Deadline(seconds: 1)
     /// Any other such part: lag, schemas, costs, a first survey.
     package static let pagePart = Deadline(seconds: 2)

@@ -3,15 +3,17 @@
 /// A topic between the applications that write it and those that read it, or within a whole pipeline.
 package struct LineagePicture: Sendable {
     package struct Node: Sendable {
-        enum Kind: String { case application, topic, subject }
+        enum Kind: String { case application, topic, subject, guess }
 
         let name: String
         /// At most two lines below the name.
         let details: [String]
         var kind = Kind.application
         var href: PagePath?
-        /// Whether its last line tells of a lag that needs attention.
-        var isLate = false
+        /// Whether its last line needs attention.
+        package var isLate = false
+        /// In a tree: whether records flow from it to its parent.
+        var isUpstream = false
 
         package init(_ name: String, _ details: [String] = []) { (self.name, self.details) = (name, details) }
     }
@@ -63,6 +65,15 @@ package struct LineagePicture: Sendable {
         drawings = [Self.across(producers, topic, consumers), Self.down(producers, topic, consumers)]
     }
 
+    /// A tree whose root is the first node. It grows to the right in a wide window, and is an outline in a narrow one.
+    ///
+    /// - Parameter tree: Each node with the position of its parent, which comes earlier.
+    package init(tree: [(node: Node, parent: Int?)], alternative: String) {
+        let outline = Outline(tree)
+        self.alternative = alternative
+        drawings = [Self.across(outline), Self.down(outline)]
+    }
+
     /// The picture with a pipeline for wide windows. It flows from the top down, so that it can have any length.
     ///
     /// - Parameter arrows: Each leads from one row to the next.
@@ -108,15 +119,49 @@ package struct LineagePicture: Sendable {
                 Box($1, x: index * (boxWidth + space), y: top + $0 * pitch, width: boxWidth)
             }
         }
-        func arrow(from: Box, to: Box) -> String {
-            let (start, bend) = (from.x + boxWidth, from.x + boxWidth + space / 2)
-            return "M\(start) \(from.middle)C\(bend) \(from.middle) \(bend - 10) \(to.middle) \(to.x - 10) \(to.middle)"
-                + "h10m-6 -4l6 4l-6 4"
-        }
         let (left, centre, right) = (column(0, producers), column(1, [topic])[0], column(2, consumers))
         return Drawing(
             shape: "across", width: 3 * boxWidth + 2 * space, height: height, boxes: left + [centre] + right,
             arrows: (left.map { arrow(from: $0, to: centre) } + right.map { arrow(from: centre, to: $0) }).joined())
+    }
+
+    private static func arrow(from: Box, to: Box, hasHead: Bool = true) -> String {
+        let start = from.x + from.width
+        let bend = (start + to.x) / 2
+        return "M\(start) \(from.middle)C\(bend) \(from.middle) \(bend - 10) \(to.middle) \(to.x - 10) \(to.middle)"
+            + (hasHead ? "h10m-6 -4l6 4l-6 4" : "h10")
+    }
+
+    /// A column for each depth. Each leaf has a row, and each other box is level with its first child.
+    private static func across(_ outline: Outline) -> Drawing {
+        let (width, boxWidth, space) = (980, 280, 70)
+        let left = (Outline.depthMax - (outline.entries.map(\.depth).max() ?? 0)) * (boxWidth + space) / 2
+        var (boxes, row) = ([Box](), 0)
+        for (index, entry) in outline.entries.enumerated() {
+            if index > 0, entry.parent != index - 1 { row += 1 }
+            boxes.append(Box(entry.node, x: left + entry.depth * (boxWidth + space), y: row * pitch, width: boxWidth))
+        }
+        let arrows = zip(outline.entries, boxes).compactMap { entry, box in
+            entry.parent.map { arrow(from: boxes[$0], to: box, hasHead: !entry.node.isUpstream) }
+        }
+        return Drawing(
+            shape: "across", width: width, height: row * pitch + boxHeight, boxes: boxes, arrows: arrows.joined())
+    }
+
+    /// One column, indented by depth.
+    private static func down(_ outline: Outline) -> Drawing {
+        let (width, indent, trunk) = (320, 22, 8)
+        let boxes = outline.entries.enumerated().map {
+            Box($1.node, x: $1.depth * indent, y: $0 * pitch, width: width - $1.depth * indent)
+        }
+        let arrows = zip(outline.entries, boxes).compactMap { entry, box in
+            entry.parent.map {
+                "M\(boxes[$0].x + trunk) \(boxes[$0].y + boxHeight)V\(box.middle)H\(box.x)"
+                    + (entry.node.isUpstream ? "" : "m-6 -4l6 4l-6 4")
+            }
+        }
+        return Drawing(
+            shape: "down", width: width, height: boxes.count * pitch - gap, boxes: boxes, arrows: arrows.joined())
     }
 
     /// One column, with the arrows in the margin of the applications.
@@ -134,6 +179,36 @@ package struct LineagePicture: Sendable {
             }
         return Drawing(
             shape: "down", width: width, height: boxes.count * pitch - gap, boxes: boxes, arrows: arrows.joined())
+    }
+}
+
+/// As much of a tree as a picture has room for, each node directly before its descendants.
+private struct Outline {
+    static let depthMax = 2
+    private static let boxCountMax = 10
+
+    private(set) var entries: [(node: LineagePicture.Node, parent: Int?, depth: Int)] = []
+
+    /// Nodes that need attention get their boxes first. One box stands for all that get none.
+    init(_ tree: [(node: LineagePicture.Node, parent: Int?)]) {
+        var depths: [Int] = []
+        for (_, parent) in tree { depths.append(parent.map { depths[$0] + 1 } ?? 0) }
+        var shown: Set<Int> = [0]
+        for index in tree.indices.filter({ tree[$0].node.isLate }) + tree.indices where depths[index] <= Self.depthMax {
+            let more = shown.union(sequence(first: index) { tree[$0].parent })
+            if more.count <= Self.boxCountMax { shown = more }
+        }
+        func add(_ index: Int, below parent: Int?) {
+            let position = entries.count
+            entries.append((tree[index].node, parent, depths[index]))
+            for child in shown.sorted() where tree[child].parent == index { add(child, below: position) }
+        }
+        add(0, below: nil)
+        let others = tree.indices.filter { !shown.contains($0) }
+        guard !others.isEmpty else { return }
+        var node = LineagePicture.Node("\(Words.grouped(Int64(others.count))) more", ["listed in the table"])
+        node.isLate = others.contains { tree[$0].node.isLate }
+        entries.append((node, 0, 1))
     }
 }
 

@@ -56,14 +56,32 @@ struct PictureTests {
         let most = LineagePicture.sideCountMax
         for drawing in picture(producers: producers, consumers: consumers).drawings {
             #expect(drawing.boxes.count == min(producers, most) + 1 + min(consumers, most))
-            for (index, box) in drawing.boxes.enumerated() {
-                let (across, down) = (box.x..<box.x + box.width, box.y..<box.y + box.height)
-                #expect(box.x >= 0 && across.upperBound <= drawing.width)
-                #expect(box.y >= 0 && down.upperBound <= drawing.height)
-                for other in drawing.boxes[..<index] {
-                    let isBeside = !across.overlaps(other.x..<other.x + other.width)
-                    #expect(isBeside || !down.overlaps(other.y..<other.y + other.height))
-                }
+            expectBoxesInsideAndApart(in: drawing)
+        }
+    }
+
+    @Test(
+        "a tree of any shape is bounded, and draws the node that needs attention", arguments: [1, 4, 500],
+        [1, 2, 1_000])
+    func tree(count: Int, fanOut: Int) {
+        var tree = (0..<count).map { (node: LineagePicture.Node("t\($0)"), parent: $0 == 0 ? nil : ($0 - 1) / fanOut) }
+        let late = min(count - 1, fanOut + 1)
+        tree[late].node.isLate = true
+        for drawing in LineagePicture(tree: tree, alternative: "").drawings {
+            #expect(drawing.boxes.count <= 11)
+            #expect(drawing.boxes.contains { $0.lines[0].words == "t\(late)" })
+            expectBoxesInsideAndApart(in: drawing)
+        }
+    }
+
+    private func expectBoxesInsideAndApart(in drawing: LineagePicture.Drawing) {
+        for (index, box) in drawing.boxes.enumerated() {
+            let (across, down) = (box.x..<box.x + box.width, box.y..<box.y + box.height)
+            #expect(box.x >= 0 && across.upperBound <= drawing.width)
+            #expect(box.y >= 0 && down.upperBound <= drawing.height)
+            for other in drawing.boxes[..<index] {
+                let isBeside = !across.overlaps(other.x..<other.x + other.width)
+                #expect(isBeside || !down.overlaps(other.y..<other.y + other.height))
             }
         }
     }

@@ -27,6 +27,10 @@ struct LineageAPI: SubjectAPI {
                 query: [.environment, .lineageDays], use: impact
             ).offered(on: LineagePath.page(of: ":topic"), TopicPath.edit(":topic"), by: "lineage"),
             Route(
+                .get, "topics/{topic}/places", "Where a topic's records are, and how each place is protected", .account,
+                query: [.environment], use: places
+            ).offered(on: TopicPath.page(":topic"), by: "topic places"),
+            Route(
                 .get, "tenants/{tenant}/openlineage", "A tenant's applications as OpenLineage events", .viewer,
                 query: exporting
             ) { try await openLineage($0, of: $0.path("tenant")) }.offered(by: "lineage", gap: forCatalogues),
@@ -41,6 +45,12 @@ struct LineageAPI: SubjectAPI {
             of: call.path("topic"), in: call.query(.environment), dayCount: call.lineageDayCount(),
             depth: call.number(.lineageDepth, in: 1...LineageService.lineageDepthMax) ?? 2, for: call.account)
         return OK(LineageBody(lineage))
+    }
+
+    private func places(_ call: Call) async throws -> OK<PlacesView> {
+        let view = try await service.topics.topic(
+            call.path("topic"), in: call.query(.environment), readers: false, for: call.account)
+        return OK(try await service.lineage.places(of: view, for: call.account))
     }
 
     private func impact(_ call: Call) async throws -> OK<ImpactBody> {

@@ -58,6 +58,7 @@ extension TopicPages {
         async let completeness = view.showsRecords ? completenessFact(view, for: account) : nil
         async let cost = view.role != nil ? cost(of: topic, for: account) : nil
         async let lineage = LineagePages(self).lineagePanel(of: view, for: account)
+        async let places = LineagePages(self).placesPanel(of: view, for: account)
         async let storage = TierPages(self).storagePanel(of: view)
         async let glimpse = isLive ? glimpse(view, for: account) : nil
         let programs = isLive ? TopicPrograms(programs: try await snippets(for: view, visit)) : nil
@@ -72,7 +73,7 @@ extension TopicPages {
             isLive ? nil : Callout("The cluster does not answer now: settings and records are missing.", .warning),
             topic.tenant.isEmpty && view.role == .admin ? Panel("It has no owner", [transfer(of: topic, visit)]) : nil,
             Tiles(facts.compactMap(\.self)), columns, try await RegionPages(self).copiesPanel(of: view, for: account),
-            await lineage,
+            await lineage, await places,
             programs,
             try await CommunityPages(self).discussion(about: .topic, topic.name, visit),
         ]
