@@ -25,6 +25,7 @@ teams:
         classification: personal
         maskedFields: [loyaltyCard]
         partitions: 6
+        settings: {myelin.erasure.subject: "field:loyaltyCard"}
       sales-rejected: {description: What tills with old software sent in place of a sale, partitions: 1}
       receipts: {description: The sum of each receipt, partitions: 1}
   inventory:
@@ -98,7 +99,7 @@ access:
   - {application: fulfilment.picker, product: inventory.stock-levels, purpose: Choose a store that has the article}
   - {application: marketing.offers, product: inventory.stock-levels, purpose: Advertise only what is on the shelf}
   - {application: marketing.offers, product: tills.receipts, purpose: See what an offer brings}
-  - {application: marketing.offers, product: tills.sales, purpose: Move away from the receipts, isOpen: true}
+  - {application: marketing.offers, product: tills.sales, masked: true, purpose: Move away from the receipts, isOpen: true}
 
 useCases:
   tills.takings:

@@ -17,7 +17,7 @@ from node import BINARIES, DEADLINE_FACTOR, ROOT, clean_environment
 from portal import PASSWORD, Account
 from ports import free_ports, release
 from tenant_clients import answered
-from waiting import until
+from waiting import PATIENCE, until
 
 # The pages that can only refuse in the demo, with the reason.
 CLOSED = {"/topics/{topic}/promotion": "The demo has one environment."}
@@ -28,6 +28,7 @@ class Demo(NamedTuple):
     password: str
     bootstrap: str
     first_day: date
+    keys: str
 
     def person(self, name: str) -> Account:
         account = Account(self.administrator.address)
@@ -49,8 +50,8 @@ def demo() -> Iterator[Demo]:
             while not greeting.endswith("ready\n"):
                 assert (line := demo.stdout.readline()), f"the demo has ended after: {greeting}"
                 greeting += line
-            password = re.search(r"password (\S+)", greeting)[1]
-            started = Demo(Account(f"http://127.0.0.1:{ports[0]}"), password, f"127.0.0.1:{ports[1]}", first_day)
+            password, keys = re.search(r"password (\S+)", greeting)[1], re.search(r"export KEYS=(\S+)", greeting)[1]
+            started = Demo(Account(f"http://127.0.0.1:{ports[0]}"), password, f"127.0.0.1:{ports[1]}", first_day, keys)
             yield started._replace(administrator=started.person("priya"))
         finally:
             demo.terminate()
@@ -90,6 +91,26 @@ def test_the_join_picks_from_the_stores(administrator):
 
 
 # The tests below add usage and things to the demo, so they come last.
+
+
+def test_marketing_gets_the_sales_without_the_cards(demo: Demo) -> None:
+    """Steps 3 to 5 of the README's tour, with its own commands."""
+    ann = demo.person("ann")
+    (request,) = answered(ann.get("requests", params={"open": "true"}))["items"]
+    assert answered(ann.post(f"requests/{request['id']}/approve")) == {"request": request["id"], "state": "approved", "masked": True}
+    counts = []
+    for command in re.findall(r"^ *(kcat -F \$KEYS/.*?) *#", (ROOT / "README.md").read_text(), re.MULTILINE):
+        done = subprocess.run(
+            command, shell=True, env=clean_environment() | {"KEYS": demo.keys}, capture_output=True, text=True, timeout=PATIENCE, check=False)
+        assert not done.stderr
+        counts.append(int(done.stdout))
+    cards_for_fraud, sales_for_marketing, cards_for_marketing = counts
+    assert cards_for_fraud > 0 and sales_for_marketing > 0 and cards_for_marketing == 0
+
+    # A row of Records has room for about 60 characters.
+    rows = [record["value"][:60] for record in answered(ann.get("topics/tills.sales/records"))["items"]]
+    assert any('"loyaltyCard":"•••"' in row for row in rows)
+    assert answered(ann.get("topics/tills.sales/places"))["places"][0]["protection"]["erasureSubject"] == "field:loyaltyCard"
 
 
 def add_usage(demo: Demo, millisecond: int, reading: int) -> None:
