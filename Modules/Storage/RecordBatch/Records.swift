@@ -16,6 +16,8 @@ public enum RecordsError: Error, Equatable, Sendable {
 /// leaves them.
 public struct Records: Sendable {
     public let header: BatchHeader
+    /// A record with more headers counts as malformed. A header takes two bytes in a batch, and fifty in memory.
+    package var headerCountMax = Int.max
     private var reader: ByteReader
     private var remainingCount: Int32
 
@@ -59,7 +61,7 @@ public struct Records: Sendable {
             let offset = try readOffset(&fields)
             let key = try Self.readNullable(&fields)
             let value = try Self.readNullable(&fields)
-            let headers = try Self.readHeaders(&fields)
+            let headers = try readHeaders(&fields)
             try fields.finish()
             return Record(offset: offset, timestamp: timestamp, key: key, value: value, headers: headers)
         } catch { throw DecodeError(error.reason, at: begin + error.position) }
@@ -89,15 +91,18 @@ public struct Records: Sendable {
         return length == -1 ? nil : try fields.readBytes(count: length)
     }
 
-    private static func readHeaders(_ fields: inout ByteReader) throws(DecodeError) -> [RecordHeader] {
+    private func readHeaders(_ fields: inout ByteReader) throws(DecodeError) -> [RecordHeader] {
         let count = try fields.checkCount(Int(try fields.readVarint32()), elementByteCountMin: 2)
         guard count > 0 else { return [] }
+        guard count <= headerCountMax else {
+            throw DecodeError(.countTooLarge(count, limit: headerCountMax), at: fields.position)
+        }
         var headers: [RecordHeader] = []
         headers.reserveCapacity(min(count, 16))
         for _ in 0..<count {
             let begin = fields.position
-            guard let key = try readNullable(&fields) else { throw DecodeError(.unexpectedNull, at: begin) }
-            headers.append(RecordHeader(key: key, value: try readNullable(&fields)))
+            guard let key = try Self.readNullable(&fields) else { throw DecodeError(.unexpectedNull, at: begin) }
+            headers.append(RecordHeader(key: key, value: try Self.readNullable(&fields)))
         }
         return headers
     }
