@@ -10,7 +10,7 @@ extension ErasureService {
     package func scopes(from given: [ErasureScope]) async throws(RPCError) -> [ErasureScope] {
         let metadata = await cluster.metadata()
         let image = metadata.image
-        var scopes = given.withCopies(in: image, metadata.configs)
+        var scopes = given.withCopies(in: image)
         for number in scopes.indices where scopes[number].ends.isEmpty {
             scopes[number].ends = try await logEnds(of: scopes[number], in: image)
         }

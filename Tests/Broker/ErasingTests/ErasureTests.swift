@@ -109,12 +109,14 @@ struct ErasureTests {
     @Test("an order reaches the topics that hold copies, and no other")
     func scopes() throws {
         let store = try Store(["myelin.schema.dead.letter.topic": "letters"])
-        for name in ["letters", "orders.unmirrored", "other"] { try store.create(name) }
-        let metadata = store.cluster.snapshot
-        let scopes = [ErasureScope(name: "orders", id: .zero, ends: [])].withCopies(
-            in: metadata.image, metadata.configs)
-        #expect(scopes.map(\.name) == ["orders", "orders.unmirrored", "letters"])
-        #expect(scopes.map(\.lettersOf) == [[], [], ["orders", "orders.unmirrored"]])
+        for name in ["letters", "letters.unmirrored", "orders.unmirrored", "other", "_archive.1"] {
+            try store.create(name)
+        }
+        let image = store.cluster.snapshot.image
+        let scopes = [ErasureScope(name: "orders", id: .zero, ends: [])].withCopies(in: image)
+        #expect(scopes.map(\.name) == ["orders", "letters", "orders.unmirrored", "letters.unmirrored"])
+        let origins = ["orders", "orders.unmirrored"]
+        #expect(scopes.map(\.lettersOf) == [[], origins, [], origins])
     }
 
     @Test("what failed attempts have erased counts in the visit, which is reported within five seconds")
