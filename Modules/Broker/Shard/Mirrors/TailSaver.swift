@@ -87,7 +87,7 @@ final class TailSaver {
         var batches = DeadLetterBatches(at: shard.wallClock)
         for record in records { batches.add(labelled(record), using: shard.codecs.compressor) }
         shard.deadLetters.store(
-            batches.finish(using: shard.codecs.compressor), in: topic, from: partition.id, for: nil,
+            batches.finish(using: shard.codecs.compressor), in: topic, from: partition.id, along: .unmirrored, for: nil,
             as: leader.principal
         ) { [self] failure in
             if let failure {
@@ -127,8 +127,7 @@ final class TailSaver {
     /// The topic keeps its records until somebody deletes them, and personal data in it stays under the same rules.
     private func createTopic() {
         guard let original = shard.image.topic(partition.id.topic) else { return }
-        let inherited = [TopicKey<Residency>.residency.name, TopicKey<ErasureSubject>.erasureSubject.name]
-        var configs = shard.image.ownConfigs(of: original.name).filter { inherited.contains($0.key) }
+        var configs = shard.image.protection(of: original.name).settings
         configs["cleanup.policy"] = "delete"
         (configs["retention.ms"], configs["retention.bytes"]) = ("-1", "-1")
         // The broker that saves and the one that stores may disagree about the time.

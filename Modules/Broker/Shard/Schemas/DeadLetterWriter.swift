@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 internal import ClusterSecurity
+internal import ControllerNode
 internal import KafkaProtocol
 package import Metadata
 internal import Primitives
@@ -51,14 +53,16 @@ package struct DeadLetterWriter {
 
     /// Writes batches to a dead-letter topic, one after the other, on whichever broker leads their partition.
     ///
+    /// The topic gets its edge in the graph of copies, and with it the protection of `source`, before its first record.
     /// - Parameters:
     ///   - source: The partition that did not accept the records. It chooses the partition for the letters.
     ///   - client: The producer; nil where access is not controlled.
     ///   - principal: The name of the user that usage and lineage show as the writer.
     ///   - done: Gets nil when every in-sync replica has all batches.
     func store(
-        _ batches: [SharedBytes], in topic: String, from source: PartitionID, for client: ClientIdentity?,
-        as principal: String, then done: @escaping (DeadLetterFailure?) -> Void
+        _ batches: [SharedBytes], in topic: String, from source: PartitionID,
+        along kind: CopyOrigin.Kind = .deadLetters,
+        for client: ClientIdentity?, as principal: String, then done: @escaping (DeadLetterFailure?) -> Void
     ) {
         let finish = { (failure: DeadLetterFailure?) in
             done(failure.map { DeadLetterFailure(reason: $0.reason, isRetriable: $0.isRetriable, topic: topic) })
@@ -68,7 +72,16 @@ package struct DeadLetterWriter {
             guard batches.allSatisfy({ $0.count <= Self.deadLetterByteCountMax }) else {
                 throw DeadLetterFailure(reason: "takes no record of more than \(Self.deadLetterByteCountMax) bytes")
             }
-            send(batches[...], to: id, as: principal, then: finish)
+            protect(topic, from: source, along: kind) { failure in
+                guard let failure else { return send(batches[...], to: id, as: principal, then: finish) }
+                if let client, !failure.isRetriable {
+                    shard.audit(
+                        AuditEvent(
+                            "Produce", by: client, at: shard.wallClock, on: ["topic:\(topic)"], .denied,
+                            detail: failure.reason))
+                }
+                finish(failure)
+            }
         } catch {
             finish(error)
         }
@@ -87,18 +100,37 @@ package struct DeadLetterWriter {
         }
         guard let found = shard.image.topic(named: topic) else { throw DeadLetterFailure(reason: "does not exist") }
         if let defect = shard.configs.defect(ofDeadLetterTopic: topic) { throw DeadLetterFailure(reason: defect) }
-        let residency = shard.image.topic(source.topic).map { shard.image.residency(of: $0.name) } ?? .anywhere
-        guard shard.image.residency(of: topic).isWithin(residency) else {
-            let reason = "needs a \(Residency.settingName) within \(residency)"
-            if let client {
-                shard.audit(
-                    AuditEvent(
-                        "Produce", by: client, at: shard.wallClock, on: ["topic:\(topic)"], .denied, detail: reason))
-            }
-            throw DeadLetterFailure(reason: reason)
-        }
         return PartitionID(
             topic: found.id, index: PartitionIndex(source.index.rawValue % Int32(found.partitions.count)))
+    }
+
+    /// Has the controller record the edge, unless the topic has it and is protected like `source`.
+    private func protect(
+        _ topic: String, from source: PartitionID, along kind: CopyOrigin.Kind,
+        then done: @escaping (DeadLetterFailure?) -> Void
+    ) {
+        let image = shard.image
+        guard let origin = image.topic(source.topic)?.name else {
+            return done(DeadLetterFailure(reason: "takes no records of a deleted topic", isRetriable: true))
+        }
+        guard image.allowsProtection else {
+            let residency = image.residency(of: origin)
+            let isWithin = image.residency(of: topic).isWithin(residency)
+            return done(
+                isWithin ? nil : DeadLetterFailure(reason: "needs a \(Residency.settingName) within \(residency)"))
+        }
+        let edge = CopyOrigin(kind, of: origin)
+        let isRecorded = CopyGraph(of: image).isRecorded(edge, in: topic)
+        if isRecorded, image.protection(of: topic).isAtLeast(image.protection(of: origin)) { return done(nil) }
+        let change = AlterConfigs.Change(.append, name: CopyOrigin.settingName, value: edge.description)
+        shard.command(AlterConfigs([(ConfigTarget(.topic, name: topic), [change])])) { result in
+            switch result.map(\.first) {
+            case .success(.success): done(nil)
+            case .success(.failure(let refusal)): done(DeadLetterFailure(reason: "cannot be protected: \(refusal)"))
+            case .success(nil), .failure:
+                done(DeadLetterFailure(reason: "cannot be protected while no controller answers", isRetriable: true))
+            }
+        }
     }
 
     private func send(
