@@ -184,6 +184,21 @@ struct MirrorSettingsTests {
         #expect(mirror(own: tier) { $0.mirrorSettings = ["retention.ms": "5"] }.wanted["local.retention.ms"] == "-2")
     }
 
+    @Test("protection follows a link without settings, edges get its prefix, and an operator's masks stay")
+    func protection() {
+        let (masks, edges) = (Protection.maskedFieldsName, CopyOrigin.settingName)
+        let own = [masks: "card", Protection.classificationName: "personal", edges: "dead-letters:jobs"]
+        var new = mirror(.new, own: own) { ($0.parts, $0.prefix) = ([], "dr.") }
+        #expect(new.wanted == own.merging([edges: "dead-letters:dr.jobs"]) { $1 })
+        let startsWithout = new.refuse(.init(suspects: [masks], reason: "no"))
+        #expect(!startsWithout)
+        let present = [masks: "phone", edges: "derived:x"]
+        let joined = mirror(own: own, present: present).wanted
+        #expect(joined[masks] == "phone,card" && joined[edges] == "derived:x,dead-letters:jobs")
+        #expect(mirror(own: own, present: joined).changes.isEmpty)
+        #expect(mirror(present: present, copied: [masks, edges]).wanted == [edges: "derived:x"])
+    }
+
     @Test("nothing is uploaded to a store outside the residency")
     func residency() {
         let own = tier.merging(["myelin.residency": "eu-*"]) { $1 }

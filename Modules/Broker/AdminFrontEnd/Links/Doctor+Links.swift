@@ -11,19 +11,33 @@ extension Doctor {
 
     /// One finding for each link and cause, because a source that is down stops every mirror in the same way.
     func stoppedMirrors() -> [Admin.Finding] {
-        facts.links.flatMap { link in
-            // Other checks report the partitions that have no leader.
-            let stopped = link.mirrors.filter {
-                ![nil, Admin.MirrorTrouble.leaderlessCause].contains($0.trouble?.cause)
-            }
-            let byCause = Dictionary(grouping: stopped) { $0.trouble?.cause ?? "" }.sorted { $0.key < $1.key }
-            return byCause.compactMap { cause, mirrors in
-                mirrors.first?.trouble.map {
-                    finding(
-                        .stoppedMirrors, .error, about: link,
-                        "has stopped copying \(mirrors.phrase) (\(cause)): \($0.message)", $0.remedy)
+        unprotectedCopies()
+            + facts.links.flatMap { link in
+                // Other checks report the partitions that have no leader.
+                let stopped = link.mirrors.filter {
+                    ![nil, Admin.MirrorTrouble.leaderlessCause].contains($0.trouble?.cause)
+                }
+                let byCause = Dictionary(grouping: stopped) { $0.trouble?.cause ?? "" }.sorted { $0.key < $1.key }
+                return byCause.compactMap { cause, mirrors in
+                    mirrors.first?.trouble.map {
+                        finding(
+                            .stoppedMirrors, .error, about: link,
+                            "has stopped copying \(mirrors.phrase) (\(cause)): \($0.message)", $0.remedy)
+                    }
                 }
             }
+    }
+
+    /// The mirrors in other clusters that this one sends no records, one finding for each of their links.
+    private func unprotectedCopies() -> [Admin.Finding] {
+        let image = facts.view.image
+        let stopped = Admin.TopicCopyInfo.list(image.copies(), in: image).filter { !$0.problem.isEmpty }
+        return Dictionary(grouping: stopped) { "\($0.link) of cluster \($0.clusterID)" }.sorted { $0.key < $1.key }.map
+        { link, copies in
+            let others = copies.count > 1 ? " The link has \(copies.count - 1) more like it." : ""
+            return finding(
+                .stoppedMirrors, .warning, "link \(link)", "T\(copies[0].problem.dropFirst()).\(others)",
+                "A mirror resumes by itself once it has its topic's protection.", command: "myelin link status")
         }
     }
 

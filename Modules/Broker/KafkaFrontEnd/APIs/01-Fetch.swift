@@ -108,8 +108,15 @@ final class LongPoll {
         gate?.tell()
         guard let destination = kafka.fence.destination(of: context) else { return }
         let barred = destination.barred(addresses.lazy.compactMap(\.id?.topic), of: context, on: shard)
-        for (place, address) in addresses.enumerated() where address.id.map({ barred.contains($0.topic) }) == true {
-            addresses[place] = .refused(destination.refusalCode)
+        // A mirror fetches with version 12 or later. A drill uses an older one for its samples, and keeps none of them.
+        let mirrored = context.version >= 12 ? addresses.compactMap(\.id?.topic) : []
+        let unprotected = destination.unprotected(mirrored, in: request.clusterID, on: shard)
+        guard !barred.isEmpty || !unprotected.isEmpty else { return }
+        for (place, address) in addresses.enumerated() {
+            guard let topic = address.id?.topic, barred.contains(topic) || unprotected.contains(topic) else { continue }
+            // An earlier release would take another code for a lost source.
+            let mayPass = !barred.contains(topic) && request.clusterID != nil
+            addresses[place] = .refused(mayPass ? .invalidConfig : destination.refusalCode)
         }
     }
 

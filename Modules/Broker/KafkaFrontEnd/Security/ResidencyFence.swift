@@ -7,7 +7,8 @@ internal import Primitives
 internal import Settings
 internal import Shard
 
-/// Keeps the records of a topic from links and users that take them to a region outside its residency.
+/// Keeps the records of a topic from links and users that take them to a region outside its residency,
+/// and from mirrors that do not have its protection yet.
 ///
 /// Any other client pays one comparison of its client id for each fetch, and one look-up if any user has a region.
 /// - SeeAlso: docs/operations/residency.md
@@ -24,7 +25,7 @@ struct ResidencyFence {
     private var userRegions: [String: [String]] = [:]
     private var userRegionsText: String?
     /// Of the topics that clients with a destination have asked for.
-    private var residencies: [TopicID: Residency] = [:]
+    private var protections: [TopicID: Protection] = [:]
 
     /// nil for a client that is not known to copy records elsewhere.
     func destination(of request: RequestContext) -> Destination? {
@@ -37,20 +38,23 @@ struct ResidencyFence {
         return Destination(link: parts[0], regions: [region] + (ofUser ?? []))
     }
 
-    mutating func residency(of id: TopicID, in image: MetadataImage) -> Residency {
-        if let known = residencies[id] { return known }
-        guard let topic = image.topic(id) else { return .anywhere }
-        let residency = image.residency(of: topic.name)
-        residencies[id] = residency
-        return residency
+    /// The part of a topic's protection that binds its mirrors.
+    mutating func protection(of id: TopicID, in image: MetadataImage) -> Protection {
+        if let known = protections[id] { return known }
+        guard let topic = image.topic(id) else { return Protection() }
+        let protection = image.protection(of: topic.name).binding
+        protections[id] = protection
+        return protection
     }
 
     /// Takes in a new image, and returns whether fetches that wait have to be checked again.
     mutating func follow(_ image: MetadataImage, _ settings: BrokerSettings) -> Bool {
-        let count = residencies.count
-        residencies = residencies.filter { image.topic($0.key).map { image.residency(of: $0.name) } == $0.value }
+        let count = protections.count
+        protections = protections.filter {
+            image.topic($0.key).map { image.protection(of: $0.name).binding } == $0.value
+        }
         let text = settings.text(of: BrokerKey<NamedTexts>.userRegions.name)
-        guard text != userRegionsText else { return residencies.count != count }
+        guard text != userRegionsText else { return protections.count != count }
         let users = settings[.userRegions]
         userRegionsText = text
         userRegions = [:]
@@ -72,7 +76,7 @@ extension ResidencyFence.Destination {
     func barred(_ topics: some Sequence<TopicID>, of request: RequestContext, on shard: BrokerShard) -> Set<TopicID> {
         var barred: Set<TopicID> = []
         for id in topics where !barred.contains(id) {
-            let residency = KafkaService.of(shard).fence.residency(of: id, in: shard.image)
+            let residency = KafkaService.of(shard).fence.protection(of: id, in: shard.image).residency
             guard let place = regions.firstIndex(where: { !residency.allows($0) }),
                 let topic = shard.image.topic(id)
             else { continue }
@@ -85,6 +89,19 @@ extension ResidencyFence.Destination {
                     .denied, detail: "\(Residency.settingName) is \(residency), and \(reader) \(region)"))
         }
         return barred
+    }
+
+    /// Those of the topics whose mirrors, as the link has announced them, would protect the records less.
+    ///
+    /// - Parameter cluster: The id of the link's cluster; nil from an earlier release, which knows no masks.
+    func unprotected(_ topics: some Sequence<TopicID>, in cluster: String?, on shard: BrokerShard) -> Set<TopicID> {
+        guard let link else { return [] }
+        return Set(topics).filter { id in
+            let protection = KafkaService.of(shard).fence.protection(of: id, in: shard.image)
+            guard !protection.isEmpty else { return false }
+            let copy = shard.image.copies(of: id).first { $0.cluster == cluster && $0.link == link }
+            return !protection.shortfall(ofMirrorWith: copy?.protection).isEmpty
+        }
     }
 
     /// A link tells a residency from a missing right by this code. Other clients know only the usual one.

@@ -124,7 +124,9 @@ extension Admin.TopicCopyInfo {
             image.topic(copy.topic).map { topic in
                 Self.with {
                     ($0.topic, $0.clusterID, $0.link) = (topic.name, copy.cluster, copy.link)
-                    ($0.region, $0.mirrorName) = (copy.region ?? "", copy.name)
+                    ($0.region, $0.mirrorName, $0.problem) = (
+                        copy.region ?? "", copy.name, image.problem(of: copy) ?? ""
+                    )
                 }
             }
         }.sorted { ($0.topic, $0.clusterID, $0.link) < ($1.topic, $1.clusterID, $1.link) }
@@ -135,7 +137,8 @@ extension Admin.MirrorTrouble {
     /// The cause of a partition that no leader has reported.
     package static let leaderlessCause = "leaderless"
     package static let unreachableCause = "unreachable"
+    private static let unprotectedCause = "unprotected"
 
-    /// Whether the mirror goes on by itself after an election, or when the source is back.
-    var mayPass: Bool { cause == Self.leaderlessCause || cause == Self.unreachableCause }
+    /// Whether the mirror goes on by itself after an election, when the source is back, or with the link's next round.
+    var mayPass: Bool { [Self.leaderlessCause, Self.unreachableCause, Self.unprotectedCause].contains(cause) }
 }

@@ -4,6 +4,7 @@ internal import AdminProtocol
 internal import BrokerPorts
 internal import ClusterControl
 internal import Metadata
+internal import Settings
 internal import WireProtocol
 
 /// Starts a mirror of each topic that the link selects, and gives the mirrors their topics' partitions and settings.
@@ -35,8 +36,20 @@ struct TopicsDuty: LinkDuty {
         plan.reportWithheld(settings, in: &round)
 
         try await Self.alter(plan.growth, in: &round, on: host)
-        try await Self.configure(plan.mirrorSettings(by: settings, successions, in: round), in: &round, on: host)
-        let allowed = try await announce(plan.newMirrors(in: &round), in: &round, on: host)
+        let mirrors = try await Self.settled(plan.mirrorSettings(by: settings, successions, in: round), on: host)
+        for mirror in mirrors { mirror.report(in: &round) }
+        let new = plan.newMirrors(in: &round)
+        let first = new.map { plan.firstSettings(of: $0, by: settings) }
+        let coming = Dictionary(first.map { ($0.name, Protection(settings: $0.wanted)) }) { $1 }
+        // The source sends records to a mirror that it believes protected, so it hears of a loss beforehand.
+        if case let lowered = mirrors.compactMap({ one in one.loweredProtection.map { (one.name, $0) } }),
+            !lowered.isEmpty, round.applies
+        {
+            var unreported = round
+            _ = try await announce(new, coming: coming.merging(lowered) { $1 }, in: &unreported, on: host)
+        }
+        try await Self.configure(mirrors, in: &round, on: host)
+        let allowed = try await announce(new, coming: coming, in: &round, on: host)
         for batch in allowed.batches(of: Self.batchCount) {
             try await start(batch, batch.map { plan.firstSettings(of: $0, by: settings) }, in: &round, on: host)
         }
@@ -64,9 +77,8 @@ struct TopicsDuty: LinkDuty {
         return obstacles
     }
 
-    private static func configure(
-        _ mirrors: [MirrorSettings], in round: inout LinkRound, on host: LinkHost
-    ) async throws {
+    /// The mirrors with only those changes that the controller takes.
+    private static func settled(_ mirrors: [MirrorSettings], on host: LinkHost) async throws -> [MirrorSettings] {
         var settled = mirrors.filter(\.changes.isEmpty)
         for var batch in mirrors.filter({ !$0.changes.isEmpty }).batches(of: batchCount) {
             // What is still refused then is reported by `alter`.
@@ -78,7 +90,12 @@ struct TopicsDuty: LinkDuty {
             }
             settled += batch
         }
-        for mirror in settled { mirror.report(in: &round) }
+        return settled
+    }
+
+    private static func configure(
+        _ settled: [MirrorSettings], in round: inout LinkRound, on host: LinkHost
+    ) async throws {
         let changing = settled.filter { !$0.changes.isEmpty }
         guard round.applies else {
             for mirror in changing {
@@ -120,13 +137,13 @@ struct TopicsDuty: LinkDuty {
     /// - Parameter wanted: The selected topics that have no mirror yet, and whose names are free here.
     /// - Returns: Those that may start.
     private func announce(
-        _ wanted: [SourceTopic], in round: inout LinkRound, on host: LinkHost
+        _ wanted: [SourceTopic], coming: [String: Protection], in round: inout LinkRound, on host: LinkHost
     ) async throws -> [SourceTopic] {
         let source = try host.source(of: round.link)
         guard try await source.isMyelin() else { return wanted }
         let announcement = CopyAnnouncement(of: wanted, in: round)
-        let response = try await source.call(Admin.copyAnnounce, announcement.request(from: host.broker, in: round))
-        return announcement.allowed(by: response, in: &round)
+        let request = announcement.request(from: host.broker, in: round, await host.cluster.image(), coming: coming)
+        return announcement.allowed(by: try await source.call(Admin.copyAnnounce, request), in: &round)
     }
 
     private mutating func start(

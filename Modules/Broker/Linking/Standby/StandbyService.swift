@@ -28,10 +28,14 @@ package struct StandbyService: Sendable {
         var copies: [AnnounceCopies.Copy] = []
         let storeRegions = request.checkedStoreRegions
         for copy in request.copies {
-            if mayRead(copy.topicID) {
-                copies.append(
-                    AnnounceCopies.Copy(
-                        of: copy.topicID, named: copy.name, storeRegions: copy.isTiered ? storeRegions : []))
+            if let topic = image.topic(copy.topicID), mayRead(topic.id) {
+                var new = AnnounceCopies.Copy(
+                    of: topic.id, named: copy.name, storeRegions: copy.isTiered ? storeRegions : [])
+                if image.allowsProtection {
+                    new.protection = copy.reportedProtection(beside: image.protection(of: topic.name))
+                    new.places = copy.places.isEmpty ? nil : copy.places.map(ReportedPlace.init)
+                }
+                copies.append(new)
             } else {
                 response.refused.append(.with { $0.topicID = copy.topicID })
             }

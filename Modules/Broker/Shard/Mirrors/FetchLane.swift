@@ -88,6 +88,8 @@ final class FetchLane {
         guard !asked.isEmpty else { return timer == nil ? fetch(afterMilliseconds: Self.idleMilliseconds) : () }
         isBusy = true
         var request = Self.request(for: asked)
+        // A Myelin source looks up what this cluster has announced of its mirrors. Kafka's brokers ignore the field.
+        request.clusterID = shard.node.clusterID
         // The others must not wait long for their turn.
         if asked.count < order.count { request.maxWaitMs = Int32(Self.idleMilliseconds) }
         let hasIDs = asked.allSatisfy { $0.leader.mirror.sourceID != .zero }
@@ -296,6 +298,10 @@ extension MirrorFault {
         case .policyViolation:
             self.init(
                 .forbidden, "the myelin.residency of '\(leader.mirror.sourceTopic)' excludes this cluster's region")
+        case .invalidConfig:
+            self.init(
+                .unprotected,
+                "the source sends no records of '\(leader.mirror.sourceTopic)' until the mirror has its protection")
         case .corruptMessage: self.init(.unreadable, "the source's records are damaged")
         default: self = .answered(code)
         }

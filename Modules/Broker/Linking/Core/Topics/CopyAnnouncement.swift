@@ -23,11 +23,22 @@ struct CopyAnnouncement {
         }
     }
 
-    func request(from broker: LocalBroker, in round: LinkRound) -> Admin.CopyAnnounceRequest {
+    /// - Parameters:
+    ///   - image: Has the settings that the round has given the mirrors.
+    ///   - coming: The protection of the mirrors that are about to start, or to lose some, by name.
+    func request(
+        from broker: LocalBroker, in round: LinkRound, _ image: MetadataImage, coming: [String: Protection]
+    ) -> Admin.CopyAnnounceRequest {
+        let surroundings = CopyMap.Surroundings(CopyGraph(of: image))
         var request = Admin.CopyAnnounceRequest(withdrawing: round.link, from: broker)
         request.copies = (present + planned).map { id, name in
-            let isTiered = round.image.topic(named: name).map { round.image.tier(of: $0.id) != nil } ?? true
-            return .with { ($0.topicID, $0.name, $0.isTiered) = (id, name, isTiered) }
+            var copy = Admin.AnnouncedCopy.with { ($0.topicID, $0.name, $0.isTiered) = (id, name, true) }
+            (copy.hasProtection, copy.protection) = (true, .init(coming[name] ?? image.protection(of: name)))
+            guard let topic = image.topic(named: name) else { return copy }
+            copy.isTiered = image.tier(of: topic.id) != nil
+            copy.places = CopyMap(of: name, in: surroundings).announcedPlaces(
+                in: broker.clusterID, source: (round.link.sourceCluster, image.mirror(topic.id)?.sourceTopic ?? ""))
+            return copy
         }
         let brokers = round.image.brokers().filter { $0.store != nil }
         request.storeRegions = Set(brokers.map { $0.storeRegion ?? "" }).sorted()
@@ -72,8 +83,9 @@ extension Admin.CopyAnnounceRequest {
     private static let storeRegionCountMax = 4
 
     func check() throws(RPCError) {
-        let names = [clusterID, link] + copies.map(\.name)
-        guard names.allSatisfy({ TopicName.problem(of: $0) == nil }), region.isEmpty || Residency.isRegion(region)
+        let names = [clusterID, link] + copies.flatMap { [$0.name] + $0.places.flatMap { [$0.cluster, $0.name] } }
+        guard names.allSatisfy({ TopicName.problem(of: $0) == nil }), region.isEmpty || Residency.isRegion(region),
+            copies.allSatisfy({ $0.places.count <= ReportedPlace.countMax })
         else {
             throw RPCError(.invalidRequest, "the announcement has an invalid cluster id, link, region or topic name")
         }

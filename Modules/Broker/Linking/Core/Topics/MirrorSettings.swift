@@ -26,8 +26,13 @@ package struct MirrorSettings: Sendable {
         let defaults: [String: String]
         /// Of each broker that has an object store.
         let storeRegions: [String?]
+        /// Whether this cluster's metadata level has classifications, masks and edges.
+        let allowsProtection: Bool
 
-        package init(of link: Link, defaults: [String: String], storeRegions: [String?] = []) {
+        package init(
+            of link: Link, defaults: [String: String], storeRegions: [String?] = [], allowsProtection: Bool = true
+        ) {
+            self.allowsProtection = allowsProtection
             (self.link, self.defaults, self.storeRegions) = (link, defaults, storeRegions)
         }
 
@@ -110,6 +115,13 @@ package struct MirrorSettings: Sendable {
         return true
     }
 
+    /// What protects the mirror both before and after its changes; nil unless they take something away.
+    var loweredProtection: Protection? {
+        let (before, after) = (Protection(settings: present), Protection(settings: wanted))
+        guard !after.isAtLeast(before) else { return nil }
+        return before.isAtLeast(after) ? after : Protection()
+    }
+
     var here: TopicBehaviour { TopicBehaviour { [wanted, context] in wanted[$0] ?? context.defaults[$0] } }
     var there: TopicBehaviour { TopicBehaviour { [source] in source?[$0]?.text } }
 
@@ -154,10 +166,42 @@ package struct MirrorSettings: Sendable {
         guard let role = SettingRole.byName[name] else { return }
         if let value = linkValue(name) {
             if !isOperators(name) { give(name, value) }
+        } else if name == CopyOrigin.settingName {
+            addEdges()
+        } else if name == Protection.classificationName || name == Protection.maskedFieldsName {
+            protect(by: name)
         } else if context.follows(role) {
             follow(name, role)
         } else if role == .local, copied.contains(name), source != nil {
             give(name, nil)
+        }
+    }
+
+    /// Adds the source's edges under the names that their origins have here. The link removes none.
+    private mutating func addEdges() {
+        guard context.allowsProtection else { return }
+        let own = CopyOrigin.list(present[CopyOrigin.settingName])
+        let theirs = CopyOrigin.list(source?[CopyOrigin.settingName]?.text).compactMap { edge in
+            edge == .anyDeadLetters
+                ? edge : CopyOrigin("\(edge.kind.rawValue):\(context.link.mirrorName(of: edge.topic))")
+        }
+        let known = Set(own)
+        let new = theirs.filter { !known.contains($0) && !($0.kind == .deadLetters && known.contains(.anyDeadLetters)) }
+        if !new.isEmpty { give(CopyOrigin.settingName, CopyOrigin.text(of: own + new)) }
+    }
+
+    /// Takes the source's class or masks. What the mirror has from an operator or from an origin here stays as well.
+    private mutating func protect(by name: String) {
+        guard let told = source?[name] else { return }
+        var theirs = Protection(settings: [name: told.text])
+        if !context.allowsProtection { theirs = theirs.binding }
+        let own = Protection(settings: present.filter { $0.key == name })
+        var isSourcesAlone = !isOperators(name) || theirs.isAtLeast(own)
+        if case .back(let changed?) = direction, changed.contains(name) { isSourcesAlone = true }
+        if isSourcesAlone {
+            give(name, theirs.settings[name])
+        } else if !own.isAtLeast(theirs), give(name, own.joined(with: theirs).settings[name]) {
+            given.remove(name)
         }
     }
 

@@ -33,7 +33,13 @@ package enum SettingRole: Sendable {
     static let asked = byName.filter { $0.value != .local }.keys.sorted()
 
     private static let names: [(SettingRole, [String])] = [
-        (.binding, ["myelin.residency", "myelin.erasure.subject"]),
+        (
+            .binding,
+            [
+                "myelin.residency", "myelin.erasure.subject", "myelin.classification", "myelin.masked.fields",
+                "myelin.copy.of",
+            ]
+        ),
         (.cleanup, ["cleanup.policy"]),
         (.retention, ["retention.ms", "retention.bytes"]),
         (.compaction, ["min.compaction.lag.ms", "delete.retention.ms"]),

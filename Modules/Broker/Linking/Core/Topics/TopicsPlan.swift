@@ -18,7 +18,8 @@ package struct TopicsPlan {
         let inherited = defaults.topicEntries(of: "").compactMap { entry in entry.value.map { (entry.name, $0) } }
         context = MirrorSettings.Context(
             of: round.link, defaults: Dictionary(uniqueKeysWithValues: inherited),
-            storeRegions: round.image.brokers().filter { $0.store != nil }.map(\.storeRegion))
+            storeRegions: round.image.brokers().filter { $0.store != nil }.map(\.storeRegion),
+            allowsProtection: round.image.allowsProtection)
         round.checkedCount = followed.count + unmirrored.count
         Self.reportMissing(from: found, in: &round)
         TopicPatterns.report(among: found.topics.keys, in: &round)
