@@ -18,7 +18,9 @@ struct AlterConfigsHandler {
     func handle(_ request: AlterConfigsRequest, _ context: RequestContext) {
         let admission = Admission(request.replacements) { $0 }
         let bounds = GroupBounds(shard.configs.settings)
-        let command = ReplaceConfigs(admission.admitted, validateOnly: request.validateOnly, groupBounds: bounds)
+        var command = ReplaceConfigs(admission.admitted, validateOnly: request.validateOnly, groupBounds: bounds)
+        let access = ClientAccess(client: context.connection.client, authorizer: shard.authorizer)
+        command.mayWeaken = access.mayWeakenProtection
         shard.command(command) { decided in
             var response = AlterConfigsResponse()
             response.responses = zip(request.resources, admission.outcomes(decided)).map { resource, outcome in

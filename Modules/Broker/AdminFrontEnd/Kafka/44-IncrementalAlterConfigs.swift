@@ -20,7 +20,9 @@ struct IncrementalAlterConfigsHandler {
             return alteration
         }
         let bounds = GroupBounds(shard.configs.settings)
-        let command = AlterConfigs(admission.admitted, validateOnly: request.validateOnly, groupBounds: bounds)
+        var command = AlterConfigs(admission.admitted, validateOnly: request.validateOnly, groupBounds: bounds)
+        let access = ClientAccess(client: context.connection.client, authorizer: shard.authorizer)
+        command.mayWeaken = access.mayWeakenProtection
         shard.command(command) { decided in
             var response = IncrementalAlterConfigsResponse()
             response.responses = zip(request.resources, admission.outcomes(decided)).map { resource, outcome in

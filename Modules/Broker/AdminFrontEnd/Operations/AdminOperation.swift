@@ -34,7 +34,10 @@ package struct AdminOperation: Sendable {
 extension AdminOperation {
     static func createTopics(_ topics: [NewTopic], ignoresPolicies: Bool = false) -> Self {
         Self(
-            itemNeeds: topics.map { [.creation(ofTopic: $0.name)] }, mutations: topics.map { .create($0) },
+            itemNeeds: topics.map { topic in
+                [.creation(ofTopic: topic.name)] + topic.configs.flatMap { AccessNeed.edges(setBy: $0.name, $0.value) }
+            },
+            mutations: topics.map { .create($0) },
             auditedParts: topics.map { AuditedPart("topic:\($0.name)", ignoresPolicies ? "policies ignored" : "") })
     }
 
@@ -45,7 +48,8 @@ extension AdminOperation {
                     AccessNeed(.alterConfigs, .topic, topic.name), AccessNeed(.alter, .topic, topic.name)
                 )
                 // An alteration that changes nothing is still answered with a description of the topic.
-                return topic.changes.isEmpty ? [alter] : topic.totalCount == nil ? [configs] : [configs, alter]
+                let own = topic.changes.isEmpty ? [alter] : topic.totalCount == nil ? [configs] : [configs, alter]
+                return own + topic.changes.flatMap(\.edgeNeeds)
             },
             mutations: topics.map { topic in topic.totalCount.map { .grow(topic.name, to: $0) } },
             auditedParts: topics.map { topic in
@@ -105,6 +109,7 @@ extension AdminOperation {
         Self(
             itemNeeds: resources.map { target, changes in
                 [.settings(.alterConfigs, of: target)] + changes.compactMap(\.deadLetterNeed)
+                    + changes.flatMap(\.edgeNeeds)
             },
             auditedParts: resources.map { target, changes in
                 // The values of other resources may be secrets.
@@ -225,12 +230,34 @@ extension AlterConfigs.Change {
         return "\(name)=\(value)"
     }
 
+    fileprivate var edgeNeeds: [AccessNeed] {
+        operation == .set || operation == .append ? AccessNeed.edges(setBy: name, value) : []
+    }
+
     /// Brokers write a group's dead letters, so the client that names their topic must be allowed to write to it.
     fileprivate var deadLetterNeed: AccessNeed? {
         guard name == GroupKey<String>.deadLetterTopic.name, operation != .delete, let value, !value.isEmpty else {
             return nil
         }
         return AccessNeed(.write, .topic, value)
+    }
+}
+
+extension AccessNeed {
+    /// What a client needs on the other end of the edges that a topic's setting adds to the graph of copies.
+    ///
+    /// A dead-letter topic gets the protection of the topic that names it, and a copy shows that of its origin.
+    fileprivate static func edges(setBy name: String, _ value: String?) -> [AccessNeed] {
+        if name == TopicKey<String>.deadLetterTopic.name,
+            let letters = value?.split(whereSeparator: \.isWhitespace).first
+        {
+            var need = AccessNeed(.write, .topic, String(letters), orCluster: .create)
+            need.alternatives = [.alterConfigs, .create]
+            return [need]
+        }
+        return (name == CopyOrigin.settingName ? CopyOrigin.list(value) : []).map {
+            $0 == .anyDeadLetters ? .cluster(.alter) : AccessNeed(.describeConfigs, .topic, $0.topic)
+        }
     }
 }
 

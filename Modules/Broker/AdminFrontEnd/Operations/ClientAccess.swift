@@ -13,6 +13,8 @@ struct AccessNeed: Hashable, Sendable {
     let name: String
     /// A permission on the cluster that is enough as well.
     let clusterAlternative: AccessOperation?
+    /// Other permissions on the same resource that are enough as well.
+    var alternatives: [AccessOperation] = []
 
     init(_ operation: AccessOperation, _ kind: ResourceKind, _ name: String, orCluster other: AccessOperation? = nil) {
         (self.operation, self.kind, self.name, clusterAlternative) = (operation, kind, name, other)
@@ -43,6 +45,7 @@ struct ClientAccess: Sendable {
     /// Whether the ACLs grant `need`, even if they are not enforced yet.
     func isGranted(_ need: AccessNeed) -> Bool {
         guard let authorizer, !authorizer.grants(client, need.operation, need.kind, need.name) else { return true }
+        if need.alternatives.contains(where: { authorizer.grants(client, $0, need.kind, need.name) }) { return true }
         return need.clusterAlternative.map { isGranted(.cluster($0)) } ?? false
     }
 
@@ -50,6 +53,9 @@ struct ClientAccess: Sendable {
     func keepListed<Group>(_ groups: inout [Group], _ id: (Group) -> String) {
         if !allows(.cluster(.describe)) { keepDescribable(&groups, .group, id) }
     }
+
+    /// Whether the client may lower a classification, and remove masks and edges of copies.
+    var mayWeakenProtection: Bool { allows(.cluster(.alter)) }
 
     /// Whether the client is exempt from access rules.
     var isUnlimited: Bool { authorizer?.isSuper(client) ?? true }

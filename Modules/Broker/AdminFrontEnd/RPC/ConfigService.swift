@@ -15,7 +15,7 @@ struct ConfigService: RPCSubject {
     func register(in methods: inout GuardedMethods) {
         methods.on(Admin.configList, .nothing) { request, _ in try configList(request) }
         methods.on(Admin.configDescribe) { request, _ in try await configDescribe(request) }
-        methods.on(Admin.configAlter) { request, _ in try await configAlter(request) }
+        methods.on(Admin.configAlter) { request, access in try await configAlter(request, access) }
         methods.on(Admin.configExplain) { request, _ in try await configExplain(request) }
     }
 
@@ -124,15 +124,18 @@ struct ConfigService: RPCSubject {
         }
     }
 
-    func configAlter(_ request: Admin.ConfigAlterRequest) async throws -> Admin.ConfigAlterResponse {
+    func configAlter(_ request: Admin.ConfigAlterRequest, _ access: ClientAccess) async throws
+        -> Admin.ConfigAlterResponse
+    {
         try RequestLimits.requireSome(request.resources, "resource")
         for resource in request.resources {
             guard resource.resource.type != .unspecified else { throw RPCError.resourceWithoutType }
             for change in resource.alterations { try change.check() }
         }
         let bounds: GroupBounds = await node.ask { shard, reply in reply(GroupBounds(shard.configs.settings)) }
-        let outcomes = try await node.command(
-            AlterConfigs(request.alterations, validateOnly: request.validateOnly, groupBounds: bounds))
+        var command = AlterConfigs(request.alterations, validateOnly: request.validateOnly, groupBounds: bounds)
+        command.mayWeaken = access.mayWeakenProtection
+        let outcomes = try await node.command(command)
         let image = await node.image()
         return .with {
             $0.resources = zip(request.resources, outcomes).map { alteration, outcome in

@@ -166,8 +166,9 @@ struct TopicService: RPCSubject {
         try RequestLimits.requireSome(request.topics, "topic")
         for change in request.topics.flatMap(\.configs) { try change.check() }
         let admission = await admit(request.topics.map { AlterTopics.Alteration($0) }, of: request, from: access.client)
-        let decided = try await node.command(
-            AlterTopics(topics: admission.admitted, validateOnly: request.validateOnly))
+        var command = AlterTopics(topics: admission.admitted, validateOnly: request.validateOnly)
+        command.mayWeaken = access.mayWeakenProtection
+        let decided = try await node.command(command)
         let topics = await shown(admission.outcomes(.success(decided)), of: request.topics.map(\.name), to: access)
         return .with { $0.topics = topics }
     }

@@ -106,7 +106,7 @@ package final class RequestGate {
             ? nil : refusal(.idempotentWrite)
     }
 
-    private func allows(_ operation: AccessOperation, _ kind: ResourceKind, _ name: String) -> Bool {
+    package func allows(_ operation: AccessOperation, _ kind: ResourceKind, _ name: String) -> Bool {
         let connection = request.connection
         let question = AccessDecisions.Question(operation: operation, kind: kind, name: .init(name))
         return connection.decisions.answer(to: question, at: KafkaService.of(shard).securityGeneration) {

@@ -57,7 +57,7 @@ private let everybody: Set = [
 
 /// Methods that need something of the topics, groups and transactional ids that a request names. All others are about the cluster.
 private let aboutResources: Set = [
-    "TopicList", "TopicDescribe", "TopicCreate", "TopicAlter", "TopicDelete", "TopicTrim", "PartitionList",
+    "TopicList", "TopicDescribe", "TopicCreate", "TopicAlter", "TopicDelete", "TopicTrim", "CopyGraph", "PartitionList",
     "GroupDescribe", "GroupLag", "GroupOffsetReset", "GroupDelete", "ConfigDescribe", "ConfigAlter", "ConfigExplain",
     "TransactionDescribe", "TransactionAbort", "TierStatus", "TierFlush", "ErasureList", "ErasureStart",
 ]

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import ClusterSecurity
+internal import Linking
+internal import Metadata
+internal import Primitives
+internal import Settings
+internal import Shard
+internal import WireProtocol
+
+/// Tells where the records of a topic are.
+struct CopyGraphService: RPCSubject {
+    let node: NodeHandle
+
+    func register(in methods: inout GuardedMethods) {
+        methods.on(Admin.copyGraph, .each(.describe, .topic) { [$0.topic] }) { request, access in
+            let image = await node.image()
+            guard image.topic(named: request.topic) != nil else {
+                throw RPCError.unknownTopic(request.topic, in: image)
+            }
+            let map = CopyMap(of: request.topic, downTo: .possible, in: CopyMap.Surroundings(CopyGraph(of: image)))
+            return Admin.CopyGraphResponse(map, shownTo: access)
+        }
+    }
+}
+
+extension Admin.CopyGraphResponse {
+    /// A place in another cluster is shown like the topic of this one that it is linked with.
+    fileprivate init(_ map: CopyMap, shownTo access: ClientAccess) {
+        self.init()
+        var owners = map.places.map { $0.cluster == nil ? $0.name : map.places[0].name }
+        for arrow in map.arrows where map.places[arrow.to].cluster != nil { owners[arrow.to] = owners[arrow.from] }
+        nodes = zip(map.places, owners).map { place, owner in
+            var node = Admin.CopyNode()
+            (node.kind, node.isOrigin, node.region) = (place.kind.rawValue, place.isOrigin, place.region ?? "")
+            node.isRemote = place.cluster != nil
+            guard access.allows(AccessNeed(.describe, .topic, owner)) else { return node }
+            (node.name, node.cluster, node.link) = (place.name, place.cluster ?? "", place.link ?? "")
+            node.problem = place.problem ?? ""
+            guard let protection = place.protection, access.allows(AccessNeed(.describeConfigs, .topic, owner))
+            else { return node }
+            (node.hasProtection, node.protection) = (true, Admin.TopicProtection(protection))
+            return node
+        }
+        edges = map.arrows.map { arrow in
+            .with {
+                ($0.from, $0.to) = (Int32(arrow.from), Int32(arrow.to))
+                ($0.kind, $0.isPossible) = (arrow.route.rawValue, arrow.isPossible)
+            }
+        }
+    }
+}
