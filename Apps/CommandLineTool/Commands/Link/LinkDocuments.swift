@@ -141,11 +141,11 @@ extension Admin.TopicCopyInfo {
     var document: JSONValue {
         [
             "topic": .string(topic), "clusterId": .string(clusterID), "link": .string(link),
-            "region": .unlessEmpty(region), "mirrorName": .string(mirrorName),
+            "region": .unlessEmpty(region), "mirrorName": .string(mirrorName), "problem": .unlessEmpty(problem),
         ]
     }
 }
 
 extension JSONValue {
-    fileprivate static func unlessEmpty(_ text: String) -> JSONValue { text.isEmpty ? .null : .string(text) }
+    static func unlessEmpty(_ text: String) -> JSONValue { text.isEmpty ? .null : .string(text) }
 }

@@ -216,7 +216,7 @@ extension Admin.LinkStatusResponse {
         for (target, copies) in targets.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
             table.add(target.map { Cell($0.isEmpty ? "-" : $0) } + [Cell(copies.map(\.topic).abridged)])
         }
-        return table.lines(on: terminal)
+        return table.lines(on: terminal) + copies.map(\.problem).filter { !$0.isEmpty }.asWarnings
     }
 }
 

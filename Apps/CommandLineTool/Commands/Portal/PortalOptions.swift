@@ -10,7 +10,9 @@ protocol PortalCommand: ToolCommand {
 }
 
 extension PortalCommand {
-    func run(in context: CommandEnvironment) async throws {
+    func run(in context: CommandEnvironment) async throws { try await askPortal(in: context) }
+
+    func askPortal(in context: CommandEnvironment) async throws {
         let portal = try common.portalOptions.session(common.connection, in: context)
         defer {
             let words = portal.unknownWords.all.map(\.description).joined(separator: ", ")

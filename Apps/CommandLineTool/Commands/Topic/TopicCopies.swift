@@ -1,20 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import AdminClient
 import ArgumentParser
 import PortalAPI
 
 struct TopicCopiesCommand: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
-        commandName: "copies", abstract: "Lists a topic's copies in other regions, with their lag.",
+        commandName: "copies", abstract: "Lists the places that have a topic's records.",
         discussion: """
-            It asks the portal. 'request copy' asks for another copy, and 'request revoke' ends one.
+            The brokers list all places, each with its protection: dead letters, archives, tiered storage, mirrors and \
+            their copies. If you are logged in to a portal, it lists the copies in other regions with their lag \
+            instead, unless you give --graph. 'request copy' asks for another copy, and 'request revoke' ends one.
 
             EXAMPLES:
               myelin topic copies payments.orders
+              myelin topic copies payments.orders --graph --output json
             """)
 
     @OptionGroup var topic: PortalTopicArgument
+    @Flag(help: "Ask the brokers, although you are logged in to a portal.")
+    var graph = false
+
     @OptionGroup var common: CommonPortalOptions
+
+    private var namesPortal: Bool { common.portalOptions.portal != nil || topic.environment.environment != nil }
+
+    func validate() throws {
+        if graph, namesPortal {
+            throw ValidationError("--graph asks the brokers, and takes no --portal or --environment")
+        }
+    }
+
+    func run(in context: CommandEnvironment) async throws {
+        guard try graph || !namesPortal && common.portalOptions.session(common.connection, in: context).token == nil
+        else {
+            return try await askPortal(in: context)
+        }
+        try await asking(common.connection, in: context) { node in
+            try context.show(CopyGraphReport(graph: try await node.client.copyGraph(of: topic.name)), as: common.output)
+        }
+    }
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let copies: Verbatim<CopiesView> = try await portal.call(topic.call(.get, "copies"))

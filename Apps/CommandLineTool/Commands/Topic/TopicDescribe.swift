@@ -73,8 +73,11 @@ struct TopicDescriptionReport: Report {
             facts.add(
                 "in object store", Cell("\(Units.count(tier.recordCount, "record")), \(Units.bytes(tier.byteCount))"))
         }
+        if let summary = Admin.TopicProtection(of: topic)?.summary { facts.add("protection", Cell(summary)) }
         if let mirror = topic.mirror { facts.add("mirror", Cell(mirror.explanation)) }
-        for copy in topic.copies { facts.add("copy in", Cell(copy.place)) }
+        for copy in topic.copies {
+            facts.add("copy in", copy.problem.isEmpty ? Cell(copy.place) : Cell("\(copy.place), stopped", .warning))
+        }
         return facts
     }
 
@@ -144,7 +147,7 @@ extension Admin.TopicDescription {
             "replicationFactor": .integer(replicationFactor), "partitions": .array(partitions.map(\.document)),
             "configs": .array(configs.map(\.document)), "tier": tier ?? .null,
             "mirror": mirror.map { .object($0.definition) } ?? .null, "copies": .array(copies.map(\.document)),
-            "error": .error(error),
+            "protection": Admin.TopicProtection(of: self)?.document ?? .null, "error": .error(error),
         ]
     }
 }
