@@ -21,6 +21,9 @@ package protocol LocalCluster: Sendable {
 
     /// Returns when the events are stored.
     func audit(_ events: [AuditEvent]) async
+
+    /// Passes on the last record of each order in `__erasures`, with the time at which it was written.
+    func forEachArchivedErasure(_ body: (_ document: String, Timestamp) -> Void) async throws
 }
 
 extension LocalCluster {

@@ -18,8 +18,12 @@ package final class Eraser: Sendable {
 
     package init() {}
 
-    package func start(on host: any ErasureHost, _ runtime: any TaskRuntime) {
-        let started = runtime.spawn { await self.run(on: host, runtime) }
+    package func start(on host: any ErasureHost, _ runtime: any TaskRuntime, checking folder: OldFolderCheck? = nil) {
+        let started = runtime.spawn {
+            async let checking: Void? = folder?.run()
+            await self.run(on: host, runtime)
+            await checking
+        }
         task.withLock { $0 = started }
     }
 

@@ -32,6 +32,11 @@ package protocol ErasureHost: Sendable {
     /// - Returns: Whether this broker leads the topic and every in-sync replica has the record.
     func archive(_ id: String, as document: String) async throws -> Bool
 
+    /// Takes a snapshot of the cluster, if it takes any, so that a restore finds the orders that are open now.
+    ///
+    /// - Returns: Why the object store does not have one.
+    func saveOrders() async throws -> String?
+
     /// Logs `notice`, and returns when the event is stored in the audit log.
     func announce(_ notice: String, _ event: AuditEvent) async throws
 

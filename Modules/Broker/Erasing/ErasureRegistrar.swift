@@ -13,6 +13,7 @@ struct ErasureRegistrar: ErasureRole {
     let host: any ErasureHost
     let runtime: any TaskRuntime
     private var archivedIDs: Set<String> = []
+    private var saved = SavedOrders()
     /// The image of the last turn in which nothing failed.
     private var settled: MetadataImage?
 
@@ -25,7 +26,8 @@ struct ErasureRegistrar: ErasureRole {
         for erasure in image.openErasures() {
             let id = erasure.order.id
             if erasure.progress.stage == .recording {
-                isSettled = try await certify(erasure) && isSettled
+                let isSaved = try await saved.ensure(id, in: image, on: host, runtime)
+                isSettled = try await (isSaved ? certify(erasure) : false) && isSettled
                 continue
             }
             if !archivedIDs.contains(id), try await archive(erasure.order) { archivedIDs.insert(id) }

@@ -22,7 +22,7 @@ extension ErasureService {
 
     /// Lowers the ends to those of the logs, which a restore or an election may have cut. A mirror would otherwise wait
     /// for offsets that do not exist.
-    func clamped(_ scopes: [ErasureScope]) async throws(RPCError) -> [ErasureScope] {
+    package func clamped(_ scopes: [ErasureScope]) async throws(RPCError) -> [ErasureScope] {
         let image = await cluster.image()
         var scopes = scopes
         for number in scopes.indices {

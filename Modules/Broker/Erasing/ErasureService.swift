@@ -12,7 +12,7 @@ package import WireProtocol
 /// Places orders, and answers questions about them. The `Eraser` of each broker does the work.
 package struct ErasureService: Sendable {
     let cluster: any LocalCluster
-    private let runtime: any TaskRuntime
+    let runtime: any TaskRuntime
 
     package init(in cluster: any LocalCluster, _ runtime: any TaskRuntime) {
         (self.cluster, self.runtime) = (cluster, runtime)
@@ -72,7 +72,8 @@ package struct ErasureService: Sendable {
             }
         }
         var order = ErasureOrder(
-            id: newID(), scopes: try await scopes(from: try await clamped(known)),
+            id: request.reachesEnd ? newID() : earlier.repetitionID(runtime),
+            scopes: try await scopes(from: try await clamped(known)),
             subjectField: earlier.subjectField, subjects: earlier.subjects)
         order.reference = earlier.reference
         order.orderedBy = "\(caller.client.principal)" + ErasureOrder.repetition(of: earlier.id)

@@ -53,6 +53,8 @@ package final class SnapshotKeeper: Sendable {
         var status: Status?
         var last: SnapshotWriter.Outcome?
         var concern: Concern?
+        /// nil until this process has looked at the newest snapshot.
+        var forgotten: ForgottenErasures?
     }
 
     private static let turnMilliseconds: Int64 = 5_000
@@ -108,6 +110,7 @@ package final class SnapshotKeeper: Sendable {
                 await compareKeys(on: host)
                 keyCheckAt = host.runtime.now.advanced(byMilliseconds: Self.keyCheckMilliseconds)
             }
+            if isKeeper, image.allowsRecovery { await placeForgottenErasures(on: host) }
             if isKeeper, role == .owner, obstacle == nil {
                 let (meaning, start) = (await Self.meaning(of: image, on: host), host.runtime.now)
                 let isDue = taken.map {
@@ -121,6 +124,22 @@ package final class SnapshotKeeper: Sendable {
                 }
             }
             try await host.runtime.sleep(milliseconds: min(interval, Self.turnMilliseconds))
+        }
+    }
+
+    /// A fault of the store is reported by the next snapshot, which has to look first too.
+    private func placeForgottenErasures(on host: RestoreHost) async {
+        guard var forgotten = try? await forgottenErasures(on: host), !forgotten.orders.isEmpty else { return }
+        await forgotten.place(on: host)
+        state.withLock { [forgotten] in $0.forgotten = forgotten }
+    }
+
+    private func forgottenErasures(on host: RestoreHost) async throws -> ForgottenErasures {
+        if let known = state.withLock({ $0.forgotten }) { return known }
+        let found = try await ForgottenErasures(on: host)
+        return state.withLock {
+            $0.forgotten = $0.forgotten ?? found
+            return $0.forgotten ?? found
         }
     }
 
@@ -176,6 +195,7 @@ package final class SnapshotKeeper: Sendable {
         let result: Result<SnapshotWriter.Outcome, any Error>
         var fault: String?
         do {
+            _ = try await forgottenErasures(on: host)
             let outcome = try await SnapshotWriter.write(on: host)
             (result, fault) = (.success(outcome), outcome.faults.first.map { "\($0.kind.rawValue): \($0.reason)" })
         } catch {
@@ -192,7 +212,9 @@ package final class SnapshotKeeper: Sendable {
             }
             return exchange(&status.fault, with: fault) != fault
         }
-        if let fault, isNew, !Task.isCancelled { await host.state.warn(fault) }
+        if let fault, isNew, !Task.isCancelled {
+            await host.state.warn("the cluster's snapshot is not current: \(fault)")
+        }
         return result
     }
 

@@ -28,49 +28,36 @@ package struct TopicRestoreService {
         guard !metadata.image.isRestoring else { throw RPCError.unfinishedRestore }
         var inventory = TopicRestorePlan.Inventory(topic: topic, now: host.runtime.wallClock)
         inventory.defaults = metadata.configs.defaults
+        let archive = ErasureArchive(of: host.cluster)
+        var returning = ReturningTopic(request.name, configs: topic.configs, in: metadata.image)
         switch origin {
         case .deleted(let name, let retirement):
-            inventory.orders = try await orders(missedBy: name, deletedAt: retirement.time, in: metadata.image)
+            let configs = retirement.remains?.configs ?? [:]
+            returning = ReturningTopic(name, configs: configs, in: metadata.image, deletedAt: retirement.time)
+            if metadata.image.allowsProtection { inventory.topic.noteFormerName(name) }
         case .lost(let cluster):
-            let lost = try await SnapshotFolder(of: cluster, on: host).lostCluster([
-                .metadata, .credentials, .ends, .schemas,
-            ])
+            let folder = try await SnapshotFolder(of: cluster, on: host)
+            let lost = try await folder.lostCluster([.metadata, .credentials, .ends, .schemas])
             let tier = topic.folder.flatMap { lost.image.tier(inFolder: $0.id) }
             inventory.topic.knownEnds = tier?.topic.flatMap { lost.ends[$0] } ?? []
-            inventory.orders = lost.orders(missedBy: tier, named: request.name)
+            let there = ReturningTopic(
+                request.name, configs: topic.configs, in: lost.image, deletedAt: tier?.retirement?.time)
+            inventory.orders = try await folder.restoringSubjects(
+                of: there.missed(among: folder.erasures(of: lost)), in: lost)
+            // No order of this cluster has reached another cluster's folder.
+            returning.deletedAt = Timestamp(.min)
             inventory.schemas =
                 try await StateTopic(.schemas, in: metadata.image, on: host)?.schemaIDs().ids ?? SchemaIDs()
             inventory.lost = lost
         }
+        inventory.orders += try await archive.restoringSubjects(of: returning.missed(among: archive.all()))
         for place in inventory.orders.indices {
             // An older controller would drop the orders.
             if !metadata.image.allowsRecovery { inventory.orders[place].subjects = nil }
             guard inventory.orders[place].subjects != nil else { continue }
-            inventory.orders[place] = repetition(of: inventory.orders[place])
+            inventory.orders[place] = inventory.orders[place].repeated(by: "a restore", host.runtime)
         }
         return TopicRestorePlan(inventory, request)
-    }
-
-    /// A certified order has lost its subjects in the metadata, and `__erasures` still has them.
-    private func orders(missedBy name: String, deletedAt: Timestamp, in image: MetadataImage) async throws
-        -> [ErasureOrder]
-    {
-        var orders = image.erasures().compactMap { $0.order(missedBy: name, deletedAt: deletedAt) }
-        guard orders.contains(where: { $0.subjects == nil }) else { return orders }
-        try await StateTopic(.erasures, in: image, on: host)?.forEachLive { record in
-            guard let place = orders.firstIndex(where: { SharedBytes($0.id) == record.key }) else { return }
-            orders[place].subjects = try? ErasureDocument.order(in: String(decoding: record.value.array, as: UTF8.self))
-                .subjects
-        }
-        return orders
-    }
-
-    private func repetition(of earlier: ErasureOrder) -> ErasureOrder {
-        var (order, numbers) = (earlier, host.runtime.randomNumbers())
-        order.id = String(UInt64.random(in: 1 << 44..<1 << 48, using: &numbers), radix: 16)
-        order.orderedBy = "a restore" + ErasureOrder.repetition(of: earlier.id)
-        (order.orderedAt, order.origin) = (host.runtime.wallClock, nil)
-        return order
     }
 
     /// Does all that must precede the topic's creation.

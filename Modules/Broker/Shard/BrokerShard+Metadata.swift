@@ -115,6 +115,7 @@ extension BrokerShard {
     func follow(_ changes: ClientRuleChanges) {
         if changes.hasSecurity { authorizer?.image = image.security }
         if changes.hasQuotas { quotaRounds.limitTenants() }
+        erasureHold.follow(on: self)
         let erased = erasureFilter.follow(image)
         if !erased.isEmpty { tierReader.forget(erased) }
         frontEnd?.metadataChanged(changes)

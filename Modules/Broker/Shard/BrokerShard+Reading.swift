@@ -63,6 +63,7 @@ extension BrokerShard {
         if target.fetchOffset == read.highWatermark, partition.inspectLog({ $0.isReadable(at: target.fetchOffset) }) {
             return reply(.success(read))
         }
+        guard !erasureHold.withholds(partition.id.topic) else { return reply(.failure(.offsetNotAvailable)) }
         var request = LocatedRead(
             partition: partition, target: target, reader: reader, byteCountMax: byteCountMax, minOneBatch: minOneBatch,
             read: read)

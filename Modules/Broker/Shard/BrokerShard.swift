@@ -54,6 +54,7 @@ package final class BrokerShard {
     /// Present while the doctor's scratch partition exists.
     var readBack: ReadBack?
     var erasureFilter = ErasureFilter()
+    package let erasureHold = ErasureHold()
     /// The tenants that are over their storage quota.
     var fullTenants: [String: StorageExcess] = [:]
     /// Checks access rules. If nil, every client may do everything.

@@ -75,6 +75,7 @@ package struct DataDirectory {
     package func open() throws(DiskFault) {
         let directory = try LogDirectory(on: shard.disk)
         let contents = try directory.scan(on: shard.disk)
+        try ErasureHold.load(contents, on: shard)
         shard.duties?.logDirectory = directory
         if directory.health != .healthy {
             broadcastHealth()

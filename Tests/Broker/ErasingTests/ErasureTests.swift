@@ -17,6 +17,7 @@ private final class Store: ErasureHost, ErasurePass, Caller {
     struct State {
         var recordCount: Int64 = 3
         var obstacle: String?
+        var storeFault: String?
         var archive: [String] = []
         var warnings: [String] = []
     }
@@ -56,6 +57,7 @@ private final class Store: ErasureHost, ErasurePass, Caller {
 
     func passes(of order: ErasureOrder) -> [TopicID: any ErasurePass]? { [order.scopes[0].id: self] }
     func renewJournals() -> String? { nil }
+    func saveOrders() -> String? { state.withLock { $0.storeFault } }
     func announce(_ notice: String, _ event: AuditEvent) { cluster.state.withLock { $0.audit.append(event) } }
     func warn(_ message: String, limitedBy key: String) { state.withLock { $0.warnings = [message] } }
 
@@ -94,7 +96,11 @@ struct ErasureTests {
         #expect(store.state.withLock { $0.recordCount } == 0)
         await #expect(throws: RPCError.self) { try await service.certificate("e", store) }
 
-        store.state.withLock { $0.obstacle = nil }
+        store.state.withLock { ($0.obstacle, $0.storeFault) = (nil, "the store is away") }
+        try await store.cluster.until { _ in store.state.withLock { $0.warnings[0].hasSuffix("the store is away") } }
+        await #expect(throws: RPCError.self) { try await service.certificate("e", store) }
+
+        store.state.withLock { $0.storeFault = nil }
         try await store.cluster.until { !$0.hasOpenErasures }
         await eraser.stop()
         let certified = try await service.certificate("e", store)

@@ -51,6 +51,7 @@ final class Site: LocalCluster, RestoreStore, RestoreState {
         var logs: [TopicID: [Record]] = [:]
         var groups: [String: SavedGroup] = [:]
         var role = StoreRole.owner
+        var warnings: [String] = []
         var isOtherOwnerAlive = false
         var hasCoordinators = true
         /// The write that is carried out and then reported as failed, counted from 1.
@@ -257,7 +258,11 @@ final class Site: LocalCluster, RestoreStore, RestoreState {
         throw RPCError(.notFound, "there is one broker")
     }
 
-    func warn(_ message: String) {}
+    func warn(_ message: String) { state.withLock { $0.warnings.append(message) } }
+
+    func forEachArchivedErasure(_ body: (String, Timestamp) -> Void) async throws {
+        try await host.forEachArchivedErasure(body)
+    }
 }
 
 extension Admin.Verdict {

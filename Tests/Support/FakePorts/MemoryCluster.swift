@@ -17,6 +17,8 @@ package final class MemoryCluster: LocalCluster, TaskRuntime {
         /// Where every partition ends.
         package var end = Offset.zero
         package var audit: [AuditEvent] = []
+        /// The values of `__erasures`.
+        package var archivedErasures: [String] = []
         /// Called with each new image.
         package var published: @Sendable (MetadataImage) -> Void = { _ in }
         var nextOffset = Offset.zero
@@ -84,6 +86,10 @@ package final class MemoryCluster: LocalCluster, TaskRuntime {
     }
 
     package func audit(_ events: [AuditEvent]) { state.withLock { $0.audit += events } }
+
+    package func forEachArchivedErasure(_ body: (String, Timestamp) -> Void) {
+        for document in state.withLock({ $0.archivedErasures }) { body(document, wallClock) }
+    }
 
     package var now: Instant { Instant(nanoseconds: state.withLock { $0.milliseconds } * 1_000_000) }
     package var wallClock: Timestamp { Timestamp(1_700_000_000_000 + state.withLock { $0.milliseconds }) }

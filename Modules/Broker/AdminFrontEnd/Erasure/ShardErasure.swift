@@ -7,6 +7,7 @@ internal import Erasing
 internal import Metadata
 internal import NodeRuntime
 internal import Primitives
+internal import Restoring
 internal import Shard
 internal import StorageEngine
 internal import Transport
@@ -15,6 +16,9 @@ internal import Transport
 struct ShardErasure: ErasureHost {
     let shards: ShardSet
     let broker: LocalBroker
+    let restores: RestoreHost
+
+    func saveOrders() async -> String? { await restores.saveErasures() }
 
     func watchErasures(_ wake: @escaping @Sendable () -> Void) async {
         try? await ask { shard, reply in
@@ -33,7 +37,7 @@ struct ShardErasure: ErasureHost {
         guard let worker = try await ask({ $1($0.duties?.cleanerWorker) }) else { return nil }
         return order.scopes.reduce(into: [:]) { passes, scope in
             passes[scope.id] = order.rule(for: scope).map {
-                Pass(host: self, scope: scope, rule: $0, isPassedOn: order.origin != nil, worker: worker)
+                Pass(host: self, scope: scope, rule: $0, isPassedOn: order.id != order.rootID, worker: worker)
             }
         }
     }
@@ -71,11 +75,21 @@ struct ShardErasure: ErasureHost {
     }
 }
 
+extension ShardErasure: FolderHost {
+    func passedErasures() async throws -> PassedErasures? { try await ask { $1($0.erasureHold.passed) } }
+
+    func noteDroppedOrdersPlaced() async throws {
+        try await ask { shard, reply in
+            shard.askAll({ $1($0.erasureHold.noteDroppedOrdersPlaced(on: $0)) }) { (_: [Void]) in reply(()) }
+        }
+    }
+}
+
 private struct Pass: ErasurePass {
     let host: ShardErasure
     let scope: ErasureScope
     let rule: ErasureRule
-    /// Whether the order came from a link's source, whose ends the mirrors may not have reached.
+    /// Whether the order has the ends of another one, which a mirror may not have reached.
     let isPassedOn: Bool
     let worker: any CompactionWorker
 

@@ -11,6 +11,7 @@ internal import Metadata
 internal import NodeRuntime
 internal import Primitives
 internal import RegistryClient
+internal import Restoring
 internal import SchemaRegistry
 internal import Settings
 internal import Shard
@@ -22,13 +23,22 @@ struct BrokerAdapter: LocalCluster {
     let node: NodeHandle
     let broker: LocalBroker
     private let sources = LinkSources()
+    private let snapshotKeeper: SnapshotKeeper
 
-    init(_ node: NodeHandle) {
+    init(_ node: NodeHandle, snapshotKeeper: SnapshotKeeper) {
         let identity = node.identity
-        self.node = node
+        (self.node, self.snapshotKeeper) = (node, snapshotKeeper)
         broker = LocalBroker(
             id: identity.id, clusterID: identity.clusterID, incarnation: identity.incarnation,
             settings: identity.settings, isAudited: identity.settings.isAudited)
+    }
+
+    var restores: RestoreHost {
+        RestoreHost(in: self, RestoreAdapter(node: node), node.runtime, keeper: snapshotKeeper)
+    }
+
+    func forEachArchivedErasure(_ body: (String, Timestamp) -> Void) async throws {
+        try await restores.forEachArchivedErasure(body)
     }
 
     func metadata() async -> LocalMetadata {

@@ -44,7 +44,7 @@ extension Doctor {
     /// What would be missing if this cluster had to take over now.
     func standby() -> [Admin.Finding] {
         facts.links.flatMap { link in
-            superseded(link) + (link.state == .idle ? [] : lag(link) + lacks(link) + drill(link))
+            superseded(link) + (link.state == .idle ? erasures(link) : lag(link) + lacks(link) + drill(link))
         }
     }
 
@@ -110,6 +110,15 @@ extension Doctor {
         let lack = failed.first?.flaws.first.map { warning("has not copied all of", failed, $0.problem, $0.remedy) }
         let gap = unknown.first.map { warning("cannot vouch for", unknown, $0.evidence, $0.remedy) }
         return [lack, isCutOff ? nil : gap].compactMap(\.self)
+    }
+
+    /// An idle link has no verdict, and an order that only one cluster has had matters all the same.
+    private func erasures(_ link: Admin.LinkStatus) -> [Admin.Finding] {
+        link.duties.flatMap(\.findings).filter { $0.resource.hasPrefix("erasure:") }.prefix(1).map {
+            finding(
+                .standby, .warning, about: link, "has an order that only one cluster has finished: \($0.problem)",
+                $0.remedy.isEmpty ? "See docs/operations/erasure.md." : $0.remedy)
+        }
     }
 
     private func drill(_ link: Admin.LinkStatus) -> [Admin.Finding] {

@@ -20,7 +20,8 @@ struct LinkRoutes: RPCSubject {
     private var runtime: SystemRuntime { adapter.node.runtime }
 
     func start() {
-        observer.eraser.start(on: ShardErasure(shards: adapter.node.shards, broker: adapter.broker), runtime)
+        let host = ShardErasure(shards: adapter.node.shards, broker: adapter.broker, restores: adapter.restores)
+        observer.eraser.start(on: host, runtime, checking: OldFolderCheck(of: host, erasures))
         observer.linkKeeper.start(on: links)
     }
 
@@ -30,6 +31,7 @@ struct LinkRoutes: RPCSubject {
         Admin.copyAnnounce.id, Admin.successionList.id, Admin.linkSupersede.id, Admin.linkFailback.id,
         Admin.quotaList.id, Admin.userExport.id, Admin.shareExport.id,
         Admin.registry.id, Admin.erasureList.id, Admin.erasureOrders.id, Admin.erasureConfirm.id,
+        Admin.erasureRepeat.id,
     ]
 
     func register(in methods: inout GuardedMethods) {

@@ -30,7 +30,7 @@ package struct AdminService: Sendable {
         onStopRequest: (@Sendable () -> Void)? = nil
     ) {
         node = NodeHandle(shards: shards, identity: identity, peers: observer.peers)
-        links = LinkRoutes(adapter: BrokerAdapter(node), observer: observer)
+        links = LinkRoutes(adapter: BrokerAdapter(node, snapshotKeeper: observer.snapshotKeeper), observer: observer)
         restores = RestoreRoutes(links.adapter, keeper: observer.snapshotKeeper)
         subjects = [
             ClusterService(node: node, process: process),

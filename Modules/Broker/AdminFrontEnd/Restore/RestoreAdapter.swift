@@ -102,7 +102,7 @@ extension RestoreAdapter: RestoreState {
 
     func warn(_ message: String) async {
         await node.ask {
-            $1($0.logger.warning("the cluster's snapshot is not current: \(message)", limitedBy: "snapshot"))
+            $1($0.logger.warning(message, limitedBy: String(message.prefix { $0 != ":" })))
         }
     }
 }

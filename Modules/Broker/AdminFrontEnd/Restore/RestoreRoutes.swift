@@ -16,7 +16,7 @@ struct RestoreRoutes: RPCSubject {
 
     init(_ broker: BrokerAdapter, keeper: SnapshotKeeper) {
         (adapter, self.keeper) = (RestoreAdapter(node: broker.node), keeper)
-        host = RestoreHost(in: broker, adapter, broker.node.runtime, keeper: keeper)
+        host = broker.restores
     }
 
     func start() { keeper.start(on: host) }

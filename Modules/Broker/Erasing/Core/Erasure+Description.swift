@@ -54,7 +54,10 @@ extension Erasure {
     /// What the order waits for, as sentences. Those that need an operator come first.
     private func awaited(in image: MetadataImage) -> [String] {
         guard progress.stage != .recording else {
-            return ["The certificate is being written to \(InternalTopic.erasures.name), which needs its replicas."]
+            let store = image.storeOwnership == nil ? "" : ", after a snapshot in the object store has the order"
+            return [
+                "The certificate is being written to \(InternalTopic.erasures.name), which needs its replicas\(store)."
+            ]
         }
         let debts = debts(in: image)
         let working = debts.filter { obstacle(of: $0.key, in: image) == nil }.sorted { $0.key < $1.key }.map {

@@ -36,7 +36,7 @@ package struct ErasureDocument: Codable {
     var certificate: String?
 
     /// Returns nil once the order has lost its subjects.
-    init?(_ order: ErasureOrder) {
+    package init?(_ order: ErasureOrder) {
         guard let subjects = order.subjects else { return nil }
         (id, subjectField, reference, orderedBy) = (order.id, order.subjectField, order.reference, order.orderedBy)
         topics = order.scopes.map {
@@ -47,7 +47,7 @@ package struct ErasureDocument: Codable {
     }
 
     /// One line of JSON.
-    var text: String {
+    package var text: String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         do { return String(decoding: try encoder.encode(self), as: UTF8.self) } catch {

@@ -24,6 +24,8 @@ package struct LinkRound: Sendable {
     var changedCount = 0
     /// The names of the mirrors that the round is about; empty for all.
     var scope: Set<String> = []
+    /// Whether a failback is about to copy the source's records, and to move this cluster's.
+    var isFailback = false
     private let duty: String
     private var findings: [Admin.LinkFinding] = []
     private var isLeftOut = false

@@ -3,63 +3,87 @@
 internal import AdminProtocol
 internal import BrokerPorts
 internal import Erasing
+internal import KafkaClient
 internal import Metadata
+internal import Primitives
 internal import WireProtocol
 
-/// Takes over the source's orders for the topics that a link mirrors, and tells the source when they are certified.
+/// Takes over the source's orders for the topics of a link, and tells the source when they are certified.
 ///
 /// Each becomes an order of this cluster, which its own mirrors take over in turn. The source's certificate waits for
-/// the confirmation, so nothing is lost while the link is paused or down.
+/// the confirmation, so nothing is lost while the link is paused or down. The orders that did not wait, as after a
+/// takeover, are found by comparing what the two clusters have had.
 struct ErasuresDuty: LinkDuty {
     static let name = "erasures"
     static let intervalMilliseconds: Int64 = 1_000
+    /// An idle link asks in one of this many rounds.
+    private static let idleRoundCount = 3
+    /// A comparison that has left something open is repeated after this many rounds, unless the orders change.
+    private static let retryRoundCount = 10
+
+    static func runs(for link: Link) -> Bool { link.state != .paused }
+
+    private var exchange = ErasureExchange()
+    /// What the metadata of the two clusters showed at the last comparison, which may have read both archives.
+    private var compared: (gaps: ErasureGaps, mirrors: [Mirror], findings: [ErasureExchange.Finding], round: Int)?
+    private var roundCount = 0
+    /// Why the source of an idle link has not answered.
+    private var silence: String?
 
     mutating func run(_ round: inout LinkRound, on host: LinkHost) async throws {
+        let mirrors = round.image.mirrors(of: round.link.name)
+        roundCount += 1
+        defer { for finding in compared?.findings ?? [] { finding.add(to: &round) } }
+        guard round.link.state == .idle else { return try await work(on: mirrors, &round, host) }
+        defer {
+            if let silence { round.notes("", "the erasures cannot be compared with the other cluster's: \(silence)") }
+        }
+        guard round.isOnDemand || roundCount % Self.idleRoundCount == 1, !mirrors.isEmpty else { return }
+        silence = nil
+        do { try await work(on: mirrors, &round, host) } catch let fault as RemoteFault {
+            // After a takeover, a source that stays away is no news, unless it has orders to get.
+            if !ErasureGaps(own: round.image.erasures(), theirs: [], mirrors: mirrors).isEmpty {
+                silence = fault.message
+            }
+        }
+    }
+
+    private mutating func work(on mirrors: [Mirror], _ round: inout LinkRound, _ host: LinkHost) async throws {
         let source = try host.source(of: round.link)
         guard try await source.isMyelin() else { return }
-        let (link, cluster) = (round.link.name, host.broker.clusterID)
-        let taken = round.image.erasures().filter { $0.order.origin?.link == link }
-        let request = Admin.ErasureOrdersRequest.with {
-            ($0.clusterID, $0.link, $0.knownIDs) = (cluster, link, taken.compactMap(\.order.origin?.id))
-        }
-        let response = try await source.call(Admin.erasureOrders, request)
-        round.checkedCount += response.awaitingIDs.count
+        let peer = ErasurePeer(source, of: round.link, on: host)
+        let taken = round.image.erasures().filter { $0.order.origin?.link == round.link.name }
+        let response = try await peer.ask { $0.knownIDs = taken.compactMap(\.order.origin?.id) }
+        round.checkedCount += Set(response.awaitingIDs + response.history.map(\.id)).count
         for text in response.orders {
-            do { try await takeOver(ErasureDocument.order(in: text), in: &round, on: host) } catch {
+            do { try await takeOver(ErasureDocument.order(in: text), from: peer, in: &round) } catch {
                 round.fails(with: error)
             }
         }
-        try await findMissed(at: source, in: &round, on: host)
         for erasure in taken {
             guard let id = erasure.order.origin?.id, response.awaitingIDs.contains(id) else { continue }
             guard erasure.progress.stage == .certified else {
                 round.notes("erasure:\(id)", "erasure \(id) of the source is under way here as \(erasure.order.id)")
                 continue
             }
-            guard round.applies else { continue }
-            let confirmation = Admin.ErasureConfirmRequest.with {
-                ($0.id, $0.clusterID, $0.link, $0.erasure) = (id, cluster, link, erasure.description(in: round.image))
-            }
-            _ = try await source.call(Admin.erasureConfirm, confirmation)
+            if round.applies { try await peer.confirm(id, by: erasure.description(in: round.image)) }
+        }
+        let gaps = ErasureGaps(own: await host.cluster.image().erasures(), theirs: response.history, mirrors: mirrors)
+        let isKnown = compared.map {
+            ($0.gaps, $0.mirrors) == (gaps, mirrors)
+                && ($0.findings.isEmpty && response.hasHistory || roundCount < $0.round + Self.retryRoundCount)
+        }
+        if isKnown != true || round.isOnDemand {
+            let findings = try await exchange.run(with: peer, for: mirrors, in: &round)
+            compared = (gaps, mirrors, findings, roundCount)
         }
     }
 
-    /// Reports the orders that the source certified between a failover and the failback, when this was no mirror.
-    private func findMissed(at source: any SourceCluster, in round: inout LinkRound, on host: LinkHost) async throws {
-        let topics = round.image.mirrors(of: round.link.name).filter { $0.generation > 0 }.map(\.sourceTopic)
-        guard !topics.isEmpty else { return }
-
-        let theirs = try await source.call(Admin.erasureList, .with { $0.topics = topics }).erasures
-        MirroredErasures.reportMissed(among: theirs, by: host.broker.clusterID, in: &round)
-    }
-
-    private func takeOver(_ theirs: ErasureOrder, in round: inout LinkRound, on host: LinkHost) async throws {
-        guard var order = MirroredErasures.order(for: theirs, in: &round) else { return }
-        let erasures = ErasureService(in: host.cluster, host.runtime)
-        order.scopes = try await erasures.scopes(from: order.scopes)
-
-        try await erasures.place(order)
-        await host.record(
-            "ErasureStart", [LinkChange("topic:\(order.topic)", "order \(theirs.id) of the source")], in: &round)
+    private func takeOver(_ theirs: ErasureOrder, from peer: ErasurePeer, in round: inout LinkRound) async throws {
+        let pair = try await peer.pair(for: round.image.mirrors(of: round.link.name), in: round.image)
+        guard round.applies, let order = pair.arriving(theirs, at: nil) else {
+            return round.lacks("erasure:\(theirs.id)", "erasure \(theirs.id) of the source has not begun here")
+        }
+        try await peer.place(order, in: &round)
     }
 }

@@ -178,6 +178,9 @@ struct TopicsDuty: LinkDuty {
         for (place, new) in command.mirrors.enumerated() where known[new.sourceTopic]?.id == new.sourceID {
             command.mirrors[place].generation = known[new.sourceTopic]?.generation
         }
+        let orders = try await ErasurePeer.orders(
+            forNew: command.mirrors.map { ($0.topic.name, $0.sourceTopic) }, of: round.link, at: source, on: host)
+        for (place, new) in command.mirrors.enumerated() { command.mirrors[place].erasures = orders[new.topic.name] }
         var started: [LinkChange] = []
         for (topic, result) in zip(ready.map(\.topic), try await host.cluster.command(command)) {
             if case .failure(let refusal) = result {

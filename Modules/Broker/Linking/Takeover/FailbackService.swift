@@ -101,6 +101,9 @@ package struct FailbackService: Sendable {
         }
         var plans: [LinkPlan] = []
         for history in histories { plans.append(LinkPlan(await history.inventory())) }
+        if let erasures = try await FailbackErasures(plan.successors, of: link, at: source, on: host).plan() {
+            plans.append(erasures)
+        }
         let command = PlannedCommand(request)
         if response.verdict.checks.isEmpty { response.warnings += command.warnings(aboutStrangersTo: plans) }
         for plan in plans { command.state(plan, in: &response) }
@@ -139,10 +142,12 @@ package struct FailbackService: Sendable {
         _ successors: [Successor], of link: Link, _ request: Admin.LinkFailbackRequest, _ source: any SourceCluster
     ) async throws -> Admin.LinkSwitchResponse {
         guard !successors.isEmpty else { return Admin.LinkSwitchResponse() }
+        let patience = Patience(milliseconds: request.timeoutMilliseconds, host.runtime)
+        try await FailbackErasures(successors, of: link, at: source, on: host).complete(
+            accepting: request.accepted, patience)
         let before = await host.cluster.image()
         let topics = successors.compactMap { before.topic($0.topic) }
         let names = topics.map(\.name)
-        let patience = Patience(milliseconds: request.timeoutMilliseconds, host.runtime)
         let started = try await withStarts(successors, at: source)
         try await host.linkCommand(Supersede(.failBack, link: link, started))
         try await patience.wait(

@@ -110,6 +110,8 @@ extension ClusterPlan {
                 erasure.progress = ErasureProgress()
                 erasure.progress.copies = copies
                 openCount += 1
+            } else if isCopiedBack(erasure.order) {
+                flaws.append(consent.require(.copiedBack(erasure.order)))
             }
             records += [
                 .erasure(.orderSet(erasure.order)), .erasure(.progressSet(id: erasure.order.id, erasure.progress)),
@@ -118,6 +120,13 @@ extension ClusterPlan {
         let count = lost.image.erasures().count
         let counts = [count.of("order"), "\(openCount) of them to run again,"]
         verdict.checks.append(lost.check("erasures", of: .metadata, counts, count: count, flaws: flaws))
+    }
+
+    /// Whether the order was placed on a mirror, whose source has not had it.
+    private func isCopiedBack(_ order: ErasureOrder) -> Bool {
+        let mirror = lost.image.mirror(order.scopes[0].id)
+        return order.origin == nil && mirror?.state == .mirroring && mirror?.generation == 0
+            && !lost.image.erasures().contains { $0.order.origin != nil && $0.order.rootID == order.rootID }
     }
 
     private func restoredScope(_ scope: ErasureScope) -> ErasureScope {

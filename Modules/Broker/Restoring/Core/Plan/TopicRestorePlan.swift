@@ -112,29 +112,6 @@ package struct TopicRestorePlan: Sendable {
     }
 }
 
-extension Erasure {
-    /// The order with only its scope of that name, if it had not finished when the topic was deleted. Its ends are
-    /// left open, because they may be those of a later topic of the name.
-    ///
-    /// - Parameter deletedAt: nil for a topic that lived until its cluster was lost.
-    func order(missedBy name: String, deletedAt: Timestamp?) -> ErasureOrder? {
-        guard var scope = order.scopes.first(where: { $0.name == name }),
-            progress.finishedAt ?? Timestamp(.max) >= deletedAt ?? Timestamp(.max)
-        else { return nil }
-        if deletedAt != nil { scope.ends = [] }
-        var missed = order
-        missed.scopes = [scope]
-        return missed
-    }
-}
-
-extension LostCluster {
-    /// - Parameter tier: The topic's folder, if the snapshot knows it.
-    func orders(missedBy tier: TierImage?, named name: String) -> [ErasureOrder] {
-        image.erasures().compactMap { $0.order(missedBy: name, deletedAt: tier?.retirement?.time) }
-    }
-}
-
 extension ErasureScope {
     /// Later offsets go to new records, which the order does not concern. A scope without ends reaches all records.
     mutating func clamp(to topic: RemoteTopic) {
@@ -144,6 +121,13 @@ extension ErasureScope {
 }
 
 extension Admin.Flaw {
+    static func copiedBack(_ order: ErasureOrder) -> Self {
+        Admin.Flaw(
+            "erasure:\(order.id)",
+            "order \(order.id) was placed on the mirror '\(order.topic)' alone, which will copy those records again",
+            remedy: "Erase at the source, or run 'myelin erase repeat \(order.id)' once the mirror has caught up.")
+    }
+
     static func unrepeatable(_ order: ErasureOrder) -> Self {
         Admin.Flaw(
             "erasure:\(order.id)",

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import BrokerPorts
+package import Metadata
+internal import Primitives
+
+extension ErasureOrder {
+    /// A new id with the same `rootID`.
+    package func repetitionID(_ runtime: any TaskRuntime) -> String {
+        var numbers = runtime.randomNumbers()
+        return "\(rootID)." + String(UInt64.random(in: 1 << 28..<1 << 32, using: &numbers), radix: 16)
+    }
+
+    /// The same order as a new one of this cluster.
+    ///
+    /// - Parameter cause: What has brought the records back, such as `a restore`.
+    package func repeated(by cause: String, _ runtime: any TaskRuntime) -> ErasureOrder {
+        var order = self
+        (order.id, order.orderedBy) = (repetitionID(runtime), cause + Self.repetition(of: id))
+        (order.orderedAt, order.origin) = (runtime.wallClock, nil)
+        return order
+    }
+
+    fileprivate func covers(_ other: ErasureOrder) -> Bool {
+        other.scopes.allSatisfy { theirs in
+            scopes.contains {
+                ($0.name, $0.lettersOf) == (theirs.name, theirs.lettersOf) && $0.ends.count >= theirs.ends.count
+                    && zip($0.ends, theirs.ends).allSatisfy { $0 >= $1 }
+            }
+        }
+    }
+}
+
+extension [ErasureOrder] {
+    /// Without the orders that repeat an earlier one of the list, for the same topics and no further.
+    package var withoutRepetitions: [ErasureOrder] {
+        var kept: [String: [ErasureOrder]] = [:]
+        return filter { order in
+            guard !kept[order.rootID, default: []].contains(where: { $0.covers(order) }) else { return false }
+            kept[order.rootID, default: []].append(order)
+            return true
+        }
+    }
+}
+
+extension ErasureService {
+    /// Places an earlier order of this cluster again, after a data folder has come back from a backup.
+    ///
+    /// A topic that has been created since under one of its names keeps its records, and only its strays are erased.
+    /// - Parameter earlier: With its subjects.
+    package func placeAgain(_ earlier: ErasureOrder, by cause: String) async throws {
+        let image = await cluster.image()
+        let present = earlier.scopes.compactMap { given -> ErasureScope? in
+            guard let topic = image.topic(named: given.name) else { return nil }
+            var scope = given
+            (scope.id, scope.ends) = (topic.id, topic.id == given.id ? given.ends : [.zero])
+            return scope
+        }
+        guard !present.isEmpty else { return }
+        var order = earlier.repeated(by: cause, runtime)
+        order.scopes = try await scopes(from: try await clamped(present))
+        try await place(order)
+    }
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import ClusterControl
+internal import Erasing
+internal import Metadata
+internal import Primitives
+internal import WireProtocol
+
+/// How the erasure orders at one end of a link apply to the other end.
+struct MirroredErasures {
+    /// How `orderedBy` begins in an order that came from a link.
+    private static let ordererPrefix = "link "
+
+    let link: Link
+    let image: MetadataImage
+    let mirrors: [Mirror]
+    /// What the source says of the mirrors' topics, by name. An ordinary mirror can take an order without it.
+    var known: [String: Admin.Succession] = [:]
+
+    /// The source's topic, if it still exists.
+    func counterpart(of mirror: Mirror) -> Admin.Succession? {
+        known[mirror.sourceTopic].flatMap { $0.id == mirror.sourceID ? $0 : nil }
+    }
+
+    /// The handovers of the source's topic, if it has taken over from the one here.
+    private func successorHandovers(of mirror: Mirror) -> [Handover]? {
+        guard let other = counterpart(of: mirror), other.state == Mirror.State.writable.rawValue,
+            other.predecessor == mirror.topic
+        else { return nil }
+        return Successor(other).handovers
+    }
+
+    /// Whether the topic can take an order now. In the other states its ends, or those of its source, still move.
+    func isSettled(_ mirror: Mirror) -> Bool {
+        switch mirror.state {
+        case .mirroring, .writable: true
+        case .superseded: successorHandovers(of: mirror) != nil
+        case .takingOver, .savingTail: false
+        }
+    }
+
+    /// The source's order as one of this cluster; nil if it cannot begin now.
+    ///
+    /// - Parameter topics: The topics here that it is to reach; nil for all.
+    func arriving(_ theirs: ErasureOrder, at topics: Set<TopicID>?) -> ErasureOrder? {
+        var order = theirs
+        order.scopes = []
+        for var scope in theirs.scopes {
+            guard let mirror = mirrors.first(where: { $0.sourceID == scope.id }), let topic = image.topic(mirror.topic),
+                topics?.contains(topic.id) != false
+            else { continue }
+            guard isSettled(mirror) else { return nil }
+            if mirror.state == .writable {
+                let handovers = Successor(Admin.Succession(of: topic, in: image)).handovers
+                scope.ends = ErasureReach.inSuccessor(after: handovers, orderedAt: theirs.orderedAt)
+            } else if mirror.state == .superseded, let handovers = successorHandovers(of: mirror) {
+                scope.ends = ErasureReach.inPredecessor(of: topic.partitions.count, scope.ends, after: handovers)
+            }
+            (scope.name, scope.id) = (topic.name, topic.id)
+            order.scopes.append(scope)
+        }
+        (order.id, order.origin) = ("\(theirs.id).\(link.name)", .init(link: link.name, id: theirs.id))
+        order.orderedBy = Self.ordererPrefix + link.name
+        return order.scopes.isEmpty ? nil : order
+    }
+
+    /// This cluster's order with the source's names and offsets; nil if the source has none of the topics.
+    func leaving(_ own: ErasureOrder, for topics: Set<TopicID>) -> ErasureOrder? {
+        var order = own
+        order.scopes = own.scopes.filter { topics.contains($0.id) }.compactMap { given in
+            guard let mirror = mirrors.first(where: { $0.topic == given.id }), counterpart(of: mirror) != nil else {
+                return nil
+            }
+            var scope = given
+            (scope.name, scope.id) = (mirror.sourceTopic, mirror.sourceID)
+            if mirror.state == .superseded {
+                guard let handovers = successorHandovers(of: mirror) else { return nil }
+                scope.ends = ErasureReach.inSuccessor(after: handovers, orderedAt: own.orderedAt)
+            }
+            return scope
+        }
+        return order.scopes.isEmpty ? nil : order
+    }
+
+    // MARK: Sources that tell no history
+
+    /// The orders that such a source lists, as far as they show which of this cluster's it has had.
+    func traces(of listed: [Admin.ErasureDescription]) -> [Admin.ErasureTrace] {
+        let sourceIDs = Dictionary(mirrors.map { ($0.sourceTopic, $0.sourceID) }) { $1 }
+        return listed.flatMap { order in
+            let repeated = order.orderedBy.split(separator: ErasureOrder.repetition(of: "")).dropFirst().map(
+                String.init)
+            return ([order.id] + repeated).flatMap { id in
+                order.topics.compactMap { sourceIDs[$0] }.map { topic in
+                    Admin.ErasureTrace.with { ($0.id, $0.topicID) = (id, topic) }
+                }
+            }
+        }
+    }
+
+    /// The source's own orders that were certified without this cluster, and not repeated since.
+    static func missed(among listed: [Admin.ErasureDescription], by cluster: String) -> [Admin.ErasureDescription] {
+        let reached = listed.filter { $0.stage != .certified || $0.places.contains { $0.clusterID == cluster } }
+        return listed.filter { order in
+            let repetition = ErasureOrder.repetition(of: order.id)
+            return !order.orderedBy.hasPrefix(ordererPrefix)
+                && !reached.contains { $0.id == order.id || $0.orderedBy.hasSuffix(repetition) }
+        }
+    }
+}

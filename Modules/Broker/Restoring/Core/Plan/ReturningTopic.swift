@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Erasing
+package import Metadata
+package import Primitives
+internal import Settings
+
+/// A topic that comes back from the object store, and the orders that its records have missed.
+package struct ReturningTopic {
+    private let name: String
+    /// The topics of which it holds records, each with whether those are only dead letters.
+    private var origins: [String: Bool] = [:]
+    private let takesAnyLetters: Bool
+    /// nil for a topic that lived until its cluster was lost.
+    var deletedAt: Timestamp?
+
+    /// - Parameters:
+    ///   - name: The name that it had.
+    ///   - configs: Its own settings.
+    package init(_ name: String, configs: [String: String], in image: MetadataImage, deletedAt: Timestamp? = nil) {
+        (self.name, self.deletedAt) = (name, deletedAt)
+        let (graph, entries) = (CopyGraph(of: image), CopyOrigin.list(configs[CopyOrigin.settingName]))
+        takesAnyLetters =
+            entries.contains(.anyDeadLetters) || configs[TopicKey<Bool>.takesDeadLetters.name]?.lowercased() == "true"
+        var open = (entries + graph.edges(into: name).map(\.entry)).map { ($0.topic, $0.kind == .deadLetters) }
+        while let (origin, isLetters) = open.popLast() {
+            guard origin != name, origins[origin].map({ $0 && !isLetters }) ?? true else { continue }
+            origins[origin] = isLetters
+            open += graph.edges(into: origin).map { ($0.origin, isLetters || $0.kind == .deadLetters) }
+        }
+    }
+
+    /// The orders for the topic or for one of its origins that had not finished when it left, each with one scope.
+    /// A scope without ends reaches all records.
+    package func missed(among erasures: [Erasure]) -> [ErasureOrder] {
+        erasures.compactMap { erasure -> ErasureOrder? in
+            guard erasure.progress.finishedAt ?? Timestamp(.max) >= deletedAt ?? Timestamp(.max),
+                let scope = scope(in: erasure.order)
+            else { return nil }
+            var order = erasure.order
+            order.scopes = [scope]
+            return order
+        }.withoutRepetitions
+    }
+
+    private func scope(in order: ErasureOrder) -> ErasureScope? {
+        if var own = order.scopes.first(where: { $0.name == name }) {
+            // The ends may be those of a later topic of the name.
+            if deletedAt != nil { own.ends = [] }
+            return own
+        }
+        let reached = order.scopes.filter { origins[$0.name] != nil }
+        let whole = reached.first { origins[$0.name] == false }
+        guard var scope = whole ?? reached.first ?? (takesAnyLetters ? order.scopes.first : nil) else { return nil }
+        (scope.name, scope.ends) = (name, [])
+        // A letter of a letter keeps the header that names the first topic.
+        if whole == nil {
+            scope.lettersOf = Set(order.scopes.flatMap { $0.lettersOf.isEmpty ? [$0.name] : $0.lettersOf }).sorted()
+        }
+        return scope
+    }
+}
+
+extension RemoteTopic {
+    /// Under another name the topic is a copy of its former self, so that later orders for that name reach it.
+    mutating func noteFormerName(_ former: String) {
+        guard former != name else { return }
+        let entries = CopyOrigin.list(configs[CopyOrigin.settingName]) + [CopyOrigin(.derived, of: former)]
+        let text = CopyOrigin.text(of: entries.filter { $0.topic != name })
+        configs[CopyOrigin.settingName] = text
+    }
+}

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import BrokerPorts
+internal import ClusterControl
+internal import Erasing
+internal import Metadata
+internal import ObjectStorage
+package import Primitives
+internal import WireProtocol
+
+extension RestoreHost {
+    /// See `LocalCluster.forEachArchivedErasure`.
+    package func forEachArchivedErasure(_ body: (String, Timestamp) -> Void) async throws {
+        try await StateTopic(.erasures, in: await cluster.image(), on: self)?.forEachLive {
+            body(String(decoding: $0.value.array, as: UTF8.self), $0.timestamp)
+        }
+    }
+
+    /// Returns when a snapshot that has begun after this call is in the store. A cluster that has never used its store,
+    /// or may only read it, takes none.
+    ///
+    /// - Returns: Why that has failed.
+    package func saveErasures() async -> String? {
+        let image = await cluster.image()
+        guard image.hasTiers || image.storeOwnership != nil, await store.storeRole() != .reader else { return nil }
+        do { _ = try await keeper.snapshot(Admin.ClusterSnapshotRequest(), on: self) } catch {
+            return (error as? RPCError)?.message ?? "\(error)"
+        }
+        return nil
+    }
+}
+
+extension SnapshotFolder {
+    /// All orders that a cluster had at its snapshot, as `ErasureArchive` has them for a running one.
+    func erasures(of lost: LostCluster) async throws -> [Erasure] {
+        var dropped: [Erasure] = []
+        guard lost.image.mayHaveDroppedErasures else { return lost.image.erasures() }
+        try await forEachArchivedErasure(of: lost) { document, time in
+            guard var erasure = Erasure(archived: document, at: time), lost.image.erasure(erasure.order.id) == nil
+            else { return }
+            erasure.order.subjects = nil
+            dropped.append(erasure)
+        }
+        return dropped + lost.image.erasures()
+    }
+
+    /// Without the snapshot's key, the orders stay without subjects.
+    func restoringSubjects(of orders: [ErasureOrder], in lost: LostCluster) async throws -> [ErasureOrder] {
+        var wanted = WantedSubjects(of: orders)
+        if !wanted.isEmpty { try await forEachArchivedErasure(of: lost) { document, _ in wanted.take(from: document) } }
+        return wanted.orders
+    }
+
+    private func forEachArchivedErasure(of lost: LostCluster, _ body: (String, Timestamp) -> Void) async throws {
+        guard let index = lost.index, lost.has(.erasures) else { return }
+        try await forEachEntry(of: .erasures, in: index) { entry in
+            let record = try SavedRecord(decoding: entry)
+            body(String(decoding: record.value.array, as: UTF8.self), record.timestamp)
+        }
+    }
+}
+
+/// The orders that a cluster's newest snapshot has and its metadata lacks, because its folders come from a backup.
+struct ForgottenErasures: Sendable {
+    private(set) var orders: [ErasureOrder] = []
+
+    /// Call this before the process takes a snapshot, which would replace the one that knows them.
+    init(on host: RestoreHost) async throws {
+        let folder = try await SnapshotFolder(of: host.cluster.broker.clusterID, on: host)
+        let saved = try await folder.lostCluster([.metadata, .credentials])
+        let theirs = try await folder.erasures(of: saved)
+        guard !theirs.isEmpty else { return }
+        // This broker's metadata may lag behind that of the last keeper, and a command brings it up to date.
+        _ = try await host.cluster.command(RaiseGenerations([:]))
+        let known = Dictionary(grouping: try await ErasureArchive(of: host.cluster).all().map(\.order), by: \.rootID)
+        let forgotten = theirs.map(\.order).filter { order in
+            // An earlier process may have placed it, and taken no snapshot since.
+            !known[order.rootID, default: []].contains {
+                $0.id == order.id || $0.orderedBy.hasSuffix(ErasureOrder.repetition(of: order.id))
+            }
+        }.withoutRepetitions
+        orders = try await folder.restoringSubjects(of: forgotten, in: saved)
+        let locked = orders.filter { $0.subjects == nil }.map(\.id)
+        orders.removeAll { $0.subjects == nil }
+        guard !locked.isEmpty else { return }
+        await host.state.warn(
+            "the cluster has forgotten erasures that its snapshot names, and cannot run them again without "
+                + "myelin.snapshot.key.file: \(locked.prefix(20).joined(separator: ", "))")
+    }
+
+    /// Places as many as there is room for. What fails stays for the next call.
+    mutating func place(on host: RestoreHost) async {
+        let service = ErasureService(in: host.cluster, host.runtime)
+        while let order = orders.first, await host.cluster.image().openErasures().count < OrderErasure.openCountMax / 2
+        {
+            do { try await service.placeAgain(order, by: "the cluster's snapshot") } catch {
+                let cause = (error as? RPCError)?.message ?? "\(error)"
+                return await host.state.warn(
+                    "the cluster has forgotten erasures that its snapshot names: \(order.id): \(cause)")
+            }
+            orders.removeFirst()
+        }
+    }
+}

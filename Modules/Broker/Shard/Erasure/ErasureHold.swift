@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import ClusterControl
+internal import ControllerNode
+internal import Metadata
+internal import NodeRuntime
+internal import Primitives
+internal import StorageEngine
+
+/// Keeps a broker that was started from a backup from serving the records of orders that have finished since.
+///
+/// Every shard follows the same images with its own copy. The one that owns the data folder stores the result.
+package final class ErasureHold {
+    private static let file = "erasures.passed"
+    private static let temporary = file + ".tmp"
+
+    /// What the data folder had at the start. It is judged by the first image that has this process's registration,
+    /// because an earlier one may be stale.
+    private var found: (text: String, topics: Set<String>) = ("", [])
+    package private(set) var passed: PassedErasures?
+
+    func withholds(_ topic: TopicID) -> Bool { passed?.withheld.contains(topic) == true }
+
+    /// Runs on the shard that owns the data folder, before the broker registers.
+    static func load(_ contents: LogDirectory.Contents, on shard: BrokerShard) throws(DiskFault) {
+        // The folder of a standalone node has the metadata too, so the two are always of one age.
+        guard shard.duties?.controller == nil else { return }
+        let strays = contents.strays.map { $0.dropLast(LogDirectory.straySuffix.count) }.compactMap { stem in
+            stem.lastIndex(of: ".").map { String(stem[..<$0]) }
+        }
+        let folders = contents.partitions.map(\.folder) + contents.faults.map(\.folder) + strays
+        let topics = Set(folders.compactMap { LogDirectory.partition(ofFolder: $0)?.topicName })
+        let text = try read(from: shard.disk)
+        shard.askAll({ $1($0.erasureHold.found = (text, topics)) }) { (_: [Void]) in }
+    }
+
+    func follow(on shard: BrokerShard) {
+        guard shard.isRegistered else { return }
+        if passed == nil {
+            passed = PassedErasures(found.text, of: shard.node.id, holding: found.topics, in: shard.image)
+            found = ("", [])
+        }
+        if passed?.follow(shard.image) == true { store(on: shard) }
+    }
+
+    package func noteDroppedOrdersPlaced(on shard: BrokerShard) {
+        passed?.noteDroppedOrdersPlaced()
+        _ = passed?.follow(shard.image)
+        store(on: shard)
+    }
+
+    private static func read(from disk: any Disk) throws(DiskFault) -> String {
+        guard disk.exists(file) else { return "" }
+        let opened = try disk.open(file, .read)
+        defer { disk.close(opened) }
+        let bytes = try disk.read(opened, at: 0, count: Int(try disk.size(of: opened)))
+        return String(decoding: bytes.array, as: UTF8.self)
+    }
+
+    /// If this fails, or a power cut undoes it, the next start only runs an order again without need.
+    private func store(on shard: BrokerShard) {
+        guard let passed, let duties = shard.duties, duties.controller == nil else { return }
+        do throws(DiskFault) {
+            let disk = shard.blockingDisk
+            let opened = try disk.open(Self.temporary, .createOrOpen)
+            defer { disk.close(opened) }
+            try disk.truncate(opened, to: 0)
+            try disk.write([SharedBytes(passed.text)], to: opened, at: 0)
+            try disk.synchronize(opened)
+            try disk.rename(Self.temporary, to: Self.file)
+            try disk.synchronizeDirectory("")
+        } catch {
+            shard.logger.warning("\(Self.file) cannot be used: \(error)", limitedBy: Self.file)
+        }
+    }
+}
