@@ -16,6 +16,7 @@ struct AccessAllow: ParsableCommand, NodeCommand {
             EXAMPLES:
               myelin acl allow --user orders --produce --topic 'orders.*'
               myelin acl allow --user billing --consume --topic 'orders.*' --group billing
+              myelin acl allow --user crm --consume --masked --topic sales --group crm
               myelin acl allow --user pay --produce --topic pay --transactional-id 'pay*'
               myelin acl allow --role auditors --operation read --topic '*' --dry-run
               myelin acl allow --user ann --operation create,delete --topic 'test.*'

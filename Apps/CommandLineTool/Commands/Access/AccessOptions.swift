@@ -92,6 +92,9 @@ struct DeedOptions: ParsableArguments {
     @Flag(help: "All that a consumer needs: read --topic, and commit as --group.")
     var consume = false
 
+    @Flag(help: "With --consume: read --topic with its masked fields replaced (the operation read-masked).")
+    var masked = false
+
     @Option(help: ArgumentHelp("Any other operations, separated by commas.", valueName: "operation,operation"))
     var operation: [OperationsArgument] = []
 
@@ -102,10 +105,19 @@ struct DeedOptions: ParsableArguments {
 
     /// The selected operations that apply to a resource of `kind`.
     func operations(on kind: ResourceKind) -> [AccessOperation] {
-        var operations = operation.flatMap(\.operations).filter { $0 == .all || kind.operations.contains($0) }
+        var operations = operation.flatMap(\.operations).filter { $0 == .all || kind.ruleOperations.contains($0) }
         if produce, kind == .topic || kind == .transactionalID { operations.append(.write) }
-        if consume, kind == .topic || kind == .group { operations.append(.read) }
+        if consume, kind == .topic { operations.append(masked ? .readMasked : .read) }
+        if consume, kind == .group { operations.append(.read) }
         return operations
+    }
+
+    func validate() throws {
+        // Ignoring the flag beside '--operation read' would grant more than was meant.
+        guard masked, !consume || operation.flatMap(\.operations).contains(where: { $0 == .read || $0 == .all }) else {
+            return
+        }
+        throw ValidationError("--masked goes with --consume, and not with the operations read and all")
     }
 
     /// - Throws: If a resource would get no rule, or if the rules would not be enough for a producer or consumer.
@@ -117,12 +129,12 @@ struct DeedOptions: ParsableArguments {
         let kinds = resources.patterns.map(\.kind)
         if let idle = kinds.first(where: { operations(on: $0).isEmpty }) {
             throw ValidationError(
-                "Nothing that was named is done to a \(idle.word): it knows \(idle.operations.map(\.word).joined(separator: ", "))"
+                "Nothing that was named is done to a \(idle.word): it knows \(idle.ruleOperations.map(\.word).joined(separator: ", "))"
             )
         }
         for operation in operation.flatMap(\.operations)
-        where operation != .all && !kinds.contains(where: { $0.operations.contains(operation) }) {
-            let able = ResourceKind.allCases.filter { $0.operations.contains(operation) }.map(\.word)
+        where operation != .all && !kinds.contains(where: { $0.ruleOperations.contains(operation) }) {
+            let able = ResourceKind.allCases.filter { $0.ruleOperations.contains(operation) }.map(\.word)
             throw ValidationError("'\(operation.word)' is done to: \(able.joined(separator: ", "))")
         }
     }

@@ -32,7 +32,7 @@ struct DescribeAclsHandler {
     ) {
         var response = response
         let turn = patterns.prefix(Self.patternsPerTurn)
-        response.resources += Self.grouped(security.entries(filter, about: turn))
+        response.resources += Self.grouped(security.entries(filter, about: turn), for: context.connection)
         guard turn.count < patterns.count else { return context.respond(response) }
         shard.schedule(afterMilliseconds: 0) { [response] in
             list(patterns.dropFirst(turn.count), of: security, filter, response, context)
@@ -40,7 +40,9 @@ struct DescribeAclsHandler {
     }
 
     /// - Parameter entries: Sorted, so that the entries of one pattern are adjacent.
-    private static func grouped(_ entries: [AccessControlEntry]) -> [DescribeAclsResponse.DescribeAclsResource] {
+    private static func grouped(_ entries: [AccessControlEntry], for connection: KafkaConnection)
+        -> [DescribeAclsResponse.DescribeAclsResource]
+    {
         var resources: [DescribeAclsResponse.DescribeAclsResource] = []
         var last: ResourcePattern?
         for entry in entries {
@@ -55,7 +57,7 @@ struct DescribeAclsHandler {
             var rule = DescribeAclsResponse.AclDescription()
             rule.principal = entry.principal.description
             rule.host = entry.host
-            rule.operation = entry.operation.rawValue
+            rule.operation = entry.operation.kafkaCode(for: connection)
             rule.permissionType = entry.permission.rawValue
             resources[resources.count - 1].acls.append(rule)
         }

@@ -18,7 +18,9 @@ struct DeleteAclsHandler {
             response.filterResults = admission.outcomes(decided.map(\.removed)).map { outcome in
                 var answer = DeleteAclsResponse.DeleteAclsFilterResult()
                 (answer.errorCode, answer.errorMessage) = outcome.kafkaError
-                if case .success(let entries) = outcome { answer.matchingAcls = entries.map { .init($0) } }
+                if case .success(let entries) = outcome {
+                    answer.matchingAcls = entries.map { .init($0, for: context.connection) }
+                }
                 return answer
             }
             context.respond(response)
@@ -27,9 +29,10 @@ struct DeleteAclsHandler {
 }
 
 extension DeleteAclsResponse.DeleteAclsMatchingAcl {
-    fileprivate init(_ entry: AccessControlEntry) {
+    fileprivate init(_ entry: AccessControlEntry, for connection: KafkaConnection) {
         self.init()
         errorMessage = nil
         fill(from: entry)
+        operation = entry.operation.kafkaCode(for: connection)
     }
 }

@@ -3,6 +3,7 @@
 internal import ClusterControl
 internal import ClusterSecurity
 internal import KafkaAdminProtocol
+internal import KafkaFrontEnd
 internal import KafkaProtocol
 
 /// The fields of an access rule, as CreateAcls and DeleteAcls carry them.
@@ -54,6 +55,14 @@ extension AccessFields {
         host = entry.host
         operation = entry.operation.rawValue
         permissionType = entry.permission.rawValue
+    }
+}
+
+extension AccessOperation {
+    /// The number that a client is shown. Clients take one that they do not know for `UNKNOWN`, but kafka-python
+    /// fails the whole listing. It gets `UNKNOWN`'s own number, which in turn Java's client refuses.
+    func kafkaCode(for connection: KafkaConnection) -> Int8 {
+        self == .readMasked && connection.software.name == "kafka-python" ? 0 : rawValue
     }
 }
 

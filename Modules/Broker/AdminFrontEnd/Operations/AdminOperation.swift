@@ -174,7 +174,7 @@ extension AdminOperation {
     static func resetOffsets(of group: String, in topics: [String]?, to target: String? = nil) -> Self {
         let detail = "offsets of \(topics.map(list) ?? "all topics")" + (target.map { " to \($0)" } ?? "")
         return Self(
-            needs: [AccessNeed(.read, .group, group)], itemNeeds: each(.read, .topic, topics ?? []),
+            needs: [AccessNeed(.read, .group, group)], itemNeeds: each(.readMasked, .topic, topics ?? []),
             auditedParts: [AuditedPart("group:\(group)", detail)])
     }
 

@@ -33,7 +33,7 @@ struct GroupObstacles: Sendable {
         for reader in readers(in: group) {
             let user = reader.client.principal.description
             let topics = (try? ConsumerProtocolSubscription(versioned: reader.subscription))?.topics ?? []
-            for topic in topics where denies(reader.client, .read, topic) {
+            for topic in topics where denies(reader.client, .readMasked, topic) {
                 unreadable[topic, default: []].insert(user)
             }
             if denies(reader.client, .write, letters) { mayNotWrite.insert(user) }
