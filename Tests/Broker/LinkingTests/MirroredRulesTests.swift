@@ -80,6 +80,30 @@ struct MirroredRulesTests {
         #expect(lacks(in: round) == ["acl:Group:interns/topic/orders", "acl:User:ann/topic/orders"])
     }
 
+    @Test("a masked grant follows by name once the mirror masks what its source masks, and is a loss until then")
+    func maskedGrant() throws {
+        func grant(_ name: String, _ match: ResourcePattern.Match) -> AccessControlEntry {
+            AccessControlEntry(.allow, .readMasked, on: ResourcePattern(.topic, name, match), to: .user("ann"))
+        }
+        func plan(there: String?, here: String, parts: [Link.Part] = Link.Part.usual) throws -> [String] {
+            let pair = try LinkedPair()
+            var (image, link) = (pair.image, pair.link)
+            link.parts = parts
+            try image.replay(.configSet(.topic("orders"), name: "myelin.masked.fields", value: here))
+            var round = LinkRound(of: "test", link, .apply, isOnDemand: false, image: image)
+            let masks: SourceSettings =
+                there.map { ["orders": .success(["myelin.masked.fields": .init(text: $0, isOwn: true)])] } ?? [:]
+            let plan = AccessPlan(
+                [grant("ord", .prefixed)], topics: LinkedPair.topics(), masks: masks, under: AccessPolicy(), in: &round)
+            return (plan?.additions ?? []).map { $0 == grant("orders", .literal) ? "copied" : "other" }
+                + lacks(in: round)
+        }
+        #expect(try plan(there: "card", here: "name,card") == ["copied"] && plan(there: "", here: "") == ["copied"])
+        #expect(try plan(there: "card,name", here: "card") == ["acl:User:ann/topic/orders"])
+        #expect(try plan(there: "card", here: "card", parts: [.acls]) == ["acl:User:ann/topic/orders"])
+        #expect(try plan(there: nil, here: "card") == ["acl:User:ann/topic/orders"])
+    }
+
     @Test("a mirror without rules is a loss if the source may allow everyone, and this cluster does not")
     func unruled() throws {
         func losses(_ rules: [AccessControlEntry], sourceMayAllow: Bool) throws -> [String] {
@@ -122,7 +146,9 @@ struct MirroredRulesTests {
 @Suite("Links: copied rules have the source's effect")
 struct RuleEffectTests {
     private static let names = ["a", "ab", "abc", "abd", "ac", "b", "ba", "c"]
-    private static let operations: [AccessOperation] = [.read, .write, .describe, .describeConfigs, .alterConfigs]
+    private static let operations: [AccessOperation] = [
+        .read, .readMasked, .write, .describe, .describeConfigs, .alterConfigs,
+    ]
     private static let clients = [("ann", "10.0.0.1"), ("ann", "10.0.0.2"), ("bob", "10.0.0.1"), ("eve", "10.0.0.2")]
         .map { ClientIdentity(.user($0), host: $1, listener: "SASL") }
 
@@ -151,7 +177,8 @@ struct RuleEffectTests {
                 ])
                 return AccessControlEntry(
                     pick([.allow, .allow, .deny]),
-                    pick((Self.operations + [.all, .all]).filter { $0 != .write || kind == .topic }),
+                    pick(
+                        (Self.operations + [.all, .all]).filter { $0 != .write && $0 != .readMasked || kind == .topic }),
                     on: pattern, to: pick(principals + (isExotic ? [.role("group")] : [])),
                     from: pick(["*", "*", "*", "10.0.0.1"] + (isExotic ? ["10.0.0.2"] : [])))
             }
@@ -173,6 +200,7 @@ struct RuleEffectTests {
                 prefix: prefix, mirrors: Dictionary(uniqueKeysWithValues: mirrored.map { ($0, prefix + $0) }),
                 others: others)
             standby.knowsRole = { _ in rolesFollow }
+            standby.masking = Set(mirrored.map { prefix + $0 })
             let copy = MirroredRules(from: listed, besides: foreign, to: standby)
             let source = authorizer(rules, members: [("bob", "staff"), ("ann", "group")])
             let target = authorizer(copy.entries, members: rolesFollow ? [("bob", "staff")] : [])
@@ -189,7 +217,7 @@ struct RuleEffectTests {
                 let isReached = copy.entries.contains { $0.pattern.kind == kind && $0.pattern.covers(here) }
                 if kind == .topic, others.contains(here), isReached { faults.append("reaches \(here)") }
                 for client in Self.clients {
-                    for operation in Self.operations where kind.operations.contains(operation) {
+                    for operation in Self.operations where kind.ruleOperations.contains(operation) {
                         let was = source.allows(client, operation, kind, name)
                         let now = target.allows(client, operation, kind, here)
                         if now && !was || was && !now && isMoved && !isNamed {

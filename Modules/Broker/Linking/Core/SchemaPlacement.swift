@@ -43,6 +43,12 @@ package struct SchemaPlacement {
         return SubjectName((isOfMirror ? link.prefix : "") + name.name, in: context)
     }
 
+    /// The context here of a topic whose `confluent.schema.validation.context.name` at the source is `setting`.
+    func context(forSetting setting: String?) -> String {
+        let theirs = setting.flatMap { $0 == "default" ? nil : ContextName($0) } ?? .default
+        return subject(SubjectName("value", in: theirs)).context.rawValue
+    }
+
     /// Whether a subject of the standby may describe mirrored records. One that is named after another topic does not.
     func concernsMirrors(_ name: SubjectName) -> Bool {
         let topic = name.topic()

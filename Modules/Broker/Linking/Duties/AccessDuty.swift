@@ -30,9 +30,12 @@ struct AccessDuty: LinkDuty {
         case .refused(let fault): round.fails(fault, needing: "Describe", for: .acls)
         case .listed(let entries, let omissions):
             let (topics, isMyelin) = (try await host.sourceTopics(of: round), try await source.isMyelin())
+            let names = MaskedGrants.topics(of: entries, among: round.followed(among: topics))
+            let masks = names.isEmpty ? [:] : try await source.settings([Protection.maskedFieldsName], of: names)
             guard
                 let plan = AccessPlan(
-                    entries, besides: omissions, topics: topics, isFromMyelin: isMyelin, under: policy, in: &round)
+                    entries, besides: omissions, topics: topics, masks: masks, isFromMyelin: isMyelin, under: policy,
+                    in: &round)
             else { return }
             try await Self.carryOut(plan, in: &round, on: host)
             guard let policy, !plan.unruled.isEmpty else { return }

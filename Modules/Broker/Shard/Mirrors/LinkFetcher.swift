@@ -191,8 +191,8 @@ extension MirrorFault: Error {
     static func forbidden(_ leader: MirrorLeader) -> MirrorFault {
         MirrorFault(
             .forbidden,
-            "the source refuses to let the link read '\(leader.mirror.sourceTopic)'"
-        )
+            "the source refuses to let the link read '\(leader.mirror.sourceTopic)': its user needs read there, "
+                + "and a masked grant is not enough")
     }
 
     fileprivate static func leaderless(_ leader: MirrorLeader) -> MirrorFault {

@@ -23,10 +23,12 @@ package struct AccessPlan {
 
     /// Returns nil if the rules are too many.
     ///
-    /// - Parameter policy: This cluster's; nil if it has no authorizer.
+    /// - Parameters:
+    ///   - masks: The source's masked fields. A masked grant follows only for a topic that is among them.
+    ///   - policy: This cluster's; nil if it has no authorizer.
     package init?(
         _ source: [AccessControlEntry], besides omissions: [ForeignRule] = [], topics: SourceTopics,
-        isFromMyelin: Bool = false, under policy: AccessPolicy?, in round: inout LinkRound
+        masks: SourceSettings = [:], isFromMyelin: Bool = false, under policy: AccessPolicy?, in round: inout LinkRound
     ) {
         let (image, ties) = (round.image, round.image.mirrors(of: round.link.name))
         let names = ties.compactMap { tie in image.topic(tie.topic).map { (tie.sourceTopic, $0.name) } }
@@ -37,6 +39,7 @@ package struct AccessPlan {
         // A mirror that has taken over, or whose topic the source has deleted, keeps the rules that it has.
         let frozen = mirrors.subtracting(followed.map(\.mirror.name))
         (standby.frozen, standby.has) = (frozen, image.security.contains)
+        standby.masking = MaskedGrants.masking(among: followed, by: masks, in: round)
         if !isFromMyelin || !round.link.parts.contains(.users) {
             standby.knowsRole = Set(image.security.roleMembers().flatMap(\.roles)).contains
         }
@@ -72,6 +75,12 @@ package struct AccessPlan {
                 rule.findingName,
                 "the rule to \(rule.told) is not copied, because the rule to \(deny.told) may restrict it",
                 remedy: "Deny the users that the other rule means, and then add this one, with 'myelin acl'.")
+        }
+        for rule in rules.unmasked where !isFrozen(rule) {
+            round.lacks(
+                rule.findingName,
+                "the rule to \(rule.told) is not copied, because the mirror is not known to mask what its source masks",
+                remedy: "Allow the link's user DescribeConfigs on the topic, and let the link copy schemas.")
         }
         for var fence in fences.sorted() where !ownFences.contains(fence.pattern.name) {
             fence.pattern.name = standby.mirrors[fence.pattern.name] ?? ""

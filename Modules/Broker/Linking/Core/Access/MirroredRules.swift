@@ -6,8 +6,8 @@ package import ClusterSecurity
 /// Translates the access rules of a link's source into rules for the standby.
 ///
 /// The translation allows nothing that the source denies, also on topics that do not exist yet. On the mirrors it
-/// allows all that the source allows, but for `withheld` and `untranslated`. No rule reaches a topic that the standby
-/// has of its own, and none is about the cluster.
+/// allows all that the source allows, but for `withheld`, `untranslated` and `unmasked`. No rule reaches a topic that the
+/// standby has of its own, and none is about the cluster.
 package struct MirroredRules {
     /// Half of what a cluster can have, which leaves room for its own rules. With more, `entries` is incomplete.
     static let countMax = AlterAccessEntries.entryCountMax / 2
@@ -21,6 +21,8 @@ package struct MirroredRules {
         let others: [String]
         /// The mirrors whose rules no longer follow, by their names here.
         package var frozen: Set<String> = []
+        /// The mirrors that are known to mask all that their sources mask, by their names here.
+        package var masking: Set<String> = []
         /// Whether this cluster has a rule already.
         package var has: (AccessControlEntry) -> Bool = { _ in false }
         /// Whether a role can have the members that it has at the source.
@@ -53,6 +55,8 @@ package struct MirroredRules {
     package private(set) var untranslated: [ForeignRule] = []
     /// Allows, under their names here, that an untranslated deny may restrict. Sorted.
     package private(set) var withheld: [(rule: AccessControlEntry, deny: ForeignRule)] = []
+    /// Masked grants, under their names here, that could reveal what the source masks. Sorted.
+    package private(set) var unmasked: [AccessControlEntry] = []
 
     private let standby: Standby
     private var foreignDenies: [ForeignRule] = []
@@ -105,7 +109,7 @@ package struct MirroredRules {
         }
     }
 
-    var isFull: Bool { entries.count + withheld.count > Self.countMax }
+    var isFull: Bool { entries.count + withheld.count + unmasked.count > Self.countMax }
 
     /// The principals that rules allow to change the cluster.
     static func administrators(by rules: [AccessControlEntry]) -> Set<Principal> {
@@ -135,7 +139,8 @@ package struct MirroredRules {
         let coversFrozen = covered.contains { standby.frozen.contains($0.mirror) }
         for rule in rules where !isFull {
             let denies = restrictions(of: rule)
-            if let wide, coversAll, denies.isEmpty {
+            // As a pattern, a masked grant would also cover the next mirror, before its masks have been compared.
+            if let wide, coversAll, denies.isEmpty, !rule.isMaskedGrant {
                 // A frozen mirror gets no new rule, since the source's denies of its name do not follow either. Nor may
                 // it lose a deny.
                 let isKept = standby.has(rule.on(wide)) && (rule.permission == .deny || !coversOthers)
@@ -147,6 +152,10 @@ package struct MirroredRules {
             }
             if !pattern.isOneName, rule.permission == .allow, narrowed.last != pattern { narrowed.append(pattern) }
             for (source, mirror) in covered {
+                guard !rule.isMaskedGrant || standby.masking.contains(mirror) else {
+                    unmasked.append(rule.on(ResourcePattern(.topic, mirror)))
+                    continue
+                }
                 add(
                     rule, on: ResourcePattern(.topic, mirror),
                     unless: denies.first { $0.pattern?.covers(source) == true })

@@ -89,8 +89,9 @@ package struct ForeignRule: Hashable, Sendable {
         guard let operation, operation != .all, allow.operation != .all, allow.operation != operation else {
             return true
         }
+        if Set([operation, allow.operation]) == [.read, .readMasked] { return true }
         // An allow implies these, and a deny does not.
-        return operation == .describe && [.read, .write, .delete, .alter].contains(allow.operation)
+        return operation == .describe && [.read, .readMasked, .write, .delete, .alter].contains(allow.operation)
             || operation == .describeConfigs && allow.operation == .alterConfigs
     }
 }
@@ -118,6 +119,8 @@ extension AccessControlEntry {
         permission == .deny && operation == .write && principal == .everybody && host == Self.everyHost
             && pattern.kind == .topic && pattern.isOneName
     }
+
+    var isMaskedGrant: Bool { permission == .allow && operation == .readMasked }
 
     /// As the audit names what it is about.
     var resource: String { "\(pattern.kind.word):\(pattern.name)" }

@@ -151,6 +151,17 @@ package struct MirrorSettings: Sendable {
         for name in notable where SettingRole.byName[name] != .tier { choose(name) }
         if case .back = direction {} else { holdRecords() }
         chooseTier()
+        placeSchemas()
+    }
+
+    /// Masks are applied by schema. With a prefix, the default context has other schemas under the same ids, and the
+    /// mirror must know its own also after its link is deleted.
+    private mutating func placeSchemas() {
+        let (link, name) = (context.link, TopicKey<String>.schemaContext.name)
+        guard !link.prefix.isEmpty, link.parts.contains(.schemas), let source, linkValue(name) == nil,
+            !isOperators(name), wanted[Protection.maskedFieldsName]?.isEmpty == false
+        else { return }
+        give(name, SchemaPlacement(link: link).context(forSetting: source[name]?.text))
     }
 
     /// - Returns: False if the controller has refused that.
