@@ -207,7 +207,8 @@ let broker: [Target] = [
         [
             "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol", "StorageEngine",
             "ClusterSecurity", "Governance", "Metering", "Settings", "Metadata", "ClusterControl", "Replication",
-            "Groups", "ShareGroups", "Tiering", "Transactions", "SchemaRegistry", "Transport", "ObjectStorage",
+            "Groups", "ShareGroups", "Tiering", "Transactions", "SchemaRegistry", "RecordPrivacy", "Transport",
+            "ObjectStorage",
             "Telemetry", "NodeRuntime", "ControllerNode", "DequeModule", "HeapModule",
         ]),
     module(

@@ -424,3 +424,18 @@ tests:
             value: 1
           - labels: ALERTS{alertname="MyelinErasureOverdue",alertstate="firing",severity="warning"}
             value: 1
+  - name: withheld records, also at the first masked read of a topic
+    interval: 1m
+    input_series:
+      - {series: 'myelin_masked_withheld_records_total{instance="b1",topic="sales"}', values: '0x20 3x40'}
+      - {series: 'myelin_masked_withheld_records_total{instance="b1",topic="cards"}', values: '_x20 2x40'}
+      - {series: 'myelin_masked_withheld_records_total{instance="b1",topic="orders"}', values: '0x60'}
+    promql_expr_test:
+      - eval_time: 25m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - labels: ALERTS{alertname="MyelinRecordsWithheld",alertstate="firing",topic="sales",severity="warning"}
+            value: 1
+          - labels: ALERTS{alertname="MyelinRecordsWithheld",alertstate="firing",topic="cards",severity="warning"}
+            value: 1
+      - {eval_time: 50m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}

@@ -34,6 +34,7 @@ extension BrokerShard {
         replicator.close()
         peerCalls = nil
         schemaAdmission = nil
+        masking.abandon()
         (duties?.controllerPort as? ControllerClient)?.close()
         duties?.controller = nil
         duties?.controllerPort = nil

@@ -70,6 +70,7 @@ extension BrokerShard {
         }
         if image.isRestoring { producerIDs.discardUnused() }
         followUsageTopic()
+        masking.follow(publication.delta)
         if !publication.delta.losses.isEmpty { lossReports.becomeDue() }
         follow(
             ClientRuleChanges(

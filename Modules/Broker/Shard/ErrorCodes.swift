@@ -132,7 +132,8 @@ extension ReadFailure {
         case .unknownTopicID: .unknownTopicID
         case .unauthorized(let code): code
         case .notLeader: .notLeaderOrFollower
-        case .offsetNotAvailable: .offsetNotAvailable
+        // Every client retries this code. Java's consumer throws for most other retriable ones.
+        case .offsetNotAvailable, .notMasked: .offsetNotAvailable
         case .fencedLeaderEpoch: .fencedLeaderEpoch
         case .unknownLeaderEpoch: .unknownLeaderEpoch
         case .log(let refusal): refusal.kafkaCode

@@ -78,6 +78,8 @@ package enum ReadFailure: Error, Sendable {
     case notLeader
     /// This replica is a follower and does not have the offset yet.
     case offsetNotAvailable
+    /// The records cannot be masked at the moment.
+    case notMasked
     case fencedLeaderEpoch
     case unknownLeaderEpoch
     case log(ReadRefusal)

@@ -39,6 +39,7 @@ package final class ShardSet: @unchecked Sendable {
                 loop.onRoundEnd { self[index].endRound() }
                 let hello = Hello.node(shard.node.id, role: .broker, clusterID: shard.node.clusterID, wants: .broker)
                 shard.schemaAdmission = SchemaAdmission(shard: shard, shards: self)
+                shard.masking.worker = MaskingThread(for: index, of: self)
                 shard.peerCalls = RPCPeerCalls(loop: loop, hello: hello)
                 shard.replicator.links = RPCReplicaLinks(loop: loop, hello: hello) { event in
                     self[index].replicator.happened(event)

@@ -51,4 +51,7 @@ public struct AcquiredRecords: Equatable, Sendable {
     public let deliveryCount: Int16
 
     public var count: Int64 { offsets.length }
+
+    /// Some of these records, in the same delivery.
+    public func part(_ offsets: Range<Offset>) -> Self { Self(offsets: offsets, deliveryCount: deliveryCount) }
 }

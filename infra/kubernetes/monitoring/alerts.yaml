@@ -280,6 +280,16 @@ spec:
             summary: >-
               Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}. Tell its owner;
               'myelin group lag {{ $labels.group }}' shows whether one partition stands still or all are slow.
+        - alert: MyelinRecordsWithheld
+          # The second part sees a counter whose first sample is already above 0.
+          expr: >-
+            sum by (cluster, topic) (increase(myelin_masked_withheld_records_total[15m])) > 0
+            or sum by (cluster, topic)
+            (myelin_masked_withheld_records_total unless myelin_masked_withheld_records_total offset 15m) > 0
+          labels: {severity: warning}
+          annotations:
+            summary: >-
+              Readers with a masked grant miss records of {{ $labels.topic }} that cannot be masked. The brokers' logs have the offsets.
         - alert: MyelinTransactionHangs
           # Above transaction.max.timeout.ms, after which the coordinator aborts by itself.
           expr: max by (cluster, instance) (myelin_transaction_oldest_age_seconds) > 1200

@@ -58,6 +58,7 @@ extension ShardNumbers {
         set.add(Int64(requests.waitingFetchCount), to: MetricCatalogue.waitingFetches)
         set.add(Int64(shareSessionCount), to: MetricCatalogue.shareSessions)
         queues.add(to: &set)
+        masking.add(to: &set)
     }
 
     private func addThrottles(to set: inout MetricSet) {

@@ -22,6 +22,7 @@ struct ShardNumbers: Sendable {
     let mutedConnectionCount: Int
     let shareSessionCount: Int
     let queues: QueueNumbers
+    let masking: MaskingNumbers
     let topicCount: Int
     let imageOffset: Offset
     let directory: DirectoryHealth
@@ -94,7 +95,8 @@ extension ShardNumbers {
             index: shard.index, metrics: shard.metrics, requests: kafka.metrics, repairs: shard.repairer.metrics,
             transport: loop.counters, backlog: loop.mailboxBacklog.count, fetchSessionCount: kafka.fetchSessionCount,
             mutedConnectionCount: kafka.mutedConnectionCount, shareSessionCount: kafka.shareSessionCount,
-            queues: shard.queues.numbers, topicCount: shard.image.topicCount, imageOffset: shard.imageOffset,
+            queues: shard.queues.numbers, masking: shard.masking.numbers, topicCount: shard.image.topicCount,
+            imageOffset: shard.imageOffset,
             directory: shard.directory, freeByteCount: try? shard.disk.freeByteCount(),
             strayByteCount: shard.dataDirectory.strays.values.reduce(0, +), replication: shard.replicator.metrics,
             moveRate: shard.index == BrokerShard.controllerShard ? shard.configs.settings.moveRate : nil,

@@ -76,6 +76,8 @@ final class LongPoll {
     private let request: FetchRequest
     private let fetch: FetchSessions.Fetch
     private var addresses: [ResolvedPartition] = []
+    /// The places in `addresses` of the partitions that the client may only read masked.
+    private var maskedPlaces: [Int] = []
     /// The generation of the access rules that `addresses` were checked against.
     private var securityGeneration: UInt64 = 0
     private var deadlineTimer: TimerID?
@@ -97,12 +99,17 @@ final class LongPoll {
     private func lookUpAddresses() {
         securityGeneration = kafka.securityGeneration
         let gate = context.gate(on: shard)
-        addresses = fetch.targets.map { target in
+        maskedPlaces = []
+        addresses = fetch.targets.indices.map { place in
+            let target = fetch.targets[place]
+            switch gate?.reading(of: target.topic) ?? .full {
+            case .full: break
+            case .masked: maskedPlaces.append(place)
+            case .refused(let code): return .refused(code)
+            }
             switch target.topic {
-            case .id(let id):
-                gate?.refusal(.read, topic: nil, id).map { .refused($0) } ?? shard.resolve(id, target.index.rawValue)
-            case .name(let name):
-                gate?.refusal(.read, .topic, name).map { .refused($0) } ?? shard.resolve(name, target.index.rawValue)
+            case .id(let id): return shard.resolve(id, target.index.rawValue)
+            case .name(let name): return shard.resolve(name, target.index.rawValue)
             }
         }
         gate?.tell()
@@ -187,13 +194,42 @@ final class LongPoll {
     // MARK: Answering
 
     private func finish(_ outcomes: [Outcome]) {
-        if let deadlineTimer {
+        if let deadlineTimer = deadlineTimer.take() {
             kafka.metrics.waitingFetchCount -= 1
             shard.cancel(deadlineTimer)
         }
         context.connection.pausedFetch.keep(parts)
         parts = []
         guard context.connection.isOpen else { return context.connection.pausedFetch.end() }
+        if maskedPlaces.isEmpty { respond(outcomes) } else { mask(outcomes) }
+    }
+
+    /// Masks last, so that watches, sessions and every source of records need not know of masks.
+    private func mask(_ outcomes: [Outcome]) {
+        var (places, runs): ([Int], [MaskingRun]) = ([], [])
+        for place in maskedPlaces where outcomes[place].recordByteCount > 0 {
+            guard let id = addresses[place].id, case .success(let read) = outcomes[place] else { continue }
+            places.append(place)
+            runs.append(
+                MaskingRun(read.records, of: id, until: read.nextOffset, room: fetch.targets[place].byteCountMax))
+        }
+        shard.masking.mask(
+            runs, byteCountMax: byteCountMax, for: context.connection.client, charging: context.rates?.request
+        ) { [self, checked = (addresses, maskedPlaces)] results in
+            guard context.connection.isOpen else { return }
+            if securityGeneration != kafka.securityGeneration { lookUpAddresses() }
+            guard checked == (addresses, maskedPlaces) else { return read() }
+            var outcomes = outcomes
+            for (place, result) in zip(places, results) { outcomes[place] = outcomes[place].flatMap(result.replacing) }
+            if case .incremental(let session, _) = fetch, let next = results.firstIndex(where: \.isLeftOut) {
+                let target = fetch.targets[places[next]]
+                kafka.sessions.ended(session: session, exhaustedAt: target.topic, target.index)
+            }
+            respond(outcomes)
+        }
+    }
+
+    private func respond(_ outcomes: [Outcome]) {
         var answer = FetchAnswer(byteCountMax: byteCountMax)
         for (place, outcome) in outcomes.enumerated() {
             add(fetch.targets[place], at: addresses[place], outcome, to: &answer)

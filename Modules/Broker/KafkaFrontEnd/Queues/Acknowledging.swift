@@ -46,7 +46,7 @@ extension OpenShareSession {
         var refused: [(id: PartitionID, failure: ShareFailure?)] = []
         var asked: [(id: PartitionID?, item: (PartitionID, [Acknowledgement]))] = []
         for entry in entries {
-            switch (ShareFailure.ofReading(entry.id, at: gate, on: shard), entry.parsed) {
+            switch (ShareFailure.ofReading(entry.id, gate?.reading(of: .id(entry.id.topic)), on: shard), entry.parsed) {
             case (let failure?, _): refused.append((entry.id, failure))
             case (nil, .failure(let refusal)): refused.append((entry.id, ShareFailure(refusal)))
             case (nil, .success(let list)) where list.isEmpty: refused.append((entry.id, nil))

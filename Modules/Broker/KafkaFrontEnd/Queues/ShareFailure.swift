@@ -16,8 +16,8 @@ struct ShareFailure: Error {
     init(_ refusal: ShareRefusal) { (code, message) = (refusal.kafkaCode, refusal.message) }
 
     /// Why a client cannot read a partition as a queue, or nil if it can try.
-    static func ofReading(_ id: PartitionID, at gate: RequestGate?, on shard: BrokerShard) -> ShareFailure? {
-        if let code = gate?.refusal(.read, topic: nil, id.topic) { return ShareFailure(code) }
+    static func ofReading(_ id: PartitionID, _ reading: Reading?, on shard: BrokerShard) -> ShareFailure? {
+        if case .refused(let code)? = reading { return ShareFailure(code) }
         switch shard.resolve(id.topic, id.index.rawValue) {
         case .known: return nil
         case .unknownTopicID: return ShareFailure(.unknownTopicID)

@@ -23,9 +23,12 @@ final class SharePoll {
     private let context: RequestContext
     private let session: OpenShareSession
     private var terms: ShareWatch.Terms
+    private let responseByteCountMax: Int
     private var entries: [PartitionID: Entry] = [:]
     /// The deliveries that may not be sent yet.
     private var unsaved: Set<PartitionID> = []
+    /// The topics that the client may only read masked.
+    private var maskedTopics: Set<TopicID> = []
     /// The shards that have not been asked yet, and those that have.
     private var unasked: ArraySlice<(shard: Int, partitions: [PartitionID])> = []
     private var asked: [Int] = []
@@ -42,11 +45,12 @@ final class SharePoll {
         (self.shard, self.context, self.session) = (shard, context, session)
         securityGeneration = KafkaService.of(shard).securityGeneration
         let wantsRecords = !request.isRenewAck && request.maxBytes > 0
+        responseByteCountMax = context.fetchByteCountMax(asked: request.maxBytes, on: shard)
         terms = ShareWatch.Terms(
             group: session.name.group, session: session.state.id, client: context.connection.client,
             appetite: Appetite(
                 recordCount: wantsRecords ? Int64(request.maxRecords) : 0, isExact: request.shareAcquireMode == 1),
-            byteCountMax: context.fetchByteCountMax(asked: request.maxBytes, on: shard))
+            byteCountMax: responseByteCountMax)
         // As in Kafka, the first response of a session names all its partitions, and later ones those with news.
         guard request.shareSessionEpoch == ShareSession.openingEpoch else { return }
         for id in session.state.partitionsInTurn { entries[id] = Entry() }
@@ -79,7 +83,9 @@ final class SharePoll {
         }
         return partitions.filter { id in
             let refusal = barred?.contains(id.topic) == true ? ShareFailure(.topicAuthorizationFailed) : nil
-            guard let failure = ShareFailure.ofReading(id, at: gate, on: shard) ?? refusal else { return true }
+            let reading = gate?.reading(of: .id(id.topic))
+            if case .masked? = reading { maskedTopics.insert(id.topic) }
+            guard let failure = ShareFailure.ofReading(id, reading, on: shard) ?? refusal else { return true }
             withdraw(id)
             entries[id, default: Entry()].failure = failure
             return false
@@ -109,7 +115,7 @@ final class SharePoll {
             let fits =
                 terms.hasRoom && delivery.bytes.count <= terms.byteCountMax
                 && (delivery.recordCount <= terms.appetite.recordCount || !terms.appetite.isExact)
-            guard isSeeking, terms.isEmpty || fits else { return withdraw(delivery, of: id) }
+            guard isSeeking, terms.isEmpty || fits else { return withdraw(delivery.records, of: id) }
             terms.makeRoom(for: delivery)
             entries[id, default: Entry()].delivery = delivery
             unsaved.insert(id)
@@ -145,12 +151,12 @@ final class SharePoll {
 
     private func withdraw(_ id: PartitionID) {
         unsaved.remove(id)
-        if let delivery = entries[id]?.delivery.take() { withdraw(delivery, of: id) }
+        if let delivery = entries[id]?.delivery.take() { withdraw(delivery.records, of: id) }
     }
 
-    private func withdraw(_ delivery: ShareWatch.Delivery, of id: PartitionID) {
+    private func withdraw(_ records: [AcquiredRecords], of id: PartitionID) {
         let (key, session) = (ShareKey(terms.group, id), terms.session)
-        shard.tell(shard.shard(of: id)) { $0.queues.withdraw(delivery.records, in: key, from: session) }
+        shard.tell(shard.shard(of: id)) { $0.queues.withdraw(records, in: key, from: session) }
     }
 
     // MARK: Answering
@@ -158,12 +164,53 @@ final class SharePoll {
     private func answerIfReady() {
         guard !isSeeking, !isAcknowledging, unsaved.isEmpty, !isAnswered else { return }
         isAnswered = true
-        // The client may have lost its permission while it was waiting.
-        if securityGeneration != kafka.securityGeneration {
-            let ids = entries.keys.sorted()
-            let mayRead = context.gate(on: shard)?.refusal(.read, .group, terms.group.rawValue) == nil
-            if mayRead { _ = readable(ids) } else { ids.forEach(withdraw) }
+        checkAccessAgain()
+        if maskedTopics.isEmpty { respond() } else { mask() }
+    }
+
+    /// The client may have lost its permission while it was waiting.
+    private func checkAccessAgain() {
+        guard securityGeneration != kafka.securityGeneration else { return }
+        let ids = entries.keys.sorted()
+        let mayRead = context.gate(on: shard)?.refusal(.read, .group, terms.group.rawValue) == nil
+        if mayRead { _ = readable(ids) } else { ids.forEach(withdraw) }
+    }
+
+    private func mask() {
+        let known = maskedTopics
+        // In the session's order, so that each partition gets its turn when there is no room for all.
+        let places = Dictionary(zip(session.state.partitionsInTurn, 0...)) { first, _ in first }
+        let ids = entries.keys.filter { known.contains($0.topic) }
+            .sorted { (places[$0] ?? 0, $0) < (places[$1] ?? 0, $1) }
+        let runs = ids.compactMap { id in entries[id]?.delivery.map { MaskingRun($0, of: id) } }
+        shard.masking.mask(
+            runs, byteCountMax: responseByteCountMax, for: terms.client, charging: context.rates?.request
+        ) { [self] results in
+            checkAccessAgain()
+            for id in entries.keys.sorted() where maskedTopics.contains(id.topic) && !known.contains(id.topic) {
+                withdraw(id)
+            }
+            for (run, result) in zip(runs, results) { deliver(result, of: run.partition) }
+            respond()
         }
+    }
+
+    /// Replaces a delivery. A withheld record is rejected for the member, which could not acknowledge it.
+    private func deliver(_ masked: MaskedRun, of id: PartitionID) {
+        guard let whole = entries[id]?.delivery.take() else { return }
+        let (delivery, withheld, unsent) = whole.replaced(by: masked)
+        entries[id]?.delivery = delivery
+        if masked.isDeferred { entries[id]?.failure = ShareFailure(ReadFailure.notMasked.kafkaCode) }
+        if !unsent.isEmpty { withdraw(unsent, of: id) }
+        guard !withheld.isEmpty else { return }
+        let (key, session) = (ShareKey(terms.group, id), terms.session)
+        // If this is refused, the locks have ended, and the records are delivered again.
+        shard.tell(shard.shard(of: id)) {
+            $0.queues.acknowledge(withheld.map { Acknowledgement($0, .reject) }, in: key, by: session) { _ in }
+        }
+    }
+
+    private func respond() {
         var response = ShareFetchResponse()
         var records: [FetchedRecords] = []
         var leaders = CurrentLeaders()

@@ -25,6 +25,14 @@ package enum Passage<Response> {
     case partly(refused: Response, isOver: Bool)
 }
 
+/// How a client may read a topic.
+enum Reading {
+    case full
+    /// Its records must go through `Masking`.
+    case masked
+    case refused(ErrorCode)
+}
+
 extension GuardedRequest {
     /// Keeps the entries of `list` for which `refusal` returns nil.
     package mutating func keep<Entry>(
@@ -98,6 +106,24 @@ package final class RequestGate {
             return shard.image.topic(named: name) == nil && allows(.describe, .topic, name)
                 ? .unknownTopicOrPartition : code
         }
+    }
+
+    /// Authorizes a fetch of the topic's records. Every path that sends records to a client asks this.
+    func reading(of topic: FetchTopic) -> Reading {
+        let (name, id): (String?, TopicID?) =
+            switch topic {
+            case .name(let name): (name, nil)
+            case .id(let id): (shard.image.topic(id)?.name, id)
+            }
+        if let name, allows(.read, .topic, name) { return .full }
+        // A mirror of masked records would pass for a standby.
+        let isLink = request.clientID?.hasPrefix(Link.clientIDPrefix) == true
+        let needed: AccessOperation = isLink ? .read : .readMasked
+        let code = if let id { refusal(needed, topic: nil, id) } else { refusal(needed, .topic, name ?? "") }
+        if let code { return .refused(code) }
+        // Only a rehearsal lets a client without any grant come here, and it does not widen a masked grant.
+        guard let name, allows(.readMasked, .topic, name) else { return .full }
+        return isLink ? .refused(.topicAuthorizationFailed) : .masked
     }
 
     /// A client that may write to any topic may also write idempotently (KIP-679).

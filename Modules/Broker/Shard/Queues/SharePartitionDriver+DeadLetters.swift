@@ -10,6 +10,8 @@ internal import ShareGroups
 internal import StorageEngine
 
 extension SharePartitionDriver {
+    private typealias Found = (records: [Record], end: Offset)
+
     /// The most letters in one step for records that the log no longer has.
     private static let bareLetterCountMax: Int64 = 10_000
     /// Small, because the shard decompresses what it reads. A larger batch is read alone.
@@ -33,7 +35,8 @@ extension SharePartitionDriver {
             return fail("topic '\(topic)' \(defect)")
         }
         readRecords(of: runs) { [self] found in
-            guard let (records, end) = found else { return fail("the log cannot be read") }
+            let (records, end): Found
+            do throws(DeadLetterFailure) { (records, end) = try found.get() } catch { return fail(error.reason) }
             let (batches, count) = letters(for: records, of: runs, in: topic)
             shard.deadLetters.store(
                 batches, in: topic, from: key.partition, for: client, as: client.principal.name
@@ -45,20 +48,45 @@ extension SharePartitionDriver {
         }
     }
 
-    /// The records from the first of `runs` to the offset `end`. Those that retention has removed come without content.
-    private func readRecords(of runs: [ShareState.Run], reply: @escaping ((records: [Record], end: Offset)?) -> Void) {
+    /// The records from the first of `runs` to the offset `end`, as their letters may hold them. Those that retention
+    /// has removed or masking has withheld come without content.
+    private func readRecords(of runs: [ShareState.Run], reply: @escaping (Result<Found, DeadLetterFailure>) -> Void) {
         let (first, start) = (runs[0].offsets.lowerBound, partition.startOffset)
         guard first >= start else {
             let end = min(start, first + Self.bareLetterCountMax)
-            let offsets = first.rawValue..<end.rawValue
-            return reply((offsets.map { Record(offset: Offset($0), timestamp: .none, value: nil) }, end))
+            return reply(.success(((first.rawValue..<end.rawValue).map { Record(bareAt: Offset($0)) }, end)))
         }
         readBatches(from: first, byteCountMax: Self.letterReadByteCountMax, committed: false) { [self] result in
-            guard case .success(let read) = result, let end = read.spans.last?.offsets.upperBound else {
-                return reply(nil)
+            guard case .success(let read) = result, let end = read.spans.last?.offsets.upperBound,
+                let records = try? read.batches(holding: runs.map(\.offsets)).flatMap(shard.codecs.records)
+            else { return reply(.failure(DeadLetterFailure(reason: "the log cannot be read"))) }
+            guard settings.copiesRecords else {
+                return reply(.success((records.map { Record(bareAt: $0.offset) }, end)))
             }
-            let records = try? read.batches(holding: runs.map(\.offsets)).flatMap(shard.codecs.records)
-            reply(records.map { ($0, end) })
+            // The member's team may read the dead-letter topic in full.
+            guard !records.isEmpty, first < maskedEnd || isMasked(for: client) else {
+                return reply(.success((records, end)))
+            }
+            mask(read.bytes(holding: runs.map(\.offsets)), holding: records.map(\.offset), until: end, reply: reply)
+        }
+    }
+
+    private func mask(
+        _ batches: SharedBytes, holding offsets: [Offset], until end: Offset,
+        reply: @escaping (Result<Found, DeadLetterFailure>) -> Void
+    ) {
+        let run = MaskingRun(.bytes(batches), of: key.partition, until: end)
+        shard.masking.mask([run], byteCountMax: .max, for: client, charging: nil) { [self] results in
+            var masked: [Offset: Record] = [:]
+            guard case .bytes(let bytes) = results[0].records else {
+                return reply(.failure(DeadLetterFailure(reason: "the records cannot be masked at the moment")))
+            }
+            var batches = Batches(bytes)
+            while let batch = try? batches.next() {
+                for record in (try? shard.codecs.records(of: batch)) ?? [] { masked[record.offset] = record }
+            }
+            let end = results[0].nextOffset
+            reply(.success((offsets.prefix { $0 < end }.map { masked[$0] ?? Record(bareAt: $0) }, end)))
         }
     }
 
@@ -75,8 +103,7 @@ extension SharePartitionDriver {
             var copy = record
             copy.headers += bare.headers
             // A record that the topic would refuse must not hold up all later letters.
-            let isCopied = settings.copiesRecords && letters.canHold(copy)
-            letters.add(isCopied ? copy : bare, using: shard.codecs.compressor)
+            letters.add(letters.canHold(copy) ? copy : bare, using: shard.codecs.compressor)
             count += 1
         }
         return (letters.finish(using: shard.codecs.compressor), count)
@@ -90,4 +117,8 @@ extension SharePartitionDriver {
         ]
         return fields.map { RecordHeader(key: SharedBytes("__dlq.errors.\($0)"), value: SharedBytes($1)) }
     }
+}
+
+extension Record {
+    fileprivate init(bareAt offset: Offset) { self.init(offset: offset, timestamp: .none, value: nil) }
 }

@@ -25,6 +25,8 @@ final class SharePartitionDriver {
     private(set) var settings: ShareSettings
     /// The member that fetched last. Dead letters are written with its rights.
     private(set) var client: ClientIdentity
+    /// The dead letters of records below this are masked: a member with a masked grant may have given them up.
+    private(set) var maskedEnd = Offset.zero
     private(set) var isStopped = false
     private var replies: [RequestToken: (ShareRefusal?) -> Void] = [:]
     private var lastToken = RequestToken(0)
@@ -114,14 +116,23 @@ final class SharePartitionDriver {
 
     /// - Parameter saved: Called later if there are records. They may be sent if it gets nil.
     func acquire(
-        from read: ReadBatches, _ appetite: Appetite, for session: ShareSessionID,
+        from read: ReadBatches, _ appetite: Appetite, for session: ShareSessionID, of client: ClientIdentity,
         saved: @escaping (ShareRefusal?) -> Void
     ) -> [AcquiredRecords] {
         guard !read.spans.isEmpty else { return [] }
         lastToken = lastToken.next
         let acquired = change { $0.acquire(from: read.spans, appetite, for: session, lastToken, at: shard.now) }
-        if !acquired.isEmpty { replies[lastToken] = saved }
+        guard let end = acquired.last?.offsets.upperBound else { return [] }
+        replies[lastToken] = saved
+        if isMasked(for: client) { maskedEnd = max(maskedEnd, end) }
         return acquired
+    }
+
+    /// Whether the topic has fields that the client may not see, also if it has lost all its rights.
+    func isMasked(for client: ClientIdentity) -> Bool {
+        guard let authorizer = shard.authorizer, !shard.masking.isOpen(key.partition.topic) else { return false }
+        return !authorizer.allows(client, .read, .topic, partition.topic)
+            || authorizer.masks(partition.topic, for: client)
     }
 
     /// Has a fetch look again when there are records, after the fetches that have waited longer.
@@ -254,6 +265,10 @@ final class SharePartitionDriver {
 
     private func begin(_ result: Result<StoredShare, ShareRefusal>) {
         guard !isStopped else { return }
+        // The stored state does not say which member has given a record up.
+        if shard.authorizer != nil, let last = try? result.get().state.runs.last(where: { $0.cause != nil }) {
+            maskedEnd = max(maskedEnd, last.offsets.upperBound)
+        }
         change { $0.opened(result, at: shard.now) }
         catchUp()
     }

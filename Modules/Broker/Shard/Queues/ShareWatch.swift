@@ -138,7 +138,9 @@ package final class ShareWatch {
         case .failure(let failure): report(.unreadable(id, failure))
         case .success(let read):
             guard terms.isEmpty || read.batches.first?.bytes.count ?? 0 <= terms.byteCountMax else { return }
-            let records = driver.acquire(from: read, terms.appetite, for: terms.session) { report(.saved(id, $0)) }
+            let records = driver.acquire(from: read, terms.appetite, for: terms.session, of: terms.client) {
+                report(.saved(id, $0))
+            }
             guard !records.isEmpty else { return }
             let delivery = Delivery(records: records, bytes: read.bytes(holding: records.map(\.offsets)))
             terms.makeRoom(for: delivery)

@@ -1,0 +1,241 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import ClusterSecurity
+internal import Metadata
+internal import NodeRuntime
+internal import Primitives
+internal import RecordPrivacy
+internal import SchemaRegistry
+
+/// Masks the records that this shard's connections and share partitions hand to readers with a masked grant.
+///
+/// The shard only decides whose turn it is. The steps run on `worker`, one at a time.
+/// - SeeAlso: docs/decisions/0046-masked-grants.md
+package final class Masking {
+    /// A job has the registry read to its end at most once.
+    private enum LookUp { case notTried, underWay, done, failed }
+
+    private final class Job {
+        let pass: MaskingPass
+        let entries: [TopicMasks.Entry]
+        let reader: Principal
+        let rate: SharedRate?
+        /// What it counts against the bounds of the queue.
+        let byteCount: Int
+        /// Nil once it has been answered.
+        var reply: (([MaskedRun]) -> Void)?
+        var timer: TimerID?
+        var isOverdue = false
+        var lookUp = LookUp.notTried
+
+        init(_ pass: MaskingPass, _ entries: [TopicMasks.Entry], for reader: Principal, rate: SharedRate?) {
+            (self.pass, self.entries, self.reader, self.rate) = (pass, entries, reader, rate)
+            byteCount = pass.items.reduce(Masking.jobByteCountMin) { sum, item in
+                if case .bytes(let bytes) = item.run.records { sum + bytes.count } else { sum }
+            }
+        }
+    }
+
+    /// No step begins later than this. It is well below the clients' request timeout and the locks of share groups.
+    private static let deadlineMilliseconds: Int64 = 5_000
+    /// The pause before a response that has only errors, because some clients repeat a fetch at once.
+    private static let backoffMilliseconds: Int64 = 100
+    /// No job is admitted while this much waits, in all or for its reader. Ranges of files take no memory.
+    private static let waitingByteCountMax = 128 << 20
+    private static let readerByteCountMax = 32 << 20
+    /// This also bounds the number of jobs.
+    private static let jobByteCountMin = 64 << 10
+    /// How long a mirror's readers wait for a schema that the link has yet to copy, and how often.
+    private static let schemaWaitMilliseconds: Int64 = 15_000
+    private static let schemaWaitIntervalMilliseconds: Int64 = 60_000
+
+    private unowned let shard: BrokerShard
+    /// Nil in a node without threads, where a timer of the shard takes each step.
+    var worker: MaskingThread?
+    private lazy var ownMasker = RecordMasker()
+    private var masks = TopicMasks()
+    private var turns = FairTurns<Principal, Job>()
+    private var running: Job?
+    private var waitingByteCounts: [Principal: Int] = [:]
+    /// When the readers of each mirror last began to wait for a schema.
+    private var schemaWaits: [TopicID: Instant] = [:]
+    package private(set) var numbers = MaskingNumbers()
+
+    init(shard: BrokerShard) { self.shard = shard }
+
+    func follow(_ delta: MetadataDelta) {
+        masks.forget()
+        for topic in delta.removedTopics { (schemaWaits[topic.id], numbers.topics[topic.name]) = (nil, nil) }
+    }
+
+    func abandon() { (turns, running, worker) = (FairTurns(), nil, nil) }
+
+    /// Whether masked readers get the topic's records as they are.
+    func isOpen(_ topic: TopicID) -> Bool { masks.entry(of: topic, in: shard.image) == .open }
+
+    /// Masks `runs` in their order, as far as the response has room.
+    ///
+    /// - Parameters:
+    ///   - rate: The client's quota of processing time.
+    ///   - reply: Gets a result for each run, which fits the topic's masks at the time of that call. The call comes at
+    ///     once if no topic has masked fields.
+    package func mask(
+        _ runs: [MaskingRun], byteCountMax: Int, for client: ClientIdentity, charging rate: SharedRate?,
+        reply: @escaping ([MaskedRun]) -> Void
+    ) {
+        let entries = runs.map { masks.entry(of: $0.partition.topic, in: shard.image) }
+        let items = zip(runs, entries).map { run, entry in
+            guard case .masked(let mask) = entry else { return MaskingPass.Item(run: run, mask: nil) }
+            return MaskingPass.Item(run: run, mask: mask)
+        }
+        guard items.contains(where: { $0.mask != nil }) else { return reply(results(of: items, entries)) }
+        let registry = shard.node.registry.port?.image ?? RegistryImage()
+        let pass = MaskingPass(items, byteCountMax: byteCountMax, registry: registry)
+        let job = Job(pass, entries, for: client.principal, rate: rate)
+        job.reply = reply
+        let hasRoom =
+            numbers.waitingByteCount < Self.waitingByteCountMax
+            && waitingByteCounts[job.reader, default: 0] < Self.readerByteCountMax
+        numbers.waitingByteCount += job.byteCount
+        waitingByteCounts[job.reader, default: 0] += job.byteCount
+        guard hasRoom else { return giveUp(job) }
+        job.timer = shard.schedule(afterMilliseconds: Self.deadlineMilliseconds) { [self] in
+            (job.timer, job.isOverdue) = (nil, true)
+            // A step that has begun is awaited, so that a reader gets past the costliest batch too.
+            if running !== job { giveUp(job) }
+        }
+        turns.add(job, of: job.reader)
+        takeTurn()
+    }
+
+    // MARK: Steps
+
+    private func takeTurn() {
+        guard running == nil, let job = turns.next() else { return }
+        running = job
+        guard let worker else {
+            shard.schedule(afterMilliseconds: 1) { [self] in
+                took(job.pass.step(with: ownMasker), of: job, nanoseconds: 1_000_000)
+            }
+            return
+        }
+        worker.step(job.pass) { [weak self] in self?.took($0, of: job, nanoseconds: $1) }
+    }
+
+    private func took(_ step: MaskingPass.Step, of job: Job, nanoseconds: Int64) {
+        guard running === job else { return }
+        job.rate?.use(Double(nanoseconds), at: shard.now)
+        turns.charge(job.reader, nanoseconds)
+        // `running` stays set meanwhile, since a reply can let its connection go on to another fetch.
+        switch step {
+        case .finished: finish(job)
+        case _ where job.isOverdue: giveUp(job)
+        case .working: turns.add(job, of: job.reader, isBegun: true)
+        case .needsSchema: findSchema(for: job)
+        }
+        running = nil
+        takeTurn()
+    }
+
+    private func giveUp(_ job: Job) {
+        turns.remove(of: job.reader) { $0 === job }
+        if !job.pass.hasResults {
+            if job.lookUp == .underWay { numbers.registryCount += 1 } else { numbers.busyCount += 1 }
+        }
+        job.pass.end()
+        finish(job)
+    }
+
+    // MARK: Schemas
+
+    /// Another broker may have registered the schema a moment ago. Other jobs take their turns during the look-up.
+    private func findSchema(for job: Job) {
+        guard job.lookUp == .notTried else { return goOnWithoutSchema(job) }
+        let registry = shard.node.registry.port
+        guard let worker, let registry else { return resume(job, with: registry?.image) }
+        job.lookUp = .underWay
+        worker.latestImage(of: registry) { [weak self] image in
+            guard let self, job.reply != nil else { return }
+            resume(job, with: image)
+            takeTurn()
+        }
+    }
+
+    private func resume(_ job: Job, with latest: RegistryImage?) {
+        job.lookUp = latest == nil ? .failed : .done
+        guard let latest else { return goOnWithoutSchema(job) }
+        job.pass.registry = latest
+        turns.add(job, of: job.reader, isBegun: true)
+    }
+
+    private func goOnWithoutSchema(_ job: Job) {
+        if job.lookUp == .done, !awaitsLink(of: job.pass.items[job.pass.place].run.partition.topic) {
+            job.pass.withholdsUnknown = true
+        } else {
+            numbers.registryCount += 1
+            job.pass.endItem(isDeferred: true)
+        }
+        turns.add(job, of: job.reader, isBegun: true)
+    }
+
+    /// A mirror's records can arrive before their schemas. The wait is rare enough that readers make progress anyway.
+    private func awaitsLink(of topic: TopicID) -> Bool {
+        guard let mirror = shard.image.mirror(topic), mirror.state == .mirroring,
+            shard.image.link(named: mirror.link)?.parts.contains(.schemas) == true
+        else { return false }
+        let waited = schemaWaits[topic].map { shard.now.milliseconds(since: $0) } ?? .max
+        guard waited >= Self.schemaWaitIntervalMilliseconds else { return waited < Self.schemaWaitMilliseconds }
+        schemaWaits[topic] = shard.now
+        return true
+    }
+
+    // MARK: Answering
+
+    private func finish(_ job: Job) {
+        guard let reply = job.reply.take() else { return }
+        if let timer = job.timer.take() { shard.cancel(timer) }
+        numbers.waitingByteCount -= job.byteCount
+        let left = waitingByteCounts[job.reader, default: 0] - job.byteCount
+        waitingByteCounts[job.reader] = left > 0 ? left : nil
+        for item in job.pass.items { count(item, for: job.reader) }
+        guard !job.pass.hasResults else { return reply(results(of: job.pass.items, job.entries)) }
+        shard.schedule(afterMilliseconds: Self.backoffMilliseconds) { [self] in
+            reply(results(of: job.pass.items, job.entries))
+        }
+    }
+
+    private func results(of items: [MaskingPass.Item], _ entries: [TopicMasks.Entry]) -> [MaskedRun] {
+        zip(items, entries).map { item, entry in
+            guard entry == masks.entry(of: item.run.partition.topic, in: shard.image) else { return MaskedRun() }
+            switch entry {
+            case .masked: return item.result
+            case .open: return MaskedRun(records: item.run.records, nextOffset: item.run.nextOffset)
+            case .gone: return MaskedRun()
+            }
+        }
+    }
+
+    private func count(_ item: MaskingPass.Item, for reader: Principal) {
+        guard item.mask != nil, let topic = shard.image.topic(item.run.partition.topic)?.name else { return }
+        numbers.topics[topic, default: .init()].byteCount += Int64(item.result.records.byteCount)
+        numbers.topics[topic, default: .init()].withheldCount += Int64(item.withheldCount)
+        guard let first = item.result.withheld.first?.lowerBound else { return }
+        shard.logger.warning(
+            "\(reader) does not get \(item.withheldCount) records of \(topic)-\(item.run.partition.index) that cannot be masked, the first at offset \(first)",
+            limitedBy: "withheld records")
+    }
+}
+
+/// The metrics of masked reads on one shard.
+package struct MaskingNumbers: Sendable {
+    package struct Topic: Sendable {
+        package var byteCount: Int64 = 0
+        package var withheldCount: Int64 = 0
+    }
+
+    package var topics: [String: Topic] = [:]
+    package var waitingByteCount = 0
+    /// The reads that were put off because a schema was not at hand, and because the worker had too much to do.
+    package var registryCount: Int64 = 0
+    package var busyCount: Int64 = 0
+}
