@@ -7,7 +7,7 @@ from contextlib import closing
 
 import links
 import pytest
-from confluent_kafka import Consumer, KafkaError, KafkaException, TopicCollection, TopicPartition
+from confluent_kafka import Consumer, KafkaError, TopicCollection, TopicPartition
 from confluent_kafka.admin import AdminClient
 from links import Site
 from node import clean_environment
@@ -130,17 +130,14 @@ def test_fetches_from_elsewhere_are_refused_and_audited(home):
     assert fetch_error(home, "bound") is None
 
 
-def test_dead_letters_need_a_residency_as_strict(home):
+def test_dead_letters_inherit_the_residency(home):
     links.create(home, "checked", settings={
         RESIDENCY: "eu-*", "myelin.schema.validation": "id", "myelin.schema.dead.letter.topic": "letters"})
+    assert "object store" in refusal(home, "topic", "create", "letters", "--set", "remote.storage.enable=true")
     links.create(home, "letters")
-    with pytest.raises(KafkaException, match="INVALID_RECORD"):
-        links.produce(home, "checked", [b"no schema"])
-    assert links.ends(home, "letters") == {0: 0}
-    home.myelin("topic", "alter", "letters", "--set", f"{RESIDENCY}=eu-west")
     links.produce(home, "checked", [b"no schema"])
     assert links.values(home, "letters") == [b"no schema"]
-    assert "dead-letter topic 'letters' may be anywhere" in refusal(home, "topic", "alter", "letters", "--set", f"{RESIDENCY}=*")
+    assert "has to keep the residency eu-*" in refusal(home, "topic", "alter", "letters", "--set", f"{RESIDENCY}=*")
 
 
 def test_a_policy_demands_a_residency(home):

@@ -111,6 +111,7 @@ def test_members_get_each_record_of_several_partitions_once(queue):
 def test_rejected_records_and_those_that_keep_failing_become_dead_letters(queue):
     queue.create(dead := f"{queue.topic}.dead", settings={f"{LETTERS}.group.enable": "true"})
     queue.set({f"{LETTERS}.topic.name": dead, f"{LETTERS}.copy.record.enable": "true", "share.delivery.count.limit": 2})
+    queue.set({"myelin.masked.fields": "card"}, ResourceType.TOPIC, queue.topic)
     queue.write(3, key="k", headers={"trace": b"7"})
     verdicts = [AcknowledgeType.REJECT, AcknowledgeType.RELEASE, AcknowledgeType.ACCEPT]
     records = gather([queue.consumer()], 4, verdict=lambda record: verdicts[record.offset()])
@@ -121,6 +122,8 @@ def test_rejected_records_and_those_that_keep_failing_become_dead_letters(queue)
     assert {name.removeprefix("__dlq.errors."): value.decode() for name, value in exhausted.headers()} == {
         "trace": "7", "topic": queue.topic, "partition": "0", "offset": "1", "group": queue.group, "delivery.count": "2",
         "message": "the last delivery attempt failed"}
+    described = queue.node.myelin("topic", "describe", dead).stdout
+    assert "masks card" in described and f"dead-letters:{queue.topic}" in described
 
 
 def test_a_record_waits_until_its_dead_letter_can_be_written_and_one_too_large_goes_without_content(queue):

@@ -3,6 +3,7 @@
 import ClusterControl
 import Metadata
 import Primitives
+import Settings
 
 private let partition = PartitionID(topic: topicID, index: PartitionIndex(2))
 private let sourceID = TopicID(high: 7, low: 8)
@@ -92,6 +93,7 @@ let sampleLinkRecords: [(name: String, record: MetadataRecord)] = [
         "copy-set",
         .link(.copySet(TopicCopy(topic: topicID, cluster: "c", link: "l", region: "eu-north", name: "west.t")))
     ),
+    ("copy-protected", .link(.copySet(protectedCopy))),
     ("copy-removed", .link(.copyRemoved(topicID, cluster: "c", link: "l"))),
     ("mirror-partition-dated", .link(.mirrorPartitionSet(partition, MirrorPartition(handover: datedHandover)))),
     ("continuity-set", .link(.continuitySet(partition, continuity))),
@@ -132,3 +134,13 @@ let sampleLinkRefusals: [LinkRefusal] = [
     .unknownTopic("t"), .topicIsTaken("t"), .wrongState(topic: "t", .takingOver), .wrongState(topic: "t", nil),
     .staleGeneration(topic: "t", own: 2, other: 1), .topic("t", .duplicate),
 ]
+
+private let protectedCopy: TopicCopy = {
+    var copy = TopicCopy(topic: topicID, cluster: "c", link: "l", region: nil, name: "t")
+    copy.protection = Protection(classification: .personal, maskedFields: ["card"])
+    copy.places = [
+        ReportedPlace(.topic, cluster: "d", name: "t", region: "eu-north", parent: nil, route: .mirror),
+        ReportedPlace(.tier, cluster: "d", name: "t", region: nil, parent: 0, route: .tier),
+    ]
+    return copy
+}()

@@ -140,21 +140,7 @@ struct ResidencyCheckTests {
         #expect(try deciding.altering("t", ["myelin.residency": "eu-west,eu-north"]) == nil)
     }
 
-    @Test("a dead-letter topic must not be freer than its topic, whichever of them changes")
-    func deadLetters() throws {
-        var deciding = try Deciding(regions: ["eu-west"])
-        let naming = ["myelin.schema.dead.letter.topic": "letters"]
-        try deciding.creating("letters", [:])
-        try deciding.creating("t", europe)
-        #expect(try deciding.altering("t", naming) == .deadLetters(topic: "letters", residency: ""))
-        #expect(try deciding.altering("letters", ["myelin.residency": "eu-west"]) == nil)
-        #expect(try deciding.altering("t", naming) == nil)
-        #expect(
-            try deciding.altering("letters", ["myelin.residency": "eu-*,us-*"])
-                == .deadLetters(topic: "letters", residency: "eu-*,us-*"))
-    }
-
-    @Test("a change of residency sees the dead-letter topics that its own request has set or removed")
+    @Test("a change of residency sees the former and the new dead-letter topic of its own request")
     func deadLettersInOneRequest() throws {
         var deciding = try Deciding(regions: ["eu-west"])
         let (letters, residency) = ("myelin.schema.dead.letter.topic", "myelin.residency")
@@ -167,7 +153,7 @@ struct ResidencyCheckTests {
         let outcome = try deciding.run(
             AlterConfigs(
                 changes.map { (ConfigTarget(.topic, name: $0), [AlterConfigs.Change(.set, name: $1, value: $2)]) }))
-        #expect(outcome.map { $0.refusal == nil } == [true, true, true, false])
+        #expect(outcome.map { $0.refusal == nil } == [true, true, false, false])
     }
 
     @Test("a broker joins only in the cluster's region, and only where all topics and tiers may be")

@@ -52,7 +52,9 @@ struct SettingsTableTests {
             segment.bytes segment.index.bytes segment.jitter.ms segment.ms unclean.leader.election.enable
             """.split(whereSeparator: \.isWhitespace).map(String.init)
         let ours = [
-            "myelin.erasure.subject", "myelin.owner", "myelin.residency", "myelin.tier.piece.bytes",
+            "myelin.classification", "myelin.copy.of",
+            "myelin.erasure.subject", "myelin.masked.fields", "myelin.owner", "myelin.residency",
+            "myelin.tier.piece.bytes",
             "myelin.tier.upload.interval.ms", "write.caching",
         ]
         let others = ours + schemaValidationSettings.map(\.name)

@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterControl
+import Metadata
+import Primitives
+import Settings
+import Testing
+
+private let (masks, rank, edges) = (Protection.maskedFieldsName, Protection.classificationName, CopyOrigin.settingName)
+private let (letters, residency) = ("myelin.schema.dead.letter.topic", Residency.settingName)
+
+extension Deciding {
+    /// One broker in eu-west, whose object store is in us-east.
+    fileprivate init(topics: KeyValuePairs<String, [String: String]>) throws {
+        try self.init(brokers: [])
+        var registration = Self.registration(1)
+        (registration.store, registration.region, registration.storeRegion) = ("s3://b", "eu-west", "us-east")
+        _ = try run(registration).get()
+        try beat(1)
+        _ = try run(CreateTopics(topics.map { Self.topic($0, $1) })).map { try $0.get() }
+    }
+
+    fileprivate static func topic(_ name: String, _ configs: [String: String]) -> NewTopic {
+        NewTopic(name: name, partitionCount: 1, configs: configs.map { NewTopic.Config(name: $0.key, value: $0.value) })
+    }
+
+    @discardableResult
+    fileprivate mutating func set(_ name: String, _ configs: [String: String], mayWeaken: Bool = false) throws
+        -> AlterConfigRefusal?
+    {
+        let changes = configs.map { AlterConfigs.Change(.set, name: $0.key, value: $0.value) }
+        var command = AlterConfigs([(ConfigTarget(.topic, name: name), changes)])
+        command.mayWeaken = mayWeaken
+        return try run(command)[0].refusal
+    }
+
+    fileprivate mutating func setLevel(_ level: Int16) throws -> Bool {
+        _ = try run(
+            UpdateFeatures([
+                FeatureUpdate(
+                    name: Features.metadata.name, level: level, direction: level < 12 ? .safeDowngrade : .upgrade)
+            ]))
+        return image.featureLevel(Features.metadata.name) == level
+    }
+
+    fileprivate subscript(topic: String, setting: String) -> String? { image.configValue(setting, of: .topic(topic)) }
+}
+
+@Suite("copies inherit the protection of their origins")
+struct InheritanceTests {
+    @Test("a dead-letter topic gets its edge whichever topic comes first, and keeps it when another is named")
+    func deadLetters() throws {
+        var world = try Deciding(topics: [
+            "early": [:], "t": [letters: "early", masks: "card"], "u": [letters: "late", rank: "Personal"], "late": [:],
+        ])
+        #expect(world["early", edges] == "dead-letters:t" && world["early", masks] == "card")
+        #expect(world["late", edges] == "dead-letters:u" && world["late", rank] == "personal")
+        try world.set("t", [letters: "late"])
+        try world.set("t", [masks: "card,phone"])
+        #expect(world["early", masks] == "card,phone" && world["late", masks] == "card,phone")
+    }
+
+    @Test("protection passes through chains and cycles, and past a copy that is deleted")
+    func chains() throws {
+        var world = try Deciding(topics: [
+            "a": [edges: "derived:c"], "b": [edges: "derived:a"], "c": [edges: "archive:b"],
+        ])
+        try world.set("b", [masks: "card"])
+        #expect(["a", "c"].map { world[$0, masks] } == ["card", "card"])
+        _ = try world.run(DeleteTopics([.name("b")]))
+        try world.set("a", [residency: "eu-*"])
+        #expect(world["c", residency] == "eu-*")
+    }
+
+    @Test("weakening needs the right, and must not leave a copy below its origin")
+    func weakening() throws {
+        var world = try Deciding(topics: [
+            "t": [masks: "card", letters: "dead"], "dead": [:], "view": [edges: "derived:t"],
+        ])
+        #expect(try world.set("t", [masks: ""]) == .weakensProtection("the mask on card"))
+        #expect(try world.set("view", [edges: ""]) == .weakensProtection("the edge derived:t"))
+        let below = ProtectionProblem.weakerThanOrigin(copy: "view", origin: "t", [.unmasked(["card"])])
+        #expect(try world.set("view", [masks: ""], mayWeaken: true) == .setting(.protection(below)))
+        let inUse = ProtectionProblem.edgeInUse(copy: "dead", edge: "dead-letters:t")
+        #expect(try world.set("dead", [edges: ""], mayWeaken: true) == .setting(.protection(inUse)))
+        #expect(try world.set("view", [masks: "", edges: ""], mayWeaken: true) == nil)
+        #expect(try world.set("t", [masks: ""], mayWeaken: true) == nil)
+        #expect(["t", "view", "dead"].map { world[$0, masks] } == [nil, nil, "card"])
+    }
+
+    @Test("a request that replaces all settings keeps the protection that it does not name")
+    func replacing() throws {
+        let own = [
+            masks: "card", rank: "personal", residency: "eu-*", Protection.subjectName: "key", edges: "derived:x",
+        ]
+        var world = try Deciding(topics: ["t": own.merging(["retention.ms": "5"]) { $1 }])
+        let target = ConfigTarget(.topic, name: "t")
+        #expect(try world.run(ReplaceConfigs([(target, [])]))[0].refusal == nil)
+        #expect(world.image.ownConfigs(of: "t") == own)
+        let outcome = try world.run(ReplaceConfigs([(target, [NewTopic.Config(name: masks, value: "")])]))
+        #expect(outcome[0].refusal == .weakensProtection("the mask on card"))
+    }
+
+    @Test("a residency is refused if a copy, or a copy of its mirror, is outside")
+    func obeying() throws {
+        var world = try Deciding(topics: [
+            "t": [:], "view": [edges: "derived:t", "remote.storage.enable": "true"], "u": [:],
+        ])
+        let europe = try #require(Residency("eu-*"))
+        let tiered = ResidencyProblem(topic: "view", europe, .store(broker: 1, region: "us-east"))
+        #expect(try world.set("t", [residency: "eu-*"]) == .setting(.protection(.copyCannotObey(origin: "t", tiered))))
+        var copy = AnnounceCopies.Copy(of: try #require(world.image.topic(named: "u")).id, named: "u")
+        copy.places = [ReportedPlace(.topic, cluster: "far", name: "v", region: "us-west", parent: nil, route: .mirror)]
+        _ = try world.run(AnnounceCopies(cluster: "near", link: "dr", region: "eu-north", [copy])).get()
+        let place = ResidencyProblem.Place.behindCopy(
+            topic: "v", isStore: false, cluster: "far", link: "dr", region: "us-west")
+        #expect(
+            try world.set("u", [residency: "eu-*"]) == .setting(.residency(ResidencyProblem(topic: "u", europe, place)))
+        )
+    }
+
+    @Test("a restored copy gets what its origin has gained meanwhile")
+    func restoring() throws {
+        var world = try Deciding(topics: ["t": [masks: "card"]])
+        let restore = RestoreTopic(
+            TierFolder(name: "dead", id: TopicID(high: 1, low: 2)), isDeleted: false, as: "back", replicationFactor: 1,
+            configs: [edges: "dead-letters:t", rank: "personal"], pointers: [nil], lastEpoch: .zero)
+        _ = try world.run(restore).get()
+        #expect(world.image.protection(of: "back") == Protection(classification: .personal, maskedFields: ["card"]))
+    }
+
+    @Test("copies from an earlier level are found by settings and names, and raised with the first mask")
+    func earlierLevel() throws {
+        var world = try Deciding(topics: [:])
+        #expect(try world.setLevel(11))
+        let topics = [
+            ("t", [letters: "dead", masks: ""]), ("dead", [:]), ("dead.unmirrored", [:]), ("_archive.1", [:]),
+        ]
+        _ = try world.run(CreateTopics(topics.map { Deciding.topic($0, $1) })).map { try $0.get() }
+        for (name, value) in [
+            (masks, "card"), (rank, "open"), (edges, "derived:x"), (Protection.subjectName, "field:id"),
+        ] {
+            #expect(try world.set("t", [name: value]) == .setting(.levelTooLow(name: name, level: 11, needed: 12)))
+        }
+        let wider = ResidencyProblem(
+            topic: "t", try #require(Residency("eu-*")), .deadLetters(topic: "dead", residency: ""))
+        #expect(try world.set("t", [residency: "eu-*"]) == .setting(.residency(wider)))
+        let found = CopyGraph(of: world.image).edges(below: ["t"], downTo: .possible)
+        #expect(found.map(\.copy) == ["_archive.1", "dead", "dead.unmirrored"])
+        #expect(found.map(\.evidence) == [.possible, .implied, .implied])
+        #expect(try world.setLevel(12))
+        try world.set("t", [masks: "card"])
+        #expect(world["dead.unmirrored", masks] == "card" && world["_archive.1", masks] == nil)
+        #expect(try !world.setLevel(11))
+    }
+
+    @Test("a mirror gets records only with its topic's protection, and only the link weakens it")
+    func mirrors() throws {
+        var world = try Deciding(topics: ["t": [masks: "card", rank: "internal", Protection.subjectName: "key"]])
+        var copy = AnnounceCopies.Copy(of: try #require(world.image.topic(named: "t")).id, named: "t")
+        for (reported, isStopped) in [(nil, true), (Protection(), true), (Protection(maskedFields: ["card"]), false)] {
+            copy.protection = reported
+            _ = try world.run(AnnounceCopies(cluster: "near", link: "dr", region: nil, [copy])).get()
+            let map = CopyMap(of: "t", in: CopyMap.Surroundings(CopyGraph(of: world.image)))
+            #expect(map.places.map { $0.problem != nil } == [false, isStopped])
+        }
+        _ = try world.run(AlterLink("dr", [.create(Link(name: "dr", source: ["h:1"], topics: ["m"]))])).get()
+        _ = try world.run(
+            StartMirrors(link: "dr", [NewMirror(Deciding.topic("m", [masks: "card"]), of: "m", id: .zero)]))
+        let problem = ProtectionProblem.weakensMirror("m", [.unmasked(["card"])])
+        #expect(try world.set("m", [masks: ""], mayWeaken: true) == .setting(.protection(problem)))
+    }
+
+    @Test(
+        "after any history every copy is at least like its origins, and a snapshot has the same graph", arguments: 0..<8
+    )
+    func histories(seed: UInt64) throws {
+        var (world, entropy) = (try Deciding(topics: [:]), Entropy(seed: seed))
+        func pick(_ values: String...) -> String { values[entropy.index(below: values.count)] }
+        func name() -> String { pick("a", "b", "c", "d", "a.unmirrored") }
+        for _ in 0..<150 {
+            let choices = [
+                masks: pick("", "x", "y", "x,z"), rank: pick("", "open", "personal"), letters: pick("", name()),
+                residency: pick("", "eu-*", "eu-west"), edges: pick("", "derived:\(name())", "archive:\(name())"),
+            ]
+            let setting = pick(masks, rank, letters, residency, edges)
+            let change = choices.filter { $0.key == setting }
+            switch pick("create", "create", "delete", "set", "set", "set", "set") {
+            case "create": _ = try world.run(CreateTopics([Deciding.topic(name(), change)]))
+            case "delete": _ = try world.run(DeleteTopics([.name(name())]))
+            default: try world.set(name(), change, mayWeaken: true)
+            }
+            let image = world.image
+            for edge in image.topicsByName().flatMap({ CopyGraph(of: image).edges(into: $0.name) }) {
+                #expect(image.protection(of: edge.copy).isAtLeast(image.protection(of: edge.origin)), "\(edge)")
+            }
+        }
+        let snapshot = MetadataSnapshot(image: world.image, nextOffset: world.nextOffset, term: Term(1))
+        #expect(try MetadataSnapshot(decoding: snapshot.encoded()).image == world.image)
+    }
+}
