@@ -309,6 +309,7 @@ let registry: [Target] = [
         ]),
 
     tests("SchemaRegistry", ["Primitives", "Text", "SchemaRegistry"], exclude: ["Vectors"]),
+    tests("RecordPrivacy", ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordPrivacy"]),
 ]
 
 let governance: [Target] = [

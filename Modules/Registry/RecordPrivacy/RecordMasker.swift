@@ -10,6 +10,41 @@ internal import Text
 /// It keeps codecs and compiled plans for any number of topics, and is not thread-safe: keep one for each worker.
 /// - SeeAlso: docs/registry/masked-fields.md
 package final class RecordMasker {
+    /// One batch for a masked reader.
+    private struct Piece {
+        var bytes: SharedBytes
+        var recordCount = 0
+        var withheldCount = 0
+        var withheldOffsets: [Range<Offset>] = []
+
+        mutating func withhold(_ offset: Offset) {
+            withheldCount += 1
+            if let last = withheldOffsets.last, last.upperBound == offset {
+                withheldOffsets[withheldOffsets.count - 1] = last.lowerBound..<offset.next
+            } else {
+                withheldOffsets.append(offset..<offset.next)
+            }
+        }
+    }
+
+    /// Bounds the result of a caller that sets no limit.
+    private static let resultByteCountMax = 16 << 20
+    /// A call takes no further batch after about a tenth of a second, so that a worker can serve its readers in turn.
+    private static let callStepCountMax = 2_000_000
+    /// The rest of a batch is withheld after some seconds of work, or when defaults have made it larger than this.
+    private static let batchStepCountMax = 200_000_000
+    private static let batchByteCountMax = 64 << 20
+    private static let headerCountMax = 65_536
+    /// For the plans of all topics. Above it, those of the other topics are dropped.
+    private static let planByteCountMax = 32 << 20
+
+    private let decompressor = Decompressor()
+    private let compressor = Compressor()
+    private var inspections: [TopicMask: Inspection] = [:]
+    private var planByteCount = 0
+    /// Of the current call.
+    private var stepCount = 0
+
     package init() {}
 
     /// Masks the batches at the start of `batches`. A partial batch at the end is left out.
@@ -22,13 +57,127 @@ package final class RecordMasker {
     package func mask(
         _ batches: SharedBytes, by mask: TopicMask, registry: RegistryImage, isLatest: Bool, byteCountMax: Int = .max
     ) -> MaskedBatches {
-        var (result, batches, pieces) = (MaskedBatches(), Batches(batches), [SharedBytes]())
-        while let batch = try? batches.next() {
-            pieces.append(batch.header.isControl ? batch.bytes : Batch.withoutRecords(batch.header).bytes)
-            if !batch.header.isControl { result.withheldCount += Int(batch.header.recordCount) }
+        let inspection =
+            inspections[mask] ?? Inspection(TopicPlans(.masking(mask.fields), .registry(RegistryImage(), mask.scope)))
+        let knownByteCount = inspections.updateValue(inspection, forKey: mask) == nil ? 0 : inspection.plans.byteCount
+        defer {
+            // The values of the last record share the memory of its batch.
+            inspection.begin(notingValues: false)
+            planByteCount += inspection.plans.byteCount - knownByteCount
+            if planByteCount > Self.planByteCountMax {
+                (inspections, planByteCount) = ([mask: inspection], inspection.plans.byteCount)
+            }
+        }
+        return inspection.plans.using(registry, in: mask.scope) {
+            self.mask(
+                Batches(batches), with: mask.fields.isEmpty ? nil : inspection, isLatest: isLatest,
+                byteCountMax: min(byteCountMax, Self.resultByteCountMax))
+        }
+    }
+
+    /// - Parameter inspection: Nil for a topic without masked fields.
+    private func mask(_ batches: Batches, with inspection: Inspection?, isLatest: Bool, byteCountMax: Int)
+        -> MaskedBatches
+    {
+        var (batches, result, pieces, room) = (batches, MaskedBatches(), [SharedBytes](), byteCountMax)
+        stepCount = 0
+        while let batch = Self.next(of: &batches, end: &result.end) {
+            guard pieces.isEmpty || batch.bytes.count <= room && stepCount < Self.callStepCountMax else {
+                result.end = .limit
+                break
+            }
+            // A masked batch gets a new checksum, which must not vouch for damaged bytes.
+            guard batch.computedChecksum == batch.header.checksum else {
+                result.end = .corruptBatch
+                break
+            }
+            let piece: Piece
+            do { piece = try mask(batch, with: inspection, isLatest: isLatest, room: room) } catch {
+                result.end = .missingSchema(error.tag)
+                break
+            }
+            guard pieces.isEmpty || piece.bytes.count <= room else {
+                result.end = .limit
+                break
+            }
+            pieces.append(piece.bytes)
+            room -= piece.bytes.count
             (result.inputByteCount, result.nextOffset) = (batches.position, batch.header.nextOffset)
+            result.recordCount += piece.recordCount
+            result.withheldCount += piece.withheldCount
+            result.withheldOffsets += piece.withheldOffsets
         }
         result.bytes = SharedBytes(joining: pieces)
         return result
+    }
+
+    private static func next(of batches: inout Batches, end: inout MaskedBatches.End) -> Batch? {
+        do { return try batches.next() } catch {
+            if case .garbage = error { end = .corruptBatch }
+            return nil
+        }
+    }
+
+    private struct MissingSchema: Error {
+        let tag: SchemaTag
+    }
+
+    /// - Parameter room: A changed batch is compressed, as its original was, only if it would not fit otherwise.
+    private func mask(_ batch: Batch, with inspection: Inspection?, isLatest: Bool, room: Int) throws(MissingSchema)
+        -> Piece
+    {
+        let header = batch.header
+        guard !header.isControl else { return Piece(bytes: batch.bytes) }
+        guard let inspection else { return Piece(bytes: batch.bytes, recordCount: Int(header.recordCount)) }
+        guard !header.isEmpty else {
+            return Piece(bytes: batch.payload.isEmpty ? batch.bytes : Batch.withoutRecords(header).bytes)
+        }
+        guard var records = try? Records(batch, using: decompressor) else { return unreadable(header) }
+        records.headerCountMax = Self.headerCountMax
+        var (piece, rewriter, isChanged) = (Piece(bytes: batch.bytes), BatchRewriter(header), false)
+        let (stepCountMax, byteCountMax) = (
+            stepCount + Self.batchStepCountMax, Self.batchByteCountMax + batch.bytes.count
+        )
+        while true {
+            let next: Record?
+            do { next = try records.next() } catch { return unreadable(header) }
+            guard let record = next else { break }
+            stepCount += ((record.key?.count ?? 0) + (record.value?.count ?? 0)) / 16
+            let isAffordable = stepCount < stepCountMax && rewriter.uncompressedByteCount < byteCountMax
+            if isAffordable, let masked = try mask(record, with: inspection, isLatest: isLatest) {
+                rewriter.keep(changed: masked.record)
+                piece.recordCount += 1
+                isChanged = isChanged || masked.isChanged
+            } else {
+                piece.withhold(record.offset)
+            }
+        }
+        if rewriter.isEmpty {
+            piece.bytes = Batch.withoutRecords(header).bytes
+        } else if isChanged || piece.withheldCount > 0 {
+            let codec = rewriter.uncompressedByteCount <= room ? Codec.none : header.codec ?? .none
+            piece.bytes = rewriter.build(as: codec, using: compressor).bytes
+        }
+        return piece
+    }
+
+    /// - Returns: Nil for a record that is withheld.
+    private func mask(_ record: Record, with inspection: Inspection, isLatest: Bool) throws(MissingSchema)
+        -> MaskedRecord?
+    {
+        let compileStepCount = inspection.plans.stepCount
+        defer { stepCount += 8 + inspection.budget.stepCount + inspection.plans.stepCount - compileStepCount }
+        do { return try MaskedRecord(record, inspection, isLatest: isLatest) } catch {
+            if case .missingSchema(let tag, _) = error, !isLatest { throw MissingSchema(tag: tag) }
+            return nil
+        }
+    }
+
+    private func unreadable(_ header: BatchHeader) -> Piece {
+        // It may have been decompressed up to the limit, so the call ends after it.
+        stepCount += Self.callStepCountMax
+        return Piece(
+            bytes: Batch.withoutRecords(header).bytes, withheldCount: max(Int(header.recordCount), 0),
+            withheldOffsets: [header.baseOffset..<max(header.baseOffset, header.nextOffset)])
     }
 }

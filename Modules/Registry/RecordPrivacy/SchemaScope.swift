@@ -19,3 +19,54 @@ package struct SchemaScope: Hashable, Sendable {
         self.init(topic: topic, context: setting == "default" ? .default : ContextName(setting), origins: origins)
     }
 }
+
+extension SchemaScope {
+    /// The versions that hold the schema which a record names. They all have one definition, and are never none.
+    ///
+    /// Each context counts its own ids, and the wrong schema would show a masked value under another name. So the
+    /// topic's own subjects come first, and an id that could mean two schemas is undecodable.
+    func versions(
+        tagged tag: SchemaTag, of part: RecordPart, in image: RegistryImage
+    ) throws(SubjectReader.Gap) -> [SchemaVersion] {
+        func versions(in context: ContextName) -> [SchemaVersion] {
+            switch tag {
+            case .id(let id): image.versions(withID: id, in: context)
+            case .guid(let guid): image.versions(withGUID: guid).filter { $0.subject.context == context }
+            }
+        }
+        func versions(under subjects: [SubjectName]) -> [SchemaVersion] {
+            subjects.flatMap { subject in versions(in: subject.context).filter { $0.subject == subject } }
+        }
+        let scopes = withOrigins
+        var found = versions(under: scopes.flatMap { $0.subjects(of: part, in: image) })
+        if found.isEmpty {
+            // A client can choose a context by the registry's URL, without the topic knowing.
+            let elsewhere = image.contexts.flatMap { context in scopes.map { $0.subject(of: part, in: context) } }
+            found = Set(scopes.map(\.context)).sorted().flatMap(versions(in:)) + versions(under: elsewhere)
+        }
+        if found.isEmpty, case .guid(let guid) = tag { found = image.versions(withGUID: guid) }
+        guard let first = found.first else { throw .missingSchema(tag, part) }
+        guard found.allSatisfy({ $0.guid == first.guid && $0.definition == first.definition }) else {
+            throw .undecodable
+        }
+        return found
+    }
+
+    /// Whether the registry has a subject for this part of the topic's records.
+    func hasSubject(for part: RecordPart, in image: RegistryImage) -> Bool {
+        withOrigins.flatMap { $0.subjects(of: part, in: image) }.contains {
+            !image.versions(of: $0, includingDeleted: true).isEmpty
+        }
+    }
+
+    private var withOrigins: [SchemaScope] { [self] + origins.flatMap(\.withOrigins) }
+
+    private func subjects(of part: RecordPart, in image: RegistryImage) -> [SubjectName] {
+        let associated = image.associations(ofTopic: topic).filter { $0.part == part }.map(\.subject)
+        return (associated + [subject(of: part, in: context)]).map(image.resolvingAlias)
+    }
+
+    private func subject(of part: RecordPart, in context: ContextName) -> SubjectName {
+        SubjectName(part.subject(of: topic).rawValue, in: context)
+    }
+}

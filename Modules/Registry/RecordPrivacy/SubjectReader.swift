@@ -3,6 +3,8 @@
 package import Primitives
 package import RecordBatch
 package import SchemaRegistry
+internal import Synchronization
+internal import Text
 
 /// Reads whom the records of one topic are about. Any number of threads may use one reader at once.
 ///
@@ -30,7 +32,24 @@ package final class SubjectReader: Sendable {
         package var gap: Gap?
     }
 
-    package init(_ source: Source, in scope: SchemaScope, registry: RegistryImage) {}
+    /// Proof: an inspection is either in the list of idle ones, or with the one thread that has taken it from there.
+    private struct Loan: @unchecked Sendable {
+        let inspection: Inspection
+    }
+
+    private let source: Source
+    private let schemas: TopicPlans.Schemas
+    /// Whether the topic's keys are known to have no schemas, so that one which looks like a tag is a binary number.
+    private let hasPlainKeys: Bool
+    /// As many as threads have ever read at once.
+    private let idle = Mutex<[Loan]>([])
+
+    /// - Parameter isLatest: Whether `registry` has every schema that was registered before the records were written.
+    package init(_ source: Source, in scope: SchemaScope, registry: RegistryImage, isLatest: Bool = false) {
+        (self.source, schemas) = (source, .registry(registry, scope))
+        hasPlainKeys =
+            isLatest && scope.hasSubject(for: .value, in: registry) && !scope.hasSubject(for: .key, in: registry)
+    }
 
     /// For a caller without an image of the registry.
     ///
@@ -40,7 +59,102 @@ package final class SubjectReader: Sendable {
     package init(
         _ source: Source, versions: [ParsedSchema] = [],
         schema: @escaping @Sendable (SchemaTag, RecordPart) -> ParsedSchema?
-    ) {}
+    ) {
+        (self.source, schemas, hasPlainKeys) = (source, .given(versions: versions, schema), false)
+    }
 
-    package func read(_ record: Record) -> Reading { Reading(gap: .undecodable) }
+    package func read(_ record: Record) -> Reading {
+        let loan = idle.withLock { $0.popLast() } ?? Loan(inspection: makeInspection())
+        defer {
+            // The values of the record share the memory of its batch.
+            loan.inspection.begin(notingValues: true)
+            idle.withLock { $0.append(loan) }
+        }
+        var reading = Reading()
+        switch source {
+        case .key:
+            guard let key = record.key else { break }
+            reading = readWhole(key, header: Inspection.schemaHeader(for: .key, of: record), loan.inspection)
+        case .header(let name):
+            for header in record.headers where header.key.count == name.utf8.count && header.key == SharedBytes(name) {
+                // No convention gives a header a schema, so one that only looks tagged has been read in full.
+                reading.subjects += header.value.map { readWhole($0, header: nil, loan.inspection).subjects } ?? []
+            }
+        case .field:
+            for part in RecordPart.allCases { readFields(of: part, in: record, loan.inspection, into: &reading) }
+        }
+        return reading
+    }
+
+    private func makeInspection() -> Inspection {
+        let paths = if case .field(let paths) = source { paths } else { "" }
+        return Inspection(TopicPlans(.subjects(at: paths), schemas))
+    }
+
+    /// The bytes themselves, and the one string or number that they stand for.
+    private func readWhole(_ bytes: SharedBytes, header: SharedBytes?, _ inspection: Inspection) -> Reading {
+        var (reading, decoded) = (Reading(subjects: [bytes]), Scalar?.none)
+        inspection.begin(notingValues: true)
+        var isDecoded = false
+        do throws(Gap) {
+            isDecoded = try inspection.walk(tagged: bytes, header: header, as: .key, from: .matched) != nil
+            if !isDecoded, Self.opensJSON(bytes) {
+                isDecoded = (try? inspection.walk(plain: bytes, from: .matched) == nil) ?? false
+            }
+        } catch {
+            if header != nil || !isBinary(key: bytes, despite: error) { reading.gap = error }
+        }
+        if isDecoded {
+            if !inspection.hasMetComposite, inspection.values.hidden.count == 1 {
+                decoded = inspection.values.hidden[0]
+            }
+        } else if header == nil {
+            decoded = Self.binaryScalar(bytes)
+        }
+        if let text = decoded?.text, text != bytes { reading.subjects.append(text) }
+        return reading
+    }
+
+    private func readFields(
+        of part: RecordPart, in record: Record, _ inspection: Inspection, into reading: inout Reading
+    ) {
+        guard let content = part == .key ? record.key : record.value else { return }
+        let header = Inspection.schemaHeader(for: part, of: record)
+        inspection.begin(notingValues: true)
+        do throws(Gap) {
+            let isTagged = try inspection.walk(tagged: content, header: header, as: part, from: .bare) != nil
+            // A key without fields is usual. A value that is not JSON may have the field in a format that is unknown.
+            if !isTagged, part == .key ? Self.opensJSON(content) : !content.isEmpty {
+                _ = try inspection.walk(plain: content, from: .bare)
+            }
+            // Which of several fields names the person is not known, and a guess would erase other people's records.
+            guard !inspection.hasMetComposite else { throw .undecodable }
+            reading.subjects += inspection.values.hidden.map(\.text)
+        } catch {
+            guard part == .value || header != nil || !isBinary(key: content, despite: error) else { return }
+            // A missing schema comes first, because the caller can do something about it.
+            if reading.gap == nil || reading.gap == .undecodable { reading.gap = error }
+        }
+    }
+
+    /// Whether a key that could not be decoded by its tag has none: many binary numbers and UUIDs begin like one.
+    private func isBinary(key: SharedBytes, despite gap: Gap) -> Bool {
+        guard let tag = Inspection.tag(leading: key) else { return false }
+        if case .missingSchema = gap, Inspection.isImplausible(tag) { return true }
+        return hasPlainKeys && (key.count == 8 || key.count == 16)
+    }
+
+    /// Whether bytes begin like a JSON object, array or string. A number needs no decoding.
+    private static func opensJSON(_ bytes: SharedBytes) -> Bool {
+        var index = bytes.count >= 3 && bytes[0] == 0xef && bytes[1] == 0xbb && bytes[2] == 0xbf ? 3 : 0
+        while index < bytes.count, " \t\r\n".utf8.contains(bytes[index]) { index += 1 }
+        return index < bytes.count && "{[\"".utf8.contains(bytes[index]) && bytes.isText
+    }
+
+    /// What Kafka's serializers for integers write, or a UUID in its 16 bytes.
+    private static func binaryScalar(_ bytes: SharedBytes) -> Scalar? {
+        guard bytes.count == 4 || bytes.count == 8 || bytes.count == 16, !bytes.isText else { return nil }
+        guard bytes.count < 16 else { return Scalar(uuid: bytes) }
+        return .integer(bytes.count == 4 ? Int64(bytes.loadBigEndian(at: 0) as Int32) : bytes.loadBigEndian(at: 0))
+    }
 }

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+internal import RecordBatch
+internal import SchemaRegistry
+internal import Text
+
+/// Masks one record. The value goes first, because what it hides and shows decides about the key and the headers.
+struct MaskedRecord {
+    private(set) var record: Record
+    private(set) var isChanged = false
+    private let inspection: Inspection
+    /// The headers that name the schemas of the key and the value, as far as they were used.
+    private var keyHeader: SharedBytes?
+    private var valueHeader: SharedBytes?
+
+    /// - Parameter isLatest: Whether a missing schema stays missing. A key that names one is then taken away.
+    /// - Throws: if the record cannot be shown at all.
+    init(_ original: Record, _ inspection: Inspection, isLatest: Bool) throws(SubjectReader.Gap) {
+        (record, self.inspection) = (original, inspection)
+        inspection.begin(notingValues: original.key != nil || !original.headers.isEmpty)
+        try maskValue()
+        inspection.hidesRepeats = true
+        let hiddenCount = inspection.values.hidden.count
+        maskHeaders()
+        try maskKey(isLatest: isLatest)
+        // A header can repeat what the key or a later header hides.
+        if inspection.values.hidden.count > hiddenCount { maskHeaders() }
+        settleSchemaHeaders()
+        guard inspection.budget.refusal == nil else { throw .undecodable }
+    }
+
+    private mutating func maskValue() throws(SubjectReader.Gap) {
+        guard let value = record.value else { return }
+        let header = Inspection.schemaHeader(for: .value, of: record)
+        guard header != nil || !value.isEmpty else { return }
+        let masked: SharedBytes?
+        if let part = try inspection.walk(tagged: value, header: header, as: .value, from: .bare) {
+            (masked, valueHeader) = (part.bytes, part.header)
+        } else {
+            masked = try inspection.walk(plain: value, from: .bare).map { SharedBytes($0.plain.text) }
+        }
+        if let masked { (record.value, isChanged) = (masked, true) }
+    }
+
+    // MARK: The key
+
+    /// A key that cannot be shown or blanked within its schema becomes null, which every deserializer accepts.
+    private mutating func maskKey(isLatest: Bool) throws(SubjectReader.Gap) {
+        guard let key = record.key else { return }
+        let header = Inspection.schemaHeader(for: .key, of: record)
+        guard header != nil || !key.isEmpty else { return }
+        // Without a value, nothing tells whether a bare key is the content of a masked field.
+        inspection.weighsBareValues = record.value.map { !$0.isEmpty || valueHeader != nil } ?? false
+        let masked: SharedBytes?
+        do throws(SubjectReader.Gap) {
+            if let part = try inspection.walk(tagged: key, header: header, as: .key, from: .bare) {
+                (masked, keyHeader) = (part.bytes, part.header)
+            } else {
+                masked = try mask(plainKey: key)
+            }
+        } catch {
+            if case .missingSchema(let tag, _) = error, !isLatest, !Inspection.isImplausible(tag) { throw error }
+            inspection.values.hide(.bytes(key), inspection.budget)
+            (record.key, isChanged) = (nil, true)
+            return
+        }
+        if let masked { (record.key, isChanged) = (masked, true) }
+    }
+
+    /// - Returns: Nil if the key stays.
+    private func mask(plainKey key: SharedBytes) throws(SubjectReader.Gap) -> SharedBytes? {
+        if inspection.weighsBareValues, inspection.values.isHarmless(bareKey: .bytes(key), inspection.budget) {
+            return nil
+        }
+        guard let masked = try inspection.walk(plain: key, from: .bare) else { return nil }
+        if case .hole = masked { throw .undecodable }
+        return SharedBytes(masked.plain.text)
+    }
+
+    // MARK: Headers
+
+    private mutating func maskHeaders() {
+        guard !record.headers.isEmpty else { return }
+        let masked = record.headers.compactMap { Self.namesSchema($0) ? $0 : mask($0) }
+        if masked != record.headers { (record.headers, isChanged) = (masked, true) }
+    }
+
+    /// A header counts as a field with a string. One that cannot be shown becomes empty.
+    ///
+    /// - Returns: Nil for a header whose very name repeats a masked value.
+    private func mask(_ header: RecordHeader) -> RecordHeader? {
+        let budget = inspection.budget
+        guard !inspection.values.isInName(header.key, budget) else { return nil }
+        guard let value = header.value, !value.isEmpty else { return header }
+        let name = header.key.string
+        let state = inspection.plans.matcher.state(below: name, from: .bare, budget)
+        let blank = RecordHeader(key: header.key, value: .empty)
+        guard state != .matched else {
+            inspection.values.hide(.bytes(value), budget)
+            return blank
+        }
+        guard budget.spend(steps: value.count / 4), value.isText, !Self.mayQuoteRecord(name, value) else {
+            return blank
+        }
+        switch try? inspection.inspect(text: .bytes(value), in: state) {
+        case .kept?: return header
+        case .changed(let document)?: return RecordHeader(key: header.key, value: SharedBytes(document))
+        case .blank?, nil: return blank
+        }
+    }
+
+    /// The message of a failure often quotes the record, in a form that no mask can follow. This covers the dead letters
+    /// of Myelin, Connect, Streams and Spring, and those of applications that name their headers alike.
+    private static func mayQuoteRecord(_ name: String, _ value: SharedBytes) -> Bool {
+        let words = name.utf8.split { !($0 | 0x20 >= UInt8(ascii: "a") && $0 | 0x20 <= UInt8(ascii: "z")) }
+        let folded = words.joined().map { $0 | 0x20 }
+        func ends(with endings: String...) -> Bool {
+            endings.contains { folded.reversed().starts(with: $0.utf8.reversed()) }
+        }
+        let isText = ends(with: "message", "reason", "stacktrace")
+        guard isText || ends(with: "error", "exception", "fqcn", "classname") else { return false }
+        guard ["error", "exception", "dead", "dlq", "dlt", "fail"].contains(where: { folded.contains(Array($0.utf8)) })
+        else {
+            return false
+        }
+        // The name of a class, or a short code, stays.
+        return isText || !value.string.allSatisfy { $0.isLetter || $0.isNumber || "._$".contains($0) }
+    }
+
+    private static func namesSchema(_ header: RecordHeader) -> Bool {
+        header.key == Inspection.keyHeader || header.key == Inspection.valueHeader
+    }
+
+    /// Keeps only the headers that were used. Clients disagree about which of two counts, and an unused one is binary.
+    private mutating func settleSchemaHeaders() {
+        guard record.headers.contains(where: Self.namesSchema) else { return }
+        var used = [Inspection.keyHeader: keyHeader, Inspection.valueHeader: valueHeader].compactMapValues(\.self)
+        let settled = record.headers.compactMap { header in
+            guard Self.namesSchema(header) else { return header }
+            return used.removeValue(forKey: header.key).map { RecordHeader(key: header.key, value: $0) }
+        }
+        if settled != record.headers { (record.headers, isChanged) = (settled, true) }
+    }
+}

@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+internal import SchemaRegistry
+internal import Text
+
+/// The plans for the schemas that the records of one topic name, compiled on first use.
+final class TopicPlans {
+    enum Plan {
+        case avro(AvroPlan)
+        case protobuf(ProtobufPlan)
+        case json(JSONFiller)
+    }
+
+    enum Purpose: Sendable {
+        case masking([String])
+        case subjects(at: String)
+
+        var isMasking: Bool { if case .masking = self { true } else { false } }
+    }
+
+    enum Schemas: Sendable {
+        case registry(RegistryImage, SchemaScope)
+        /// From a caller without an image.
+        case given(versions: [ParsedSchema], @Sendable (SchemaTag, RecordPart) -> ParsedSchema?)
+    }
+
+    private struct Key: Hashable {
+        let tag: SchemaTag
+        let part: RecordPart
+    }
+
+    /// The versions that tell the history of a schema's fields, by subject.
+    private final class Family {
+        let versions: [[SchemaVersion]]
+        /// Nil if reading them takes too much work.
+        let history: FieldHistory?
+
+        init(_ versions: [[SchemaVersion]], history: FieldHistory?) {
+            (self.versions, self.history) = (versions, history)
+        }
+    }
+
+    private struct Entry {
+        let plan: Result<Plan, SubjectReader.Gap>
+        /// What the plan was made of. It stays in use for as long as a newer image has the very same.
+        var source: (version: SchemaVersion, family: Family)?
+        var generation: Int
+    }
+
+    /// Above this estimate, everything is compiled anew. The largest schema takes about a quarter of it.
+    private static let byteCountMax = 64 << 20
+
+    let purpose: Purpose
+    private(set) var matcher: PathMatcher
+    /// The steps that compiling has taken so far.
+    private(set) var stepCount = 0
+    private var schemas: Schemas
+    /// Counts the images, so that an entry is compared with each only once.
+    private var generation = 0
+    private var position = Offset.zero
+    private var entries: [Key: Entry] = [:]
+    private var families: [[SubjectName]: Family] = [:]
+    private var planByteCount = 0
+
+    init(_ purpose: Purpose, _ schemas: Schemas) {
+        (self.purpose, self.schemas, matcher) = (purpose, schemas, Self.matcher(for: purpose))
+    }
+
+    private static func matcher(for purpose: Purpose) -> PathMatcher {
+        switch purpose {
+        case .masking(let entries): PathMatcher(masking: entries)
+        case .subjects(let entry): PathMatcher(subjectsAt: entry)
+        }
+    }
+
+    var byteCount: Int { 1_024 + planByteCount + matcher.byteCount }
+
+    /// Runs `work` with an image. The image is not kept, or each idle topic would hold on to an old one.
+    func using<Value>(_ image: RegistryImage, in scope: SchemaScope, _ work: () -> Value) -> Value {
+        // An image whose position nobody has moved may still have changed.
+        if image.position != position || position == .zero { generation += 1 }
+        let before = schemas
+        (schemas, position) = (.registry(image, scope), image.position)
+        defer { schemas = before }
+        return work()
+    }
+
+    /// Bounds the memory. The caller must hold no plan and no state of the matcher.
+    func trim() {
+        guard byteCount > Self.byteCountMax else { return }
+        (entries, families, planByteCount, matcher) = ([:], [:], 0, Self.matcher(for: purpose))
+    }
+
+    func plan(for tag: SchemaTag, of part: RecordPart) throws(SubjectReader.Gap) -> Plan {
+        let key = Key(tag: tag, part: part)
+        let known = entries[key]
+        if let known, known.generation == generation { return try known.plan.get() }
+        let budget = WorkBudget()
+        defer { stepCount += budget.stepCount }
+        let entry: Entry
+        switch schemas {
+        case .registry(let image, let scope): entry = self.entry(for: key, known, in: image, scope, budget)
+        case .given(let versions, let lookUp):
+            guard let schema = lookUp(tag, part) else { throw .missingSchema(tag, part) }
+            var history = FieldHistory(needsLikeness: !purpose.isMasking)
+            for version in versions { history.add(version, isFirstOfSubject: false) }
+            history.add(schema, isFirstOfSubject: true)
+            history.finish(budget)
+            planByteCount += history.byteCount
+            entry = Entry(plan: compile(schema, latest: nil, history, budget), generation: generation)
+        }
+        if known == nil { planByteCount += 128 }
+        entries[key] = entry
+        return try entry.plan.get()
+    }
+
+    private func entry(
+        for key: Key, _ known: Entry?, in image: RegistryImage, _ scope: SchemaScope, _ budget: WorkBudget
+    ) -> Entry {
+        budget.spend(steps: 256)
+        let holders: [SchemaVersion]
+        do { holders = try scope.versions(tagged: key.tag, of: key.part, in: image) } catch {
+            return Entry(plan: .failure(error), generation: generation)
+        }
+        let version = holders[0]
+        let family = family(of: holders, in: image, budget)
+        if var known, known.source?.version === version, known.source?.family === family {
+            known.generation = generation
+            return known
+        }
+        var plan = Result<Plan, SubjectReader.Gap>.failure(.undecodable)
+        if let history = family.history, let schema = try? image.parse(version, budget: budget) {
+            // Only JSON Schema can refuse a blank that an earlier version accepts.
+            let newest = image.version(VersionKey(version.subject, SchemaVersion.latest))
+            let latest = newest.flatMap {
+                purpose.isMasking && $0.definition.format == .json && $0.number > version.number
+                    ? try? image.parse($0, budget: budget) : nil
+            }
+            plan = compile(schema, latest: latest, history, budget)
+            planByteCount += budget.byteCount
+        }
+        return Entry(plan: plan, source: (version, family), generation: generation)
+    }
+
+    private func compile(
+        _ schema: ParsedSchema, latest: ParsedSchema?, _ history: FieldHistory, _ budget: WorkBudget
+    ) -> Result<Plan, SubjectReader.Gap> {
+        guard budget.refusal == nil else { return .failure(.undecodable) }
+        var synonyms: [String: [String]]? { purpose.isMasking ? SchemaOutline(of: schema).synonyms : nil }
+        switch schema {
+        case .avro(let avro):
+            return .success(.avro(AvroPlan(avro, history: history, synonyms: synonyms, matcher: matcher)))
+        case .protobuf(let protobuf):
+            return .success(.protobuf(ProtobufPlan(protobuf, history: history, synonyms: synonyms, matcher: matcher)))
+        case .json(let json):
+            guard case .json(let later)? = latest else { return .success(.json(JSONFiller(writer: json, latest: nil))) }
+            return .success(.json(JSONFiller(writer: json, latest: later)))
+        }
+    }
+
+    /// All versions of the holders' subjects and of the subjects that those refer to, soft-deleted ones included.
+    private func family(of holders: [SchemaVersion], in image: RegistryImage, _ budget: WorkBudget) -> Family {
+        // JSON has no way to say that a field was renamed.
+        let roots = holders[0].definition.format == .json ? [] : Set(holders.map(\.subject)).sorted()
+        var (pending, seen, versions) = (roots[...], Set(roots), [[SchemaVersion]]())
+        while let subject = pending.popFirst() {
+            let all = image.versions(of: subject, includingDeleted: true)
+            versions.append(all)
+            pending += all.flatMap(\.referencedKeys).map(\.subject).filter { seen.insert($0).inserted }
+        }
+        if let known = families[roots], known.versions.joined().elementsEqual(versions.joined(), by: ===) {
+            return known
+        }
+        var history = FieldHistory(needsLikeness: !purpose.isMasking)
+        let own = WorkBudget()
+        for subject in versions {
+            for (index, version) in subject.enumerated() where own.refusal == nil {
+                // A version that cannot be read has no records that a client could read.
+                guard let schema = own.releasing({ try? image.parse(version, budget: own) }) else { continue }
+                let before = history.byteCount
+                history.add(schema, isFirstOfSubject: index == 0)
+                own.spend(bytes: history.byteCount - before)
+            }
+        }
+        history.finish(own)
+        stepCount += own.stepCount
+        let family = Family(versions, history: own.refusal == nil ? history : nil)
+        planByteCount += family.history?.byteCount ?? 0
+        families[roots] = family
+        return family
+    }
+}

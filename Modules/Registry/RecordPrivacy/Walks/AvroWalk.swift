@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+internal import SchemaRegistry
+internal import Text
+
+/// Steps through one Avro value by its plan, and notes which bytes to replace.
+struct AvroWalk {
+    private let plan: AvroPlan
+    private let inspection: Inspection
+    private let budget: WorkBudget
+    private var reader: ByteReader
+    private var splices = Splices()
+    private var depth = 0
+
+    init(_ plan: AvroPlan, _ bytes: SharedBytes, from position: Int, for inspection: Inspection) {
+        (self.plan, self.inspection, budget) = (plan, inspection, inspection.budget)
+        reader = ByteReader(bytes, from: position)
+    }
+
+    /// - Returns: The masked bytes; nil if nothing changes.
+    /// - Throws: unless the bytes are exactly one value.
+    mutating func run(from state: PathState) throws(DecodeError) -> SharedBytes? {
+        if case .bytes(let logicalType) = plan.nodes[plan.root] {
+            // Serializers leave out the length of a value that is all bytes.
+            let start = reader.position
+            let isKept = inspection.keeps(
+                scalar(reader.bytes.dropping(first: start), logicalType, in: state), in: state)
+            let blank: SharedBytes = logicalType == nil ? [] : [0]
+            return isKept ? nil : SharedBytes(joining: [reader.bytes.slice(from: 0, count: start), blank])
+        }
+        try pass(plan.root, in: state)
+        try reader.finish()
+        return splices.applied(to: reader.bytes)
+    }
+
+    private mutating func pass(_ node: Int, in state: PathState) throws(DecodeError) {
+        depth += 1
+        defer { depth -= 1 }
+        guard depth <= AvroPlan.depthMax, budget.spend() else { throw .unreadable }
+        let start = reader.position
+        let isKept: Bool
+        switch plan.nodes[node] {
+        case .null: return
+        case .boolean:
+            guard try reader.readUInt8() < 2 else { throw .unreadable }
+            return
+        case .integer(let isLong, let logicalType):
+            let value = try reader.readVarint64()
+            guard isLong || Int32(exactly: value) != nil else { throw .unreadable }
+            isKept = inspection.keeps(scalar(value, logicalType, in: state), in: state)
+        case .float:
+            let value = Float(bitPattern: try reader.readInteger(as: UInt32.self).byteSwapped)
+            isKept = inspection.isPlainlyVisible(state) || inspection.keeps(Scalar(value), in: state)
+        case .double:
+            let value = Double(bitPattern: try reader.readInteger(as: UInt64.self).byteSwapped)
+            isKept = inspection.isPlainlyVisible(state) || inspection.keeps(Scalar(value), in: state)
+        case .string:
+            let text = try readCounted()
+            guard text.isUTF8 else { throw .unreadable }
+            isKept = try keeps(text, from: start, in: state)
+        case .bytes(nil): isKept = try keeps(readCounted(), from: start, in: state)
+        case .bytes(let logicalType):
+            isKept = inspection.keeps(scalar(try readCounted(), logicalType, in: state), in: state)
+        case .fixed(let byteCount, let logicalType):
+            isKept = inspection.keeps(scalar(try reader.readBytes(count: byteCount), logicalType, in: state), in: state)
+        case .enumeration(let symbols):
+            isKept = inspection.keeps(.string(plan.symbols[try readIndex(in: symbols)]), in: state)
+        case .array(let element): return try passArray(of: element, in: state)
+        case .map(let value): return try passMap(of: value, in: state)
+        case .record(let fields): return try passRecord(fields, in: state)
+        case .union(let branches):
+            let branch = plan.members[try readIndex(in: branches)]
+            let next = plan.table.state(below: branch.field, from: state, budget)
+            // The name of a branch does not make a bare value the content of a field.
+            try pass(branch.node, in: state == .bare && next != .matched && !isRecord(branch.node) ? state : next)
+            isKept = next != .matched || state == .matched
+        }
+        if !isKept { try blank(node, from: start) }
+    }
+
+    private mutating func passRecord(_ fields: Range<Int>, in state: PathState) throws(DecodeError) {
+        if state == .matched, fields.count > 1 { inspection.hasMetComposite = true }
+        for index in fields {
+            let (member, start) = (plan.members[index], reader.position)
+            let next = plan.table.state(below: member.field, from: state, budget)
+            try pass(member.node, in: next)
+            guard next == .matched, state != .matched else { continue }
+            try replace(from: start) { [plan, budget] in plan.writeBlank(ofMember: index, to: &$0, budget) }
+        }
+    }
+
+    private mutating func passArray(of element: Int, in state: PathState) throws(DecodeError) {
+        while let count = try readBlockCount(in: state) {
+            for _ in 0..<count { try pass(element, in: state) }
+        }
+    }
+
+    private mutating func passMap(of value: Int, in state: PathState) throws(DecodeError) {
+        if state == .matched { inspection.hasMetComposite = true }
+        while let count = try readBlockCount(in: state) {
+            for _ in 0..<count {
+                let keyStart = reader.position
+                let key = try readCounted()
+                guard key.isUTF8 else { throw .unreadable }
+                let next = inspection.plans.matcher.state(below: key.string, from: state, budget)
+                // A key is a name where a path matches it, and otherwise a string like any other.
+                if next != .matched || state == .matched, try !keeps(key, from: keyStart, in: next) {
+                    try blank(AvroPlan.plainString, from: keyStart)
+                }
+                let start = reader.position
+                try pass(value, in: next)
+                if next == .matched, state != .matched { try blank(value, from: start) }
+            }
+        }
+    }
+
+    private func isRecord(_ node: Int) -> Bool { if case .record = plan.nodes[node] { true } else { false } }
+
+    // MARK: Reading
+
+    private mutating func readCounted() throws(DecodeError) -> SharedBytes {
+        try reader.readBytes(count: Int(try reader.readVarint64()))
+    }
+
+    private mutating func readIndex(in range: Range<Int>) throws(DecodeError) -> Int {
+        let index = try reader.readVarint64()
+        guard index >= 0, index < range.count else { throw .unreadable }
+        return range.lowerBound + Int(index)
+    }
+
+    /// How many items follow in an array or map; nil at its end.
+    private mutating func readBlockCount(in state: PathState) throws(DecodeError) -> Int64? {
+        let start = reader.position
+        let count = try reader.readVarint64()
+        guard count < 0 else { return count == 0 ? nil : count }
+        // A negative count is followed by the block's size, which masking changes. A positive one needs none.
+        guard try reader.readVarint64() >= 0, count != .min else { throw .unreadable }
+        if state != .matched {
+            try replace(from: start) {
+                $0.writeVarint64(-count)
+                return true
+            }
+        }
+        return -count
+    }
+
+    private func scalar(_ value: Int64, _ logicalType: AvroLogicalType?, in state: PathState) -> Scalar {
+        guard case .date? = logicalType, !inspection.isPlainlyVisible(state) else { return .integer(value) }
+        return logicalType?.plain(.number("\(value)"))?.stringValue.map(Scalar.string) ?? .integer(value)
+    }
+
+    private func scalar(_ bytes: SharedBytes, _ logicalType: AvroLogicalType?, in state: PathState) -> Scalar {
+        if case .uuid? = logicalType, inspection.notesValues { return Scalar(uuid: bytes) }
+        guard case .decimal(_, let scale, _)? = logicalType, !inspection.isPlainlyVisible(state) else {
+            return .bytes(bytes)
+        }
+        // The conversion takes time by the square of the length, and refuses long numbers.
+        budget.spend(steps: min(bytes.count, 512) * min(bytes.count, 512) / 4)
+        return BinaryDecimal.text(of: bytes.array, scale: scale).map { Scalar(number: $0) } ?? .bytes(bytes)
+    }
+
+    // MARK: Replacing
+
+    /// - Returns: False if the string or the bytes must be blanked.
+    private mutating func keeps(_ text: SharedBytes, from start: Int, in state: PathState) throws(DecodeError) -> Bool {
+        switch try inspection.inspect(text: .bytes(text), in: state) {
+        case .kept: return true
+        case .blank: return false
+        case .changed(let document):
+            try replace(from: start) {
+                $0.writeVarint64(Int64(document.utf8.count))
+                $0.writeUTF8(document)
+                return true
+            }
+            return true
+        }
+    }
+
+    private mutating func blank(_ node: Int, from start: Int) throws(DecodeError) {
+        try replace(from: start) { [plan, budget] in plan.writeBlank(of: node, to: &$0, budget) }
+    }
+
+    /// Replaces what was read since `start`.
+    private mutating func replace(from start: Int, by write: (inout ByteWriter) -> Bool) throws(DecodeError) {
+        guard inspection.isMasking else { return }
+        guard budget.spend(bytes: Splices.byteCount), splices.replace(start..<reader.position, by: write) else {
+            throw .unreadable
+        }
+    }
+}

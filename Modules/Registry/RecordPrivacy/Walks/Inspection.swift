@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+internal import RecordBatch
+internal import SchemaRegistry
+internal import Text
+
+/// One record on its way through the walks of the formats: it chooses the walk, and judges each value that they meet.
+///
+/// Masking and reading subjects differ only here. Both collect the values below the paths; masking also replaces them.
+final class Inspection {
+    /// What becomes of a string or of bytes.
+    enum Outcome {
+        case kept
+        case blank
+        /// It holds a document with masked fields.
+        case changed(String)
+    }
+
+    /// A key or a value after its walk.
+    struct Part {
+        /// Nil if nothing has changed.
+        var bytes: SharedBytes?
+        /// The header that names its schema, without anything after the tag and the message's indexes.
+        var header: SharedBytes?
+    }
+
+    static let keyHeader = SharedBytes(SchemaTag.keyHeader)
+    static let valueHeader = SharedBytes(SchemaTag.valueHeader)
+    /// The most bytes that the indexes of a Protobuf message take.
+    private static let indexesByteCountMax = 512
+
+    let plans: TopicPlans
+    let budget = WorkBudget(.record)
+    let isMasking: Bool
+    var values = MaskedValues()
+    /// Whether the caller needs `values`. A record with neither key nor headers is masked without them.
+    private(set) var notesValues = true
+    /// False for the value. In a key or a header, a visible field is blanked too if it repeats a masked value.
+    var hidesRepeats = false
+    /// Whether a bare value may be shown if it is harmless. That can be told only for a key, by the record's value.
+    var weighsBareValues = false
+    /// Whether a path has ended at several different things, such as a record with two fields.
+    var hasMetComposite = false
+    /// How many documents in strings are around the value at hand.
+    var embeddingCount = 0
+
+    init(_ plans: TopicPlans) { (self.plans, isMasking) = (plans, plans.purpose.isMasking) }
+
+    /// Forgets the record before.
+    func begin(notingValues: Bool) {
+        plans.trim()
+        budget.renew()
+        values.reset()
+        (notesValues, hidesRepeats, weighsBareValues, hasMetComposite) = (notingValues, false, false, false)
+    }
+
+    // MARK: Keys and values
+
+    /// The last header of the name counts, as in Confluent's Java deserializers.
+    static func schemaHeader(for part: RecordPart, of record: Record) -> SharedBytes? {
+        guard !record.headers.isEmpty else { return nil }
+        let name = part == .key ? keyHeader : valueHeader
+        return record.headers.last { $0.key == name }?.value
+    }
+
+    static func tag(leading bytes: SharedBytes) -> SchemaTag? {
+        guard bytes.count >= 5, bytes[0] <= 1 else { return nil }
+        guard bytes[0] == 1 else { return .id(SchemaID(bytes.loadBigEndian(at: 1) as Int32)) }
+        return SchemaTag(leading: bytes.slice(from: 0, count: min(bytes.count, 17)).array)
+    }
+
+    /// Whether a key is more likely a binary number that happens to begin like a tag which no schema has. Registries
+    /// count their ids from 1, and do not come near 2^24.
+    static func isImplausible(_ tag: SchemaTag) -> Bool {
+        if case .id(let id) = tag { !(1..<1 << 24).contains(id.rawValue) } else { false }
+    }
+
+    /// Walks a key or a value that names a schema.
+    ///
+    /// - Parameter header: The header that names the schema. With it, `content` has no tag.
+    /// - Returns: Nil if there is neither a header nor a tag.
+    func walk(
+        tagged content: SharedBytes, header: SharedBytes?, as part: RecordPart, from state: PathState
+    ) throws(SubjectReader.Gap) -> Part? {
+        let tagged = header ?? content
+        guard let tag = Self.tag(leading: tagged) else {
+            guard header == nil else { throw .undecodable }
+            return nil
+        }
+        let plan = try plans.plan(for: tag, of: part)
+        var (prefixCount, result) = (tag.byteCount, Part())
+        do throws(DecodeError) {
+            switch plan {
+            case .avro(let plan):
+                var walk = AvroWalk(plan, content, from: header == nil ? prefixCount : 0, for: self)
+                result.bytes = try walk.run(from: state)
+            case .protobuf(let plan):
+                let message = try Self.message(of: plan, in: tagged, at: &prefixCount)
+                var walk = ProtobufWalk(plan, content, from: header == nil ? prefixCount : 0, for: self)
+                result.bytes = try walk.run(message, from: state)
+            case .json(let filler):
+                let prefix = content.slice(from: 0, count: header == nil ? prefixCount : 0)
+                let document = try JSONWalk(self).document(in: content.dropping(first: prefix.count))
+                if let masked = try JSONWalk(self).pass(document, in: state) {
+                    guard let filled = filler.fill(masked, of: document, budget) else { throw .unreadable }
+                    result.bytes = SharedBytes(joining: [prefix, SharedBytes(filled.text)])
+                }
+            }
+        } catch { throw .undecodable }
+        guard budget.refusal == nil else { throw .undecodable }
+        result.header = header?.slice(from: 0, count: prefixCount)
+        return result
+    }
+
+    /// Walks a key or a value without a schema, which has to be JSON.
+    ///
+    /// - Returns: Nil if nothing changes.
+    func walk(plain content: SharedBytes, from state: PathState) throws(SubjectReader.Gap) -> MaskedJSON? {
+        let masked: MaskedJSON?
+        do { masked = try JSONWalk(self).pass(JSONWalk(self).document(in: content), in: state) } catch {
+            throw .undecodable
+        }
+        guard budget.refusal == nil else { throw .undecodable }
+        return masked
+    }
+
+    /// - Parameter position: Where the indexes begin; afterwards, where they end.
+    private static func message(of plan: ProtobufPlan, in bytes: SharedBytes, at position: inout Int)
+        throws(DecodeError) -> Int
+    {
+        var (indexes, byteCount) = ([0], 1)
+        do throws(ParseError) {
+            if position == bytes.count || bytes[position] != 0 {
+                let start = bytes.slice(from: position, count: min(bytes.count - position, indexesByteCountMax))
+                (indexes, byteCount) = try ProtobufSchema.messageIndexes(in: start.array)
+            }
+            position += byteCount
+            return try plan.schema.message(indexes)
+        } catch { throw .unreadable }
+    }
+
+    // MARK: Strings and numbers
+
+    /// Whether the walk may leave out the conversion of a value whose form is costly, since only the value shows it.
+    func isPlainlyVisible(_ state: PathState) -> Bool {
+        state == .matched ? !notesValues : state != .bare && !hidesRepeats
+    }
+
+    /// Whether a value stays. One below a complete path does: the walk replaces the whole field at which the path ends.
+    func keeps(_ scalar: Scalar, in state: PathState) -> Bool {
+        if state == .matched {
+            if notesValues { values.hide(scalar, budget) }
+            return true
+        }
+        guard isMasking else { return true }
+        let isKept: Bool
+        if state == .bare {
+            isKept = weighsBareValues && values.isHarmless(bareKey: scalar, budget)
+        } else if hidesRepeats {
+            isKept = !values.isGivenAway(by: scalar, budget) || values.isShown(scalar, budget)
+        } else {
+            if notesValues { values.show(scalar) }
+            return true
+        }
+        if !isKept, notesValues { values.hide(scalar, budget) }
+        return isKept
+    }
+
+    /// `keeps` for a string or bytes, which can hold a JSON document.
+    func inspect(text: Scalar, in state: PathState) throws(DecodeError) -> Outcome {
+        if state != .matched, state != .bare || !isMasking,
+            let outcome = try JSONWalk(self).pass(embedded: text, in: state)
+        {
+            return outcome
+        }
+        return keeps(text, in: state) ? .kept : .blank
+    }
+}
+
+extension DecodeError {
+    /// The walks do not say why or where: nobody may be told about the content of a record that cannot be masked.
+    static var unreadable: DecodeError { DecodeError(.invalidValue(0), at: 0) }
+}

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+internal import Text
+
+/// A JSON value with its masked parts taken out. It holds nothing of them, so whatever fills it cannot leak one.
+enum MaskedJSON: Sendable {
+    case kept(JSONValue)
+    case hole
+    /// A string that holds a document with masked fields.
+    case changed(String)
+    case array([MaskedJSON])
+    case object([(name: String, value: MaskedJSON)])
+
+    /// The value with null in each hole.
+    var plain: JSONValue {
+        switch self {
+        case .kept(let value): value
+        case .hole: .null
+        case .changed(let text): .string(text)
+        case .array(let elements): .array(elements.map(\.plain))
+        case .object(let members): .object(members.map { JSONMember($0.name, $0.value.plain) })
+        }
+    }
+}
+
+/// Steps through a JSON document: a whole key or value, or one inside a string or bytes of any format.
+struct JSONWalk {
+    /// How a text begins.
+    private enum Opening {
+        case prose
+        /// Like an object. If it cannot be read, it is blanked.
+        case object
+        /// Like an array or a quoted document. If it cannot be read, it is prose.
+        case maybeDocument
+        /// Like an object in Base64, which is how Kafka Connect writes bytes into JSON.
+        case base64
+    }
+
+    /// How often JSON in a string may itself hold JSON in a string. Anything deeper is blanked.
+    private static let embeddingCountMax = 4
+    private static let byteOrderMark: [UInt8] = [0xef, 0xbb, 0xbf]
+
+    private let inspection: Inspection
+
+    init(_ inspection: Inspection) { self.inspection = inspection }
+
+    /// - Throws: also if an object names a member twice, since readers disagree about which one counts.
+    func document(in bytes: SharedBytes) throws(DecodeError) -> JSONValue {
+        guard inspection.budget.spend(bytes: bytes.count) else { throw .unreadable }
+        do {
+            return try JSONValue(parsing: bytes.array.trimmingPrefix(Self.byteOrderMark), budget: inspection.budget)
+        } catch { throw .unreadable }
+    }
+
+    /// - Returns: Nil if nothing changes.
+    func pass(_ value: JSONValue, in state: PathState) throws(DecodeError) -> MaskedJSON? {
+        switch value {
+        case .null, .boolean: return nil
+        case .number(let text):
+            guard inspection.notesValues || state == .bare else { return nil }
+            let scalar =
+                Int64(text).map(Scalar.integer) ?? (inspection.isPlainlyVisible(state) ? nil : Scalar(number: text))
+            return scalar.map { inspection.keeps($0, in: state) } == false ? .hole : nil
+        case .string(let text):
+            switch try inspection.inspect(text: .string(text), in: state) {
+            case .kept: return nil
+            case .blank: return .hole
+            case .changed(let document): return .changed(document)
+            }
+        case .array(let elements):
+            var masked: [MaskedJSON]?
+            for (index, element) in elements.enumerated() {
+                guard let changed = try pass(element, in: state) else { continue }
+                if masked == nil { masked = elements.map(MaskedJSON.kept) }
+                masked?[index] = changed
+            }
+            return masked.map(MaskedJSON.array)
+        case .object(let members): return try pass(members, in: state)
+        }
+    }
+
+    private func pass(_ members: [JSONMember], in state: PathState) throws(DecodeError) -> MaskedJSON? {
+        if state == .matched, members.count > 1 { inspection.hasMetComposite = true }
+        var masked: [(name: String, value: MaskedJSON)]?
+        for (index, member) in members.enumerated() {
+            let next = inspection.plans.matcher.state(below: member.name, from: state, inspection.budget)
+            if inspection.hidesRepeats, next != .matched,
+                inspection.values.isInName(SharedBytes(member.name), inspection.budget)
+            {
+                throw .unreadable
+            }
+            var changed = try pass(member.value, in: next)
+            if next == .matched, state != .matched, inspection.isMasking { changed = .hole }
+            guard let changed else { continue }
+            if masked == nil { masked = members.map { ($0.name, .kept($0.value)) } }
+            masked?[index].value = changed
+        }
+        return masked.map(MaskedJSON.object)
+    }
+
+    // MARK: Documents in strings
+
+    /// Outboxes and connectors put whole documents into strings and bytes.
+    ///
+    /// - Returns: Nil if the text is no document.
+    /// - Throws: if the text may hold a subject, and cannot be read.
+    func pass(embedded text: Scalar, in state: PathState) throws(DecodeError) -> Inspection.Outcome? {
+        let opening: Opening =
+            switch text {
+            case .bytes(let bytes): unsafe bytes.withUnsafeBytes { unsafe Self.opening(of: $0) }
+            case .string(let string): Self.opening(of: string.utf8)
+            case .integer, .number: .prose
+            }
+        guard opening != .prose else { return nil }
+        let bytes = opening == .base64 ? Base64.decode(text.text.string).map { SharedBytes($0) } : text.text
+        let value = bytes.flatMap { try? document(in: $0) }
+        guard value != nil || opening == .object else { return nil }
+        if let value, inspection.embeddingCount < Self.embeddingCountMax {
+            inspection.embeddingCount += 1
+            defer { inspection.embeddingCount -= 1 }
+            guard let masked = try pass(value, in: state)?.plain.text else { return .kept }
+            inspection.budget.spend(text: 2 * masked.utf8.count)
+            return .changed(opening == .base64 ? Base64.encode(masked.utf8) : masked)
+        }
+        guard inspection.isMasking else { throw .unreadable }
+        _ = inspection.keeps(text, in: .matched)
+        return .blank
+    }
+
+    private static func opening(of text: some Collection<UInt8>) -> Opening {
+        // Nearly all texts are decided by their first byte.
+        guard let first = text.first else { return .prose }
+        if first == UInt8(ascii: "e") { return text.starts(with: "eyJ".utf8) ? .base64 : .prose }
+        guard first <= UInt8(ascii: "\"") || first == UInt8(ascii: "[") || first >= UInt8(ascii: "{") else {
+            return .prose
+        }
+        var (decoder, bytes, isInArray, isInObject) = (UTF8(), text.makeIterator(), false, false)
+        while case .scalarValue(let character) = decoder.decode(&bytes) {
+            switch character {
+            case "[": isInArray = true
+            case "{" where !isInObject: isInObject = true
+            case "\"" where isInObject: return .object
+            case _ where character == "\u{feff}" || character.properties.isWhitespace: continue
+            default:
+                let mayHoldObject = (isInArray || character == "\"") && text.contains(UInt8(ascii: "{"))
+                return mayHoldObject ? .maybeDocument : .prose
+            }
+        }
+        return .prose
+    }
+}

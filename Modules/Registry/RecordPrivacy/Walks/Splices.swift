@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+
+/// The changes to a payload, in the order of their places. Everything else is copied as it is.
+struct Splices {
+    private struct Splice {
+        let removed: Range<Int>
+        /// In `inserted`.
+        var replacement: Range<Int>
+    }
+
+    /// What a budget counts for one change.
+    static let byteCount = 64
+
+    private var splices: [Splice] = []
+    private var inserted = ByteWriter()
+    /// How many bytes longer the payload becomes; negative if it shrinks.
+    private(set) var growth = 0
+
+    var count: Int { splices.count }
+
+    /// - Parameter write: Writes the replacement, and tells whether it could.
+    mutating func replace(_ range: Range<Int>, by write: (inout ByteWriter) -> Bool) -> Bool {
+        let slot = reserve(range)
+        return fill(slot, by: write)
+    }
+
+    /// Holds the place of a length, which is known only after the changes behind it.
+    mutating func reserve(_ range: Range<Int>) -> Int {
+        let end = splices.last?.removed.upperBound ?? 0
+        precondition(range.lowerBound >= end, "a change at \(range.lowerBound) follows one up to \(end)")
+        splices.append(Splice(removed: range, replacement: 0..<0))
+        return splices.count - 1
+    }
+
+    mutating func fill(_ slot: Int, by write: (inout ByteWriter) -> Bool) -> Bool {
+        let start = inserted.count
+        let isWritten = write(&inserted)
+        splices[slot].replacement = start..<inserted.count
+        growth += inserted.count - start - splices[slot].removed.count
+        return isWritten
+    }
+
+    /// Gives up the place that was reserved last.
+    mutating func cancel() { splices.removeLast() }
+
+    /// Nil if nothing changes.
+    func applied(to original: SharedBytes) -> SharedBytes? {
+        guard !splices.isEmpty else { return nil }
+        let replacements = inserted.shared
+        var (pieces, position) = ([SharedBytes](), 0)
+        pieces.reserveCapacity(2 * splices.count + 1)
+        for splice in splices {
+            pieces.append(original.slice(from: position, count: splice.removed.lowerBound - position))
+            pieces.append(replacements.slice(from: splice.replacement.lowerBound, count: splice.replacement.count))
+            position = splice.removed.upperBound
+        }
+        pieces.append(original.slice(from: position, count: original.count - position))
+        return SharedBytes(joining: pieces)
+    }
+}

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Primitives
+import RecordBatch
+import RecordPrivacy
+import SchemaRegistry
+import Testing
+import Text
+
+@Suite("Whom a record is about")
+struct SubjectReaderTests {
+    private let topic = Topic()
+
+    @Test(
+        "a key with a schema yields its bytes, and the one string or number in it",
+        arguments: [
+            (.avro, #""string""#, #""c-17""#, "c-17"), (.avro, #"["null","long"]"#, #"{"long":-17}"#, "-17"),
+            (.avro, #""bytes""#, #""c-17""#, "c-17"), (.avro, avroRecord("K", ["id": #""int""#]), #"{"id":17}"#, "17"),
+            (.avro, #"{"type":"bytes","logicalType":"decimal","precision":9}"#, #""\u0011""#, "17"),
+            (
+                .avro, #"{"type":"fixed","name":"U","size":16,"logicalType":"uuid"}"#, #""zzzzzzzzzzzzzzz0""#,
+                "7a7a7a7a-7a7a-7a7a-7a7a-7a7a7a7a7a30"
+            ),
+            (.avro, avroRecord("K", ["a": #""int""#, "b": #"["null","int"]"#]), #"{"a":1,"b":null}"#, nil),
+            (.protobuf, "syntax = 'proto3'; message K { sint64 id = 1; }", #"{"id":"-17"}"#, "-17"),
+            (.json, "{}", #""c-17""#, "c-17"), (.json, "{}", #"{"id":17.0}"#, "17"),
+        ] as [(SchemaFormat, String, String, String?)])
+    func taggedKeys(format: SchemaFormat, schema: String, value: String, subject: String?) throws {
+        let key = try topic.encode(value, topic.register(format, schema, under: "sales-key"))
+        #expect(topic.subjects(.key, of: Record(key: key, value: nil)) == [key.string, subject].compactMap(\.self))
+    }
+
+    @Test(
+        "a key without a schema is never undecodable",
+        arguments: [
+            ("c-17", nil), (#""c-17""#, "c-17"), (#"{"id":"c-17"}"#, "c-17"), (#"{"a":1,"b":2}"#, nil), ("{x", nil),
+            ("\0\0\0\0\0\0\0\u{11}", "17"), ("\0\0\0\u{11}", "17"), ("\0\u{7f}abcdef", "35854397244466534"),
+            ("\u{2}x", nil),
+        ] as [(String, String?)])
+    func plainKeys(key: String, subject: String?) {
+        #expect(topic.subjects(.key, of: Record(key: key, json: nil)) == [key, subject].compactMap(\.self))
+    }
+
+    @Test("a tagged key without its schema is reported, unless it is a long in a topic whose keys have no schemas")
+    func missingSchema() {
+        let record = Record(key: [0, 0, 0, 0, 9, 4, 65, 66], value: nil)
+        func read(isLatest: Bool) -> SubjectReader.Reading {
+            SubjectReader(.key, in: topic.scope, registry: topic.image, isLatest: isLatest).read(record)
+        }
+        #expect(read(isLatest: true).gap == .missingSchema(.id(SchemaID(9)), .key))
+        #expect(read(isLatest: true).subjects.first == record.key)
+        topic.register(.avro, #""int""#)
+        #expect(read(isLatest: false).gap != nil && read(isLatest: true).gap == nil)
+    }
+
+    @Test("each header of the name counts")
+    func headers() {
+        let record = Record(
+            json: nil, ["user": SharedBytes("ann"), "x": SharedBytes("eve"), "user": SharedBytes(#""bob""#)])
+        #expect(topic.subjects(.header("user"), of: record) == ["ann", #""bob""#, "bob"])
+    }
+
+    @Test(
+        "paths find people in the value and the key, in lists and in documents inside of strings",
+        arguments: [
+            ("buyer", ["ann", "bob", "kim"]), ("$.buyer", ["ann", "kim"]), ("guests, /id", ["1", "x", "y"]),
+            ("items.id", ["2"]), ("id", ["1", "2"]), ("nobody", []), ("items", nil),
+        ] as [(String, [String]?)])
+    func fields(paths: String, subjects: [String]?) {
+        let value = #"{"id":1,"buyer":"ann","guests":["x","y"],"items":[{"id":2,"n":3}],"old":"{\"buyer\":\"bob\"}"}"#
+        #expect(topic.subjects(.field(paths), of: Record(key: #"{"buyer":"kim"}"#, json: value)) == subjects)
+    }
+
+    @Test(
+        "a value that could hide the field is undecodable",
+        arguments: ["buyer=ann", #"{"a":"{\"buyer\":"}"#, #"{"a":1,"a":2}"#])
+    func undecodable(value: String) {
+        #expect(topic.subjects(.field("buyer"), of: Record(key: "ann", json: value)) == nil)
+        #expect(topic.subjects(.field("buyer"), of: Record(key: "ann", json: nil)) == [])
+    }
+
+    @Test("a renamed field is found in old records, but not the same number in another kind of event")
+    func renamed() throws {
+        let texts = [
+            "A { int32 n = 1; string user = 2; }", "A { int32 n = 1; string buyer = 2; }",
+            "B { int32 x = 1; string y = 2; }",
+        ]
+        let versions = texts.map { topic.register(.protobuf, "syntax = 'proto3'; message \($0)") }
+        let records = versions.map { Record(value: topic.tagged([0, 18, 1, 65], $0)) }
+        #expect(records.map { topic.subjects(.field("buyer"), of: $0) } == [["A"], ["A"], []])
+        let schemas = try versions.map { try topic.image.parse($0) }
+        let reader = SubjectReader(.field("buyer"), versions: schemas) { _, _ in schemas[0] }
+        #expect(reader.read(records[0]).subjects == [SharedBytes("A")])
+    }
+
+    @Test("a Protobuf field that only a later version has is not passed over")
+    func laterField() {
+        let old = topic.register(.protobuf, "syntax = 'proto3'; message A { int32 n = 1; }")
+        topic.register(.protobuf, "syntax = 'proto3'; message A { int32 n = 1; string buyer = 2; }")
+        #expect(topic.subjects(.field("buyer"), of: Record(value: topic.tagged([0, 18, 1, 65], old))) == nil)
+    }
+
+    @Test("several threads share one reader")
+    func threads() async {
+        let schema = topic.register(.avro, avroRecord("Sale", ["buyer": #""int""#]))
+        let reader = SubjectReader(.field("buyer"), in: topic.scope, registry: topic.image)
+        await withTaskGroup { group in
+            for number in 0..<8 {
+                let record = Record(value: topic.tagged([UInt8(2 * number)], schema))
+                group.addTask {
+                    (0..<200).allSatisfy { _ in reader.read(record).subjects == [SharedBytes("\(number)")] }
+                }
+            }
+            for await isRight in group { #expect(isRight) }
+        }
+    }
+}
