@@ -46,14 +46,17 @@ extension [ErasureOrder] {
 extension ErasureService {
     /// Places an earlier order of this cluster again, after a data folder has come back from a backup.
     ///
-    /// A topic that has been created since under one of its names keeps its records, and only its strays are erased.
+    /// A topic that has been created since under one of its names keeps its records, and only its strays are erased. A
+    /// tiered one may be the old topic, restored.
     /// - Parameter earlier: With its subjects.
     package func placeAgain(_ earlier: ErasureOrder, by cause: String) async throws {
         let image = await cluster.image()
         let present = earlier.scopes.compactMap { given -> ErasureScope? in
             guard let topic = image.topic(named: given.name) else { return nil }
             var scope = given
-            (scope.id, scope.ends) = (topic.id, topic.id == given.id ? given.ends : [.zero])
+            (scope.id, scope.ends) = (
+                topic.id, topic.id == given.id || image.tier(of: topic.id) != nil ? given.ends : [.zero]
+            )
             return scope
         }
         guard !present.isEmpty else { return }
