@@ -58,6 +58,8 @@ torture: ## Real clients on clusters that are broken in every way, ten minutes a
 	@[ -n "$(ARGS)" ] || Tests/Torture/groups
 	@[ -n "$(ARGS)" ] || for first in $$(seq 1 1000 10000); do \
 		.build/release/simulator --scene recovery --seeds $$first..$$((first + 999)) --jobs $$(nproc) || exit; done
+	@[ -n "$(ARGS)" ] || for first in 1 1001 2001; do \
+		.build/release/simulator --scene erasure --seeds $$first..$$((first + 999)) --jobs $$(nproc) || exit; done
 	@[ -n "$(ARGS)" ] || .build/python/bin/python -m pytest -q -m long Tests/EndToEnd
 	@[ -n "$(ARGS)" ] || METERING_SECONDS=120 MYELIN_KILLS=100 .build/python/bin/python -m pytest -q \
 		Tests/EndToEnd/test_metering.py Tests/EndToEnd/test_durability.py

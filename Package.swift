@@ -286,7 +286,7 @@ let broker: [Target] = [
         [
             "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "StorageEngine", "Tiering",
             "ClusterSecurity", "Settings", "Metadata", "ClusterControl", "ShareGroups", "ObjectStorage", "BrokerPorts",
-            "Restoring", "FakePorts",
+            "Erasing", "Restoring", "FakePorts",
         ]),
     tests(
         "BrokerNode",
@@ -528,7 +528,7 @@ let testSupport: [Target] = [
         [
             "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol", "Metadata", "Groups",
             "ShareGroups",
-            "Transactions", "Simulation", "SimulatedCluster",
+            "Transactions", "StorageEngine", "Simulation", "SimulatedCluster",
         ]),
     library(
         "FakePorts", in: "Tests/Support", .off,

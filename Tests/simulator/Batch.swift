@@ -14,7 +14,7 @@ struct RunPlan: Sendable {
         TrapNotice.running(seed)
         return Run(
             seed: seed, scene: scene, without: without, isSurvey: isSurvey,
-            make: scene == .recovery ? RecoveryScene.init : nil)
+            make: scene?.hasOperator == true ? RecoveryScene.init : nil)
     }
 
     /// No seed draws the scene `links`. Unless the plan names a scene, every tenth seed runs in that one too.

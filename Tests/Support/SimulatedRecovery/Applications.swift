@@ -2,6 +2,7 @@
 
 import AdminProtocol
 import Primitives
+import RecordBatch
 import SimulatedCluster
 import Transactions
 import WireProtocol
@@ -94,6 +95,14 @@ final class Applications {
             try await (isTransactional ? writers.transactional : writers.plain).write(entries)
             world.tell("writes \(entries.map { "\($0.number)@\($0.offset, default: "?")" }) to \(entries[0].partition)")
         }
+        if isTransactional, dice.chance(2, in: 3) { try await endTransaction() }
+        if writers.transactional.undecided.isEmpty { applyTerms() }
+    }
+
+    /// Writes one batch of given entries, in a transaction that may stay open if the topic has some.
+    func write(_ entries: [Model.Entry], to topic: Topic, codec: Codec) async throws(Stall) {
+        let isTransactional = topic.isTransactional && dice.chance(1, in: 2)
+        try await (isTransactional ? writers.transactional : writers.plain).write(entries, codec: codec)
         if isTransactional, dice.chance(2, in: 3) { try await endTransaction() }
         if writers.transactional.undecided.isEmpty { applyTerms() }
     }

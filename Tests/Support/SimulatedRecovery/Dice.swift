@@ -21,6 +21,11 @@ struct Dice {
         case nothing
     }
 
+    /// Those under which records leave and come back.
+    private static let focusesOfErasure: [Focus] = [
+        .switches, .switches, .switches, .compaction, .history, .restores, .restores, .folders, .nothing,
+    ]
+
     private let world: World
     let focus: Focus
 
@@ -28,7 +33,8 @@ struct Dice {
         self.world = world
         // Only several brokers can have folders from different moments.
         let extra: [Focus] = world.options.brokerCount > 1 ? [.folders, .folders, .folders, .folders] : []
-        let focus = world.streams.workload.pick(Focus.allCases + extra)
+        let focuses = world.options.scene == .erasure ? Self.focusesOfErasure : Focus.allCases
+        let focus = world.streams.workload.pick(focuses + extra)
         self.focus = focus
         world.tell("the focus is on \(focus), with \(world.options.brokerCount) brokers at each site")
     }

@@ -287,7 +287,7 @@ final class LinkSteps {
         }
     }
 
-    private func failOver() async throws {
+    func failOver() async throws {
         let (source, target) = (op.primary.site, op.standby.site)
         if dice.chance(2, in: 3, favoured: .history, .switches) {
             world.tell("the sites are cut off from each other")
@@ -295,6 +295,7 @@ final class LinkSteps {
             source.network.cut(here, there)
             source.network.cut(there, here)
             for _ in 0..<dice.pick([1, 2]) { try await apps.act() }
+            try await op.privacy?.actWhileCutOff()
             if dice.chance(1, in: 2, favoured: .history) { for topic in apps.topics { _ = await op.flush(topic) } }
         }
         defer { source.network.heal() }
@@ -380,7 +381,7 @@ final class LinkSteps {
 
     // MARK: Failback
 
-    private func failBack() async throws {
+    func failBack() async throws {
         let tool = dice.pick([op.primary, op.primary, op.standby])
         var request = Admin.LinkFailbackRequest.with {
             ($0.link, $0.timeoutMilliseconds, $0.validateOnly) = (Self.name, Self.timeoutMilliseconds, true)
@@ -412,6 +413,7 @@ final class LinkSteps {
     private func auditFormerSource() async throws(Stall) {
         (op.phase, op.era) = (.linked, op.era + 1)
         world.tally.reach(.failbackAudited)
+        try await op.privacy?.auditFailback(after: losses)
         // Settings follow, and retention runs.
         await op.wait(milliseconds: 3_500)
         var kept: [Int] = []

@@ -73,6 +73,8 @@ struct Losses {
         has("group:\(reader.rawValue)", "queue:\(reader.rawValue)", orUnknown: "groups")
     }
 
+    func coverErasure(_ id: String) -> Bool { named.contains { $0.name.hasPrefix("erasure:\(id)") } }
+
     var coverAccess: Bool { named.contains { $0.check == "access" } }
 }
 

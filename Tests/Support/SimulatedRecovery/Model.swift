@@ -43,6 +43,8 @@ final class Model {
         /// The site at which the operator has trimmed it.
         var trimmedAt: String?
         var progress: [Reader: Progress] = [:]
+        /// The person that it is about, if the operator may erase it.
+        var canary: Canary?
 
         fileprivate init(_ number: Int, in partition: TopicPartition, key: Int) {
             (self.number, self.partition, self.key) = (number, partition, key)

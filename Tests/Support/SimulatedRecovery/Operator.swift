@@ -50,6 +50,8 @@ final class Operator {
     var era = 0
     /// Whether the next step is a drill, as soon as there is a link.
     var wantsDrill = false
+    /// Present in the scene `erasure`.
+    private(set) var privacy: Privacy?
     private var topicCount = 0
     private var rules: [Admin.AccessRule] = []
 
@@ -57,6 +59,7 @@ final class Operator {
         (self.scene, world, dice, model) = (scene, scene.world, scene.dice, Model(world: scene.world))
         apps = Applications(at: first, model, scene.tasks, dice)
         (primary, standby) = (SiteClient(of: first, scene.tasks), SiteClient(of: second, scene.tasks))
+        if scene.isOfErasure { privacy = Privacy(self) }
     }
 
     func wait(milliseconds: Int64) async { await scene.tasks.sleep(.milliseconds(milliseconds)) }
@@ -70,7 +73,7 @@ final class Operator {
         if dice.focus == .history, dice.chance(1, in: 3) { try await limitBatches(at: standby) }
         let (links, storage) = (LinkSteps(self), StorageSteps(self))
         let copies = CopySteps(op: self, storage: storage)
-        let steps = (self.steps + links.steps + storage.steps + copies.steps).map {
+        let steps = (self.steps + links.steps + storage.steps + copies.steps + (privacy?.steps ?? [])).map {
             (step: $0, factor: $0.focuses.contains(dice.focus) ? 4 : dice.focus == .nothing ? 2 : dice.pick([0, 0, 1]))
         }
         // Retention removes whole segments, so old records must reach the mirror before new ones join them.
@@ -80,6 +83,7 @@ final class Operator {
             stepCount -= 1
             if apps.topics.isEmpty { try await createTopic() }
             if dice.chance(3, in: 4) { try await apps.act() }
+            try await privacy?.act()
             await wait(milliseconds: dice.pick([0, 0, 50, 300, 1_500]))
             let lots = steps.filter { $0.step.isPossible() }.flatMap {
                 repeatElement($0.step, count: $0.step.weight * $0.factor)
@@ -89,9 +93,12 @@ final class Operator {
             world.note(step.name)
             world.tell("the operator \(step.name); clients are at \(primary.site.name)")
             try await step.run()
+            try await privacy?.audit()
         }
+        try await privacy?.conclude(with: links)
         try await apps.audit()
         for topic in apps.topics { try await apps.read(topic, by: .queue) }
+        guard privacy == nil else { return }
         // No story could go on after these.
         if dice.focus == .switches { try await links.returnWithoutFailback() }
         if dice.focus == .history { try await links.outrunArchive() }
@@ -173,6 +180,7 @@ final class Operator {
             settings["delete.retention.ms"] = dice.pick(["1000", "1000", Self.day])
         }
         if dice.chance(1, in: 3) { (settings["retention.ms"], settings["max.message.bytes"]) = ("-1", "5000000") }
+        if let privacy { settings[Privacy.subjectSetting] = privacy.drawSubject(of: topic.name) }
         let new = Admin.NewTopic.with {
             ($0.name, $0.partitionCount) = (topic.name, Int32(topic.partitions.count))
             $0.replicationFactor = dice.chance(1, in: 4, favoured: .folders) ? 1 : Int16(primary.site.ids.count)

@@ -14,6 +14,8 @@ package final class RecoveryScene: Scene {
     private var sites: [Site] = []
     package private(set) var hasRecovered = false
 
+    var isOfErasure: Bool { world.options.scene == .erasure }
+
     /// The sites end their machines themselves.
     package var machines: [Machine] { [] }
 
@@ -23,7 +25,14 @@ package final class RecoveryScene: Scene {
     }
 
     package func begin() {
-        let (west, east) = pair(identity("west", firstID: 1), identity("east", firstID: 11))
+        var (first, second) = (identity("west", firstID: 1), identity("east", firstID: 11))
+        if isOfErasure {
+            (first, second) = (
+                first.placed(in: "eu-west", dice),
+                second.placed(in: dice.pick(["eu-north", "eu-north", "eu-north", "us-east"]), dice)
+            )
+        }
+        let (west, east) = pair(first, second)
         let op = Operator(in: self, west, east)
         tasks.start { [self] in
             do {
@@ -61,7 +70,12 @@ package final class RecoveryScene: Scene {
         var heir = first.identity
         heir.name += "2"
         heir.flags = identity(heir.name, firstID: second.identity.firstID).flags
-        return pair(heir, identity(second.name + "2", firstID: second.identity.firstID))
+        var standby = identity(second.name + "2", firstID: second.identity.firstID)
+        if isOfErasure {
+            heir.flags.merge(first.identity.flags.filter { Site.Identity.placeFlags.contains($0.key) }) { $1 }
+            standby = standby.placed(in: second.identity.region, dice)
+        }
+        return pair(heir, standby)
     }
 
     /// A cluster that reaches nothing but its store.

@@ -190,7 +190,11 @@ final class SiteClient {
                     var records = try Records(batch, using: decompressor)
                     for record in try records.remaining() where record.offset >= next {
                         var reader = ByteReader(record.headers.first { $0.key == Self.numberHeader }?.value ?? .empty)
-                        found.append((Int(try reader.readInt64()), record.offset))
+                        let number = Int(try reader.readInt64())
+                        if world.options.scene == .erasure, !MarkedValue.isIntact(record, number: number) {
+                            world.report("everybody else's records are unchanged", "record \(number) at \(site.name)")
+                        }
+                        found.append((number, record.offset))
                     }
                 }
                 next = max(next, batch.header.nextOffset)

@@ -120,6 +120,7 @@ final class StorageSteps {
         try await op.primary.insist(Admin.topicDelete, .with { $0.topics = [topic.name] }) { $0.topics[0].error }
         (op.promisedUntil, op.era) = (0, op.era + 1)
         await op.wait(milliseconds: dice.pick([20, 1_000]))
+        try await op.privacy?.actWhileDeleted(topic)
         return try await restore(topic)
     }
 
@@ -303,6 +304,7 @@ final class StorageSteps {
         for topic in apps.topics { try await apps.write(to: topic, inTransactions: false) }
         if op.phase == .linked, dice.chance(2, in: 3) { try await tier(at: op.standby) }
         if dice.chance(3, in: 4) { for topic in tiered { _ = await op.flush(topic) } }
+        try await op.privacy?.willStartOldFolders(of: backup.site)
         backup.site.replaceFolders(with: backup.disks)
         (op.promisedUntil, op.era) = (0, op.era + 1)
         try await op.calm()

@@ -41,11 +41,12 @@ final class Writer {
     ///
     /// - Returns: Whether it was acknowledged.
     @discardableResult
-    func write(_ entries: [Model.Entry]) async throws(Stall) -> Bool {
+    func write(_ entries: [Model.Entry], codec: Codec = .none) async throws(Stall) -> Bool {
         let partition = entries[0].partition
         if producer == nil { try await restart(near: partition) }
         guard let producer else { return false }
         var builder = BatchBuilder(
+            codec: codec,
             producer: BatchProducer(
                 id: ProducerID(producer.id), epoch: ProducerEpoch(producer.epoch),
                 baseSequence: sequences[partition] ?? 0), isTransactional: transactionalID != nil)
@@ -53,11 +54,16 @@ final class Writer {
             entry.isTransactional = transactionalID != nil
             var number = ByteWriter()
             number.writeInt64(Int64(entry.number))
+            let key = entry.canary?.key ?? "\(entry.key)"
+            let value =
+                client.site.world.options.scene == .erasure
+                ? MarkedValue.make(entry.number, key: key, person: entry.canary?.name)
+                : SharedBytes([UInt8](repeating: 0, count: 300))
             builder.append(
                 timestamp: client.wallClock.advanced(byMilliseconds: entry.isOld ? -30 * 86_400_000 : 0),
-                key: SharedBytes("\(entry.key)"),
-                value: entry.isTombstone ? nil : SharedBytes([UInt8](repeating: 0, count: 300)),
-                headers: [RecordHeader(key: SiteClient.numberHeader, value: number.shared)])
+                key: SharedBytes(key), value: entry.isTombstone ? nil : value,
+                headers: [RecordHeader(key: SiteClient.numberHeader, value: number.shared)]
+                    + (entry.canary?.headers ?? []))
         }
         var request = ProduceRequest(builder.build(using: compressor), to: partition)
         request.transactionalID = transactionalID?.rawValue

@@ -69,7 +69,7 @@ final class SimulatedBroker {
                 BrokerListener(
                     name: "PLAINTEXT", host: "broker", port: UInt16(id.rawValue), securityProtocol: .plaintext)
             ], rack: identity.rack, cluster: folder.clusterID, directory: folder.directory, previousEpoch: previous,
-            store: store?.location)
+            store: store?.location, region: settings[.region], storeRegion: store == nil ? nil : settings.regionOfStore)
         shared = SharedDisk(disk, shardCount: scene.shardCount)
         var limits = BrokerLimits(settings)
         // A scene has few partitions, and some of them should have to wait for their roll.

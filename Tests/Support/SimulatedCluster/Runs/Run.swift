@@ -42,7 +42,7 @@ package struct Run: Sendable {
         let network = Network(world: world)
         let scene = make(world, network)
         scene.begin()
-        if world.options.scene == .recovery { follow(scene) } else { disturb(scene) }
+        if world.options.scene.hasOperator { follow(scene) } else { disturb(scene) }
         for machine in scene.machines {
             machine.countDiskFaults()
             machine.discard()
@@ -100,8 +100,8 @@ package struct Shrinking: Sendable {
     package init(_ failed: Run, isWanted: Bool = true) {
         run = failed
         scene = failed.options.scene
-        // The scene `recovery` has no nemesis, and any change gives its operator another story.
-        guard isWanted, scene != .recovery else { return }
+        // Any change gives an operator another story.
+        guard isWanted, !scene.hasOperator else { return }
         for fault in Fault.allCases where failed.options.faults.contains(fault) {
             let tried = Run(seed: run.seed, scene: scene, without: without.union([fault]))
             // Another promise broken on the way is another bug.

@@ -31,7 +31,7 @@ final class BrokerServices {
         let address = NetworkAddress(host: "broker", port: Int(broker.id.rawValue))
         server = RPCServer(at: address, serving: admin.rpcService, on: loops)
         for (shard, loop) in zip(broker.shards, loops) {
-            shard.mirrors.source = NetworkMirrorSource(on: loop, region: nil)
+            shard.mirrors.source = NetworkMirrorSource(on: loop, region: home.node.settings[.region])
             KafkaService.of(shard).rpcServer = server
             KafkaService.of(shard).carriedMethods = Set(AdminService.methodsOfLinks.map(\.rawValue))
         }

@@ -10,7 +10,7 @@ import StorageEngine
 import Transport
 package import WireProtocol
 
-/// A cluster of the scene `recovery`: one controller, and brokers with their admin services.
+/// A cluster of the scenes `recovery` and `erasure`: one controller, and brokers with their admin services.
 package final class Site: BrokerHost {
     /// What makes a cluster the one that it is, besides its folders.
     package struct Identity {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ObjectStorage
-import Primitives
+package import Primitives
 import Shard
 
 /// The object store of a run. Requests overtake each other, and take effect also if their broker has ended meanwhile.
@@ -12,7 +12,7 @@ package final class SimulatedStore {
 
     private let world: World
     private let disturbedLatency: Nanoseconds
-    private(set) var objects: [String: SharedBytes] = [:]
+    package private(set) var objects: [String: SharedBytes] = [:]
     /// Whether the store keeps what is deleted or overwritten, as a bucket with versioning does.
     package var keepsVersions = false
     /// While this is true, the store refuses to delete a version, as under an object lock.

@@ -22,6 +22,11 @@ package struct SwarmOptions: Sendable {
         case links
         /// Two clusters with their admin services, and an operator who links, switches and restores them.
         case recovery
+        /// `recovery` with an operator who also erases people and sets residencies.
+        case erasure
+
+        /// Whether an operator's story drives it, in place of a nemesis.
+        package var hasOperator: Bool { self == .recovery || self == .erasure }
 
         /// Whether it is a short run of `brokers` with one workload, in which a `ReplicaWatcher` checks every log.
         package var isFocused: Bool { self == .replicas || self == .transactions || self == .groups }
@@ -49,7 +54,7 @@ package struct SwarmOptions: Sendable {
 
     package init(seed: UInt64, scene: Scene? = nil, without excluded: Set<Fault> = []) {
         var entropy = Entropy(seed: seed ^ 0x6f70_7469_6f6e_73)
-        let drawn = entropy.pick(Scene.allCases.filter { $0 != .links && $0 != .recovery })
+        let drawn = entropy.pick(Scene.allCases.filter { $0 != .links && !$0.hasOperator })
         self.scene = scene ?? drawn
         // Each is off in a third of the runs, except in one run of eight that has them all.
         let hasAll = entropy.chance(1, in: 8)
@@ -68,7 +73,7 @@ package struct SwarmOptions: Sendable {
             workloads.subtract([.compaction, .trimming, .tier])
         }
         if self.scene.isFocused { focus(using: &entropy) }
-        if self.scene == .recovery {
+        if self.scene.hasOperator {
             (voterCount, brokerCount, workloads) = (1, entropy.chance(1, in: 8) ? 3 : 1, [.compaction, .tier])
             (latency, synchronizeTime) = (min(latency, .microseconds(500)), min(synchronizeTime, .milliseconds(1)))
             faults = entropy.chance(1, in: 5) ? Set([.kill]).subtracting(excluded) : []

@@ -46,6 +46,12 @@ package enum Milestone: String, CaseIterable, Sendable {
     case lossAccepted = "recovery: losses accepted"
     case strangerOnStore = "recovery: strangers on a store"
     case oldFoldersStarted = "recovery: old folders started"
+    case erasureCertified = "erasure: certificates"
+    case erasureRepeated = "erasure: orders placed again"
+    case failbackAfterErasure = "erasure: failbacks of a named cluster"
+    case canaryRejected = "erasure: dead letters of canaries"
+    case residencyAccepted = "erasure: residencies accepted"
+    case residencyRefused = "erasure: residencies refused"
 
     /// How often a virtual hour of all scenes must reach it, far below what batches reach.
     package var floorPerHour: Int {
@@ -61,9 +67,10 @@ package enum Milestone: String, CaseIterable, Sendable {
         case .failedOver, .producerIDReused, .tailSaved: 1
         // A batch has only a few runs of `links`.
         case .promoted, .sourceTransactionAborted, .copiedAnew, .divergenceNoticed: 0
-        // The scene runs only when it is named.
+        // These scenes run only when they are named.
         case .drillPassed, .promotionAudited, .failoverAudited, .failbackAudited, .topicRestored, .strangerOnStore,
-            .oldFoldersStarted, .clusterRestored, .lossAccepted:
+            .oldFoldersStarted, .clusterRestored, .lossAccepted, .erasureCertified, .erasureRepeated,
+            .failbackAfterErasure, .canaryRejected, .residencyAccepted, .residencyRefused:
             0
         }
     }
