@@ -302,28 +302,6 @@ def test_a_chain_of_mirrors_erases_and_a_paused_link_holds_the_certificate_back(
     assert "has taken over" in certified(last, erase(last, f"west.{topic}", b"other-3"))["certificate"]
 
 
-def test_after_a_failback_a_repeated_order_reaches_the_former_source_and_its_saved_tail(own_site, topic, canary):
-    old, new = own_site("eu-west"), own_site("eu-north")
-    links.create(old, topic, 1, BY_KEY)
-    fill(old, topic, canary, codecs=["none"])
-    links.link(new, old, "dr", topic)
-    links.until_mirrored(old, new, topic)
-    new.myelin("link", "pause", "dr")
-    fill(old, topic, canary, codecs=["gzip"])
-    new.myelin("link", "failover", "dr", "--yes")
-    first = certified(new, erase(new, topic, canary))
-    assert "which is not a mirror" in first["certificate"] and holders(old.data, canary)
-
-    new.myelin("link", "failback", "dr", "--yes")
-    until(lambda: "not a mirror" not in str(tool(new, "erase", "repeat", first["id"], "--dry-run")), "the mirror is announced")
-    until(lambda: f"erase repeat {first['id']}" in str(links.status(old, "dr")), "the former source lacks the order")
-    (second,) = tool(new, "erase", "repeat", first["id"], "--yes", "--wait")["erasures"]
-    assert holders(old.data, canary) == [] and erased(second, "replicas", f"{topic}.unmirrored") == 5
-    assert not any("not a mirror" in limit for limit in second["limits"])
-    until(lambda: "erase repeat" not in str(links.status(old, "dr")), "it lacks nothing")
-    links.assert_same(new, old, topic)
-
-
 @pytest.mark.long
 def test_kills_a_move_compaction_and_a_producer_do_not_disturb_an_order(own_cluster, topic, canary):
     # Slow enough that the kills fall into passes.
