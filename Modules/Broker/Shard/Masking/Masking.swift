@@ -219,6 +219,11 @@ package final class Masking {
         guard item.mask != nil, let topic = shard.image.topic(item.run.partition.topic)?.name else { return }
         numbers.topics[topic, default: .init()].byteCount += Int64(item.result.records.byteCount)
         numbers.topics[topic, default: .init()].withheldCount += Int64(item.withheldCount)
+        if item.isUnreadable {
+            shard.logger.warning(
+                "\(reader) has to repeat a masked read of \(topic)-\(item.run.partition.index), which met a damaged or truncated batch",
+                limitedBy: "unreadable masked batch")
+        }
         guard let first = item.result.withheld.first?.lowerBound else { return }
         shard.logger.warning(
             "\(reader) does not get \(item.withheldCount) records of \(topic)-\(item.run.partition.index) that cannot be masked, the first at offset \(first)",

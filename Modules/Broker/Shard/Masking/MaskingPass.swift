@@ -16,12 +16,16 @@ final class MaskingPass: @unchecked Sendable {
         let mask: TopicMask?
         var result = MaskedRun()
         var withheldCount = 0
+        /// Whether it has ended at a batch that is damaged, or that a file no longer has.
+        var isUnreadable = false
     }
 
     enum Step: Sendable { case working, needsSchema, finished }
 
-    /// The bytes that one step reads and writes, which take a few milliseconds. A larger batch is masked alone.
+    /// The bytes that one step reads, which usually take a few milliseconds. A larger batch is masked alone.
     private static let stepByteCountMax = 256 << 10
+    /// What each call of the masker adds to a step, so that one has 16 calls at most.
+    private static let callByteCount = stepByteCountMax / 16
     /// Bounds the memory of one response. The client gets more with its next fetch.
     private static let responseByteCountMax = 8 << 20
 
@@ -54,13 +58,14 @@ final class MaskingPass: @unchecked Sendable {
             }
             guard work < Self.stepByteCountMax else { return .working }
             guard let input = nextBatches() else {
+                items[place].isUnreadable = true
                 endItem(isDeferred: true)
                 continue
             }
-            let room = min(items[place].run.room - itemByteCount, byteCountMax - byteCount, Self.stepByteCountMax)
+            let room = min(items[place].run.room - itemByteCount, byteCountMax - byteCount)
             let masked = masker.mask(
                 input, by: mask, registry: registry, isLatest: withholdsUnknown, byteCountMax: max(0, room))
-            work += masked.inputByteCount + masked.bytes.count
+            work += max(masked.inputByteCount, masked.bytes.count)
             // Masks can make a batch larger, and the client may have no buffer for more than it has asked for.
             guard byteCount == 0 || byteCount + masked.bytes.count <= byteCountMax else {
                 end()
@@ -68,10 +73,12 @@ final class MaskingPass: @unchecked Sendable {
             }
             add(masked)
             switch masked.end {
-            case .complete where masked.inputByteCount > 0: continue
+            case .complete where masked.inputByteCount > 0: work += Self.callByteCount
             case .limit: work = Self.stepByteCountMax
             case .missingSchema: return .needsSchema
-            case .complete, .corruptBatch: endItem(isDeferred: true)
+            case .complete, .corruptBatch:
+                items[place].isUnreadable = true
+                endItem(isDeferred: true)
             }
         }
         return .finished
