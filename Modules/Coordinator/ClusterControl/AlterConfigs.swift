@@ -300,7 +300,7 @@ extension ControllerState {
             }
         }
         draft.reviewEligibleLeaders()
-        return Decision(outcome, records: validateOnly ? [] : draft.records)
+        return Decision(outcome, records: validateOnly ? [] : draft.records.withoutInterimEdges)
     }
 
     /// Whether this is a broker setting on which the controller and all leaders must agree (KIP-966). They always agree

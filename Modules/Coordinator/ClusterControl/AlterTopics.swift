@@ -83,7 +83,7 @@ public struct AlterTopics: ControllerCommand {
                 return TopicShape(topic, in: draft.image)
             }
         }
-        return Decision(outcome, records: validateOnly ? [] : draft.records)
+        return Decision(outcome, records: validateOnly ? [] : draft.records.withoutInterimEdges)
     }
 
     private func records(

@@ -151,7 +151,8 @@ public struct CreateTopics: ControllerCommand {
 
 /// The topics of one request that have been accepted so far.
 struct TopicPlan {
-    private(set) var records: [MetadataRecord] = []
+    var records: [MetadataRecord] { planned.withoutInterimEdges }
+    private var planned: [MetadataRecord] = []
     private let state: ControllerState
     /// The image with the names and settings of this request's topics, which may be copies of each other.
     private var named: MetadataImage
@@ -204,10 +205,10 @@ struct TopicPlan {
         if tier.isOn {
             do { try tier.checkSwitchingOn() } catch { throw .config(error) }
             let folder = folder ?? TierFolder(name: topic.name, id: TopicID.random(using: &entropy))
-            records.append(.tierSet(folder, .live(id)))
+            planned.append(.tierSet(folder, .live(id)))
         }
         record(topic.name, id, replicas, overrides, firstEpoch)
-        records += inherited
+        planned += inherited
         named = created.applying(inherited)
         if !inherited.isEmpty { overrides = named.configEntries(of: .topic(topic.name)) }
         return CreatedTopic(
@@ -306,8 +307,8 @@ struct TopicPlan {
         _ name: String, _ id: TopicID, _ replicas: [[NodeID]], _ configs: [(name: String, value: String)],
         _ firstEpoch: LeaderEpoch
     ) {
-        records += Self.records(naming: name, id, configs)
-        records += state.image.newPartitions(of: id, from: 0, replicas, in: firstEpoch)
+        planned += Self.records(naming: name, id, configs)
+        planned += state.image.newPartitions(of: id, from: 0, replicas, in: firstEpoch)
         partitionCount += replicas.count
         quotas.add(replicas.count, to: name)
         for index in candidates.indices {

@@ -156,3 +156,15 @@ extension MetadataImage {
         return image
     }
 }
+
+extension [MetadataRecord] {
+    /// Keeps only the last value of each topic's edges. A request for many topics with one dead-letter topic would
+    /// otherwise write the growing list once for each of them.
+    var withoutInterimEdges: [MetadataRecord] {
+        var seen: Set<ConfigResource> = []
+        return reversed().filter { record in
+            guard case .configSet(let resource, CopyOrigin.settingName, _) = record else { return true }
+            return seen.insert(resource).inserted
+        }.reversed()
+    }
+}

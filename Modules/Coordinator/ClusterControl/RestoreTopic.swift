@@ -63,13 +63,14 @@ public struct RestoreTopic: ControllerCommand {
     public typealias Outcome = Result<CreatedTopic, RestoreRefusal>
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
-        var last = lastEpoch
+        var (last, topic) = (lastEpoch, topic)
         switch folderState(on: state.image) {
         case .live(let id)?:
             guard let owner = state.image.topic(id) else { return Decision(.failure(.discarded)) }
             return Decision(.failure(.inUse(by: owner.name)))
         case .retired(let retirement)?:
-            guard retirement.remains != nil else { return Decision(.failure(.discarded)) }
+            guard let former = retirement.remains?.name else { return Decision(.failure(.discarded)) }
+            if former != topic.name, state.image.allowsProtection { topic.add(CopyOrigin(.derived, of: former)) }
             last = max(last, retirement.leaderEpoch)
         case nil:
             guard !isDeleted else { return Decision(.failure(.discarded)) }
@@ -103,6 +104,15 @@ public struct RestoreTopic: ControllerCommand {
     /// Not inlined: the optimizer of Swift 6.3 crashes ("Found ownership error") if `decide` reads the `TierImage`.
     @inline(never)
     private func folderState(on image: MetadataImage) -> TierState? { image.tier(inFolder: folder.id)?.state }
+}
+
+extension NewTopic {
+    /// A topic that comes back under another name stays within reach of erasures and masks on its former name.
+    fileprivate mutating func add(_ origin: CopyOrigin) {
+        let edges = CopyOrigin.list(configs.first { $0.name == CopyOrigin.settingName }?.value) + [origin]
+        configs.removeAll { $0.name == CopyOrigin.settingName }
+        configs.append(Config(name: CopyOrigin.settingName, value: CopyOrigin.text(of: edges)))
+    }
 }
 
 extension TierFolder {

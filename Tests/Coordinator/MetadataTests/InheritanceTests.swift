@@ -129,6 +129,29 @@ struct InheritanceTests {
         #expect(world.image.protection(of: "back") == Protection(classification: .personal, maskedFields: ["card"]))
     }
 
+    @Test("a deleted topic that is restored under another name is a copy of its former name")
+    func renaming() throws {
+        var world = try Deciding(topics: ["t": ["remote.storage.enable": "true"]])
+        let folder = try #require(world.image.tiers().first).folder
+        _ = try world.run(DeleteTopics([.name("t")]))
+        let restore = RestoreTopic(
+            folder, isDeleted: true, as: "old", replicationFactor: 1, configs: [:], pointers: [nil], lastEpoch: .zero)
+        _ = try world.run(restore).get()
+        _ = try world.run(CreateTopics([Deciding.topic("t", [masks: "card"])]))
+        #expect(world["old", edges] == "derived:t" && world["old", masks] == "card")
+    }
+
+    @Test("a dead-letter topic with more origins than its setting holds inherits from all of them")
+    func manyOrigins() throws {
+        var world = try Deciding(topics: ["dead": [:]])
+        let names = (0..<80).map { String(repeating: "t", count: 240) + "\($0)" }
+        _ = try world.run(CreateTopics(names.map { Deciding.topic($0, [letters: "dead"]) })).map { try $0.get() }
+        #expect(world["dead", edges]?.hasSuffix(",dead-letters:*") == true)
+        try world.set(names[79], [letters: ""])
+        try world.set(names[79], [masks: "card"])
+        #expect(world["dead", masks] == "card")
+    }
+
     @Test("copies from an earlier level are found by settings and names, and raised with the first mask")
     func earlierLevel() throws {
         var world = try Deciding(topics: [:])
