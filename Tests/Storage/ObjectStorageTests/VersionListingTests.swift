@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ObjectStorage
+import Testing
+
+struct VersionListingTests {
+    private func entry(_ key: String, _ id: String, isLatest: Bool = false, as element: String = "Version") -> String {
+        "<\(element)><Key>p/\(key)</Key><VersionId>\(id)</VersionId><IsLatest>\(isLatest)</IsLatest></\(element)>"
+    }
+
+    private func answer(_ entries: String..., next: (key: String, id: String)? = nil) -> [UInt8] {
+        let markers = next.map {
+            "<NextKeyMarker>p/\($0.key)</NextKeyMarker><NextVersionIdMarker>\($0.id)</NextVersionIdMarker>"
+        }
+        let content = "<IsTruncated>\(next != nil)</IsTruncated>\(markers ?? "")\(entries.joined())"
+        return Array("<ListVersionsResult xmlns=\"x\">\(content)</ListVersionsResult>".utf8)
+    }
+
+    @Test("a page has no current version, and ends between two objects")
+    func pages() throws {
+        var listing = VersionListing(below: "p/", after: nil)
+        let marker = entry("a", "2", isLatest: true, as: "DeleteMarker")
+        #expect(try listing.add(answer(marker, next: ("a", "2"))) == nil)
+        #expect(listing.markers == ["key-marker": "p/a", "version-id-marker": "2"])
+        let page = try listing.add(
+            answer(entry("a", "null"), entry("b", "3", isLatest: true), entry("c", "4"), next: ("c", "4")))
+        #expect(
+            page == .versions([.init(name: "a", id: "2", isMarker: true), .init(name: "a", id: "null")], last: "b"))
+    }
+
+    @Test("an answer that is no list of versions, or an incomplete one, never counts as an empty list")
+    func strangeAnswers() throws {
+        var listing = VersionListing(below: "p/", after: "a")
+        let objects = try listing.add(
+            Array("<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>".utf8))
+        #expect(objects == .unlisted(reason: "the store does not answer with a list of versions", isVersioned: false))
+        for bytes in [
+            Array("<ListVersionsResult></ListVersionsResult>".utf8), answer(entry("b", "")), answer(next: ("a", "")),
+        ] {
+            #expect(throws: ObjectStoreFault.self) { try listing.add(bytes) }
+        }
+    }
+
+    @Test("after a suspension the check warns until the old versions are gone")
+    func hazards() {
+        let status = "<VersioningConfiguration><Status>Suspended</Status></VersioningConfiguration>"
+        let settings = BucketSettings(versioning: Array(status.utf8), lifecycle: [])
+        #expect(settings.hazards(below: "", .empty).isEmpty)
+        let old = VersionPage.versions([ObjectVersion(name: "a", id: "1")], last: nil)
+        #expect(settings.hazards(below: "", old).last?.contains("has old versions") == true)
+        #expect(settings.hazards(below: "", .unlisted(reason: "no", isVersioned: true)).count == 2)
+    }
+}
