@@ -205,11 +205,10 @@ let broker: [Target] = [
     module(
         "Shard", .unchecked,
         [
-            "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol", "StorageEngine",
+            "Primitives", "Text", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol", "StorageEngine",
             "ClusterSecurity", "Governance", "Metering", "Settings", "Metadata", "ClusterControl", "Replication",
             "Groups", "ShareGroups", "Tiering", "Transactions", "SchemaRegistry", "RecordPrivacy", "Transport",
-            "ObjectStorage",
-            "Telemetry", "NodeRuntime", "ControllerNode", "DequeModule", "HeapModule",
+            "ObjectStorage", "Telemetry", "NodeRuntime", "ControllerNode", "DequeModule", "HeapModule",
         ]),
     module(
         "KafkaFrontEnd", .unchecked,
@@ -227,8 +226,8 @@ let broker: [Target] = [
     module(
         "Erasing", .off,
         [
-            "Primitives", "Text", "Cryptography", "WireProtocol", "AdminProtocol", "StorageEngine", "ClusterSecurity",
-            "Settings", "Metadata", "ClusterControl", "Telemetry", "BrokerPorts",
+            "Primitives", "Text", "Cryptography", "WireProtocol", "AdminProtocol", "Tiering", "ObjectStorage",
+            "ClusterSecurity", "Settings", "Metadata", "ClusterControl", "Telemetry", "BrokerPorts",
         ]),
     module("Losses", .off, ["Cryptography", "AdminProtocol"]),
     module(
@@ -272,7 +271,7 @@ let broker: [Target] = [
         "Erasing",
         [
             "Primitives", "WireProtocol", "AdminProtocol", "ClusterSecurity", "Metadata", "ClusterControl",
-            "BrokerPorts", "Erasing", "FakePorts",
+            "ObjectStorage", "BrokerPorts", "Erasing", "FakePorts",
         ]),
     tests(
         "Linking",

@@ -4,6 +4,7 @@ package import BrokerPorts
 package import ClusterControl
 package import ClusterSecurity
 package import Metadata
+package import ObjectStorage
 package import Primitives
 
 /// The broker on which an `Eraser` works. A pass can take hours, so every call throws `CancellationError` as soon as
@@ -26,6 +27,14 @@ package protocol ErasureHost: Sendable {
     ///
     /// - Returns: Why one of them is still the old one.
     func renewJournals() async throws -> String?
+
+    /// Nil if the broker has none.
+    func objectStore() async throws -> (any ObjectStore)?
+
+    /// Waits for the lease of the object store.
+    ///
+    /// - Returns: Why the broker may not delete there.
+    func awaitStoreLease() async throws -> String?
 
     /// Writes an order to `__erasures`.
     ///

@@ -40,18 +40,20 @@ package struct ErasureService: Sendable {
         guard field != .unnamed else {
             throw RPCError(
                 .refused, "topic '\(topic.name)' does not say where its records name a person",
-                remedy: "Set myelin.erasure.subject=key or header:NAME: "
+                remedy: "Set myelin.erasure.subject=key, header:NAME or field:PATH: "
                     + "myelin topic alter \(topic.name) --set myelin.erasure.subject=key")
         }
         var numbers = runtime.randomNumbers()
         let key = UInt128.random(in: 0...UInt128.max, using: &numbers)
-        let hashes = Set(request.subjects.map { SubjectHash.hash(of: $0, under: key) }).sorted()
         var order = ErasureOrder(
             id: request.id.isEmpty ? newID() : request.id,
             scopes: try await scopes(from: [ErasureScope(name: topic.name, id: topic.id, ends: [])]),
-            subjectField: "\(field)", subjects: HashedSubjects(key: key, hashes: hashes))
-        // Only the name says that such a topic belongs to this one.
-        try caller.require(.delete, topics: order.scopes.filter(\.lettersOf.isEmpty).map(\.name))
+            subjectField: "\(field)", subjects: request.hashedSubjects(under: key, decodes: image.allowsProtection))
+        // A topic that calls itself a copy has agreed to the order. Of the others, only the name says so.
+        let graph = CopyGraph(of: image)
+        try caller.require(
+            .delete,
+            topics: order.scopes.filter { $0.lettersOf.isEmpty && graph.entries(of: $0.name).isEmpty }.map(\.name))
         order.reference = request.reference
         order.orderedBy =
             "\(caller.client.principal)" + (request.orderedFor.isEmpty ? "" : " for \(request.orderedFor)")
@@ -65,10 +67,11 @@ package struct ErasureService: Sendable {
         let earlier = try ErasureDocument.order(in: request.order)
         let image = await cluster.image()
         let named = try Self.erasableTopic(request.topic.isEmpty ? earlier.topic : request.topic, in: image)
-        let known = earlier.scopes.enumerated().compactMap { number, scope in
+        let known = earlier.scopes.enumerated().compactMap { number, scope -> ErasureScope? in
             (number == 0 ? named : image.topic(named: scope.name)).map {
-                ErasureScope(
-                    name: $0.name, id: $0.id, ends: request.reachesEnd ? [] : scope.ends, lettersOf: scope.lettersOf)
+                var known = scope
+                (known.name, known.id, known.ends) = ($0.name, $0.id, request.reachesEnd ? [] : scope.ends)
+                return known
             }
         }
         var order = ErasureOrder(

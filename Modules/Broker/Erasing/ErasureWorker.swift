@@ -6,7 +6,8 @@ internal import Metadata
 internal import Primitives
 
 /// Pays this broker's debts in the present round of each order: its replicas, the tiers that it leads, its strays and
-/// its journals. It visits one place at a time, and a place that fails holds up no other.
+/// its journals. It visits one place at a time, and a place that fails holds up no other. After the last round, one
+/// broker searches the object store.
 struct ErasureWorker: ErasureRole {
     private typealias Place = ErasureRound.Place
 
@@ -36,11 +37,16 @@ struct ErasureWorker: ErasureRole {
                 settled = nil
                 continue
             }
-            guard let debt = erasure.debts(in: image)[host.broker.id],
-                let passes = try await host.passes(of: erasure.order)
-            else { continue }
+            let obstacle: String?
+            if let debt = erasure.debts(in: image)[host.broker.id] {
+                guard let passes = try await host.passes(of: erasure.order) else { continue }
+                obstacle = try await pay(debt, of: erasure.order, in: &round, with: passes)
+            } else if erasure.storeSearcher(in: image) == host.broker.id {
+                obstacle = try await searchStore(for: erasure, in: image, &round)
+            } else {
+                continue
+            }
             settled = nil
-            let obstacle = try await pay(debt, of: erasure.order, in: &round, with: passes)
             round.work.obstacle = obstacle
             let isNews = obstacle != erasure.progress.account(of: host.broker.id).obstacle
             let isReported =
@@ -97,6 +103,7 @@ struct ErasureWorker: ErasureRole {
         var outcome = ErasureAttempt()
         if round.passed.contains(place) {
             outcome.scannedCount = round.unfinished[place]?.scannedCount ?? 0
+            outcome.unreadCount = round.unfinished[place]?.unreadCount ?? 0
         } else {
             outcome = try await pass.eraseTier(of: id)
         }
@@ -123,6 +130,24 @@ struct ErasureWorker: ErasureRole {
         }
         round.work.isSwept = obstacle == nil
         return obstacle
+    }
+
+    /// - Returns: The obstacle; nil if the controller has the result.
+    private func searchStore(for erasure: Erasure, in image: MetadataImage, _ round: inout ErasureRound) async throws
+        -> String?
+    {
+        guard let store = try await host.objectStore() else { return "it has no object store" }
+        var search = StoreSearch(store, on: host)
+        let obstacle = try await search.run(for: erasure, in: image)
+        round.deletedVersionCount += search.deletedCount
+        if let obstacle {
+            // An order for topics without a tier does not depend on the store, so it only says that it has not looked.
+            let isTiered = erasure.order.scopes.contains { image.tier(of: $0.id) != nil }
+            guard !isTiered, round.isHeldUpForLong(at: runtime.now) else { return obstacle }
+            search.giveUp(on: erasure.order, because: obstacle)
+        }
+        let fact = ReportErasure.Fact.searchedStore(deletedVersionCount: round.deletedVersionCount, gaps: search.gaps)
+        return try await host.report(fact, about: erasure.order.id) ? nil : "no controller answers"
     }
 
     private func note(_ attempt: ErasureAttempt, at place: Place, in round: inout ErasureRound) -> String? {

@@ -117,7 +117,7 @@ extension BrokerShard {
         if changes.hasSecurity { authorizer?.image = image.security }
         if changes.hasQuotas { quotaRounds.limitTenants() }
         erasureHold.follow(on: self)
-        let erased = erasureFilter.follow(image)
+        let erased = erasureFilter.follow(image, node.registry)
         if !erased.isEmpty { tierReader.forget(erased) }
         frontEnd?.metadataChanged(changes)
     }

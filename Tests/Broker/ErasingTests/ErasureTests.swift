@@ -7,27 +7,30 @@ import ClusterSecurity
 import Erasing
 import FakePorts
 import Metadata
+import ObjectStorage
 import Primitives
 import Synchronization
 import Testing
 import WireProtocol
 
 /// A broker with three records of the subject, whose replica can be held up.
-private final class Store: ErasureHost, ErasurePass, Caller {
+final class Store: ErasureHost, ErasurePass, Caller {
     struct State {
         var recordCount: Int64 = 3
         var obstacle: String?
         var storeFault: String?
+        var unreadCount: Int64 = 0
         var archive: [String] = []
         var warnings: [String] = []
     }
 
     let cluster: MemoryCluster
     let state = Mutex(State())
+    let bucket: VersionedBucket?
     let client = ClientIdentity(.user("officer"), host: "", listener: "")
 
-    init(_ settings: [String: String] = [:]) throws {
-        cluster = try MemoryCluster()
+    init(_ settings: [String: String] = [:], bucket: VersionedBucket? = nil) throws {
+        (cluster, self.bucket) = (try MemoryCluster(store: bucket.map { _ in "s3://b/" }), bucket)
         cluster.state.withLock { $0.end = Offset(9) }
         try create("orders", settings.merging(["myelin.erasure.subject": "key"]) { $1 })
     }
@@ -58,6 +61,8 @@ private final class Store: ErasureHost, ErasurePass, Caller {
     func passes(of order: ErasureOrder) -> [TopicID: any ErasurePass]? { [order.scopes[0].id: self] }
     func renewJournals() -> String? { nil }
     func saveOrders() -> String? { state.withLock { $0.storeFault } }
+    func objectStore() -> (any ObjectStore)? { bucket }
+    func awaitStoreLease() -> String? { nil }
     func announce(_ notice: String, _ event: AuditEvent) { cluster.state.withLock { $0.audit.append(event) } }
     func warn(_ message: String, limitedBy key: String) { state.withLock { $0.warnings = [message] } }
 
@@ -72,7 +77,20 @@ private final class Store: ErasureHost, ErasurePass, Caller {
     func eraseStrays() -> ErasureAttempt? { nil }
 
     func eraseReplica(of partition: PartitionID) -> ErasureAttempt {
-        ErasureAttempt(erasedCount: state.withLock { exchange(&$0.recordCount, with: 0) }, scannedCount: 6)
+        let (erasedCount, unreadCount) = state.withLock { (exchange(&$0.recordCount, with: 0), $0.unreadCount) }
+        if erasedCount > 0 { _ = report(.found(SubjectSet([0]), in: partition.topic, isDecoded: false), about: "e") }
+        return ErasureAttempt(erasedCount: erasedCount, scannedCount: 6, unreadCount: unreadCount)
+    }
+
+    /// Runs the order `e` to its end.
+    func erase(_ subjects: String...) async throws -> Admin.ErasureDescription {
+        let (eraser, service) = (Eraser(), ErasureService(in: cluster, cluster))
+        eraser.start(on: self, cluster)
+        _ = try await service.start(
+            .with { ($0.id, $0.topic, $0.subjects) = ("e", "orders", subjects.map { SharedBytes($0) }) }, self)
+        try await cluster.until { !$0.hasOpenErasures }
+        await eraser.stop()
+        return try await service.certificate("e", self)
     }
 }
 
@@ -123,6 +141,20 @@ struct ErasureTests {
         #expect(scopes.map(\.name) == ["orders", "letters", "orders.unmirrored", "letters.unmirrored"])
         let origins = ["orders", "orders.unmirrored"]
         #expect(scopes.map(\.lettersOf) == [[], origins, [], origins])
+    }
+
+    @Test("recorded copies are reached under their own subject, and no archive of unknown origin is")
+    func copies() throws {
+        let store = try Store()
+        try store.create("joined", ["myelin.copy.of": "derived:orders", "myelin.erasure.subject": "field:card"])
+        try store.create("failed", ["myelin.copy.of": "dead-letters:joined"])
+        try store.create("shared", ["myelin.copy.of": "dead-letters:orders,dead-letters:other"])
+        for name in ["shared.unmirrored", "_archive.old"] { try store.create(name) }
+        let scopes = [ErasureScope(name: "orders", id: .zero, ends: [])].withCopies(in: store.cluster.snapshot.image)
+        #expect(scopes.map(\.name) == ["orders", "joined", "shared", "failed", "shared.unmirrored"])
+        #expect(
+            scopes.map(\.lettersOf.isEmpty) == [true, true, false, true, false]
+                && scopes[1].subjectField == "field:card")
     }
 
     @Test("what failed attempts have erased counts in the visit, which is reported within five seconds")

@@ -25,7 +25,7 @@ private struct Erasing {
 
     mutating func place(_ id: String, topic: String = "t") throws -> OrderErasure.Outcome {
         let scope = ErasureScope(name: topic, id: partition.topic, ends: [Offset(9)])
-        let subjects = HashedSubjects(key: .max, hashes: [1, 2])
+        let subjects = HashedSubjects(key: .max, hashes: [2, 1, 3], decodes: true)
         return try world.run(
             OrderErasure(ErasureOrder(id: id, scopes: [scope], subjectField: "key", subjects: subjects)))
     }
@@ -108,17 +108,24 @@ struct ErasureTests {
         #expect(erasing.progress.stage == .recording)
         let expected = confirms ? "In cluster there: A disk." : "The topic m in cluster there"
         #expect(erasing.progress.limits.first?.hasPrefix(expected) == true, "\(erasing.progress.limits)")
+        #expect(erasing.progress.gaps.map(\.name) == (confirms ? [] : ["mirror:there/m"]))
     }
 
-    @Test("after a claim of the store, a certificate does not vouch for the former owner's objects")
-    func claimedStore() throws {
-        for claims in [false, true] {
-            var erasing = try Erasing()
-            #expect(try erasing.world.run(RotateStoreToken(seen: 7, claims: claims)))
-            for _ in 0..<2 { try erasing.work(1, 2, 3) }
-            #expect(erasing.progress.stage == .recording)
-            #expect(erasing.progress.limits.contains { $0.contains("former owner") } == claims)
+    @Test("whom the brokers and a mirror have found outlasts the rounds and the hashes")
+    func findings() throws {
+        var erasing = try Erasing(mirroredBy: "dr")
+        for index in [0, 2, 7] {
+            try erasing.world.run(
+                ReportErasure("e", .found(SubjectSet([index]), in: erasing.partition.topic, isDecoded: false)))
+            try erasing.work(1, 2, 3, finding: index == 7 ? 0 : 1)
         }
+        let confirmation = ErasureProgress.Confirmation(cluster: "there", link: "dr", id: "e.dr", certificateHash: "0")
+        let place = ErasedPlace(.replicas, of: "m", on: NodeID(1), in: "there")
+        try erasing.world.run(
+            ReportErasure("e", .confirmed(confirmation, places: [place], limits: [], evidence: sampleEvidence)))
+        try erasing.world.run(ReportErasure("e", .recorded(certificate: "text")))
+        #expect(erasing.progress.findings.map { $0.subjects.indexes } == [[0, 2], [1]])
+        #expect(erasing.progress.gaps == sampleEvidence.gaps && erasing.world.image.erasure("e")?.decodes == true)
     }
 
     @Test("an id places one order, open orders have a limit, and so do the certified ones that are kept")
@@ -164,5 +171,25 @@ let sampleProgress: ErasureProgress = {
     progress.confirmations = [.init(cluster: "there", link: "dr", id: "3f.dr", certificateHash: "ab")]
     (progress.places, progress.limits) = ([place], ["Backups."])
     (progress.finishedAt, progress.certificate) = (Timestamp(1_700_000_001_000), "text")
+    return progress
+}()
+
+private let sampleEvidence = ErasureEvidence(
+    findings: [ErasureFinding(SubjectSet([1, 9]), in: "m", of: "there")],
+    gaps: [ErasureGap(.remains, "versions:m", "old versions", remedy: "Wait.")])
+
+let decodingOrder: ErasureOrder = {
+    var order = sampleOrder
+    (order.subjects, order.scopes[0].subjectField) = (
+        HashedSubjects(key: 1, hashes: [3, 2], decodes: true), "field:card"
+    )
+    return order
+}()
+
+let judgedProgress: ErasureProgress = {
+    var progress = sampleProgress
+    (progress.findings, progress.gaps) = (sampleEvidence.findings, sampleEvidence.gaps)
+    (progress.hasDecoded, progress.hasDecodedMatch, progress.isJudged) = (true, true, true)
+    (progress.deletedVersionCount, progress.places[0].unreadCount) = (0, 5)
     return progress
 }()

@@ -142,6 +142,8 @@ private let clusterRecords: [(name: String, record: MetadataRecord)] = [
     ("tier-committed-with-nonce", .tierCommitted(folder: sampleFolder.id, PartitionIndex(2), pointerWithNonce)),
     ("store-ownership-set", .storeOwnershipSet(sampleOwnership)),
     ("erasure-order-set", .erasure(.orderSet(sampleOrder))),
+    ("erasure-order-set-decoding", .erasure(.orderSet(decodingOrder))),
+    ("erasure-progress-set-judged", .erasure(.progressSet(id: sampleOrder.id, judgedProgress))),
     ("erasure-progress-set", .erasure(.progressSet(id: sampleOrder.id, sampleProgress))),
     ("restore-set", .restoreSet(ClusterRestore(source: "lost", snapshot: "snapshots/lost/7.index", attempt: 5))),
     ("erasure-order-removed", .erasure(.orderRemoved(id: sampleOrder.id))),

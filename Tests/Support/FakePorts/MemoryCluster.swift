@@ -31,12 +31,13 @@ package final class MemoryCluster: LocalCluster, TaskRuntime {
         id: NodeID(1), clusterID: "here", incarnation: IncarnationID(high: 1, low: 1), settings: BrokerSettings(),
         isAudited: true)
 
-    package init() throws {
+    /// - Parameter store: The location of the broker's object store.
+    package init(store: String? = nil) throws {
         _ = try run(UpdateFeatures([FeatureUpdate(name: Features.metadata.name, level: Features.metadata.levelMax)]))[0]
             .get()
         let listener = BrokerListener(name: "PLAINTEXT", host: "here", port: 9092, securityProtocol: .plaintext)
         let registration = RegisterBroker(
-            id: broker.id, incarnation: IncarnationID(high: 1, low: 1), listeners: [listener], rack: nil)
+            id: broker.id, incarnation: IncarnationID(high: 1, low: 1), listeners: [listener], store: store)
         let epoch = try run(registration).get()
         let offset = snapshot.offset
         _ = try run(

@@ -44,7 +44,7 @@ extension ErasureService: RPCSubject {
 // MARK: Audit
 
 extension Admin.ErasureStartRequest: AuditedCall {
-    var auditedParts: [AuditedPart] { [AuditedPart("topic:\(topic)", "subjects: \(subjects.count)")] }
+    var auditedParts: [AuditedPart] { [AuditedPart("topic:\(topic)", "subjects: \(subjectCount)")] }
 }
 
 extension Admin.ErasureRepeatRequest: AuditedCall {

@@ -6,6 +6,7 @@ internal import ClusterSecurity
 internal import Erasing
 internal import Metadata
 internal import NodeRuntime
+internal import ObjectStorage
 internal import Primitives
 internal import Restoring
 internal import Shard
@@ -34,10 +35,33 @@ struct ShardErasure: ErasureHost {
     }
 
     func passes(of order: ErasureOrder) async throws -> [TopicID: any ErasurePass]? {
-        guard let worker = try await ask({ $1($0.duties?.cleanerWorker) }) else { return nil }
+        let (cleaner, image, registry) = try await ask { $1(($0.duties?.cleanerWorker, $0.image, $0.node.registry)) }
+        guard let worker = cleaner else { return nil }
+        // Another broker may have registered a schema that this one has yet to read.
+        var isCurrent = true
+        if order.subjects?.decodes == true, let port = registry.port {
+            isCurrent = (try? await port.latestImage()) != nil
+        }
         return order.scopes.reduce(into: [:]) { passes, scope in
-            passes[scope.id] = order.rule(for: scope).map {
-                Pass(host: self, scope: scope, rule: $0, isPassedOn: order.id != order.rootID, worker: worker)
+            passes[scope.id] = order.rule(for: scope, in: image, registry, isCurrent: isCurrent).map {
+                Pass(
+                    host: self, scope: scope, rule: $0, witness: ErasureWitness(of: order.id, in: scope),
+                    isPassedOn: order.id != order.rootID, worker: worker)
+            }
+        }
+    }
+
+    func objectStore() async throws -> (any ObjectStore)? {
+        // It fails only when the shards have stopped.
+        do { return try await shards.objectStore() } catch { throw CancellationError() }
+    }
+
+    func awaitStoreLease() async throws -> String? {
+        try await ask { shard, reply in
+            guard let store = shard.store else { return reply("it has no object store") }
+            store.pursue(.use) { result in
+                if case .failure(let refusal) = result { return reply("\(refusal)") }
+                reply(store.graceEnd == nil ? nil : "\(StoreRefusal.inGracePeriod)")
             }
         }
     }
@@ -89,6 +113,7 @@ private struct Pass: ErasurePass {
     let host: ShardErasure
     let scope: ErasureScope
     let rule: ErasureRule
+    let witness: ErasureWitness
     /// Whether the order has the ends of another one, which a mirror may not have reached.
     let isPassedOn: Bool
     let worker: any CompactionWorker
@@ -98,11 +123,11 @@ private struct Pass: ErasurePass {
     }
 
     func eraseReplica(of id: PartitionID) async throws -> ErasureAttempt {
-        ErasureAttempt(try await ask(about: id) { $0.eraser.eraseReplica(id, $1, with: worker, reply: $2) })
+        ErasureAttempt(try await ask(about: id) { $0.eraser.eraseReplica(id, $1, witness, with: worker, reply: $2) })
     }
 
     func eraseTier(of id: PartitionID) async throws -> ErasureAttempt {
-        ErasureAttempt(try await ask(about: id) { $0.eraser.eraseTier(id, $1, reply: $2) })
+        ErasureAttempt(try await ask(about: id) { $0.eraser.eraseTier(id, $1, witness, reply: $2) })
     }
 
     func awaitReplacedPieces(of id: PartitionID) async throws -> String? {
@@ -110,7 +135,9 @@ private struct Pass: ErasurePass {
     }
 
     func eraseStrays() async throws -> ErasureAttempt? {
-        let outcome = try await host.ask { $0.eraser.eraseStrays(ofTopic: scope.name, rule, with: worker, reply: $1) }
+        let outcome = try await host.ask {
+            $0.eraser.eraseStrays(ofTopic: scope.name, rule, witness, with: worker, reply: $1)
+        }
         return outcome.map(ErasureAttempt.init)
     }
 
@@ -128,6 +155,8 @@ private struct Pass: ErasurePass {
 
 extension ErasureAttempt {
     fileprivate init(_ outcome: ErasureOutcome) {
-        self.init(erasedCount: outcome.erasedCount, scannedCount: outcome.scannedCount, obstacle: outcome.obstacle)
+        self.init(
+            erasedCount: outcome.erasedCount, scannedCount: outcome.scannedCount, unreadCount: outcome.unreadCount,
+            obstacle: outcome.obstacle)
     }
 }

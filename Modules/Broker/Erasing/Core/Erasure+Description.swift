@@ -25,6 +25,9 @@ extension Erasure {
             ($0.subjectCount, $0.stage, $0.topics) = (Int32(clamping: order.subjectCount), stage, topics)
             $0.places = places(besides: hidden).map(Admin.ErasedPlace.init)
             ($0.awaited, $0.limits) = (awaited(in: image), limits(in: image))
+            ($0.verdict, $0.findings, $0.tracksSubjects) = (
+                verdict(of: gaps(in: image), besides: hidden), findings, decodes
+            )
             guard progress.stage == .certified else { return }
             ($0.certifiedAt, $0.certificateHash) = (
                 progress.finishedAt, ErasureCertificate.hash(of: progress.certificate)
@@ -34,7 +37,9 @@ extension Erasure {
 
     /// The dead-letter topics in which nothing was found. They are read in any case, and may be other tenants'.
     var untouchedLetterTopics: Set<String> {
-        let touched = progress.places.filter { $0.cluster.isEmpty && $0.erasedCount > 0 }.map(\.topic)
+        let touched =
+            progress.places.filter { $0.cluster.isEmpty && ($0.erasedCount > 0 || $0.unreadCount != nil) }.map(\.topic)
+            + progress.findings.filter(\.cluster.isEmpty).map(\.topic)
         return Set(order.scopes.dropFirst().filter { !$0.lettersOf.isEmpty }.map(\.name)).subtracting(touched)
     }
 
@@ -70,11 +75,17 @@ extension Erasure {
         let mirrors = awaitedCopies(in: image).map {
             "Link \($0.link) of cluster \($0.cluster) has yet to confirm the erasure from its mirror \($0.name)."
         }
-        return obstacles(among: debts.keys, in: image) + working + removals + mirrors
+        let searcher = storeSearcher(in: image).map { [$0] } ?? []
+        let search = searcher.filter { obstacle(of: $0, in: image) == nil }.map {
+            "Broker \($0) has yet to search the object store for old versions."
+        }
+        return obstacles(among: debts.keys + searcher, in: image) + working + removals + search + mirrors
     }
 
     /// Whether a broker that has work to do is away, or cannot go on.
-    func isHeldUp(in image: MetadataImage) -> Bool { !obstacles(among: debts(in: image).keys, in: image).isEmpty }
+    func isHeldUp(in image: MetadataImage) -> Bool {
+        !obstacles(among: debts(in: image).keys + (storeSearcher(in: image).map { [$0] } ?? []), in: image).isEmpty
+    }
 
     private func obstacles(among debtors: some Sequence<NodeID>, in image: MetadataImage) -> [String] {
         debtors.sorted().compactMap { obstacle(of: $0, in: image) }
@@ -103,5 +114,6 @@ extension Admin.ErasedPlace {
         (clusterID, kind, topic) = (place.cluster, place.kind.rawValue, place.topic)
         broker = place.broker == .none ? nil : place.broker
         (erasedRecordCount, scannedRecordCount) = (place.erasedCount, place.scannedCount)
+        unreadRecordCount = place.unreadCount ?? 0
     }
 }

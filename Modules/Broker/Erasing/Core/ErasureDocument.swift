@@ -16,14 +16,16 @@ package struct ErasureDocument: Codable {
         var id: String
         var ends: [Int64]
         var lettersOf: [String]
+        var subjectField: String?
     }
 
-    private static let currentVersion = 1
+    /// An earlier release refuses an order that decodes, because it would compare raw bytes and certify the result.
+    private static let (rawVersion, decodingVersion) = (1, 2)
     private static let digitCount = 32
-    /// Every dead-letter topic of an order lists the topics that its letters come from: one or two in a real order.
-    private static let originCountMax = 100
+    /// Every dead-letter topic of an order lists the topics that its letters come from: a few in a real order.
+    private static let originCountMax = 1_000
 
-    private var version = Self.currentVersion
+    private var version: Int
     private var id: String
     private var topics: [Topic]
     private var subjectField: String
@@ -38,9 +40,12 @@ package struct ErasureDocument: Codable {
     /// Returns nil once the order has lost its subjects.
     package init?(_ order: ErasureOrder) {
         guard let subjects = order.subjects else { return nil }
+        version = subjects.decodes ? Self.decodingVersion : Self.rawVersion
         (id, subjectField, reference, orderedBy) = (order.id, order.subjectField, order.reference, order.orderedBy)
         topics = order.scopes.map {
-            Topic(name: $0.name, id: "\($0.id)", ends: $0.ends.map(\.rawValue), lettersOf: $0.lettersOf)
+            Topic(
+                name: $0.name, id: "\($0.id)", ends: $0.ends.map(\.rawValue), lettersOf: $0.lettersOf,
+                subjectField: subjects.decodes ? $0.subjectField : nil)
         }
         (key, hashes) = (Self.digits(of: subjects.key), subjects.hashes.map(Self.digits))
         orderedAt = order.orderedAt.rawValue
@@ -63,26 +68,29 @@ package struct ErasureDocument: Codable {
     }
 
     private func order() throws(RPCError) -> ErasureOrder {
-        guard version == Self.currentVersion else {
+        let decodes = version == Self.decodingVersion
+        guard decodes || version == Self.rawVersion else {
             throw Self.invalid("this release does not know version \(version)")
         }
-        guard let field = ErasureSubject.read(subjectField), field != .unnamed else {
-            throw Self.invalid("its subjectField is neither key nor header:NAME")
-        }
-        let numbers = Set(hashes).compactMap(Self.number)
-        guard let key = Self.number(key), !hashes.isEmpty, numbers.count == Set(hashes).count else {
+        let field = try Self.field(subjectField, decodes: decodes)
+        let numbers = hashes.compactMap(Self.number)
+        guard let key = Self.number(key), !hashes.isEmpty, numbers.count == hashes.count else {
             throw Self.invalid("its key and hashes must have \(Self.digitCount) hexadecimal digits each")
         }
         guard numbers.count <= Admin.ErasureStartRequest.subjectCountMax else {
             throw Self.invalid("it has more than \(Admin.ErasureStartRequest.subjectCountMax) subjects")
         }
-        let scopes = topics.compactMap { topic in
+        var scopes = topics.compactMap { topic in
             TopicID(topic.id).map {
                 ErasureScope(name: topic.name, id: $0, ends: topic.ends.map { Offset($0) }, lettersOf: topic.lettersOf)
             }
         }
         guard !topics.isEmpty, scopes.count == topics.count, topics.allSatisfy({ ($0.ends.min() ?? -1) >= 0 }) else {
             throw Self.invalid("each of its topics needs an id and end offsets")
+        }
+        for (number, topic) in topics.enumerated() {
+            guard decodes, let own = topic.subjectField else { continue }
+            scopes[number].subjectField = try Self.field(own, decodes: true)
         }
         let origins = Set(topics.flatMap(\.lettersOf))
         guard Set(topics.map(\.name)).count == topics.count, origins.count <= Self.originCountMax,
@@ -92,11 +100,19 @@ package struct ErasureDocument: Codable {
                 "it repeats a topic, or its lettersOf are not at most \(Self.originCountMax) topic names")
         }
         var order = ErasureOrder(
-            id: id.onOneLine, scopes: scopes, subjectField: "\(field)",
-            subjects: HashedSubjects(key: key, hashes: numbers.sorted()))
+            id: id.onOneLine, scopes: scopes, subjectField: field,
+            subjects: HashedSubjects(key: key, hashes: decodes ? numbers : Set(numbers).sorted(), decodes: decodes))
         (order.reference, order.orderedBy) = (reference.onOneLine, orderedBy.onOneLine)
         order.orderedAt = Timestamp(orderedAt)
         return order
+    }
+
+    private static func field(_ text: String, decodes: Bool) throws(RPCError) -> String {
+        switch ErasureSubject.read(text) {
+        case nil, .unnamed: throw invalid("its subjectField is not key, header:NAME or field:PATH")
+        case .field where !decodes: throw invalid("version \(rawVersion) has no subjectField field:PATH")
+        case let field?: return "\(field)"
+        }
     }
 
     private static func digits(of number: UInt128) -> String {

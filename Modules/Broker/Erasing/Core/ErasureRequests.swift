@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import AdminProtocol
-internal import ClusterControl
+package import AdminProtocol
+package import ClusterControl
 package import Metadata
 internal import Primitives
-internal import WireProtocol
+package import WireProtocol
 
 /// A topic that no order can be about.
 package enum ErasureTopicRefusal: Error {
@@ -23,12 +23,25 @@ extension Admin.ErasureStartRequest {
     /// A shorter subject, such as the number 7, is part of many a harmless reference.
     private static let revealingByteCountMin = 4
 
+    package var subjectCount: Int { subjects.count + hashes.count / 16 }
+
+    /// - Parameter key: Used unless the caller has hashed the subjects.
+    func hashedSubjects(under key: UInt128, decodes: Bool) -> HashedSubjects {
+        let key = SubjectHash.numbers(in: hashKey)?.first ?? key
+        let all = (SubjectHash.numbers(in: hashes) ?? []) + subjects.map { SubjectHash.hash(of: $0, under: key) }
+        return HashedSubjects(key: key, hashes: decodes ? all : Set(all).sorted(), decodes: decodes)
+    }
+
     /// No message quotes the request's texts, because a refusal is audited.
     func check() throws(RPCError) {
-        guard (1...Self.subjectCountMax).contains(subjects.count) else {
+        let isHashed = !hashes.isEmpty || !hashKey.isEmpty
+        guard !isHashed || subjects.isEmpty && hashKey.count == 16 && hashes.count.isMultiple(of: 16) else {
+            throw RPCError(.invalidRequest, "an order has either subjects, or a key and hashes of 16 bytes each")
+        }
+        guard (1...Self.subjectCountMax).contains(subjectCount) else {
             throw RPCError(
-                .invalidRequest, "an order needs 1 to \(Self.subjectCountMax) subjects, and has \(subjects.count)",
-                remedy: subjects.isEmpty ? "" : "Place several orders.")
+                .invalidRequest, "an order needs 1 to \(Self.subjectCountMax) subjects, and has \(subjectCount)",
+                remedy: subjectCount == 0 ? "" : "Place several orders.")
         }
         if let empty = subjects.firstIndex(where: \.isEmpty) {
             throw RPCError(.invalidRequest, "subject number \(empty + 1) is empty")
@@ -78,10 +91,11 @@ extension Admin.ErasureConfirmRequest {
     /// What one link may add to an order's record in the metadata.
     private static let confirmedPlaceCountMax = 2_000
     private static let confirmedLimitCountMax = 50
+    private static let confirmedFindingCountMax = 200
     private static let confirmedTextCountMax = 600
 
     /// The confirmation, within the bounds of the metadata.
-    func fact() throws(RPCError) -> ReportErasure.Fact {
+    package func fact() throws(RPCError) -> ReportErasure.Fact {
         guard erasure.stage == .certified, erasure.places.count <= Self.confirmedPlaceCountMax else {
             throw RPCError(
                 .invalidRequest, "a link confirms a certified order of at most \(Self.confirmedPlaceCountMax) places")
@@ -92,7 +106,36 @@ extension Admin.ErasureConfirmRequest {
         let places = erasure.places.compactMap { Self.place($0, in: clusterID) }
         var limits = erasure.limits.prefix(Self.confirmedLimitCountMax).map(Self.bounded)
         if erasure.limits.count > limits.count { limits.append("Further places, which its own certificate names.") }
-        return .confirmed(confirmation, places: places, limits: limits)
+        return .confirmed(
+            confirmation, places: places, limits: limits, evidence: ErasureEvidence(findings: findings, gaps: gaps))
+    }
+
+    private var findings: [ErasureFinding] {
+        erasure.findings.prefix(Self.confirmedFindingCountMax).map {
+            ErasureFinding(
+                SubjectSet(bitmap: Array($0.foundBitmap.array.prefix(Admin.ErasureStartRequest.subjectCountMax / 8))),
+                in: Self.bounded($0.topic), of: $0.clusterID.isEmpty ? clusterID : Self.bounded($0.clusterID))
+        }
+    }
+
+    /// The checks of the other cluster's verdict that have not passed. An earlier release sends none, and does not pass.
+    private var gaps: [ErasureGap] {
+        var theirs = erasure.verdict.checks.compactMap(ErasureGap.init)
+        if erasure.verdict.checks.isEmpty {
+            let problem = "keys with a schema and old versions of objects, at which its earlier release does not look"
+            theirs = [ErasureGap(.notLookedAt, "release", problem, remedy: "Upgrade it, and repeat the order.")]
+        }
+        theirs = theirs.filter { $0.kind == .remains } + theirs.filter { $0.kind != .remains }
+        if theirs.count > Self.confirmedLimitCountMax {
+            let rest = ErasureGap(
+                theirs[Self.confirmedLimitCountMax].kind, "others", "further places, which its own certificate names")
+            theirs = theirs.prefix(Self.confirmedLimitCountMax) + [rest]
+        }
+        return theirs.map {
+            ErasureGap(
+                $0.kind, ErasureGap.prefix(ofLink: link, in: clusterID) + Self.bounded($0.name),
+                "in cluster \(clusterID): \(Self.bounded($0.headline))", remedy: Self.bounded($0.remedy))
+        }
     }
 
     private static func place(_ theirs: Admin.ErasedPlace, in cluster: String) -> ErasedPlace? {
@@ -103,6 +146,7 @@ extension Admin.ErasureConfirmRequest {
         // The controller adds counts up, and must not overflow.
         place.erasedCount = min(max(0, theirs.erasedRecordCount), 1 << 44)
         place.scannedCount = min(max(0, theirs.scannedRecordCount), 1 << 44)
+        place.unreadCount = theirs.unreadRecordCount > 0 ? min(theirs.unreadRecordCount, 1 << 44) : nil
         return place
     }
 

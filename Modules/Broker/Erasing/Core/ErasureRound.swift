@@ -27,6 +27,8 @@ package struct ErasureRound: Sendable {
     /// The replicas that were erased before they had caught up, the tiers that only wait for deletions, and the strays
     /// that are done.
     var passed: Set<Place> = []
+    /// By the attempts at the store that have not been reported.
+    var deletedVersionCount: Int64 = 0
     package private(set) var retryAt: Instant
     private var reportedAt: Instant
     private var heldUpSince: Instant?
@@ -53,8 +55,10 @@ package struct ErasureRound: Sendable {
             unfinished[place] = outcome
             return outcome.obstacle
         }
-        work.visits.append(
-            .init(place.kind, place.partition, erasedCount: outcome.erasedCount, scannedCount: outcome.scannedCount))
+        var visit = ErasureWork.Visit(
+            place.kind, place.partition, erasedCount: outcome.erasedCount, scannedCount: outcome.scannedCount)
+        visit.unreadCount = outcome.unreadCount > 0 ? outcome.unreadCount : nil
+        work.visits.append(visit)
         work.isSwept = false
         return nil
     }
@@ -70,6 +74,10 @@ package struct ErasureRound: Sendable {
     }
 
     package mutating func reported(at now: Instant) { (work.visits, work.isSwept, reportedAt) = ([], false, now) }
+
+    func isHeldUpForLong(at now: Instant) -> Bool {
+        heldUpSince.map { now.milliseconds(since: $0) >= Self.warningMilliseconds } ?? false
+    }
 
     /// Sets the time of the next attempt.
     ///

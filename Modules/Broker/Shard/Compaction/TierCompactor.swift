@@ -30,6 +30,8 @@ final class TierCompactor {
     /// A pass with more new pieces commits in parts, which bounds what the store holds twice.
     private static let pieceCountPerSwapMax = 64
 
+    /// Called before each swap, with what the pass has done. The pass ends unless it is told to go on.
+    var willSwap: (CompactionCounts, _ goOn: @escaping (Bool) -> Void) -> Void = { $1(true) }
     /// Called after each swap, with what the pass has done up to it.
     var swapped: (CompactionCounts) -> Void = { _ in }
 
@@ -127,8 +129,11 @@ final class TierCompactor {
             swapped(job.pass.counts)
             body()
         }
-        leader.swap(in: unswapped, cleanedOffset: offset, reply: committed)
-        (unswapped, unchanged, newPieceCount) = ([], [], 0)
+        willSwap(job.pass.counts) { [self] goesOn in
+            guard goesOn, mayGoOn else { return end(.gone) }
+            leader.swap(in: unswapped, cleanedOffset: offset, reply: committed)
+            (unswapped, unchanged, newPieceCount) = ([], [], 0)
+        }
     }
 
     /// Keeps to `log.cleaner.io.max.bytes.per.second`.

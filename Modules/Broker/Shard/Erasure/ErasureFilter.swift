@@ -2,6 +2,7 @@
 
 package import Metadata
 package import Primitives
+internal import RecordPrivacy
 internal import Settings
 package import StorageEngine
 
@@ -21,7 +22,7 @@ struct ErasureFilter {
     var isEmpty: Bool { codecs == nil }
 
     /// - Returns: The topics of the orders that are no longer applied. Nothing cached of them may be served any more.
-    mutating func follow(_ image: MetadataImage) -> Set<TopicID> {
+    mutating func follow(_ image: MetadataImage, _ registry: SchemaRegistrySlot) -> Set<TopicID> {
         guard image.hasOpenErasures || !isEmpty else { return [] }
         let orders = image.openErasures().filter { $0.progress.stage == .running }.map(\.order)
         let current = Dictionary(uniqueKeysWithValues: orders.map { ($0.id, $0.scopes.map(\.id)) })
@@ -30,7 +31,9 @@ struct ErasureFilter {
         (topicsByOrder, rules) = (current, [:])
         for order in orders {
             for scope in order.scopes {
-                if let rule = order.rule(for: scope) { rules[scope.id, default: []].append((scope, rule)) }
+                // A fetch cannot wait for a schema that may never come. The pass has the last word.
+                guard let rule = order.rule(for: scope, in: image, registry, isCurrent: true) else { continue }
+                rules[scope.id, default: []].append((scope, rule))
             }
         }
         codecs = orders.isEmpty ? nil : codecs ?? CompactionCodecs()
@@ -46,6 +49,9 @@ struct ErasureFilter {
             guard case .bytes(var bytes) = read.records else { return .success(read) }
             do throws(CompactionFault) {
                 for rule in reaching { bytes = try rule.erase(from: bytes, with: codecs) }
+            } catch .schemasUnavailable {
+                // Every client retries this code.
+                return .failure(.offsetNotAvailable)
             } catch {
                 // Records that cannot be parsed may be a subject's.
                 return .failure(.log(.disk(DiskFault(.read, target: "\(id)", errno: 5))))
@@ -59,9 +65,20 @@ struct ErasureFilter {
 
 extension ErasureOrder {
     /// The rule for one of the order's topics, without an end; nil once the order has lost its subjects.
-    package func rule(for scope: ErasureScope) -> ErasureRule? {
+    ///
+    /// - Parameter isCurrent: Whether a schema that the registry lacks may be taken for unknown, and not for late.
+    package func rule(
+        for scope: ErasureScope, in image: MetadataImage, _ registry: SchemaRegistrySlot, isCurrent: Bool
+    ) -> ErasureRule? {
+        guard let subjects else { return nil }
         let header: String? = if case .header(let name) = ErasureSubject.read(subjectField) { name } else { nil }
-        return subjects.map { ErasureRule(header: header, key: $0.key, hashes: $0.hashes, lettersOf: scope.lettersOf) }
+        var rule = ErasureRule(header: header, key: subjects.key, hashes: subjects.hashes, lettersOf: scope.lettersOf)
+        guard subjects.decodes else { return rule }
+        let fields = [subjectField] + (scope.subjectField.map { $0 == subjectField ? [] : [$0] } ?? [])
+        rule.decoder = RecordSubjects(
+            fields.compactMap(ErasureSubject.read), in: SchemaScope(scope.name, in: image), registry,
+            isCurrent: isCurrent)
+        return rule
     }
 }
 

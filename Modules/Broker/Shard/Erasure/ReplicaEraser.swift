@@ -10,6 +10,7 @@ package struct ErasureOutcome: Sendable {
     /// The records that are gone for good, also if the attempt has failed afterwards.
     package var erasedCount: Int64 = 0
     package var scannedCount: Int64 = 0
+    package var unreadCount: Int64 = 0
     /// Why the place needs another attempt, without a full stop; nil if it is done.
     package var obstacle: String?
 
@@ -49,15 +50,17 @@ final class ReplicaEraser {
 
     private let partition: Partition
     private unowned let shard: BrokerShard
+    private let witness: ErasureWitness
     private let worker: any CompactionWorker
     private let reply: (ErasureOutcome) -> Void
     private var outcome = ErasureOutcome()
 
     init(
-        of partition: Partition, on shard: BrokerShard, with worker: any CompactionWorker,
+        of partition: Partition, on shard: BrokerShard, _ witness: ErasureWitness, with worker: any CompactionWorker,
         reply: @escaping (ErasureOutcome) -> Void
     ) {
         (self.partition, self.shard, self.worker, self.reply) = (partition, shard, worker, reply)
+        self.witness = witness
     }
 
     private var isHere: Bool { shard.partitions[partition.id] === partition && !shard.isDraining }
@@ -83,7 +86,16 @@ final class ReplicaEraser {
         } catch { return fail(.pass(error)) }
         guard let job = pass.map(Job.init) else { return awaitRemoval(checksLeft: Self.removalCheckCountMax) }
         let carried = LoopConfined(self, home: shard.index)
-        worker.advance(job, for: shard.index) { carried.value(on: $0).note($1, of: job.pass, in: erasure) }
+        worker.advance(job, for: shard.index) { carried.value(on: $0).report($1, of: job.pass, in: erasure) }
+    }
+
+    private func report(_ step: CompactionStep, of pass: SegmentErasure, in erasure: LogErasure) {
+        guard case .cleaned(let segment) = step else { return note(step, of: pass, in: erasure) }
+        witness.record(pass.counts, on: shard) { [self] isRecorded in
+            guard !isRecorded, isHere else { return note(step, of: pass, in: erasure) }
+            partition.log.removeCleaned(segment, on: shard.blockingDisk)
+            end("cannot be erased, because \(ErasureWitness.obstacle)")
+        }
     }
 
     private func note(_ step: CompactionStep, of pass: SegmentErasure, in erasure: LogErasure) {
@@ -107,6 +119,7 @@ final class ReplicaEraser {
         case .stopped: return end("is being closed")
         }
         outcome.scannedCount += pass.counts.readRecordCount
+        outcome.unreadCount += pass.counts.unreadRecordCount
         var erasure = erasure
         erasure.next = pass.offsets.upperBound
         advance(erasure)

@@ -10,7 +10,7 @@ extension ShardEraser {
     ///
     /// - Parameter reply: Gets nil if there are none.
     package func eraseStrays(
-        ofTopic name: String, _ rule: ErasureRule, with worker: any CompactionWorker,
+        ofTopic name: String, _ rule: ErasureRule, _ witness: ErasureWitness, with worker: any CompactionWorker,
         reply: @escaping (ErasureOutcome?) -> Void
     ) {
         let folders: [String]
@@ -26,7 +26,8 @@ extension ShardEraser {
                     obstacle: "the folder \(unassigned) belongs to no replica, and is not yet marked as a stray"))
         }
         let strays = folders.compactMap { StrayErasure($0, ofTopic: name, rule, at: shard.wallClock) }
-        strays.isEmpty ? reply(nil) : erase(strays[...], after: ErasureOutcome(), with: worker, reply: reply)
+        guard !strays.isEmpty else { return reply(nil) }
+        erase(strays.map(StrayJob.init)[...], after: ErasureOutcome(), witness, with: worker, reply: reply)
     }
 
     private func isUnassigned(_ folder: String, ofTopic name: String) -> Bool {
@@ -36,15 +37,28 @@ extension ShardEraser {
     }
 
     private func erase(
-        _ strays: ArraySlice<StrayErasure>, after earlier: ErasureOutcome, with worker: any CompactionWorker,
+        _ strays: ArraySlice<StrayJob>, after earlier: ErasureOutcome, _ witness: ErasureWitness,
+        with worker: any CompactionWorker,
         reply: @escaping (ErasureOutcome) -> Void
     ) {
-        guard let job = strays.first.map(StrayJob.init) else { return reply(earlier) }
+        guard let job = strays.first else { return reply(earlier) }
         let carried = LoopConfined(reply, home: shard.index)
         worker.advance(job, for: shard.index) { shard, step in
+            let reply = carried.value(on: shard)
             var outcome = earlier
             outcome.erasedCount += job.erasure.erasedCount
             outcome.scannedCount += job.erasure.scannedCount
+            outcome.unreadCount += job.erasure.unreadCount
+            if case .finished = step, let counts = job.erasure.pendingRemoval {
+                return witness.record(counts, on: shard) { isRecorded in
+                    guard !isRecorded else {
+                        return shard.eraser.erase(strays, after: earlier, witness, with: worker, reply: reply)
+                    }
+                    outcome.obstacle = "the stray \(job.erasure.folder) waits, because \(ErasureWitness.obstacle)"
+                    worker.abandon(job)
+                    reply(outcome)
+                }
+            }
             let problem: String? =
                 switch step {
                 case .finished, .cleaned: job.fault?.sentence
@@ -54,9 +68,9 @@ extension ShardEraser {
             if let problem, shard.disk.exists(job.erasure.folder) {
                 outcome.obstacle =
                     "the stray \(job.erasure.folder) cannot be erased, and may be removed by hand: \(problem)"
-                return carried.value(on: shard)(outcome)
+                return reply(outcome)
             }
-            shard.eraser.erase(strays.dropFirst(), after: outcome, with: worker, reply: carried.value(on: shard))
+            shard.eraser.erase(strays.dropFirst(), after: outcome, witness, with: worker, reply: reply)
         }
     }
 }
@@ -73,7 +87,10 @@ private final class StrayJob: CleanerJob, @unchecked Sendable {
     func step(on disk: any Disk) -> CompactionStep? {
         // An operator may have removed the folder, which opening would make again.
         guard byteCount > 0 || disk.exists(erasure.folder) else { return .finished }
-        do throws(StrayErasure.Fault) { return try erasure.step(on: disk) ? .finished : nil } catch {
+        do throws(StrayErasure.Fault) {
+            // The shard reports a finding before the next step removes it.
+            return try erasure.step(on: disk) || erasure.pendingRemoval != nil ? .finished : nil
+        } catch {
             abandon(on: disk)
             fault = error
             return .finished

@@ -40,7 +40,7 @@ package struct ShardEraser {
 
     /// Removes the rule's records from the log of a replica of this shard, and then all files that had them.
     package func eraseReplica(
-        _ id: PartitionID, _ rule: ErasureRule, with worker: any CompactionWorker,
+        _ id: PartitionID, _ rule: ErasureRule, _ witness: ErasureWitness, with worker: any CompactionWorker,
         reply: @escaping (ErasureOutcome) -> Void
     ) {
         guard let partition = shard.partitions[id] else {
@@ -50,7 +50,7 @@ package struct ShardEraser {
             return reply(ErasureOutcome(obstacle: "\(partition.folder) is being compacted"))
         }
         partition.scheduled.isRewriting = true
-        let eraser = ReplicaEraser(of: partition, on: shard, with: worker) { outcome in
+        let eraser = ReplicaEraser(of: partition, on: shard, witness, with: worker) { outcome in
             partition.scheduled.isRewriting = false
             reply(outcome)
         }

@@ -7,7 +7,9 @@ internal import Tiering
 
 extension ShardEraser {
     /// Rewrites the pieces that have one of the rule's records, as the leader of a tiered partition.
-    package func eraseTier(_ id: PartitionID, _ rule: ErasureRule, reply: @escaping (ErasureOutcome) -> Void) {
+    package func eraseTier(
+        _ id: PartitionID, _ rule: ErasureRule, _ witness: ErasureWitness, reply: @escaping (ErasureOutcome) -> Void
+    ) {
         guard let leader = shard.tierWriter[id] else {
             return reply(.init(obstacle: "a remote log has no leader yet"))
         }
@@ -23,12 +25,19 @@ extension ShardEraser {
         let compactor = TierCompactor(for: leader, .erasure(rule)) { ended in
             partition.scheduled.isRewriting = false
             switch ended {
-            case .finished(let counts): outcome.scannedCount = counts.readRecordCount
+            case .finished(let counts):
+                (outcome.scannedCount, outcome.unreadCount) = (counts.readRecordCount, counts.unreadRecordCount)
             case .failed(let trouble): outcome.obstacle = "\(name) cannot be erased: \(trouble.erasureSentence)"
             case .storeFailed: outcome.obstacle = "\(name) cannot be erased, because the object store fails"
-            case .nothing, .gone: outcome.obstacle = leader.obstacle
+            case .nothing, .gone: outcome.obstacle = outcome.obstacle ?? leader.obstacle
             }
             reply(outcome)
+        }
+        compactor.willSwap = { [shard] counts, goOn in
+            witness.record(counts, on: shard) { isRecorded in
+                if !isRecorded { outcome.obstacle = "\(name) cannot be erased, because \(ErasureWitness.obstacle)" }
+                goOn(isRecorded)
+            }
         }
         compactor.swapped = { outcome.erasedCount = $0.removedRecordCount }
         compactor.start()

@@ -2,6 +2,7 @@
 
 package import Metadata
 internal import Primitives
+internal import Settings
 
 extension Erasure {
     /// Whether the store has yet to lose a discarded folder of one of the order's topics.
@@ -13,10 +14,181 @@ extension Erasure {
     /// deletion before it leaves a version behind.
     package func awaitsStoreSearch(in image: MetadataImage) -> Bool {
         progress.stage == .running && progress.round > 1 && !progress.hasFound && progress.deletedVersionCount == nil
-            && image.allowsRecovery && image.brokers().contains { $0.store != nil } && !awaitsRemovals(in: image)
+            && image.allowsProtection && image.brokers().contains { $0.store != nil } && !awaitsRemovals(in: image)
             && debts(in: image).isEmpty
     }
 
-    /// The places that the order has not cleaned, as the cluster is now.
-    package func gaps(in image: MetadataImage) -> [ErasureGap] { progress.gaps }
+    /// What no cluster can vouch for.
+    static let usualLimits = [
+        "Backups and snapshots of disks, and the disks of brokers that have left the cluster.",
+        "Blocks that a file system has freed, and memory that has not been used again.",
+        "Other buckets to which the object store replicates.",
+        "Copies that consumers have made, also in other topics, unless myelin.copy.of names them.",
+        "Topics in other clusters that mirrored an earlier topic of this name, or whose link was deleted earlier.",
+        "Records that were written after the order, or that name a person only in another field.",
+    ]
+
+    /// What the certificate cannot vouch for, as the cluster is now. The gaps come first, for tools that know no verdict.
+    package func limits(in image: MetadataImage) -> [String] {
+        guard progress.finishedAt == nil else { return progress.limits }
+        var seen: Set<String> = []
+        return (gaps(in: image).map(\.sentence) + remarks(in: image) + progress.limits + Self.usualLimits).filter {
+            seen.insert($0).inserted
+        }
+    }
+
+    /// The places that the order has not cleaned, as the cluster is now. Those where data remains come first.
+    package func gaps(in image: MetadataImage) -> [ErasureGap] {
+        guard progress.finishedAt == nil else { return progress.gaps }
+        let all =
+            sourceGaps(in: image) + mirrorGaps(in: image) + copyGaps(in: image) + storeGaps(in: image) + readingGaps
+            + progress.gaps
+        return all.filter { $0.kind == .remains } + all.filter { $0.kind != .remains }
+    }
+
+    /// The deleted topics that can be restored, and have the name of one of the order's topics or were a copy of one.
+    package func restorableTiers(in image: MetadataImage) -> [(folder: TierFolder, remains: TopicRemains)] {
+        let names = Set(order.scopes.map(\.name))
+        return image.retiredTiers().compactMap { folder, retirement in
+            guard let remains = retirement.remains else { return nil }
+            let origins = CopyOrigin.list(remains.configs[CopyOrigin.settingName])
+            let isRelated =
+                names.contains(folder.name) || names.contains(remains.name)
+                || origins.contains { $0 == .anyDeadLetters || names.contains($0.topic) }
+            return isRelated ? (folder, remains) : nil
+        }
+    }
+
+    private func sourceGaps(in image: MetadataImage) -> [ErasureGap] {
+        order.scopes.compactMap { scope in
+            guard let mirror = image.mirror(scope.id), mirror.link != order.origin?.link else { return nil }
+            let cluster = image.link(named: mirror.link)?.sourceCluster ?? ""
+            let relation: String
+            switch mirror.state {
+            case .mirroring, .takingOver:
+                relation = "and its records that \(scope.name) had not fetched at the time of the order"
+            case .superseded, .savingTail: relation = "which has taken over from \(scope.name)"
+            case .writable:
+                let clusters = progress.confirmations.map(\.cluster) + awaitedCopies(in: image).map(\.cluster)
+                guard !clusters.contains(cluster) else { return nil }
+                relation = "from which \(scope.name) has taken over, and which is not a mirror"
+            }
+            return ErasureGap(
+                .notLookedAt, "source:\(mirror.link)/\(mirror.sourceTopic)",
+                "the topic \(mirror.sourceTopic) at the source of link \(mirror.link)"
+                    + (cluster.isEmpty ? "" : " (cluster \(cluster))") + ", \(relation)",
+                remedy: "Erase there too.")
+        }
+    }
+
+    private func mirrorGaps(in image: MetadataImage) -> [ErasureGap] {
+        let awaited = awaitedCopies(in: image)
+        return progress.copies.filter { copy in
+            !awaited.contains { ($0.topic, $0.cluster, $0.link) == (copy.topic, copy.cluster, copy.link) }
+                && !progress.places.contains { $0.cluster == copy.cluster && $0.topic == copy.name }
+                && !isEmptyAndConfirmed(copy)
+        }.map { copy in
+            let further = Set((copy.places ?? []).map { "\($0.name) in cluster \($0.cluster)" }).sorted()
+            return ErasureGap(
+                .notLookedAt, "mirror:\(copy.cluster)/\(copy.name)",
+                "the topic \(copy.name) in cluster \(copy.cluster), which link \(copy.link) mirrored and has not erased"
+                    + (further.isEmpty ? "" : ", with its copies \(further.joined(separator: ", "))"),
+                remedy: "Erase there too.")
+        }
+    }
+
+    /// The mirror of a topic without records has no place to report.
+    private func isEmptyAndConfirmed(_ copy: TopicCopy) -> Bool {
+        order.scopes.contains { $0.id == copy.topic && $0.ends.allSatisfy { $0 == .zero } }
+            && progress.confirmations.contains { ($0.cluster, $0.link) == (copy.cluster, copy.link) }
+    }
+
+    /// The nodes of the graph of copies that are not among the order's topics.
+    private func copyGaps(in image: MetadataImage) -> [ErasureGap] {
+        let graph = CopyGraph(of: image)
+        var seen = Set(order.scopes.map(\.name))
+        let edges = graph.edges(below: order.scopes.map(\.name), downTo: .possible)
+        let certain = graph.edges(below: order.scopes.map(\.name)).filter {
+            image.topic(named: $0.copy) != nil && seen.insert($0.copy).inserted
+        }
+        var gaps = certain.map {
+            ErasureGap(
+                .notLookedAt, "copy:\($0.copy)",
+                "the topic \($0.copy), a copy of \($0.origin) that the order does not include",
+                remedy: "Run: myelin erase repeat \(order.id)")
+        }
+        // They may be any tenant's, so they are neither erased nor named.
+        let archiveCount = edges.count { $0.kind == .archive && $0.evidence == .possible && !seen.contains($0.copy) }
+        guard archiveCount > 0 else { return gaps }
+        gaps.append(
+            ErasureGap(
+                .notLookedAt, "archives",
+                "the archives of retired topics (\(CopyGraph.archivePrefix)*) that do not say whose records they hold: \(archiveCount)",
+                remedy: "Delete them, or set \(CopyOrigin.settingName)=archive:TOPIC on each, and repeat the order."))
+        return gaps
+    }
+
+    private func storeGaps(in image: MetadataImage) -> [ErasureGap] {
+        let deleted = restorableTiers(in: image).map { folder, remains in
+            ErasureGap(
+                .notLookedAt, "deleted:\(remains.name)/\(folder.id)",
+                "the objects of a deleted topic \(remains.name) in the store (folder \(folder.id)), until they expire",
+                remedy: "Remove them: myelin tier purge \(remains.name)")
+        }
+        guard !image.allowsProtection, order.scopes.contains(where: { image.tier(of: $0.id) != nil }) else {
+            return deleted
+        }
+        let versions = ErasureGap(
+            .notLookedAt, "versions:\(order.topic)", "the old versions of objects, if the bucket keeps versions",
+            remedy: "Finalize the upgrade, and repeat the order.")
+        return deleted + [versions]
+    }
+
+    private var readingGaps: [ErasureGap] {
+        guard decodes else {
+            let problem =
+                "the keys that have a schema, because an order from below metadata level 12 compares raw bytes"
+            return [
+                ErasureGap(
+                    .notLookedAt, "decoding", problem, remedy: "If the keys have one, place a new order at level 12.")
+            ]
+        }
+        return order.scopes.compactMap { scope in
+            guard case let count = progress.unreadCount(in: scope.name), count > 0 else { return nil }
+            let origin = scope.lettersOf.isEmpty ? "" : ", or do not say which topic they come from"
+            return ErasureGap(
+                .notLookedAt, "undecoded:\(scope.name)",
+                "the records of \(scope.name) that could not be decoded\(origin): \(count), counting each replica",
+                remedy: "Register their schemas and repeat the order, or trim the topic.")
+        }
+    }
+
+    /// What is particular to this order, and no place that it should have reached.
+    private func remarks(in image: MetadataImage) -> [String] {
+        let names = Set(order.scopes.map(\.name))
+        let origins = Set(CopyGraph(of: image).edges(into: order.topic).map(\.origin)).subtracting(names).sorted()
+        let compacted = order.scopes.filter { scope in
+            order.subjectField != "key" && !progress.found(in: scope.name).isEmpty
+                && image.configValue("cleanup.policy", of: .topic(scope.name))?.contains("compact") == true
+        }
+        return (origins.isEmpty ? [] : ["The topics from which \(order.topic) has its records: \(origins.count)."])
+            + compacted.map {
+                "Earlier records of an erased record's key in the compacted topic \($0.name) that do not name the "
+                    + "person. One of them can now be the key's latest."
+            }
+    }
+}
+
+extension ErasureProgress {
+    /// The records of a topic that could not be decoded. Every replica counts its own copy.
+    package func unreadCount(in topic: String, of cluster: String = "") -> Int64 {
+        places.filter { $0.topic == topic && $0.cluster == cluster }.reduce(0) { $0.clampedPlus($1.unreadCount ?? 0) }
+    }
+}
+
+extension ErasureGap {
+    /// The problem with a capital letter.
+    package var headline: String { problem.prefix(1).uppercased() + problem.dropFirst() }
+
+    package var sentence: String { headline + "." + (remedy.isEmpty ? "" : " \(remedy)") }
 }

@@ -40,7 +40,7 @@ public struct OrderErasure: ControllerCommand {
         let image = state.image
         guard !order.scopes.isEmpty else { return Decision(.failure(.topicGone(""))) }
         if let refusal = Self.refusal(ofLevelIn: image) { return Decision(.failure(refusal)) }
-        if order.subjects?.decodes == true, !image.allowsRecovery {
+        if order.subjects?.decodes == true, !image.allowsProtection {
             let level = image.featureLevel(Features.metadata.name)
             return Decision(.failure(.levelTooLow(level: level, needed: Features.recoveryLevel)))
         }

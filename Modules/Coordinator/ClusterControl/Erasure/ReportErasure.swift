@@ -68,7 +68,7 @@ public struct ReportErasure: ControllerCommand {
         switch fact {
         case .worked(let work): erasure.note(work)
         case .confirmed(let confirmation, let places, let limits, let evidence):
-            erasure.note(confirmation, places, limits, state.image.allowsRecovery ? evidence : nil)
+            erasure.note(confirmation, places, limits, state.image.allowsProtection ? evidence : nil)
         case .found(let subjects, let topic, let isDecoded): erasure.note(subjects, in: topic, isDecoded: isDecoded)
         case .searchedStore(let count, let gaps):
             guard erasure.awaitsStoreSearch(in: state.image) else { break }
@@ -161,7 +161,7 @@ extension Erasure {
         }
         if progress.stage == .awaitingMirrors, awaitedCopies(in: image).isEmpty {
             progress.limits = limits(in: image)
-            if image.allowsRecovery { (progress.gaps, progress.isJudged) = (gaps(in: image), true) }
+            if image.allowsProtection { (progress.gaps, progress.isJudged) = (gaps(in: image), true) }
             (progress.stage, progress.finishedAt) = (.recording, max(time, order.orderedAt))
         }
     }

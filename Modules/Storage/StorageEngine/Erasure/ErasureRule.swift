@@ -78,11 +78,16 @@ package struct ErasureRule: Sendable {
     private func removes(_ record: StoredRecord, counting counts: inout CompactionCounts) throws(RecordsError) -> Bool?
     {
         guard record.offset < end else { return false }
-        if !origins.isEmpty, try !record.hasHeader(where: { Self.originHeaders.contains($0) && origins.contains($1) }) {
+        let isReached =
+            origins.isEmpty ? true : try record.hasHeader { Self.originHeaders.contains($0) && origins.contains($1) }
+        guard let decoder else { return isReached ? try matchesRawBytes(record) : false }
+        if !isReached, try record.hasHeader(where: { name, _ in Self.originHeaders.contains(name) }) { return false }
+        guard let reading = try decoder.subjects(of: record) else { return nil }
+        guard isReached else {
+            // A subject's letter that does not name its origin may be another topic's. It stays, and is counted.
+            if reading.candidates.contains(where: { !matches(of: $0).isEmpty }) { counts.unreadRecordCount += 1 }
             return false
         }
-        guard let decoder else { return try matchesRawBytes(record) }
-        guard let reading = try decoder.subjects(of: record) else { return nil }
         var isFound = false
         for candidate in reading.candidates {
             for subject in matches(of: candidate) {

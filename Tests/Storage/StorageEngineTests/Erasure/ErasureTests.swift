@@ -56,6 +56,33 @@ struct ErasureTests {
         #expect(try fixture.inner.records().map(\.value) == ["new"])
     }
 
+    @Test("with a decoder, a pass notes whom it finds, counts what it cannot read, and waits for the registry")
+    func decoded() throws {
+        /// The value names the subject.
+        final class ByValue: SubjectDecoder {
+            func subjects(of record: StoredRecord) throws(RecordsError) -> DecodedSubjects? {
+                let value = try record.contents().value ?? .empty
+                return value == SharedBytes("late")
+                    ? nil : DecodedSubjects([value], isComplete: value != SharedBytes("?"))
+            }
+        }
+        func erase(_ values: String..., lettersOf origins: [String] = []) throws -> CompactionCounts {
+            let hashes = ["cy", "bob", "ann", "cy"].map { SubjectHash.hash(of: SharedBytes($0), under: 7) }
+            var rule = ErasureRule(header: nil, key: 7, hashes: hashes, lettersOf: origins)
+            var (builder, counts) = (BatchBuilder(), CompactionCounts())
+            rule.decoder = ByValue()
+            for value in values { builder.append(timestamp: Timestamp(1), key: nil, value: SharedBytes(value)) }
+            _ = try rule.erase(from: builder.build(using: Compressor()), with: CompactionCodecs(), counting: &counts)
+            return counts
+        }
+        let counts = try erase("ann", "?", "eve", "cy")
+        #expect(counts.found.positionsText() == "1, 3-4" && counts.hasDecodedMatch)
+        #expect(counts.removedRecordCount == 2 && counts.unreadRecordCount == 1)
+        #expect(throws: CompactionFault.schemasUnavailable) { try erase("ann", "late") }
+        let unlabeled = try erase("ann", "eve", lettersOf: ["orders"])
+        #expect(unlabeled.removedRecordCount == 0 && unlabeled.unreadRecordCount == 1)
+    }
+
     @Test("a power cut after any operation loses no other record, and the next attempt finishes", arguments: 1...2)
     func powerCuts(seed: UInt64) throws {
         var whole = try ErasureFixture(seed: seed, batchCount: 12)

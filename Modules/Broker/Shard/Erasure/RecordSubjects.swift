@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+internal import RecordBatch
+internal import RecordPrivacy
+internal import SchemaRegistry
+internal import Settings
+internal import StorageEngine
+internal import Synchronization
+
+/// Reads the subjects of one topic's records for an order, with the schemas that the broker's registry has.
+final class RecordSubjects: SubjectDecoder {
+    private struct Readers {
+        /// Of the registry; nil while it has not read its topic.
+        let generation: Int?
+        let bySource: [SubjectReader]
+    }
+
+    private let sources: [SubjectReader.Source]
+    private let scope: SchemaScope
+    private let registry: SchemaRegistrySlot
+    private let isCurrent: Bool
+    private let cached = Mutex<Readers?>(nil)
+
+    init(_ fields: [ErasureSubject], in scope: SchemaScope, _ registry: SchemaRegistrySlot, isCurrent: Bool) {
+        sources = fields.compactMap {
+            switch $0 {
+            case .unnamed: nil
+            case .key: .key
+            case .header(let name): .header(name)
+            case .field(let path): .field(path)
+            }
+        }
+        (self.scope, self.registry, self.isCurrent) = (scope, registry, isCurrent)
+    }
+
+    func subjects(of stored: StoredRecord) throws(RecordsError) -> DecodedSubjects? {
+        let record = try stored.contents()
+        var readers = cached.withLock { $0 } ?? renewReaders()
+        var subjects = DecodedSubjects([], isComplete: !sources.isEmpty)
+        for place in sources.indices {
+            var reading = readers.bySource[place].read(record)
+            if case .missingSchema = reading.gap, readers.generation == nil || readers.generation != generation {
+                readers = renewReaders()
+                reading = readers.bySource[place].read(record)
+            }
+            if case .missingSchema = reading.gap, readers.generation == nil || !isCurrent { return nil }
+            subjects.candidates += reading.subjects
+            guard reading.gap != nil else { continue }
+            subjects.candidates += UndecodedSubjects.guess(in: record, at: sources[place])
+            subjects.isComplete = false
+        }
+        return subjects
+    }
+
+    /// A node without a registry knows no schema, and never will.
+    private var generation: Int { registry.port?.generation ?? 0 }
+
+    private func renewReaders() -> Readers {
+        let generation = generation
+        let image: RegistryImage? = if let port = registry.port { port.image } else { RegistryImage() }
+        let readers = Readers(
+            generation: image == nil ? nil : generation,
+            bySource: sources.map { SubjectReader($0, in: scope, registry: image ?? RegistryImage()) })
+        cached.withLock { $0 = readers }
+        return readers
+    }
+}
