@@ -15,6 +15,7 @@ struct ScriptedErasures {
     var repeats: [Admin.ErasureRepeatRequest] = []
     /// The stages that the next questions find. The last one repeats.
     var stages: [Admin.ErasureDescription.Stage] = [.erasing]
+    var checks: [Admin.Check] = []
 }
 
 private func order(_ stage: Admin.ErasureDescription.Stage, subjectCount: Int = 1) -> Admin.ErasureDescription {
@@ -40,7 +41,9 @@ extension SharedState {
             let stage = mutex.withLock {
                 $0.erasures.stages.count > 1 ? $0.erasures.stages.removeFirst() : $0.erasures.stages[0]
             }
-            return .with { $0.erasures = request.ids == ["other"] ? [] : [order(stage)] }
+            var erasure = order(stage)
+            erasure.verdict = Admin.Verdict(mutex.withLock { $0.erasures.checks })
+            return .with { $0.erasures = request.ids == ["other"] ? [] : [erasure] }
         }
         service.on(Admin.erasureCertificate) { _, _ in .with { $0.erasure.certificate = "Certificate\n\n  grün\n" } }
     }
@@ -68,13 +71,45 @@ struct EraseCommandTests {
         try await ScriptedNode.with { node in
             node.change { $0.erasures.stages = [.scanning, .certified] }
             let run = await erase(
-                "start", "--topic", "orders", "--subject", "-5, x", "--subjects-file", "-", "--yes", "--wait", on: node,
-                input: "\u{feff}ann\r\n\r\n  Jörg K \r\nann")
+                "start", "--topic", "orders", "--subject", "-5", "--subjects-file", "-", "--yes", "--wait", on: node,
+                input: "\u{feff}User\r\nann;\r\n\r\n  \"Jörg K\" \r\nann")
             #expect(run.status == .success && run.output.hasPrefix("erasure 3f is certified"), "\(run.errors)")
-            #expect(run.errors.contains("--subject number 1 has a comma"))
+            #expect(run.errors.contains("line 1 is taken as a title"))
             #expect(run.output.contains("No record had one of the subjects"))
             let placed = node.read(\.erasures.starts).last
-            #expect(placed?.id == "3f" && placed?.subjects == ["-5, x", "ann", "Jörg K"].map { SharedBytes($0) })
+            #expect(placed?.id == "3f" && placed?.subjects == ["-5", "ann", "Jörg K"].map { SharedBytes($0) })
+        }
+    }
+
+    @Test("a mangled list or a table orders nothing until an option says how to read it")
+    func questions() async throws {
+        try await ScriptedNode.with { node in
+            let input = "name;card\nann;4.00638E+12"
+            let table = await erase("start", "--topic", "t", "--subjects-file", "-", "--yes", on: node, input: input)
+            #expect(table.status == .usage && table.errors.contains("--column"))
+            let rounded = await erase(
+                "start", "--topic", "t", "--subjects-file", "-", "--column", "card", "--yes", on: node, input: input)
+            #expect(
+                rounded.errors.contains("line 2 looks like a rounded number") && rounded.errors.contains("--verbatim"))
+            #expect(node.read(\.erasures.starts).isEmpty)
+        }
+    }
+
+    @Test("--wait fails where data remains, and a place that was not looked at qualifies the result")
+    func verdicts() async throws {
+        try await ScriptedNode.with { node in
+            node.change {
+                ($0.erasures.stages, $0.erasures.checks) = (
+                    [.certified], [.init("source", unknownBecause: "the source")]
+                )
+            }
+            let unknown = await erase("status", "3f", "--wait", on: node)
+            #expect(unknown.status == .success && unknown.output.contains("is certified with gaps"))
+            node.change {
+                $0.erasures.checks = [.init("versions", compared: 1, of: 1, "", flaws: [.init("v", "old versions")])]
+            }
+            let failed = await erase("start", "--topic", "t", "--subject", "ann", "--yes", "--wait", on: node)
+            #expect(failed.status == .failure && failed.output.contains("not erased: old versions"))
         }
     }
 

@@ -11,8 +11,8 @@ struct EraseStart: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
         commandName: "start", abstract: "Orders the permanent erasure of people's records from a topic.",
         discussion: """
-            The topic's myelin.erasure.subject says whether a subject is a record's key or the value of a header. \
-            Subjects are compared byte for byte. The order reaches replicas, tiered storage, dead letters and mirrors, \
+            The topic's myelin.erasure.subject says whether a subject is a record's key, a header or a field. Records \
+            with a schema are decoded. The order reaches replicas, tiered storage, copies and mirrors, \
             and reads all of them twice, so put up to 10,000 people into one. Without a terminal it needs --yes.
 
             EXAMPLES:
@@ -31,9 +31,15 @@ struct EraseStart: ParsableCommand, NodeCommand {
     var subjects: [String] = []
 
     @Option(
-        help: ArgumentHelp("A file with one subject on each line; - is standard input.", valueName: "path"),
+        help: ArgumentHelp("A list or a CSV file; - is standard input.", valueName: "path"),
         completion: .file())
     var subjectsFile: String?
+
+    @Option(help: ArgumentHelp("The file's column with the subjects, by title or number.", valueName: "column"))
+    var column: String?
+
+    @Flag(help: "Take each line as one subject, and question none.")
+    var verbatim = false
 
     @Option(help: "How the subjects are written, if the records have them in binary.")
     var encoding = SubjectEncoding.text
@@ -41,7 +47,7 @@ struct EraseStart: ParsableCommand, NodeCommand {
     @Option(help: ArgumentHelp("Kept in the certificate, such as a ticket's number. Never a name.", valueName: "text"))
     var reference = ""
 
-    @Flag(help: "Return only once the order is certified.")
+    @Flag(help: "Return only once the order has finished, and fail if data remains.")
     var wait = false
 
     @OptionGroup var confirmation: ConfirmationOptions
@@ -49,12 +55,14 @@ struct EraseStart: ParsableCommand, NodeCommand {
 
     func validate() throws {
         if subjects.isEmpty, subjectsFile == nil { throw ValidationError("Give --subject or --subjects-file") }
+        if column != nil, subjectsFile == nil { throw ValidationError("--column needs --subjects-file") }
     }
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         var request = Admin.ErasureStartRequest()
         (request.topic, request.reference, request.validateOnly) = (topic, reference, true)
-        request.subjects = try readSubjects(in: context)
+        let listed = try readSubjects(in: context)
+        request.subjects = listed.map(\.bytes)
         let planned = try await node.client.startErasure(request)
         // The limits that every certificate has would only be noise here.
         for limit in planned.limits where limit.hasPrefix("The ") {
@@ -70,32 +78,51 @@ struct EraseStart: ParsableCommand, NodeCommand {
         (request.id, request.validateOnly) = (planned.id, false)
         let placed = try await node.client.startErasure(request)
         try await node.show(placed: [placed], waiting: wait, as: common.output, in: context) {
-            ErasureReport(erasure: $0[0])
+            ErasureReport(erasure: $0[0], places: listed.map(\.place))
         }
     }
 
     /// No message quotes a subject, because the tool's errors end up in the logs of pipelines.
-    private func readSubjects(in context: CommandEnvironment) throws -> [SharedBytes] {
-        var texts = subjects.enumerated().map { (place: "--subject number \($0 + 1)", text: $1) }
+    private func readSubjects(in context: CommandEnvironment) throws -> [(place: String, bytes: SharedBytes)] {
+        let options = SubjectList.Options(isVerbatim: verbatim || encoding != .text, column: column)
+        var texts: [(place: String, text: String)] = []
+        func add(from origin: String, _ place: (Int) -> String, _ read: () throws -> SubjectList) throws {
+            do {
+                let list = try read()
+                for note in list.notes { context.console.note("\(origin): \(note).".printable) }
+                texts += zip(list.lines, list.subjects).map { (place($0), $1) }
+            } catch let refusal as SubjectList.Refusal {
+                throw Failure.usage("\(origin): \(refusal)", advice: refusal.advice)
+            }
+        }
+        if !subjects.isEmpty {
+            try add(from: "--subject", { "--subject number \($0)" }) {
+                try SubjectList(keys: subjects, isVerbatim: options.isVerbatim)
+            }
+        }
         if let subjectsFile {
             let file = try TextFile(subjectsFile, in: context)
-            let lines = file.text.split(omittingEmptySubsequences: false) { $0 == "\n" || $0 == "\r\n" || $0 == "\r" }
-            texts += lines.enumerated().map { ("line \($0 + 1) of \(file.name)", $1.withoutOuterBlanks) }
-                .filter { !$0.1.isEmpty }
-            guard !texts.isEmpty else { throw Failure.usage("\(file.name) has no subject", advice: []) }
-        }
-        // A key may be JSON, so this is no reason to refuse.
-        if let odd = texts.first(where: { $0.text.contains(where: ",;\t\"".contains) }), encoding == .text {
-            context.console.note(
-                "Warning: \(odd.place) has a comma, semicolon, tab or quote. It counts as one subject, exactly as "
-                    + "written; a list or a row of a table would match nobody.")
+            try add(from: file.name, { "line \($0) of \(file.name)" }) { try SubjectList(file.text, options) }
         }
         var seen = Set<[UInt8]>()
         return try texts.compactMap { place, text in
             guard let bytes = encoding.decode(text), !bytes.isEmpty else {
-                throw Failure.usage("\(place) is \(text.isEmpty ? "empty" : "not valid \(encoding)")", advice: [])
+                throw Failure.usage("\(place) is not valid \(encoding)", advice: [])
             }
-            return seen.insert(bytes).inserted ? SharedBytes(bytes) : nil
+            return seen.insert(bytes).inserted ? (place, SharedBytes(bytes)) : nil
+        }
+    }
+}
+
+extension SubjectList.Refusal {
+    /// The options of the tool that let the list pass.
+    var advice: [String] {
+        let verbatim = "If the keys are meant exactly as they are written, add --verbatim."
+        return switch wayOut {
+        case .verbatim: [verbatim]
+        case .column:
+            ["If it is a table, name the column with the keys: --column TITLE, or --column NUMBER.", verbatim]
+        case nil: []
         }
     }
 }
@@ -116,12 +143,5 @@ enum SubjectEncoding: String, CaseIterable, ExpressibleByArgument {
             guard digits.count == written.count, digits.count.isMultiple(of: 2) else { return nil }
             return stride(from: 0, to: digits.count, by: 2).map { UInt8(digits[$0] << 4 | digits[$0 + 1]) }
         }
-    }
-}
-
-extension Substring {
-    fileprivate var withoutOuterBlanks: String {
-        let rest = drop(while: \.isWhitespace)
-        return String(rest.dropLast(rest.reversed().prefix(while: \.isWhitespace).count))
     }
 }

@@ -23,7 +23,7 @@ struct EraseStatus: ParsableCommand, NodeCommand {
     @Option(help: ArgumentHelp("Only the orders of this topic.", valueName: "name"), completion: .topics)
     var topic: String?
 
-    @Flag(help: "Return only once the orders are certified.")
+    @Flag(help: "Return only once the orders have finished, and fail if data remains.")
     var wait = false
 
     @OptionGroup var common: CommonOptions
@@ -31,11 +31,15 @@ struct EraseStatus: ParsableCommand, NodeCommand {
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         var erasures = try await node.client.erasures(id.map { [$0] } ?? [], of: topic.map { [$0] } ?? [])
         if let id, erasures.isEmpty { throw Failure.unknownErasure(id) }
+        // An order that failed long ago is not what the caller waits for.
+        let open = erasures.filter { !$0.isCertified }.map(\.id)
         if wait { erasures = try await node.awaitCertificates(of: erasures, in: context) }
-        guard id != nil else {
-            return try context.show(ErasureListReport(erasures: erasures), as: common.output)
+        if id == nil {
+            try context.show(ErasureListReport(erasures: erasures), as: common.output)
+        } else {
+            try context.show(ErasureReport(erasure: erasures[0]), as: common.output)
         }
-        try context.show(ErasureReport(erasure: erasures[0]), as: common.output)
+        if wait { try erasures.filter { id != nil || open.contains($0.id) }.requireNoRemains() }
     }
 }
 
@@ -43,7 +47,7 @@ struct EraseCertificate: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
         commandName: "certificate", abstract: "Prints the certificate of an order.",
         discussion: """
-            It lists each place with its counts, and what it cannot vouch for. The audit log has the SHA-256 of \
+            It has a verdict for each subject and place, and says what it cannot vouch for. The audit log has the SHA-256 of \
             exactly this output. There is none while a broker or a mirror is unavailable.
 
             EXAMPLES:

@@ -8,9 +8,21 @@ import WireProtocol
 
 /// One order with its places, and what it waits for.
 struct ErasureReport: Report {
+    private static let placeCountMax = 10
+
     let erasure: Admin.ErasureDescription
+    /// Where the user gave each subject, such as `line 7 of people.csv`; empty if another command placed the order.
+    var places: [String] = []
 
     var document: JSONValue { erasure.document }
+
+    /// Titles, empty lines and repetitions make the numbers in the list differ from those of a file's lines.
+    private var missingLines: [String] {
+        guard erasure.found?.isEmpty == false, let missing = erasure.notFound?.indexes.filter(places.indices.contains)
+        else { return [] }
+        return missing.prefix(Self.placeCountMax).map { "  not found: \(places[$0])".printable }
+            + (missing.count > Self.placeCountMax ? ["  and \(missing.count - Self.placeCountMax) more"] : [])
+    }
 
     func lines(on terminal: Terminal) -> [String] {
         var lines = ["erasure \(erasure.id) is \(erasure.stageText): \(erasure.extent)".printable]
@@ -31,9 +43,10 @@ struct ErasureReport: Report {
             lines += [""] + table.lines(on: terminal)
         }
         guard erasure.isCertified else { return lines + [""] + erasure.awaited.map(\.printable) }
-        let hint =
-            "No record had one of the subjects. They are compared byte for byte, so letter case and encoding count."
-        return lines + [""] + (erasure.erasedRecordCount == 0 ? [hint] : [])
+        let hint = "No record had one of the subjects. Letter case and leading zeros count, and so does --encoding."
+        let isEmpty = erasure.erasedRecordCount == 0 && erasure.found?.isEmpty != false
+        return lines + [""] + erasure.gapLines + (erasure.foundText(runCountMax: 50).map { [$0] } ?? []) + missingLines
+            + (isEmpty ? [hint] : [])
             + ["The certificate: myelin erase certificate \(erasure.id)".printable]
     }
 }
@@ -46,13 +59,15 @@ struct ErasureListReport: Report {
     func lines(on terminal: Terminal) -> [String] {
         guard !erasures.isEmpty else { return ["There is no erasure."] }
         var table = Table([
-            .text("ID"), .text("TOPIC"), .number("SUBJECTS"), .text("ORDERED"), .text("STAGE"), .number("ERASED"),
+            .text("ID"), .text("TOPIC"), .number("SUBJECTS"), .text("ORDERED"), .text("STAGE"), .number("FOUND"),
+            .number("ERASED"),
             .text("REFERENCE"),
         ])
         for erasure in erasures {
             let texts = [
                 erasure.id, erasure.topic, Units.count(Int64(erasure.subjectCount)), TimeText.format(erasure.orderedAt),
-                erasure.stageText, Units.count(erasure.erasedRecordCount), erasure.reference,
+                erasure.stageText, erasure.found.map { Units.count(Int64($0.count)) } ?? "-",
+                Units.count(erasure.erasedRecordCount), erasure.reference,
             ]
             table.add(texts.map { Cell($0) })
         }
@@ -74,7 +89,35 @@ extension Admin.ErasureDescription {
             ["topic", "subjectField", "subjectCount", "topics", "limits"].map { JSONMember($0, document[$0] ?? .null) })
     }
 
-    fileprivate var stageText: String { stage == .awaitingMirrors ? "awaiting mirrors" : "\(stage)" }
+    fileprivate var stageText: String {
+        guard isCertified else { return stage == .awaitingMirrors ? "awaiting mirrors" : "\(stage)" }
+        return switch verdict.result {
+        case .passed: "certified"
+        case .unknown: verdict.checks.isEmpty ? "certified without a verdict" : "certified with gaps"
+        case .failed: "finished, but FAILED"
+        }
+    }
+
+    /// The places that have not passed, each with its remedy.
+    fileprivate var gapLines: [String] {
+        verdict.checks.filter { $0.result != .passed }.flatMap { check in
+            let (problem, remedy) = (
+                check.flaws.first?.problem ?? check.evidence, check.flaws.first?.remedy ?? check.remedy
+            )
+            return ["\(check.result == .failed ? "not erased" : "not looked at"): \(problem)"]
+                + (remedy.isEmpty ? [] : ["  \(remedy)"])
+        }.map(\.printable)
+    }
+}
+
+extension [Admin.ErasureDescription] {
+    /// Makes a command that has waited for these orders fail if data is known to remain.
+    func requireNoRemains() throws {
+        guard let failed = first(where: { $0.verdict.result == .failed }) else { return }
+        throw Failure(
+            "erasure \(failed.id) has failed, because data remains",
+            advice: ["See where: myelin erase status \(failed.id)"])
+    }
 }
 
 extension NodeSession {
@@ -86,7 +129,9 @@ extension NodeSession {
         placed: [Admin.ErasureDescription], waiting: Bool, as format: OutputFormat, in context: CommandEnvironment,
         _ report: ([Admin.ErasureDescription]) -> Shown
     ) async throws {
-        try context.show(report(waiting ? try await awaitCertificates(of: placed, in: context) : placed), as: format)
+        let erasures = waiting ? try await awaitCertificates(of: placed, in: context) : placed
+        try context.show(report(erasures), as: format)
+        if waiting { try erasures.requireNoRemains() }
     }
 
     /// Has no deadline, because an order may take hours. It goes on in the cluster if the tool is interrupted.
