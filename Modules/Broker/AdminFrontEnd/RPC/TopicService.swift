@@ -19,6 +19,10 @@ struct TopicService: RPCSubject {
         methods.on(Admin.topicList) { request, access in
             var response = await topicList(request)
             access.keepDescribable(&response.topics, .topic, \.name)
+            for (place, topic) in response.topics.enumerated()
+            where !topic.protection.isEmpty && !access.allows(AccessNeed(.describeConfigs, .topic, topic.name)) {
+                response.topics[place].protection = []
+            }
             return response
         }
         methods.on(Admin.topicDescribe) { request, access in
@@ -73,6 +77,11 @@ struct TopicService: RPCSubject {
             ($0.byteCount, $0.recordCount) = (-1, -1)
             $0.mirror = Admin.MirrorStatus(of: topic.id, in: view.image)
             $0.cleanupPolicy = view.configs.topicEntry("cleanup.policy", of: name)?.value ?? ""
+            $0.protection = (Protection.settingNames + [CopyOrigin.settingName]).compactMap { setting in
+                view.image.configValue(setting, of: .topic(name)).map { value in
+                    .with { ($0.name, $0.value) = (setting, value) }
+                }
+            }
             $0.offlinePartitionCount = Int32(topic.partitions.count(where: \.isOffline))
             // A log keeps no count of its markers. There are none before the cluster's first transaction.
             $0.isRecordCountUpperBound =
