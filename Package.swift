@@ -314,20 +314,21 @@ let registry: [Target] = [
 let governance: [Target] = [
     module("Governance", .on, ["Primitives"]),
     module(
-        "Tenancy", .off, ["Primitives", "Text", "Cryptography", "ClusterSecurity", "Governance", "OrderedCollections"]),
+        "Tenancy", .off,
+        ["Primitives", "Text", "Cryptography", "ClusterSecurity", "Governance", "Settings", "OrderedCollections"]),
     module("Metering", .on, ["Primitives", "Governance", "DequeModule"]),
     module("Usage", .on, ["Primitives", "Text", "Metering", "OrderedCollections"]),
     module("Ledger", .on, ["Primitives", "Tenancy", "Metering", "Usage", "OrderedCollections"]),
     module("Adoption", .off, ["Primitives", "Tenancy", "Metering", "Usage", "Ledger"]),
-    module("DataContracts", .off, ["Primitives", "Text", "Cryptography", "Tenancy", "SchemaRegistry"]),
+    module("DataContracts", .off, ["Primitives", "Text", "Cryptography", "Settings", "Tenancy", "SchemaRegistry"]),
 
     tests("Governance", ["Primitives", "Governance"]),
-    tests("Tenancy", ["Primitives", "Text", "ClusterSecurity", "Tenancy", "OrderedCollections"]),
+    tests("Tenancy", ["Primitives", "Text", "ClusterSecurity", "Settings", "Tenancy", "OrderedCollections"]),
     tests("Metering", ["Primitives", "Metering"]),
     tests("Usage", ["Primitives", "Metering", "Usage"]),
     tests("Ledger", ["Primitives", "Governance", "Tenancy", "Metering", "Usage", "Ledger", "OrderedCollections"]),
     tests("Adoption", ["Primitives", "Tenancy", "Metering", "Usage", "Ledger", "Adoption", "OrderedCollections"]),
-    tests("DataContracts", ["Text", "Tenancy", "SchemaRegistry", "DataContracts"]),
+    tests("DataContracts", ["Text", "Settings", "Tenancy", "SchemaRegistry", "DataContracts"]),
 ]
 
 let portal: [Target] = [

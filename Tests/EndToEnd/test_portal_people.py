@@ -157,10 +157,13 @@ def test_the_audit_log_has_the_values_of_a_change_and_no_false_failure(portal):
     portal.node.myelin("topic", "create", topic, "--partitions", "1")
     until(lambda: account.get(f"topics/{topic}").ok)
     assert account.call("PATCH", f"topics/{topic}", {"maskedFields": ["email"]}).ok
-    assert account.call("PATCH", f"topics/{topic}", {"maskedFields": [], "partitions": 2}).ok
+    asked = account.call("PATCH", f"topics/{topic}", {"maskedFields": [], "partitions": 2, "reason": "No addresses"})
+    assert portal.administrator.post(f"requests/{asked.json()['request']}/approve").ok
     entries = portal.audit("--resource", topic)
     change = [one for one in entries if one["activity_name"].startswith("PATCH")][-1]
     assert "masks changed from [email] to []" in change["status_detail"] and "partitions=2" in change["status_detail"]
+    (approval,) = [one for one in entries if one["activity_name"].endswith("/approve")]
+    assert "masks changed from [email] to []" in approval["status_detail"]
     assert "failed" not in [one["status_code"] for one in entries]
 
 

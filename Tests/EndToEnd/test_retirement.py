@@ -107,6 +107,19 @@ def test_keeping_a_topic_removes_the_retirements_rules_alone(portal):
     old.do("advance", 409)
 
 
+def test_an_archive_has_its_topics_protection_and_brings_back_nobody_who_was_erased(portal):
+    old = Retiree(portal, classification="personal", maskedFields=["email"], settings={"myelin.erasure.subject": "key"})
+    old.fill([{"key": key, "value": "{}"} for key in ("ann", "bob", "cy", "ann")])
+    old.retire(askedSeconds=1, readOnlySeconds=1, hiddenSeconds=1)
+    archive = old.reaches("deleted")["archive"]
+    described = portal.node.myelin("topic", "describe", archive).stdout
+    assert all(text in described for text in (f"archive:{old.topic}", "personal", "email"))
+    portal.node.myelin("erase", "start", archive, "--subject", "ann", "--yes", "--wait")
+    old.do("restore")
+    old.reaches("restored")
+    assert [record["key"] for record in old.team.get(f"topics/{old.topic}/records")["items"]] == ["cy", "bob"]
+
+
 def test_an_unused_topic_is_archived_deleted_and_restored(portal):
     settings = {"retention.ms": "-1", "max.message.bytes": "900000"}
     old = Retiree(portal, partitions=3, settings=settings, description="Orders of the old shop")

@@ -85,6 +85,8 @@ public struct TopicContract: Sendable {
     public var isWithheld = false
     /// The paths of the fields that a file calls sensitive, each with the classification that this asks of the topic.
     var sensitiveFields: [(path: [String], classification: OwnedTopic.Classification)] = []
+    /// What the tags or custom properties of the topic itself ask for.
+    var markedClassification: OwnedTopic.Classification?
     /// The paths of the fields that a file calls harmless, with a word such as `public`.
     var harmlessFields: [[String]] = []
 

@@ -40,7 +40,7 @@ public struct TopicChanges: Sendable {
     /// A sensitive field is masked, and raises the classification of a topic for which the contract names none.
     private mutating func compareProtection(from present: TopicContract?, to wanted: TopicContract) {
         let (old, oldMasks) = (present?.classification ?? .internal, present?.maskedFields ?? [])
-        let asked = wanted.sensitiveFields.map(\.classification) + [old]
+        let asked = wanted.sensitiveFields.map(\.classification) + [old, wanted.markedClassification ?? old]
         let new = wanted.classification ?? OwnedTopic.Classification.allCases.last(where: asked.contains) ?? old
         if new != old {
             edit.classification = new
@@ -49,14 +49,16 @@ public struct TopicChanges: Sendable {
         }
         var masks = wanted.maskedFields ?? oldMasks
         let mask = FieldMask(masks)
-        masks += wanted.sensitiveFields.map(\.path).filter { !mask.hides(field: $0) }.map { $0.joined(separator: ".") }
+        masks += wanted.sensitiveFields.map(\.path).filter { !mask.hides(field: $0) }.map(FieldMask.entry)
         // Each field is compared with each mask, and a topic with more masks than this is refused anyway.
         if masks.count <= ODCSReader.maskCountMax { note(wanted.harmlessFields, hiddenBy: FieldMask(masks)) }
         guard masks != oldMasks else { return }
         edit.maskedFields = masks
         sentences.append("Mask \(masks.isEmpty ? "nothing" : masks.joined(separator: ", ")) in \(name).")
         let ended = oldMasks.filter { !masks.contains($0) }
-        if !ended.isEmpty { warnings.append("Pages will show \(ended.joined(separator: ", ")) of \(name).") }
+        if !ended.isEmpty {
+            warnings.append("Pages and masked grants will show \(ended.joined(separator: ", ")) of \(name).")
+        }
     }
 
     private mutating func note(_ harmlessFields: [[String]], hiddenBy mask: FieldMask) {

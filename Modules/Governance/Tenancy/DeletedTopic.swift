@@ -89,7 +89,7 @@ extension Topics<Draft> {
         // The cluster has kept the partitions and settings. The row repeats only those on which access rules depend.
         let kept = settings.filter { KeepForEver.hasHistory(settings) && KeepForEver.settings[$0.key] != nil }
         (topic.topicID, topic.restoredFolder, topic.partitionCount, topic.settings) = (nil, folder, 0, kept)
-        (topic.createdBy, topic.createdAt) = (account.email, now)
+        (topic.createdBy, topic.createdAt, topic.inCluster) = (account.email, now, nil)
         topic.ask(for: .requested)
         put(topic)
         return topic

@@ -21,17 +21,26 @@ public struct PersonalDataRule: Row {
         return residency.isWithin(widest)
     }
 
+    /// Why a topic breaks the rule; nil if it does not.
+    public func breach(by topic: OwnedTopic) -> String? {
+        guard topic.classification == .personal, !admits(topic.residency) else { return nil }
+        return "personal data needs a residency\(widest.isAnywhere ? "" : " within \(widest)"), and the topic has "
+            + (topic.residency ?? "none")
+    }
+
+    /// Whether a topic may get a new copy in a region. For one that is older than the rule, the rule's regions decide.
+    ///
+    /// - Parameter region: Empty if the cluster names none.
+    public func allowsCopy(of topic: OwnedTopic, in region: String) -> Bool {
+        breach(by: topic) == nil || !widest.isAnywhere && widest.allows(region.isEmpty ? nil : region)
+    }
+
     fileprivate var refusal: TenancyRefusal {
         let scope = widest.isAnywhere ? "the regions where it may be" : "regions within \(widest)"
         return .invalid(
             field: Residency.settingName, "has to name \(scope), because the topic holds personal data",
             validValue: widest.description)
     }
-}
-
-extension OwnedTopic {
-    /// The regions where the topic may be; nil if its settings name none.
-    public var residency: String? { settings[Residency.settingName].flatMap { $0.isEmpty ? nil : $0 } }
 }
 
 extension Regions {
@@ -47,7 +56,7 @@ extension Regions {
 }
 
 extension Regions<Draft> {
-    /// Sets the rule for topics that are created or classified from now on. Only platform administrators may do this.
+    /// Sets the rule for new topics, classifications and copies. Only platform administrators may do this.
     ///
     /// - Parameter regions: Blank ends the rule.
     public mutating func setPersonalDataRule(_ regions: String, by account: Account) throws {

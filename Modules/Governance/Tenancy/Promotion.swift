@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
+internal import Settings
+
 /// What it takes to make a topic in one environment like the topic of the same name in another.
 ///
-/// A promotion takes nothing away. The target keeps further partitions, settings and masks, and a stricter
-/// classification.
+/// A promotion takes nothing away. The target keeps further partitions, settings, masks and origins, a stricter
+/// classification and residency, and its own erasure subject.
 public struct Promotion: Sendable {
     /// One difference, for the preview.
     public struct Change: Hashable, Sendable {
@@ -26,7 +29,14 @@ public struct Promotion: Sendable {
         plan = TopicPlan(name: source.name)
         (plan.description, plan.classification) = (source.description, source.classification)
         (plan.maskedFields, plan.partitionCount) = (source.maskedFields, source.partitionCount)
-        plan.settings = source.settings.filter { $0.key != "myelin.owner" }
+        plan.settings = source.settings.filter { $0.key != "myelin.owner" && $0.key != CopyOrigin.settingName }
+        // The tenant's programs make the same copies there. Any other origin says nothing of another cluster.
+        let derived = source.origins.filter {
+            [.derived, .deadLetters].contains($0.kind) && NameClaim.tenant(ofTopic: $0.topic) == source.tenant
+        }
+        if case let known = target?.origins ?? [], derived.contains(where: { !known.contains($0) }) {
+            plan.settings[CopyOrigin.settingName] = CopyOrigin.text(of: known + derived)
+        }
 
         if !source.description.isEmpty, source.description != target?.description {
             edit.description = source.description
@@ -47,6 +57,10 @@ public struct Promotion: Sendable {
             note("partitions", from: target.map { "\($0.partitionCount)" }, to: "\(source.partitionCount)")
         }
         edit.settings = plan.settings.filter { $0.value != target?.settings[$0.key] }
+        if let kept = target?.protection {
+            if kept.subject != .unnamed { edit.settings[Protection.subjectName] = nil }
+            if !source.protection.residency.isWithin(kept.residency) { edit.settings[Residency.settingName] = nil }
+        }
         for (name, value) in edit.settings.sorted(by: <) { note(name, from: target?.settings[name], to: value) }
     }
 

@@ -49,12 +49,14 @@ extension ApprovalRequest {
         case .access(let access): access.target
         case .topic(let topic, _): topic.name
         case .copy(let copy): copy.topic
+        case .weakening(let weakening): weakening.topic
         }
     }
 
     public var noticeKey: String { "request/\(id)" }
 
     fileprivate var wish: String {
+        if weakening != nil { return "less protection of \(topicName)" }
         if let copy { return "a copy of \(topicName) in \(copy.route.place)" }
         guard let access else { return "the topic \(topicName) as an exception to the policies" }
         return

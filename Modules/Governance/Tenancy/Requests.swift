@@ -69,6 +69,7 @@ public struct ApprovalRequest: Row {
         case topic(OwnedTopic, violations: [String])
         /// A mirror of a topic in another environment.
         case copy(RegionCopy)
+        case weakening(Weakening)
     }
 
     public enum State: String, Codable, CaseIterable, Sendable { case open, approved, rejected, revoked, expired }
@@ -217,6 +218,9 @@ extension Requests<Draft> {
             throw TenancyRefusal.notFound("request", name: id)
         }
         guard try decides(request, account) else {
+            if request.weakening != nil {
+                throw TenancyRefusal.forbidden(needs: "an administrator other than the one who has asked")
+            }
             throw TenancyRefusal.forbidden(
                 needs: request.decider.isEmpty
                     ? "a platform administrator" : "the role 'admin' in tenant '\(request.decider)'")
@@ -251,10 +255,12 @@ extension Requests<Draft> {
             guard try find(OwnedTopic.self, topic.id) == nil else {
                 throw TenancyRefusal.alreadyExists("topic", name: topic.name)
             }
+            try draft.topics.checkNew(topic)
             put(topic)
         case .copy(let copy):
             try draft.regions.check(copy)
             put(copy)
+        case .weakening(let weakening): try draft.protections.weaken(weakening, for: request, by: account)
         }
         try settle(&request, .approved, by: account, reason: reason)
     }
@@ -352,6 +358,7 @@ extension ApprovalRequest {
 
 extension Requests {
     public func decides(_ request: ApprovalRequest, _ account: Account) throws -> Bool {
+        if request.weakening != nil { return try rows.protections.decides(weakening: request, account) }
         guard !request.decider.isEmpty else { return account.isPlatformAdmin }
         // A granted copy passes on with its topic, also to a tenant that is younger than the decision.
         let time = request.isGrantedCopy ? nil : request.decidedAt

@@ -71,6 +71,11 @@ extension Rows {
         _modify { yield &self[movedInto: Products.self] }
     }
 
+    public var protections: Protections<Self> {
+        get { Protections(rows: self) }
+        _modify { yield &self[movedInto: Protections.self] }
+    }
+
     public var quotas: TenantQuotas<Self> {
         get { TenantQuotas(rows: self) }
         _modify { yield &self[movedInto: TenantQuotas.self] }

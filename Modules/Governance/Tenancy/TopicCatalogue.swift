@@ -9,9 +9,12 @@ public struct TopicSighting: Hashable, Sendable {
     public var owner: String?
     /// The id of the topic that this one mirrors, or has mirrored.
     public var sourceID: TopicID?
+    /// The topic's own settings.
+    public var settings: [String: String]
 
-    public init(id: TopicID, owner: String? = nil, sourceID: TopicID? = nil) {
+    public init(id: TopicID, owner: String? = nil, sourceID: TopicID? = nil, settings: [String: String] = [:]) {
         self.id = id
+        self.settings = settings
         self.sourceID = sourceID
         self.owner = owner
     }
@@ -59,16 +62,18 @@ extension TopicCatalogue<Draft> {
             return
         }
         if let topic, topic.topicID ?? sighting.id == sighting.id {
-            return try bind(topic, to: sighting.id, after: takeover)
-        }
-        if let topic, topic.topicID == sighting.sourceID {
-            return try bind(carry(topic, to: sighting.id), to: sighting.id, after: takeover, isMoved: true)
-        }
-        try remove(name, in: environment)
-        try add(name, owner: sighting.owner, in: environment)
-        if let topic = try find(OwnedTopic.self, OwnedTopic.id(environment, name)) {
             try bind(topic, to: sighting.id, after: takeover)
+        } else if let topic, topic.topicID == sighting.sourceID {
+            try bind(carry(topic, to: sighting.id), to: sighting.id, after: takeover, isMoved: true)
+        } else {
+            try remove(name, in: environment)
+            try add(name, owner: sighting.owner, in: environment)
+            if let topic = try find(OwnedTopic.self, OwnedTopic.id(environment, name)) {
+                try bind(topic, to: sighting.id, after: takeover)
+            }
+            return try draft.protections.note(sighting.settings, of: OwnedTopic.id(environment, name), seen: nil)
         }
+        try draft.protections.note(sighting.settings, of: OwnedTopic.id(environment, name), seen: seen)
     }
 
     /// Makes a row for a topic that was found in the cluster.

@@ -6,6 +6,7 @@ extension Topics<Draft> {
     /// - Parameter former: Empty if the topic had no owner.
     mutating func tellOwners(of topic: OwnedTopic, takenFrom former: String, by account: Account) throws {
         var text = "\(account.email) has given \(topic.name) to the team \(topic.tenant)."
+        if let exposure = topic.exposure(to: topic.tenant) { text += " \(exposure)" }
         if !former.isEmpty {
             text += " The applications of \(former) can no longer write or read it, unless they ask for access."
         }

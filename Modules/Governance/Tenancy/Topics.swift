@@ -35,12 +35,14 @@ public struct OwnedTopic: ProvisionedRow {
     public var takenFrom: String?
     public var description: String
     public var classification = Classification.internal
-    /// The JSON fields of its records whose values the portal's pages hide.
+    /// The fields of its records whose values pages and masked grants hide.
     public var maskedFields: [String] = []
     /// The desired partition count. 0 means the cluster's default for a new topic, and no change for an existing one.
     public var partitionCount: Int32 = 0
     /// The settings that users have set. An empty value means the cluster's default.
     public var settings: [String: String] = [:]
+    /// The `protectionSettings` that the topic had in its cluster at the last look; nil if it had none.
+    public var inCluster: [String: String]?
     /// The id of the approved request that exempts the topic from the cluster's policies.
     public var exception: String?
     public var state = ProvisioningState.requested
@@ -55,7 +57,15 @@ public struct OwnedTopic: ProvisionedRow {
 
     public mutating func takeNotes(from current: OwnedTopic) {
         (trouble, topicID) = (current.trouble, topicID ?? current.topicID)
-        (seenAfter, isLeftBehind) = (current.seenAfter, current.isLeftBehind)
+        (seenAfter, isLeftBehind, inCluster) = (current.seenAfter, current.isLeftBehind, current.inCluster)
+    }
+
+    /// All settings of the row are applied again after an edit, which must not undo what others have set in the cluster.
+    fileprivate mutating func follow(_ live: [String: String], alsoIn edited: some Sequence<String>) {
+        guard state == .ready else { return }
+        for name in Set(settings.keys).union(edited) where name != "myelin.owner" {
+            if !Self.protectionSettings.contains(name) { settings[name] = live[name] ?? "" }
+        }
     }
 
     mutating func give(to owner: String) {
@@ -65,7 +75,7 @@ public struct OwnedTopic: ProvisionedRow {
 }
 
 /// A requested change to a topic. A nil field is left unchanged.
-public struct TopicEdit: Hashable, Sendable {
+public struct TopicEdit: Codable, Hashable, Sendable {
     public var description: String?
     public var classification: OwnedTopic.Classification?
     public var maskedFields: [String]?
@@ -75,6 +85,14 @@ public struct TopicEdit: Hashable, Sendable {
     public var settings: [String: String] = [:]
 
     public init() {}
+
+    /// Whether the topic's cluster has to take part in it.
+    public func concernsCluster(of topic: OwnedTopic) -> Bool {
+        let isReclassified =
+            classification ?? topic.classification != topic.classification
+            || maskedFields ?? topic.maskedFields != topic.maskedFields
+        return partitionCount != nil || !settings.isEmpty || isReclassified && topic.isLeftBehind != true
+    }
 
     /// Whether it changes for how long, or where, records are kept.
     public var concernsRetention: Bool {
@@ -114,7 +132,7 @@ extension Topics<Draft> {
             throw TenancyRefusal.invalid(field: "partitions", "has to be from 1 to 10000", validValue: "6")
         }
         try Self.check(settings: plan.settings, of: tenant)
-        try draft.regions.checkResidency(plan.settings[Residency.settingName], ofTopicClassified: plan.classification)
+        try draft.protections.check(plan.settings, of: tenant, in: environment)
         let topic = OwnedTopic(
             environment: environment, name: name, tenant: tenant,
             description: try draft.text(
@@ -125,7 +143,20 @@ extension Topics<Draft> {
         guard try find(OwnedTopic.self, topic.id) == nil else {
             throw TenancyRefusal.alreadyExists("topic", name: topic.name)
         }
+        try checkNew(topic)
         return topic
+    }
+
+    /// The checks of a new topic that are made again when it is approved, because other rows may have changed.
+    func checkNew(_ topic: OwnedTopic) throws {
+        try draft.regions.checkResidency(topic.residency, ofTopicClassified: topic.classification)
+        guard let letters = topic.settings[OwnedTopic.deadLetterSetting],
+            case let readers = try draft.protections.furtherReaders(of: letters, beyond: topic), !readers.isEmpty
+        else { return }
+        throw TenancyRefusal.invalid(
+            field: OwnedTopic.deadLetterSetting,
+            "would show sensitive records to \(listing(readers)), which can read '\(letters)': choose another topic, "
+                + "or set it later, which a second person decides", validValue: "")
     }
 
     /// The full name of a new topic, from one with or without its tenant's prefix.
@@ -145,8 +176,12 @@ extension Topics<Draft> {
         return "\(tenant).\(name)"
     }
 
-    private static func checked(masks fields: [String]) throws(TenancyRefusal) -> [String] {
-        guard fields.count <= 100, fields.allSatisfy({ !$0.isEmpty && $0.utf8.count <= 200 }) else {
+    /// - Parameter present: They stay valid, although a copy of many topics can inherit more than a person may add.
+    private static func checked(masks fields: [String], over present: [String] = []) throws(TenancyRefusal) -> [String]
+    {
+        guard fields.count <= max(100, present.count),
+            Set(fields).subtracting(present).allSatisfy({ !$0.isEmpty && $0.utf8.count <= 200 })
+        else {
             throw .invalid(field: "maskedFields", "has to have at most 100 names of members", validValue: "email")
         }
         return fields
@@ -184,7 +219,10 @@ extension Topics<Draft> {
         if former != tenant, try draft.regions.followsSource(topic) {
             try draft.regions.requireNoMirror(topic, so: "it has the same owner")
         }
-        if former != tenant { try draft.retirements.end(of: topic, because: "its owner has changed") }
+        if former != tenant {
+            try draft.retirements.end(of: topic, because: "its owner has changed")
+            try draft.protections.endRequests(toWeaken: topic, because: "the topic's owner has changed", by: account)
+        }
         topic.give(to: tenant)
         topic.settings["myelin.owner"] = nil
         topic.description = try draft.text(description, "description", countMax: 1_000, example: "", isOptional: true)
@@ -194,30 +232,42 @@ extension Topics<Draft> {
         return topic
     }
 
-    /// Updates a topic's catalogue details and its desired configuration.
+    /// Updates a topic's catalogue details and its desired configuration, unless that weakens its protection. For such
+    /// an edit, `Protections.update` asks a second person.
     ///
     /// - Parameter live: The settings that the topic has in its cluster, if the caller knows them.
     public mutating func update(
         _ name: String, in environment: String, _ edit: TopicEdit, over live: [String: String]? = nil,
         by account: Account
     ) throws -> OwnedTopic {
-        var topic = try ownedTopic(name, in: environment, for: account, as: .developer)
-        guard topic.state != .removing else { throw TenancyRefusal.conflict("topic '\(name)' is being deleted") }
-        try draft.regions.check(edit, ofMirror: topic)
+        let (old, new) = try edited(name, in: environment, edit, over: live, by: account)
+        if let loss = try draft.protections.losses(from: old, to: new).first {
+            throw TenancyRefusal.forbidden(needs: "a second person's approval. \(loss)")
+        }
+        put(new)
+        return new
+    }
+
+    /// Validates an edit, and returns the topic's row before and after it.
+    func edited(
+        _ name: String, in environment: String, _ edit: TopicEdit, over live: [String: String]? = nil,
+        by account: Account
+    ) throws -> (old: OwnedTopic, new: OwnedTopic) {
+        var old = try ownedTopic(name, in: environment, for: account, as: .developer)
+        guard old.state != .removing else { throw TenancyRefusal.conflict("topic '\(name)' is being deleted") }
+        try draft.regions.check(edit, ofMirror: old)
+        if let live { old.follow(live, alsoIn: edit.settings.keys) }
+        var topic = old
         if let description = edit.description {
             topic.description = try draft.text(
                 description, "description", countMax: 1_000, example: "", isOptional: true)
         }
-        let residency = edit.settings[Residency.settingName]
-        // A topic that is older than the platform's rule can still be changed in other respects.
-        let classification = edit.classification ?? topic.classification
-        let present = live?[Residency.settingName] ?? topic.residency ?? ""
-        if classification != topic.classification || residency ?? present != present {
-            try draft.regions.checkResidency(residency ?? present, ofTopicClassified: classification)
+        topic.classification = edit.classification ?? topic.classification
+        if let fields = edit.maskedFields {
+            topic.maskedFields = try Self.checked(masks: fields, over: old.maskedFields)
         }
-        topic.classification = classification
-        if let fields = edit.maskedFields { topic.maskedFields = try Self.checked(masks: fields) }
         try Self.check(settings: edit.settings, of: topic.tenant)
+        try draft.protections.check(edit.settings, of: topic.tenant, in: environment, known: old.origins)
         if let setting = KeepForEver.settingThatEndsHistory(in: edit.settings, over: live ?? topic.settings),
             try draft.role(of: account, in: topic.tenant) != .admin
         {
@@ -225,13 +275,22 @@ extension Topics<Draft> {
                 needs: "the role 'admin' in tenant '\(topic.tenant)', because \(setting) would delete records of "
                     + "'\(name)' from the object store permanently")
         }
-        if edit.partitionCount != nil || !edit.settings.isEmpty {
-            topic.partitionCount = edit.partitionCount ?? topic.partitionCount
-            topic.settings.merge(edit.settings) { $1 }
-            topic.ask(for: .requested)
+        topic.partitionCount = edit.partitionCount ?? topic.partitionCount
+        topic.settings.merge(edit.settings) { $1 }
+        // A topic that is older than the platform's rule can still be changed in other respects.
+        if topic.classification != old.classification || topic.residency != old.residency {
+            try draft.regions.checkResidency(topic.residency, ofTopicClassified: topic.classification)
         }
-        put(topic)
-        return topic
+        if edit.concernsCluster(of: old) { topic.ask(for: .requested) }
+        return (old, topic)
+    }
+
+    /// Takes over the values that others have given the row's settings in the cluster.
+    public mutating func follow(_ live: [String: String], of id: String) throws {
+        guard let before = try find(OwnedTopic.self, id) else { return }
+        var topic = before
+        topic.follow(live, alsoIn: [])
+        if topic != before { put(topic) }
     }
 
     /// Starts deleting a topic, with its records and all access to it.

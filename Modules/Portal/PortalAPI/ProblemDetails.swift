@@ -13,10 +13,12 @@ package struct ProblemDetails: APIBody {
     package var rule: String?
     /// A value that would be accepted.
     package var validValue: String?
+    /// The id of the request that waits for a second person, in place of the change.
+    package var request: String?
 
     package init(
         type: String = "about:blank", title: String, status: Int, detail: String, field: String? = nil,
-        rule: String? = nil, validValue: String? = nil
+        rule: String? = nil, validValue: String? = nil, request: String? = nil
     ) {
         self.type = type
         self.title = title
@@ -25,10 +27,11 @@ package struct ProblemDetails: APIBody {
         self.field = field
         self.rule = rule
         self.validValue = validValue
+        self.request = request
     }
 
     package static let example = ProblemDetails(
         title: "Unprocessable Content", status: 422, detail: "'partitions' has to be from 1 to 10000",
-        field: "partitions", rule: "has to be from 1 to 10000", validValue: "6")
+        field: "partitions", rule: "has to be from 1 to 10000", validValue: "6", request: "fJ2bx7Kq")
     package static let schemaName = "Problem"
 }

@@ -49,6 +49,7 @@ package final class SelfService: Sendable {
     package var patterns: PatternService { .init(service: self) }
     package var platform: PlatformService { .init(service: self) }
     package var products: ProductService { .init(service: self) }
+    package var protection: ProtectionService { .init(service: self) }
     package var records: RecordService { .init(service: self) }
     package var regions: RegionService { .init(service: self) }
     package var requests: RequestService { .init(service: self) }
@@ -85,6 +86,9 @@ package final class SelfService: Sendable {
         store.terms = terms
         return SelfService(self, store: store)
     }
+
+    /// The service for a change that a request makes on the side.
+    var withoutTerms: SelfService { SelfService(self, store: provisioner.store) }
 
     package func environment(_ name: String?) throws -> ClusterEnvironment {
         guard let name else { return environments[0] }

@@ -162,11 +162,24 @@ struct ContractTermsTests {
         #expect(try TopicChanges(from: nil, to: wanted).creation?.classification == .confidential)
     }
 
+    @Test("a tag or a custom property marks a property as personal, unless it says no")
+    func marks() throws {
+        let properties: JSONValue = [
+            ["name": "phone", "tags": ["contact", "PII"]],
+            ["name": "home address", "customProperties": [["property": "pii", "value": "True"]]],
+            ["name": "wage", "customProperties": [["property": "dataClassification", "value": "secret"]]],
+            ["name": "city", "tags": ["philately"], "customProperties": [["property": "isPII", "value": false]]],
+        ]
+        let plan = try TopicChanges(from: nil, to: try topic(in: file(properties: properties))).creation
+        #expect(plan?.classification == .personal && plan?.maskedFields == ["phone", "homeaddress", "wage"])
+    }
+
     @Test("partitions never fall, and ending a mask is a warning")
     func losses() throws {
         var (present, wanted) = (TopicContract(name: "shop.orders"), TopicContract(name: "shop.orders"))
         (present.maskedFields, present.partitionCount, wanted.maskedFields) = (["email"], 6, [])
-        #expect(try TopicChanges(from: present, to: wanted).warnings == ["Pages will show email of shop.orders."])
+        let warnings = try TopicChanges(from: present, to: wanted).warnings
+        #expect(warnings == ["Pages and masked grants will show email of shop.orders."])
         wanted.partitionCount = 3
         #expect(refusal { try TopicChanges(from: present, to: wanted) }.contains("never falls"))
     }

@@ -52,7 +52,8 @@ struct CatalogueTests {
         var edit = TopicEdit()
         edit.maskedFields = ["email"]
         let admin = try world.account(.admin)
-        _ = try world.rows.decide { try $0.topics.update("pay.orders", in: "production", edit, by: admin) }
+        let masked = try world.rows.decide { try $0.topics.update("pay.orders", in: "production", edit, by: admin) }
+        _ = try world.rows.decide { try $0.confirm(masked) }
         try world.see("pay.orders", id: nil)
         try world.see("pay.orders", id: 20)
         #expect(try world.topic("pay.orders")?.maskedFields == ["email"])
@@ -67,7 +68,8 @@ struct CatalogueTests {
         }
         var edit = TopicEdit()
         edit.maskedFields = ["email"]
-        _ = try world.rows.decide { try $0.topics.update("pay.orders", in: "production", edit, by: admin) }
+        let masked = try world.rows.decide { try $0.topics.update("pay.orders", in: "production", edit, by: admin) }
+        _ = try world.rows.decide { try $0.confirm(masked) }
         if isDeletedInPortal {
             let topic = try world.rows.decide { try $0.topics.delete("pay.orders", in: "production", by: admin) }
             _ = try world.rows.decide { try $0.confirm(topic) }

@@ -14,7 +14,12 @@ struct PersonalDataRuleTests {
         (edit.classification, edit.description) = (classification, "Orders")
         edit.settings[Residency.settingName] = residency
         let admin = try world.account(.admin)
-        _ = try world.rows.decide { try $0.topics.update("pay.orders", in: "production", edit, by: admin) }
+        let root = try world.account(.platformAdmin)
+        try world.rows.decide { draft in
+            let (_, request) = try draft.protections.update(
+                "pay.orders", in: "production", edit, orRequest: "less", reason: nil, by: admin)
+            if let request { _ = try draft.requests.approve(request.id, reason: nil, by: root) }
+        }
     }
 
     private func demand(_ regions: String, in world: inout TenancyWorld) throws {
@@ -41,6 +46,26 @@ struct PersonalDataRuleTests {
         try demand("eu-*", in: &world)
         try edit(&world, .personal)
         #expect(throws: TenancyRefusal.self) { try edit(&world, residency: "us-east") }
+    }
+
+    @Test("a topic that is older than the rule gets new copies only in the rule's regions")
+    func copiesOfOlderTopic() throws {
+        var world = try TenancyWorld.provisioned()
+        let admin = try world.account(.admin)
+        func copy(to region: String) throws {
+            _ = try world.rows.decide {
+                try $0.regions.requestCopy(
+                    id: region, of: "pay.orders", in: "production",
+                    along: RegionRoute(to: "far", region: region, link: "home"),
+                    purpose: "Readers", by: admin)
+            }
+        }
+        try edit(&world, .personal)
+        try demand("*", in: &world)
+        #expect(throws: TenancyRefusal.self) { try copy(to: "eu-north") }
+        try demand("eu-*", in: &world)
+        for region in ["us-east", ""] { #expect(throws: TenancyRefusal.self) { try copy(to: region) } }
+        try copy(to: "eu-north")
     }
 
     @Test("no application can change the settings of a topic that has a residency")

@@ -22,8 +22,9 @@ extension TenancyWorld {
     func request(_ id: String) throws -> ApprovalRequest? { try rows.find(ApprovalRequest.self, id) }
 
     /// - Parameter id: Nil if the cluster has no such topic.
-    mutating func see(_ name: String, id: UInt64?, owner: String? = nil) throws {
-        let (seen, sighting) = (try topic(name), id.map { TopicSighting(id: TopicID(high: 1, low: $0), owner: owner) })
+    mutating func see(_ name: String, id: UInt64?, owner: String? = nil, settings: [String: String] = [:]) throws {
+        let seen = try topic(name)
+        let sighting = id.map { TopicSighting(id: TopicID(high: 1, low: $0), owner: owner, settings: settings) }
         try rows.decide { try $0.catalogue.note(sighting, of: name, in: "production", seen: seen) }
     }
 

@@ -33,6 +33,8 @@ struct Change: Sendable {
     var calls: [PortalCall]
     /// A call that reports what would prevent the change.
     var check: PortalCall?
+    /// Takes the place of the last call if that would weaken a topic's protection: the same edit, with a reason.
+    var asking: PortalCall?
     /// Where it is declared.
     let place: String
     /// What people should know before it is made.

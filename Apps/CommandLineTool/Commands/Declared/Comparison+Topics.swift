@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import PortalAPI
+import Settings
 import Tenancy
 
 extension Comparison {
@@ -55,6 +56,9 @@ extension Comparison {
             let query: KeyValuePairs<String, String?> = ["environment": known.environment]
             change.calls.append(PortalCall(.patch, "topics", topic.name, query: query, body: edit.body))
             change.check = PortalCall(.post, "topics", topic.name, "check", query: query, body: edit.body)
+            var asking = edit.body
+            asking.reason = topic.reason ?? "\(topic.place) declares it."
+            change.asking = PortalCall(.patch, "topics", topic.name, query: query, body: asking)
         }
         return change.calls.isEmpty ? nil : change
     }
@@ -72,6 +76,13 @@ extension Comparison {
             throw impossible(
                 topic.place, "topic '\(topic.name)' belongs to tenant '\(owner)'",
                 advice: "Take it out of this file, or write 'owner: \(topic.owner)' to take it back.")
+        }
+        if let found = known.topics[topic.name],
+            let exposure = OwnedTopic.exposure(
+                to: topic.owner, of: found.classification, maskedFields: found.maskedFields,
+                origins: CopyOrigin.list(found.live?.settings[CopyOrigin.settingName]))
+        {
+            change.notes.append(exposure)
         }
         change.fields.insert(Change.Field("owner", from: owner, to: topic.owner), at: 0)
         return PortalCall(

@@ -42,6 +42,7 @@ struct KnownState: Sendable {
 extension RequestView {
     /// The subject of the change that asks for it.
     var subject: String {
+        if weakening != nil { return "protection of \(topic)" }
         guard let application, let operation else { return "topic \(topic)" }
         return "access of \(application) to \(product.map { "product \($0)" } ?? topic): \(operation)"
     }

@@ -118,6 +118,7 @@ extension PortalSession {
             let change = changes[index]
             if let violation = check.violations.first(where: { !$0.isNegotiable }) { throw change.refusal(violation) }
             if let cost = check.storageCost { changes[index].notes.append(cost.summary) }
+            if let weakening = check.weakening { changes[index].awaitApproval(of: weakening, request: check.request) }
             guard !check.violations.isEmpty else { continue }
             let rules = check.violations.map { "'\($0.field)' \($0.rule)" }.joined(separator: "; ")
             changes[index].action = isAdministrator ? change.action : .ask
@@ -125,7 +126,7 @@ extension PortalSession {
                 "outside the guardrails: \(rules); \(isAdministrator ? "you" : "the administrators of the platform") decide"
             )
         }
-        let undecided = Set(changes.filter { [.ask, .wait].contains($0.action) }.map(\.subject))
+        let undecided = Set(changes.filter { [.ask, .wait].contains($0.action) && $0.asking == nil }.map(\.subject))
         return changes.map { change in
             guard let needed = change.prerequisites.first(where: undecided.contains) else { return change }
             return Change(
@@ -140,6 +141,15 @@ extension PortalSession {
 }
 
 extension Change {
+    /// - Parameter request: The open request for the change, if there is one.
+    fileprivate mutating func awaitApproval(of weakening: WeakeningView, request: String?) {
+        // A change of owner comes first, and is made in any case.
+        calls = calls.dropLast() + (request == nil ? [asking].compactMap(\.self) : [])
+        action = calls.isEmpty ? .wait : .ask
+        notes += weakening.losses
+        notes.append(request.map { "request \($0) is open" } ?? "less protection: a second person decides")
+    }
+
     /// Runs `body`, and prefixes a failure with the location and subject of this change.
     fileprivate func explaining<Value>(_ body: () async throws -> Value) async throws -> Value {
         do {

@@ -60,6 +60,7 @@ private struct RequestListReport: Report {
 extension RequestView {
     /// What is asked for, in words.
     var wish: String {
+        if let weakening { return "less protection of \(topic): \(weakening.losses.joined(separator: " "))" }
         if let copyEnvironment { return "a copy of \(topic) in \(copyEnvironment)" }
         guard let application, let operation else {
             return "topic \(topic), though: \((violations ?? []).joined(separator: "; "))"

@@ -52,7 +52,11 @@ extension PromotionView: Tabular {
             ["\(topic) from \(from) to \(to)\(creates ? ", where it is new" : "")".printable],
             table.lines(on: terminal),
             violations.filter(\.isNegotiable).map { "needs an exception: \($0.rule)".printable },
-            request.map { ["request \($0) waits for the platform's administrators; promote again for the schemas"] }
+            request.map {
+                [
+                    "request \($0) waits for \(creates ? "the platform's administrators" : "a second person"); promote again for the schemas"
+                ]
+            }
                 ?? [])
     }
 }

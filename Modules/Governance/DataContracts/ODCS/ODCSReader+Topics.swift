@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import SchemaRegistry
+internal import Settings
 internal import Tenancy
 internal import Text
 
@@ -11,7 +12,7 @@ extension ODCSReader {
     static let maskCountMax = 100
     /// The standard leaves the words open. Any word but these calls a field sensitive.
     private static let harmlessWords = ["public", "open", "internal", "none", "unclassified"]
-    private static let personalWords = ["personal", "personaldata", "pii", "phi"]
+    private static let noWords = ["false", "no", "n", "off", "0"]
     private static let omittedOfElements = ["id", "businessName", "tags", "relationships", "authoritativeDefinitions"]
     private static let omittedOfProperties =
         omittedOfElements + [
@@ -42,6 +43,10 @@ extension ODCSReader {
                 "grants",
             ])
         topic.classification = try own["classification"]?.choice()
+        if topic.classification == nil {
+            let marks = try Self.marks(in: members).filter(\.isRestricted)
+            topic.markedClassification = marks.contains(.personal) ? .personal : marks.first
+        }
         if let masks = own["maskedFields"] {
             guard masks.items.count <= Self.maskCountMax else {
                 throw masks.refusal("has more than \(Self.maskCountMax) names")
@@ -130,12 +135,11 @@ extension ODCSReader {
         var field = FieldTree(try members["logicalType"]?.choice(), typeName: try members["physicalType"]?.text() ?? "")
         field.isRequired = try members["required"]?.boolean() ?? isRequired
         field.documentation = try members["description"]?.verbatim() ?? ""
-        if let word = try members["classification"]?.text().folded, !word.isEmpty {
-            if Self.harmlessWords.contains(word) {
-                topic.harmlessFields.append(path)
-            } else {
-                topic.sensitiveFields.append((path, Self.personalWords.contains(word) ? .personal : .confidential))
-            }
+        let marks = try Self.marks(in: members)
+        if marks.contains(where: \.isRestricted) {
+            topic.sensitiveFields.append((path, marks.contains(.personal) ? .personal : .confidential))
+        } else if !marks.isEmpty {
+            topic.harmlessFields.append(path)
         }
         for (key, kind) in [("properties", FieldTree.Kind.object), ("items", .array)] {
             guard let inner = members[key] else { continue }
@@ -157,6 +161,29 @@ extension ODCSReader {
         }
         if let options = members["logicalTypeOptions"] { try readOptions(options, of: &field, budget) }
         return field
+    }
+
+    /// What a property or a topic is called by its classification, its tags and its custom properties.
+    private static func marks(in members: [String: FileNode]) throws(ContractRefusal) -> [OwnedTopic.Classification] {
+        var words = [try members["classification"]?.text() ?? ""]
+        var tags = (members["tags"]?.items ?? []).compactMap { try? $0.text() }
+        for item in members["customProperties"]?.items ?? [] {
+            guard let name = try? item["property"]?.text(), let value = item["value"] else { continue }
+            let values = (try? value.texts()) ?? ["true"]
+            if ["classification", "dataclassification", "sensitivity"].contains(name.folded) {
+                words += values
+            } else if ["tags", "confluenttags"].contains(name.folded) {
+                tags += values
+            } else if !values.allSatisfy({ $0.isEmpty || (noWords + ["none"]).contains($0.folded) }) {
+                tags.append(String(name.folded.trimmingPrefix("is").trimmingPrefix("contains")))
+            }
+        }
+        let classes = words.filter { !$0.folded.isEmpty }.map { word -> OwnedTopic.Classification in
+            if harmlessWords.contains(word.folded) { return .open }
+            return SensitiveMark.classification(ofTags: [word]) == .personal ? .personal : .confidential
+        }
+        let tagged = SensitiveMark.classification(ofTags: tags)
+        return classes + (tagged.map { [$0 == .personal ? .personal : .confidential] } ?? [])
     }
 
     private mutating func readOptions(_ node: FileNode, of field: inout FieldTree, _ budget: WorkBudget)

@@ -15,6 +15,7 @@ extension AccessControl<Draft> {
         for var request in try liveRequests(in: scope) + draft.regions.openRequests(forCopiesOf: topic) {
             try draft.requests.end(&request, .revoked, by: account, reason: reason)
         }
+        try draft.protections.endRequests(toWeaken: topic, because: reason, by: account)
         try draft.products.updateAll(of: topic)
     }
 

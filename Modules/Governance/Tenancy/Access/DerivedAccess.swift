@@ -63,12 +63,12 @@ extension AccessControl {
 extension OwnedTopic {
     /// An application may do everything with its tenant's topics, but delete only those that an application could
     /// have made. Every developer can get a key, so none changes the settings of a topic that is kept for ever,
-    /// or that has a residency.
+    /// or that has a residency or an erasure subject.
     fileprivate func rules(forOwner user: String, with claims: [NameClaim]) -> [AccessRule] {
         let isMadeByApplication = createdBy.isEmpty && NameClaim.tenant(ofTopic: name) == tenant
         return rules(.allow, claims.cover(self) ? [] : [.all], to: user)
             + rules(.deny, isMadeByApplication ? [] : [.delete], to: user)
-            + rules(.deny, KeepForEver.hasHistory(settings) || residency != nil ? [.alterConfigs] : [], to: user)
+            + rules(.deny, KeepForEver.hasHistory(settings) || hasPlainProtection ? [.alterConfigs] : [], to: user)
     }
 
     /// The application's prefix covers the topic, so all that the present owner has not granted is denied.

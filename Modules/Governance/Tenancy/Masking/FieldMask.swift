@@ -30,6 +30,13 @@ package struct FieldMask: Sendable {
         paths = entries.flatMap(FieldPath.readings)
     }
 
+    /// The masked field that hides the field at a path.
+    package static func entry(for path: [String]) -> String {
+        // Names are compared without such characters, and in a mask they would separate names.
+        let steps = path.map { $0.filter { $0.isLetter || $0.isNumber || "._-".contains($0) } }.filter { !$0.isEmpty }
+        return steps.isEmpty ? path.last ?? "*" : steps.joined(separator: ".")
+    }
+
     package var isEmpty: Bool { paths.isEmpty }
 
     /// The texts that a person may see of a record's key and value. What the budget does not cover is hidden.

@@ -33,6 +33,7 @@ public struct NoticeType: RawRepresentable, Codable, Hashable, Sendable, CustomS
         case .objectiveMissed: "SLO missed"
         case .retirementChanged: "Retirement"
         case .ownerChanged: "New owner"
+        case .protectionChanged: "Protection changed"
         case .groupStalled: "Consumer group stalled"
         case .schemaBreaking: "Breaking schema"
         case .clusterUnhealthy: "Cluster not healthy"

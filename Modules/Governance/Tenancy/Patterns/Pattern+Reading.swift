@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Settings
 internal import Text
 
 extension Pattern {
@@ -7,13 +8,15 @@ extension Pattern {
     public init(_ files: PatternFiles) throws(TenancyRefusal) {
         do {
             let value = try JSONValue(parsing: Array(files.texts[PatternFiles.declaration, default: ""].utf8))
-            let fields = try JSONFields(value, knowing: ["title", "summary", "tags", "topics", "applications"])
+            let fields = try JSONFields(
+                value, knowing: ["title", "summary", "tags", "topics", "copies", "applications"])
             self.init(
                 name: files.id, title: try fields.required("title"), summary: try fields.required("summary"),
                 tags: try fields.list("tags", count: 0...5, JSONFields.text),
                 topics: try fields.list("topics", count: 0...10) { topic throws(ParseError) in try Topic(topic, files)
                 },
-                applications: try fields.list("applications", count: 1...5, Application.init))
+                applications: try fields.list("applications", count: 1...5, Application.init),
+                copies: try fields.list("copies", count: 0...20, Copy.init))
         } catch {
             throw PatternFiles.refusal("in \(PatternFiles.declaration): \(error)")
         }
@@ -34,6 +37,28 @@ extension Pattern.Topic {
             partitionCount: try fields.integer("partitions") ?? 0, settings: try fields.texts("settings"),
             classification: try fields.word("classification") ?? .internal, valueSchema: try file("schema"),
             keySchema: try file("keySchema"))
+    }
+}
+
+extension Pattern.Copy {
+    fileprivate init(_ value: JSONValue) throws(ParseError) {
+        let fields = try JSONFields(value, knowing: ["topic", "of", "subject", "opaqueFields"])
+        self.init(
+            topic: try fields.required("topic"), origins: try fields.list("of", count: 1...10, JSONFields.text),
+            subject: try fields.text("subject"),
+            opaqueFields: try fields.list("opaqueFields", count: 0...10, JSONFields.text))
+        func filled(_ text: String) -> String {
+            text.replacing(Project.tenantPlaceholder, with: "team").replacing(Project.namePlaceholder, with: "name")
+        }
+        guard topic.contains("\(Project.tenantPlaceholder)."), topic.contains(Project.namePlaceholder) else {
+            throw ParseError("Expected a full name, such as {{tenant}}.{{name}}-done.", at: "/topic")
+        }
+        guard origins.allSatisfy({ [.derived, .deadLetters].contains(CopyOrigin(filled($0))?.kind) }) else {
+            throw ParseError("Expected derived:TOPIC or dead-letters:TOPIC, with full names.", at: "/of")
+        }
+        guard ErasureSubject.read(subject) != nil else {
+            throw ParseError("Expected key, header:NAME or field:PATH.", at: "/subject")
+        }
     }
 }
 

@@ -21,6 +21,18 @@ public struct Pattern: Row, Hashable {
         public var valueSchema, keySchema: String?
     }
 
+    /// A topic that holds records of the project's other topics. The project's programs may be what creates it.
+    public struct Copy: Codable, Hashable, Sendable {
+        /// The full name, with placeholders.
+        public var topic: String
+        /// Entries of `myelin.copy.of`, with placeholders.
+        public var origins: [String]
+        /// Its `myelin.erasure.subject`, if its records name people elsewhere than those of its origins.
+        public var subject: String?
+        /// The fields that can hold any value of an origin's record. They are masked as soon as any field is.
+        public var opaqueFields: [String]
+    }
+
     public struct Application: Codable, Hashable, Sendable {
         public var name: String
         public var program: Program
@@ -31,6 +43,8 @@ public struct Pattern: Row, Hashable {
     public var topics: [Topic]
     /// Never empty.
     public var applications: [Application]
+    /// Nil in a pattern that an earlier release has stored.
+    public var copies: [Copy]?
     /// When a pattern of this name was first added; nil for one that comes with Myelin.
     public var addedAt: Timestamp?
 

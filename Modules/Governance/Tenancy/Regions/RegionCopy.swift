@@ -145,6 +145,11 @@ extension Regions<Draft> {
                 "the copy in \(place) would be named '\(copy.mirror)', under the prefix of tenant '\(claimant)', "
                     + "whose applications could read its masked fields")
         }
+        if let rule = try personalDataRule(), let breach = rule.breach(by: topic),
+            !rule.allowsCopy(of: topic, in: copy.region)
+        {
+            throw TenancyRefusal.invalid(field: "region", "is not allowed: \(breach)", validValue: "")
+        }
         if let earlier = try find(RegionCopy.self, copy.id), earlier.state == .removing {
             throw TenancyRefusal.conflict("the earlier copy in \(place) is being ended: ask again in a moment")
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import Primitives
+internal import Settings
 
 /// Says that a link fills a topic from another cluster. A job keeps these rows as the clusters have it.
 ///
@@ -99,6 +100,7 @@ extension Regions<Draft> {
         topic.give(to: source.tenant)
         (topic.description, topic.classification) = (source.description, source.classification)
         topic.maskedFields = source.maskedFields
+        topic.raise(to: Protection(settings: topic.inCluster ?? [:]))
         guard topic != before else { return }
         put(topic)
         if topic.tenant != before.tenant { try draft.access.passAccess(to: topic) }

@@ -60,6 +60,7 @@ extension Retirements<Draft> {
         }
         // The entry reserves the name. It is not provisioned, because the archive says how to create the topic.
         (topic.state, topic.topicID, topic.createdBy, topic.createdAt) = (.ready, nil, account.email, now)
+        topic.inCluster = nil
         put(topic)
         return try move(retirement, to: .restoring)
     }

@@ -109,6 +109,8 @@ package struct RequestView: APIBody {
     package var violations: [String]?
     /// Where a copy of the topic is to be, and the region that its cluster names; only in a request for a copy.
     package var copyEnvironment, copyRegion: String?
+    /// Only in a request for less protection.
+    package var weakening: WeakeningView?
     package var tenant, purpose, createdBy: String
     package var createdAt: Moment
     /// Whether the request waits for the caller's decision.
@@ -123,7 +125,7 @@ package struct RequestView: APIBody {
         operation: .read, masked: true, masks: [TopicMasks(topic: "payments.orders", fields: ["email"])],
         warnings: RequestState.example.warnings, expires: .example, violations: ["has to be at most 12"],
         copyEnvironment: "overseas",
-        copyRegion: "us-east", tenant: "reports",
+        copyRegion: "us-east", weakening: .example, tenant: "reports",
         purpose: "Reports of the day's sales", createdBy: "ann@example.com", createdAt: .example, awaitsMe: false,
         decidedBy: "bob@example.com", decidedAt: .example, reason: "Agreed with Ann")
     package static let schemaName = "Request"
@@ -148,6 +150,10 @@ extension RequestView {
         case .copy(let copy):
             (environment, topic) = (copy.sourceEnvironment, copy.topic)
             (copyEnvironment, copyRegion) = (copy.environment, copy.region)
+        case .weakening(let wanted):
+            (environment, topic, weakening) = (wanted.environment, wanted.topic, WeakeningView(wanted))
+            // A tool of an earlier release shows only these.
+            violations = wanted.losses
         }
     }
 }

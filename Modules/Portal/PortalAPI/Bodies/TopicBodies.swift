@@ -60,7 +60,7 @@ extension CreatedTopic {
     package init(_ topic: OwnedTopic) { self.init(name: topic.name, state: topic.state) }
 }
 
-/// The platform's administrators decide on the request.
+/// The request waits for a decision.
 package struct AskedTopic: APIBody {
     package var request: String
 
@@ -76,12 +76,22 @@ package struct TopicCheck: APIBody {
     package var violations: [ViolationView]
     /// Present if the request can be met and makes the topic keep all its records for ever.
     package var storageCost: StorageCost?
+    /// Present if the change weakens the topic's protection so that a second person has to approve it.
+    package var weakening: WeakeningView?
+    /// The id of the open request for this very change.
+    package var request: String?
 
-    package init(violations: [ViolationView], storageCost: StorageCost? = nil) {
-        (self.violations, self.storageCost) = (violations, storageCost)
+    package init(
+        violations: [ViolationView], storageCost: StorageCost? = nil, weakening: WeakeningView? = nil,
+        request: String? = nil
+    ) {
+        (self.violations, self.storageCost, self.weakening, self.request) = (
+            violations, storageCost, weakening, request
+        )
     }
 
-    package static let example = TopicCheck(violations: [.example], storageCost: .example)
+    package static let example = TopicCheck(
+        violations: [.example], storageCost: .example, weakening: .example, request: "fJ2bx7Kq")
 }
 
 package struct ViolationView: APIBody {
@@ -115,12 +125,15 @@ package struct TopicChange: APIBody {
     package var expectedBytesPerDay: Int64?
     /// The regions where the topic and its copies may be; empty for anywhere.
     package var residency: String?
+    /// Why the topic needs less protection. With it, a change that waits for a second person gets status 202, not 409.
+    package var reason: String?
 
     package init(
         description: String? = nil, classification: OwnedTopic.Classification? = nil, maskedFields: [String]? = nil,
         partitions: Int32? = nil, settings: [String: SettingText]? = nil, keepForEver: Bool? = nil,
-        expectedBytesPerDay: Int64? = nil, residency: String? = nil
+        expectedBytesPerDay: Int64? = nil, residency: String? = nil, reason: String? = nil
     ) {
+        self.reason = reason
         (self.description, self.classification, self.maskedFields) = (description, classification, maskedFields)
         (self.partitions, self.settings, self.keepForEver) = (partitions, settings, keepForEver)
         (self.expectedBytesPerDay, self.residency) = (expectedBytesPerDay, residency)
@@ -129,9 +142,10 @@ package struct TopicChange: APIBody {
     package static let example = TopicChange(
         description: "Orders as they come in", classification: .personal, maskedFields: ["email"], partitions: 12,
         settings: ["retention.ms": "86400000"], keepForEver: false, expectedBytesPerDay: 5_000_000_000,
-        residency: "eu-*")
+        residency: "eu-*", reason: "The addresses are no longer written")
     package static let rules: [String: JSONValue] = [
-        "description": .text(1_000), "partitions": ["minimum": 1, "maximum": 10_000], "maskedFields": ["maxItems": 100],
+        "reason": .text(1_000), "description": .text(1_000), "partitions": ["minimum": 1, "maximum": 10_000],
+        "maskedFields": ["maxItems": 100],
     ]
 }
 
@@ -158,22 +172,25 @@ package struct TopicItem: APIBody {
     package var isRetiring: Bool?
     /// The fields of its schemas that a search has matched; absent if there are none.
     package var matchedFields: [String]?
+    /// What the new owner can read; only after a change of owner, and absent if the topic holds nothing sensitive.
+    package var exposure: String?
 
     package init(
         name: String, tenant: String, owner: String, description: String, classification: OwnedTopic.Classification,
         environment: String, state: ProvisioningState, unmatchedMaskedFields: [String]? = nil,
-        activity: TopicActivityView? = nil, isRetiring: Bool? = nil, matchedFields: [String]? = nil
+        activity: TopicActivityView? = nil, isRetiring: Bool? = nil, matchedFields: [String]? = nil,
+        exposure: String? = nil
     ) {
         (self.name, self.tenant, self.owner) = (name, tenant, owner)
         (self.description, self.classification, self.environment) = (description, classification, environment)
         (self.state, self.unmatchedMaskedFields, self.activity) = (state, unmatchedMaskedFields, activity)
-        (self.isRetiring, self.matchedFields) = (isRetiring, matchedFields)
+        (self.isRetiring, self.matchedFields, self.exposure) = (isRetiring, matchedFields, exposure)
     }
 
     package static let example = TopicItem(
         name: "payments.orders", tenant: "payments", owner: "payments", description: "Orders as they come in",
         classification: .internal, environment: "production", state: .ready, unmatchedMaskedFields: ["emial"],
-        activity: .example, isRetiring: true, matchedFields: ["iban"])
+        activity: .example, isRetiring: true, matchedFields: ["iban"], exposure: "It holds personal data.")
     package static let schemaName = "Topic"
 }
 
@@ -206,6 +223,7 @@ package struct TopicActivityView: APIBody {
 package struct TopicDetails: APIBody {
     package var name, tenant, owner, contact, description: String
     package var classification: OwnedTopic.Classification
+    /// Empty for a caller who may not see the topic's schemas.
     package var maskedFields: [String]
     package var environment: String
     package var state: ProvisioningState

@@ -34,6 +34,7 @@ package final class ClusterEnvironment: Sendable {
     var grants: ClusterGrants { .init(cluster: self) }
     var groups: ClusterGroups { .init(cluster: self, memory: groupMemory) }
     var products: ClusterProducts { .init(cluster: self) }
+    var protection: ClusterProtection { .init(cluster: self) }
     var regions: ClusterRegions { .init(cluster: self, memory: linkMemory) }
     var retirement: ClusterRetirement { .init(cluster: self) }
     package var schemas: ClusterSchemas { .init(cluster: self) }

@@ -57,6 +57,9 @@ extension Problem {
         switch error {
         case let problem as Problem: self = problem
         case let refusal as TenancyRefusal: self.init(refusal)
+        case let waiting as AwaitsApproval:
+            self.init(.conflict, "\(waiting)")
+            details.request = waiting.request.id
         case let refusal as TooManyUses:
             self.init(
                 .tooManyRequests, "too many requests: the next one is answered in \(refusal.seconds) s",

@@ -5,6 +5,7 @@ internal import Hummingbird
 internal import Logging
 internal import PortalAPI
 internal import PortalService
+internal import Tenancy
 
 /// The page that explains an error.
 struct Trouble: PageContent {
@@ -55,6 +56,9 @@ struct TroublePages: RouterMiddleware {
     }
 
     private func answer(to error: any Error, _ request: Request, _ context: PortalContext) async throws -> Response {
+        if let waiting = error as? AwaitsApproval {
+            return .redirect(to: RequestPath.page(waiting.request.id).with("done", PageNotice.asked.rawValue))
+        }
         let (status, view) = explain(error, request)
         let session = try? await pages.frame.identity.signedIn(request)
         if request.method == .post, let session,

@@ -33,6 +33,8 @@ package struct ContractPlan: Sendable {
     package internal(set) var notes: [String] = []
     /// Whether the product's readers get a confidential or personal topic, which the caller has to confirm.
     package internal(set) var sharesRestricted = false
+    /// The edits of topics that a second person has to approve before any step is made.
+    var weakenings: [(topic: String, edit: TopicEdit)] = []
     /// In order, each with the line of the file that asks for it.
     var steps: [(step: Step, line: Int?)] = []
 }

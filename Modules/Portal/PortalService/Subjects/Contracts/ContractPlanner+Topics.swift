@@ -4,6 +4,7 @@ internal import DataContracts
 internal import PortalAPI
 internal import Primitives
 internal import SchemaRegistry
+internal import Settings
 internal import Tenancy
 internal import Text
 internal import Transport
@@ -24,9 +25,15 @@ extension ContractPlanner {
         let steps =
             (changes.creation.map { [.createTopic($0)] } ?? edits)
             + (changes.objectives.map { [.setObjectives($0.completeness, $0.freshness, topic: name)] } ?? [])
-        try await ContractRefusal.locating(at: topic.line, "topic \(name)") { try await check(steps) }
+        let review = try await ContractRefusal.locating(at: topic.line, "topic \(name)") { try await check(steps) }
         plan.changes += changes.sentences
         plan.warnings += changes.warnings
+        if review?.needsApproval == true {
+            plan.weakenings.append((name, changes.edit))
+            plan.warnings.append(
+                "This weakens the protection of \(name), so the import only asks a second person, and changes "
+                    + "nothing. Import the file again after the approval.")
+        }
         plan.notes += changes.notes
         plan.steps += steps.map { ($0, topic.line) }
         if topic.isWithheld {
@@ -36,7 +43,7 @@ extension ContractPlanner {
         for part in [RecordPart.value, .key] {
             guard let schema = wanted.schemas[part] else { continue }
             try await ContractRefusal.locating(at: schema.line, "the \(part) schema of \(name)") {
-                try await compare(schema, as: part, of: name, with: present)
+                try await compare(schema, as: part, of: name, with: present, masking: changes.edit.maskedFields)
             }
         }
     }
@@ -52,19 +59,22 @@ extension ContractPlanner {
     }
 
     /// Asks the portal's rules and the cluster's policies.
-    private func check(_ steps: [ContractPlan.Step]) async throws {
+    ///
+    /// - Returns: Nil unless the steps edit a topic.
+    private func check(_ steps: [ContractPlan.Step]) async throws -> EditReview? {
         try await service.store.read { [plan, account] rows in
             var draft = Draft(rows, at: rows.now)
             for step in steps { try draft.rehearse(step, of: plan, by: account) }
         }
         var violations: [TopicViolation] = []
+        var review: EditReview?
         if case .createTopic(let topic)? = steps.first {
             violations = try await service.topics.violations(
                 of: topic, of: plan.tenant, in: plan.environment, by: account)
         } else if case .editTopic(let name, let edit)? = steps.first {
-            violations = try await service.topics.violations(of: edit, to: name, in: plan.environment, by: account)
+            (violations, review) = try await service.topics.check(edit, of: name, in: plan.environment, by: account)
         }
-        guard let violation = violations.first else { return }
+        guard let violation = violations.first else { return review }
         guard violation.isNegotiable else { throw violation.refusal }
         throw TenancyRefusal.conflict("\(violation.message). For an exception, ask for the topic by itself first")
     }
@@ -72,7 +82,8 @@ extension ContractPlanner {
     // MARK: Schemas
 
     private mutating func compare(
-        _ wanted: SchemaContract, as part: RecordPart, of topic: String, with terms: TopicContract?
+        _ wanted: SchemaContract, as part: RecordPart, of topic: String, with terms: TopicContract?,
+        masking masks: [String]?
     )
         async throws
     {
@@ -92,7 +103,12 @@ extension ContractPlanner {
                 plan.notes.append("Avro has no place for the limits and valid values in the \(what).")
             }
             var isNew = text != present?.text || definition.references != present?.references
-            if isNew, present != nil { isNew = try await isNext(definition, as: part, of: topic, what) }
+            if isNew, present != nil { isNew = try await isNext(definition, as: part, of: topic, what, masks) }
+            if isNew, present == nil {
+                let protection = Protection(classification: .internal, maskedFields: masks ?? terms?.maskedFields ?? [])
+                let review = try await SchemaReview.of(definition, after: nil, under: protection, in: environment)
+                if let raise = review.consequence(for: protection) { plan.notes.append("About the \(what): \(raise).") }
+            }
             if isNew {
                 let title = [.avro: "Avro", .json: "JSON Schema", .protobuf: "Protobuf"][definition.format] ?? ""
                 plan.changes.append("Register \(present == nil ? "the" : "a new version of the") \(what) (\(title)).")
@@ -129,10 +145,15 @@ extension ContractPlanner {
     }
 
     /// Whether a schema becomes the next version. The level that is in force decides, not the one in the file.
-    private mutating func isNext(_ definition: SchemaDefinition, as part: RecordPart, of topic: String, _ what: String)
+    private mutating func isNext(
+        _ definition: SchemaDefinition, as part: RecordPart, of topic: String, _ what: String, _ masks: [String]?
+    )
         async throws -> Bool
     {
-        let check = try await service.schemas.check(definition, as: part, of: topic, in: plan.environment, by: account)
+        let check = try await service.schemas.check(
+            definition, as: part, of: topic, in: plan.environment, masking: masks, by: account)
+        if let exposure = check.exposure { throw TenancyRefusal.conflict(exposure) }
+        if let raise = check.raise { plan.notes.append("About the \(what): \(raise).") }
         if let objection = check.objection {
             let reason = objection.reasons.first.map { ": \($0.message)" } ?? ""
             throw TenancyRefusal.conflict("it is not \(check.level.rawValue) compatible with the present one\(reason)")

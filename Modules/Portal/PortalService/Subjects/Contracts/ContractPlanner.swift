@@ -185,7 +185,8 @@ extension Draft {
     mutating func rehearse(_ step: ContractPlan.Step, of plan: ContractPlan, by account: Account) throws {
         switch step {
         case .createTopic(let topic): _ = try topics.create(topic, of: plan.tenant, in: plan.environment, by: account)
-        case .editTopic(let name, let edit): _ = try topics.update(name, in: plan.environment, edit, by: account)
+        case .editTopic(let name, let edit):
+            put(try protections.review(edit, of: name, in: plan.environment, by: account).topic)
         case .setObjectives(let completeness, let freshness, let topic):
             _ = try objectives.set(
                 of: topic, in: plan.environment, completeness: completeness, freshness: freshness, by: account)

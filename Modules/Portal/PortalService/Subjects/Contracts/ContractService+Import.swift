@@ -29,6 +29,7 @@ extension ContractService {
     /// Does what `planImport` says. Every step can be repeated, so a second call completes one that has failed.
     ///
     /// - Parameter sharesRestricted: Confirms `ContractPlan.sharesRestricted`.
+    /// - Throws: `AwaitsApproval` for the first topic that it would weaken, after asking for all of them.
     package func importContract(
         _ text: String, into tenant: String?, in environment: String?, sharesRestricted: Bool, by account: Account
     ) async throws -> ContractPlan {
@@ -39,6 +40,16 @@ extension ContractService {
                 "has to confirm that the product's readers get confidential or personal data",
                 validValue: "")
         }
+        var waiting: AwaitsApproval?
+        for (topic, edit) in plan.weakenings {
+            do {
+                _ = try await service.topics.update(
+                    topic, in: plan.environment, edit, reason: "The contract of \(plan.product) says so.", by: account)
+            } catch let request as AwaitsApproval {
+                waiting = waiting ?? request
+            }
+        }
+        if let waiting { throw waiting }
         try await refusingFile {
             for (step, line) in plan.steps {
                 try await ContractRefusal.locating(at: line, "the import stopped halfway") {

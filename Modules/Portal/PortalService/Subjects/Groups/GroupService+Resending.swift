@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminClient
+internal import AdminProtocol
 internal import MyelinClient
 internal import Primitives
 package import Tenancy
+internal import WireProtocol
 
 /// Where a dead letter is in its topic.
 package struct LetterPlace: Hashable, Sendable {
@@ -46,6 +49,7 @@ extension GroupService {
             if let refusal = try await refusal(toResendFrom: topic, to: origin, for: account) { throw refusal }
             partitionCounts[origin] = try await environment.client.partitionCount(of: origin)
         }
+        try await requireNoErasure(of: letters, in: name, of: environment)
         let logs = try await environment.groups.logs(of: name)
         let isReserved = try await store.change { draft in
             try letters.map { try draft.groups.beginResending($0.record.resendingID(in: topic), by: account) }
@@ -87,6 +91,31 @@ extension GroupService {
             return nil
         } catch let refusal as TenancyRefusal {
             return refusal
+        }
+    }
+
+    /// Refuses letters that could be about a person who was erased from their original topic since they were written.
+    private func requireNoErasure(
+        of letters: [(record: ConsumerRecord, letter: DeadLetter)], in name: String, of environment: ClusterEnvironment
+    ) async throws {
+        let orders: [Admin.ErasureDescription]
+        do throws(RPCError) {
+            orders = try await environment.admin.erasures()
+        } catch {
+            // A cluster that does not know the method has erased nobody.
+            guard error.code == .notSupported else { throw error }
+            return
+        }
+        for order in orders where !order.topics.contains(name) {
+            guard
+                let (record, letter) = letters.first(where: {
+                    order.topics.contains($0.letter.topic) && $0.record.timestamp <= order.orderedAt
+                })
+            else { continue }
+            throw TenancyRefusal.conflict(
+                "letter \(record.place.partition):\(record.place.offset) is older than erasure \(order.id) of "
+                    + "'\(letter.topic)', which has not reached '\(name)', so it could bring an erased person back. "
+                    + "Add dead-letters:\(letter.topic) to the myelin.copy.of of '\(name)', so that later erasures do")
         }
     }
 

@@ -65,6 +65,10 @@ extension PatternService {
         try await service.tenants.claimName(of: project.tenant, in: environment, by: account)
         let parts = try await store.change { try $0.patterns.createProject(project, topics: plan.topics, by: account) }
         for topic in parts.topics { try await provisioner.settle(topic) }
+        let refusals = try await service.protection.declareCopies(of: [project], in: environment)
+        if let (topic, reason) = refusals.min(by: <) {
+            throw TenancyRefusal.conflict("topic '\(topic)' cannot inherit the protection of its origin: \(reason)")
+        }
         for schema in plan.schemas {
             _ = try await service.schemas.register(
                 schema.definition, as: schema.part, of: schema.topic, in: environment.name, by: account)
@@ -145,6 +149,15 @@ extension PatternService {
         ]
         (texts[PatternFiles.clientSettings], texts[PatternFiles.authority]) = (client.text + "\n", config["ssl.ca.pem"])
         return ("\(project.fullName).zip", ZipArchive(folder: project.fullName, texts).bytes)
+    }
+}
+
+extension StoredRows {
+    /// The projects of all tenants in an environment whose patterns declare copies.
+    func projects(in environment: String) throws -> [Project] {
+        try patterns().filter { $0.copies?.isEmpty == false }.flatMap {
+            $0.projects(among: try all(ClientApplication.self, where: "pattern", is: $0.name))
+        }.filter { $0.environment == environment }
     }
 }
 

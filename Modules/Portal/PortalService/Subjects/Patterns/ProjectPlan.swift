@@ -55,6 +55,9 @@ extension ClusterEnvironment {
             switch violation.field {
             // The project's programs depend on the first two, and the portal does not set the third.
             case "name", "cleanup.policy", "replication.factor": continue
+            // A policy's suggestion must not give the topic less protection than the pattern asks for.
+            case "classification", "maskedFields": continue
+            case let name where OwnedTopic.protectionSettings.contains(name) && topic.settings[name] != nil: continue
             case "partitions": topic.partitionCount = Int32(violation.validValue) ?? topic.partitionCount
             default: topic.settings[violation.field] = violation.validValue
             }

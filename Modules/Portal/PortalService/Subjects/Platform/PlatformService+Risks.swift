@@ -45,7 +45,9 @@ extension PlatformService {
 
     private func findRisks(in environment: ClusterEnvironment) async throws -> RiskReport {
         let partitions = Dictionary(grouping: try await environment.admin.partitions(), by: \.topic)
-        let topics = try await store.read { try $0.page(OwnedTopic.self, atMost: .max) }
+        let (topics, rule) = try await store.read {
+            (try $0.page(OwnedTopic.self, atMost: .max), try $0.regions.personalDataRule())
+        }
         var report = RiskReport()
         let tested = try await environment.admin.testPolicies()
         if tested.violationCount > tested.violations.count {
@@ -67,6 +69,10 @@ extension PlatformService {
             facts.impairment = health.impairment(of: topic.name)
             // An administrator has approved an exception knowingly.
             if topic.exception == nil { facts.violations = violations[topic.name]?.map(\.message) ?? [] }
+            if let breach = rule?.breach(by: topic) { facts.violations.append(breach) }
+            if topic.isSensitive, health.info.allowsProtection, topic.state == .ready, !topic.missingInCluster.isEmpty {
+                facts.violations.append("the brokers lack a part of the protection that the catalogue shows")
+            }
             facts.lacksSchema = subjects?.contains(RecordPart.value.subject(of: topic.name)) == false
             risks += facts.risks
         }

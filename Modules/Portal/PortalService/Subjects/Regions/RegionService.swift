@@ -13,8 +13,10 @@ package struct TopicCopies: Sendable {
     package var copies: [CopyItem] = []
     /// The routes to environments without a copy.
     package var offers: [RegionRoute] = []
-    /// Those that the topic's residency rules out.
+    /// Those that the topic's residency, or the platform's rule for personal data, rules out.
     package var barred: [RegionRoute] = []
+    /// The regions that these allow.
+    package var allowed = ""
     /// Whether the account may ask for a copy.
     package var mayAsk = false
 }
@@ -83,7 +85,12 @@ package struct RegionService: SubjectService {
             let taken = result.copies.map(\.environment)
             let open = routes(from: topic.environment).filter { !taken.contains($0.environment) }
             let residency = Residency(topic.residency ?? "") ?? .anywhere
-            result.offers = open.filter { residency.allows($0.region.isEmpty ? nil : $0.region) }
+            let rule = try await store.read { try $0.regions.personalDataRule() }
+            result.offers = open.filter {
+                residency.allows($0.region.isEmpty ? nil : $0.region)
+                    && rule?.allowsCopy(of: topic, in: $0.region) != false
+            }
+            result.allowed = (rule?.breach(by: topic) == nil ? topic.residency : rule?.regions) ?? ""
             result.barred = open.filter { !result.offers.contains($0) }
         }
         return result

@@ -18,7 +18,7 @@ struct ClusterGrants: ClusterPart {
     /// Why a client with a masked grant could get the masked fields of the topics; nil if it could not.
     func obstacle(toMasking topics: [OwnedTopic]) async throws -> String? {
         let info = try await admin.clusterInfo()
-        guard info.allowsMaskedReads else { return Self.levelIsLow }
+        guard info.allowsProtection else { return Self.levelIsLow }
         let brokers = try await admin.describeConfigs(
             info.brokers.filter { !$0.isFenced }.map { .broker($0.nodeID.rawValue) },
             names: [Self.authorizerSetting, Self.rehearsalSetting])
@@ -37,7 +37,7 @@ struct ClusterGrants: ClusterPart {
 
     /// The topics that must not get a rule for masked reads yet, each with the reason.
     func unready(_ topics: [OwnedTopic]) async throws -> [String: String] {
-        guard try await admin.clusterInfo().allowsMaskedReads else {
+        guard try await admin.clusterInfo().allowsProtection else {
             return Dictionary(topics.map { ($0.name, Self.levelIsLow) }) { $1 }
         }
         return Dictionary(try await topicsLackingMasks(topics).map { ($0, Self.lacksMasks($0)) }) { $1 }
@@ -89,11 +89,4 @@ struct ClusterGrants: ClusterPart {
     private static let levelIsLow = "its metadata level is too low: run 'myelin cluster upgrade --finalize'"
 
     private static func lacksMasks(_ topic: String) -> String { "it does not have the masks of '\(topic)' yet" }
-}
-
-extension Admin.ClusterInfoResponse {
-    /// Metadata level 12 brings the masks of topics and the operation `read-masked`.
-    fileprivate var allowsMaskedReads: Bool {
-        features.contains { $0.name == "myelin.metadata" && $0.finalizedLevel >= 12 }
-    }
 }

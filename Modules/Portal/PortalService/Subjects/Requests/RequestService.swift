@@ -39,6 +39,9 @@ package struct RequestService: SubjectService {
         let (asked, isMine) = try await request(id, for: account)
         // The topic's residency, or the link, may have changed since the request was made.
         if isMine, let copy = asked.copy { try await service.regions.check(copy) }
+        if isMine, let weakening = asked.weakening {
+            try await service.protection.prepareApproval(of: weakening, by: account)
+        }
         if let access = asked.access,
             let environment = environments.first(where: { $0.name == access.environment })
         {
@@ -147,7 +150,9 @@ package struct RequestService: SubjectService {
             for access in try await store.read({ try $0.products.grants(of: request) }) {
                 try await provisioner.settle(access)
             }
-        case .topic(let topic, _): if request.state == .approved { try await provisioner.settle(topic) }
+        case .topic(let topic, _): if request.state == .approved { _ = try await service.topics.settled(topic) }
+        case .weakening(let weakening):
+            if request.state == .approved { try await service.protection.bringAbout(weakening) }
         case .copy(let copy):
             let row = try await store.read { try $0.find(RegionCopy.self, copy.id) }
             if let row, row.request == request.id { try await provisioner.settle(row) }

@@ -18,7 +18,7 @@ package struct ResidencyService: SubjectService {
             }
             let personal = OwnedTopic.Classification.personal.rawValue
             let breaking = try rows.all(OwnedTopic.self, where: "classification", is: personal)
-                .filter { !rule.admits($0.residency) }
+                .filter { rule.breach(by: $0) != nil }
             return PersonalDataRuleView(
                 residency: rule.regions, breakingCount: breaking.count,
                 breaking: breaking.prefix(Self.listedCountMax).map(\.id))
@@ -27,26 +27,5 @@ package struct ResidencyService: SubjectService {
 
     package func setPersonalDataRule(_ regions: String, by account: Account) async throws {
         try await store.change { try $0.regions.setPersonalDataRule(regions, by: account) }
-    }
-
-    /// Adds the residency that a topic has in its cluster to an edit that classifies it as personal data.
-    ///
-    /// The rule is checked against the row, which lacks what a client or an operator has set.
-    func addingResidency(
-        to edit: TopicEdit, of name: String, in environment: ClusterEnvironment
-    ) async throws -> TopicEdit {
-        guard edit.classification == .personal, edit.settings[Residency.settingName] == nil else { return edit }
-        let isChecked = try await store.read {
-            try $0.regions.personalDataRule() != nil
-                && $0.find(OwnedTopic.self, OwnedTopic.id(environment.name, name)).map {
-                    $0.classification != .personal
-                }
-                    ?? false
-        }
-        guard isChecked else { return edit }
-        var edit = edit
-        edit.settings[Residency.settingName] =
-            try await environment.topics.describe(name, readers: false).settings[Residency.settingName] ?? ""
-        return edit
     }
 }

@@ -7,6 +7,7 @@ internal import MyelinClient
 internal import PortalAPI
 internal import Primitives
 internal import RecordBatch
+internal import Settings
 internal import Tenancy
 internal import WireProtocol
 
@@ -36,6 +37,7 @@ struct TopicArchive: Sendable {
     }
 
     private var partitionCount: Int { retirement.baseline.endOffsets.count }
+    private var edge: CopyOrigin { CopyOrigin(.archive, of: retirement.topic) }
     private func original(_ index: Int) -> TopicPartition { partition(index, of: retirement.topic) }
     private func archived(_ index: Int) -> TopicPartition { partition(index, of: retirement.archive) }
     private func partition(_ index: Int, of topic: String) -> TopicPartition {
@@ -52,11 +54,30 @@ struct TopicArchive: Sendable {
         ]
         kept[Residency.settingName] =
             topic.configs.first { $0.name == Residency.settingName && $0.origin == .topic }?.value
+        // The archive inherits the rest of the protection along this edge, and erasures follow it.
+        if try await environment.protection.isAllowed() { kept[CopyOrigin.settingName] = edge.description }
         // The history of a tiered topic may be many times what the disks hold.
         if topic.tier != nil { kept.merge(Self.tierSettings) { $1 } }
         try await create(
             retirement.archive, partitionCount: partitionCount + 1, replicationFactor: topic.replicationFactor,
             Self.copySettings.merging(kept) { $1 })
+    }
+
+    /// Gives an archive that an earlier release has made its edge, and the protection that its topic had.
+    ///
+    /// - Parameter own: The protection that it has.
+    /// - Returns: Why that has failed; nil if it has not.
+    func protect(over own: [String: String]) async -> String? {
+        do {
+            var wanted = Protection(settings: own).joined(with: retirement.entry?.protection ?? Protection())
+            if retirement.archivedRecordCount != nil {
+                wanted = wanted.joined(with: Protection(settings: try await manifest().settings))
+            }
+            let settings = wanted.settings.merging([CopyOrigin.settingName: edge.description]) { $1 }
+            return try await environment.protection.add([(retirement.archive, settings)])[retirement.archive]
+        } catch {
+            return "\(error)"
+        }
     }
 
     /// Copies what the archive lacks, and then writes the manifest.
@@ -65,7 +86,9 @@ struct TopicArchive: Sendable {
     func fill() async throws -> Int64 {
         var recordCount: Int64 = 0
         for (index, end) in retirement.baseline.endOffsets.enumerated() {
-            let (position, last) = try await environment.lastRecord(of: archived(index))
+            var (position, last) = try await environment.lastRecord(of: archived(index))
+            // An erasure has removed the last record, here and in the topic.
+            if last == nil { try await environment.read(archived(index), .zero..<position) { last = $0.last } }
             let start = try last.map { try originalOffset(of: $0).next } ?? .zero
             recordCount += try await copy(original(index), start..<Offset(end), to: archived(index), at: position) {
                 $0.headers + [RecordHeader(key: Self.offsetHeader, value: SharedBytes("\($0.offset.rawValue)"))]
@@ -114,13 +137,14 @@ struct TopicArchive: Sendable {
         for index in 0..<partitionCount {
             let (position, last) = try await environment.lastRecord(of: original(index))
             let end = try await environment.end(of: archived(index))
-            // Both partitions count from 0 without gaps, unless another client has written to the topic.
-            guard position <= end, try await isArchived(last, in: index) else {
-                throw unable("\(original(index)) has records that are not from the archive: delete the topic")
-            }
-            recordCount += try await copy(archived(index), position..<end, to: original(index), at: position) {
+            let start = try await resumption(after: last, at: position, in: index, upTo: end)
+            _ = try await copy(archived(index), start..<end, to: original(index), at: position) {
                 $0.headers.dropLast()
-            }.rawValue
+            }
+            // Erased records keep their offsets, so they count. Records that are lost in another way do not.
+            let first = try await environment.client.offsets(
+                of: [archived(index)], at: .earliest, withinMilliseconds: environment.clock.milliseconds(of: .call))
+            recordCount += end.rawValue - (first[archived(index)] ?? .zero).rawValue
         }
         guard recordCount == manifest.recordCount else {
             throw unable("'\(retirement.archive)' has \(recordCount) of its \(manifest.recordCount) records")
@@ -131,10 +155,20 @@ struct TopicArchive: Sendable {
             retirement.topic, partitionCount: 0, Self.copySettings.mapValues { _ in "" }.merging(pending) { $1 })
     }
 
-    private func isArchived(_ record: ConsumerRecord?, in index: Int) async throws -> Bool {
-        guard let record else { return true }
-        let twin = try await environment.record(at: record.offset, of: archived(index))
-        return twin?.timestamp == record.timestamp && twin?.key == record.key && twin?.value == record.value
+    /// Where the archive goes on after the records that a partition of the topic has got. They are counted, because
+    /// erasures leave gaps in the archive's offsets.
+    private func resumption(
+        after last: ConsumerRecord?, at position: Offset, in index: Int, upTo end: Offset
+    ) async throws -> Offset {
+        guard position > .zero else { return .zero }
+        var (skippedCount, twin) = (Int(position.rawValue) - 1, ConsumerRecord?.none)
+        try await environment.read(archived(index), .zero..<end) { records in
+            if twin == nil { twin = records.dropFirst(skippedCount).first }
+            skippedCount = max(0, skippedCount - records.count)
+        }
+        guard let last, let twin, twin.timestamp == last.timestamp, twin.key == last.key, twin.value == last.value
+        else { throw unable("\(original(index)) has records that are not from the archive: delete the topic") }
+        return twin.offset.next
     }
 
     private func manifest() async throws -> ArchiveManifest {

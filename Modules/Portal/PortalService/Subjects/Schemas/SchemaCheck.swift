@@ -36,6 +36,12 @@ package struct SchemaCheck: Sendable {
     package var writers: Breakage?
     /// What the schema asks for, and validation does not or cannot check.
     package var warnings: [String] = []
+    /// Why the topic's protection forbids the schema; nil if it does not.
+    package var exposure: String?
+    /// What the topic's protection gains with the schema; nil if nothing.
+    package var raise: String?
+
+    package var isAllowed: Bool { objection == nil && exposure == nil }
 }
 
 /// An application that may read or write a topic.

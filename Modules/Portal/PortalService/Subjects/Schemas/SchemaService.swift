@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import DataContracts
 internal import Ledger
 internal import Metering
 internal import PortalAPI
 internal import Primitives
 internal import RegistryClient
 package import SchemaRegistry
+internal import Settings
 package import Tenancy
 internal import Text
 internal import Transport
@@ -54,10 +56,14 @@ extension SchemaService {
     private static let comparedVersionCountMax = 100
 
     /// Tells whether the subject's level allows a schema, and whom it would break. Changes nothing.
+    ///
+    /// - Parameter masks: Those that the topic gets before the schema is registered; nil if it keeps its own.
     package func check(
-        _ proposal: SchemaDefinition, as part: RecordPart, of name: String, in environment: String?, by account: Account
+        _ proposal: SchemaDefinition, as part: RecordPart, of name: String, in environment: String?,
+        masking masks: [String]? = nil, by account: Account
     ) async throws -> SchemaCheck {
-        let topic = try await topicForSchemaChange(name, in: environment, by: account)
+        var topic = try await topicForSchemaChange(name, in: environment, by: account)
+        topic.maskedFields = masks ?? topic.maskedFields
         let registry = try registry(of: topic, for: account)
         let client = registry.environment.schemas.registry
         return try await translatingRefusals {
@@ -81,6 +87,12 @@ extension SchemaService {
             if !verdict.isCompatible {
                 check.objection = try await objection(to: schema, in: subject, verdict, registry)
             }
+            if check.existingNumber == nil {
+                let review = try await SchemaReview.of(
+                    proposal, after: subject.recent.first, under: topic.protection, in: registry.environment)
+                (check.exposure, check.raise) = (review.objection, review.consequence(for: topic.protection))
+                if !review.isComplete, topic.isSensitive { check.warnings.append(SchemaReview.incompleteWarning) }
+            }
             if let latest, check.existingNumber == nil {
                 check.readers = try await breakage(.read, of: topic, latest.reasons(againstReading: schema))
                 check.writers = try await breakage(.write, of: topic, schema.reasons(againstReading: latest))
@@ -100,6 +112,14 @@ extension SchemaService {
             try await client.requireNoAlias(subject)
             _ = try await registry.parse(proposal)
             let known = try await client.versionNumbers(of: subject)
+            // A schema that the registry has, or refuses, must not change the topic.
+            if try await client.version(of: proposal, in: subject) == nil,
+                try await client.check(proposal, in: subject).isCompatible
+            {
+                var latest: SchemaVersion?
+                if let number = known.last { latest = try await client.version(VersionKey(subject, number)) }
+                try await service.protection.prepare(topic, for: proposal, after: latest, by: account)
+            }
             _ = try await client.register(proposal, in: subject)
             let number = try await client.version(of: proposal, in: subject)?.number ?? SchemaVersion.latest
             let version = try await registry.version(VersionKey(subject, number))

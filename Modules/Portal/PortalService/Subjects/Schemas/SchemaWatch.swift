@@ -11,7 +11,8 @@ internal import Transport
 internal import WireProtocol
 
 extension Job {
-    /// Tells the users of a topic about a schema that breaks them, wherever it was registered.
+    /// Tells the users of a topic about a schema that breaks them, and masks what it exposes, wherever it was
+    /// registered.
     package static let schemaWatch = Job.inEachEnvironment("schemas", seconds: 3, needs: .account) {
         try await SchemaWatch(service: $0.service, environment: $1).review()
     }
@@ -99,8 +100,10 @@ private struct SchemaWatch {
         guard let part = RecordPart.allCases.first(where: { $0.subject(of: name) == version.subject }),
             let topic = try await service.store.read({ [environment] in
                 try $0.find(OwnedTopic.self, OwnedTopic.id(environment.name, name))
-            }), let consequence = try await consequence(of: version)
+            })
         else { return [] }
+        _ = try await skippingUnusable { try await service.protection.follow(version, of: topic, in: environment) }
+        guard let consequence = try await skippingUnusable({ try await consequence(of: version) }) else { return [] }
         let text = "Version \(version.number) of the \(part == .key ? "key " : "")schema of \(name) \(consequence)"
         let query =
             environment.name == service.environments[0].name ? "" : "&environment=\(environment.name.formEncoded)"
@@ -114,18 +117,22 @@ private struct SchemaWatch {
 
     private func consequence(of version: SchemaVersion) async throws -> String? {
         let (registry, context) = (environment.schemas.registry, version.subject.context)
+        guard let number = try await registry.versionNumbers(of: version.subject).last(where: { $0 < version.number })
+        else { return nil }
+        let earlier = try await registry.version(VersionKey(version.subject, number))
+        let old = try await registry.parse(earlier.definition, in: context)
+        let new = try await registry.parse(version.definition, in: context)
+        if try await !old.reasons(againstReading: new).isEmpty {
+            return "breaks readers: version \(number) cannot read its records. Update them before any writer."
+        }
+        guard try await !new.reasons(againstReading: old).isEmpty else { return nil }
+        return "cannot read the records of version \(number). Update the writers before any reader."
+    }
+
+    /// Nil if `body` fails in a way that would not change.
+    private func skippingUnusable<Value>(_ body: () async throws -> Value?) async throws -> Value? {
         do {
-            guard
-                let number = try await registry.versionNumbers(of: version.subject).last(where: { $0 < version.number })
-            else { return nil }
-            let earlier = try await registry.version(VersionKey(version.subject, number))
-            let old = try await registry.parse(earlier.definition, in: context)
-            let new = try await registry.parse(version.definition, in: context)
-            if try await !old.reasons(againstReading: new).isEmpty {
-                return "breaks readers: version \(number) cannot read its records. Update them before any writer."
-            }
-            guard try await !new.reasons(againstReading: old).isEmpty else { return nil }
-            return "cannot read the records of version \(number). Update the writers before any reader."
+            return try await body()
         } catch let refusal as RegistryRefusal where refusal.status < 500 {
             // A version has been deleted since.
             return nil

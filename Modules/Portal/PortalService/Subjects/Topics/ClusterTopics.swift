@@ -27,6 +27,23 @@ package struct LiveTopic: Sendable {
     /// nil unless the topic is tiered.
     package var tier: TierView?
 
+    /// The settings that the topic overrides, apart from its classification and its masks, which the catalogue shows.
+    package var overrides: [String: String] {
+        settings.filter { ownSettings.contains($0.key) && OwnedTopic.catalogueSettings[$0.key] == nil }
+    }
+
+    /// Comparable with `OwnedTopic.inCluster`.
+    var protection: [String: String]? {
+        let found = settings.filter { OwnedTopic.protectionSettings.contains($0.key) && !$0.value.isEmpty }
+        return found.isEmpty ? nil : found
+    }
+
+    /// Removes the settings that name fields.
+    mutating func withholdFieldNames() {
+        settings[Protection.maskedFieldsName] = nil
+        if case .field = Protection(settings: settings).subject { settings[Protection.subjectName] = nil }
+    }
+
     package var isEmpty: Bool { byteCount == 0 && tier?.sizeBytes ?? 0 == 0 }
 }
 
@@ -35,7 +52,7 @@ extension OwnedTopic {
     package func with(_ live: LiveTopic) -> OwnedTopic {
         var topic = self
         topic.partitionCount = Int32(clamping: live.partitionCount)
-        topic.settings = live.settings.filter { live.ownSettings.contains($0.key) }
+        (topic.settings, topic.inCluster) = (live.overrides, live.protection)
         return topic
     }
 }
@@ -146,12 +163,12 @@ extension OwnedTopic: Provisionable {
                     try await environment.tier.restore(self, from: restoredFolder)
                 }
             }
-            return try await environment.topics.adjust(name, partitionCount: partitionCount, settings)
+            return try await environment.topics.adjust(to: self)
         }
         // The cluster would record an attempt to create a topic that it has as a failure in its audit log.
         if topicID != nil {
             do throws(RPCError) {
-                return try await environment.topics.adjust(name, partitionCount: partitionCount, settings)
+                return try await environment.topics.adjust(to: self)
             } catch {
                 guard error.code == .notFound else { throw error }
             }
@@ -160,21 +177,31 @@ extension OwnedTopic: Provisionable {
             try await environment.topics.create(self, ignoresPolicies: exception != nil)
         } catch {
             guard error.code == .alreadyExists else { throw error }
-            try await environment.topics.adjust(name, partitionCount: partitionCount, settings)
+            try await environment.topics.adjust(to: self)
         }
     }
 
     package var accessScope: AccessScope? { AccessScope(environment: environment, topic: name) }
-
-    /// The settings to send to the cluster, including `myelin.owner`.
-    fileprivate var configs: [Admin.ConfigSetting] {
-        var settings = settings.filter { !$0.value.isEmpty }
-        settings["myelin.owner"] = tenant
-        return settings.sorted { $0.key < $1.key }.map { name, value in .with { ($0.name, $0.value) = (name, value) } }
-    }
 }
 
 extension ClusterTopics {
+    /// The settings that a new topic is created with, including `myelin.owner`.
+    private func configs(of topic: OwnedTopic) async throws(RPCError) -> [Admin.ConfigSetting] {
+        var settings = topic.settings.filter { !$0.value.isEmpty }
+        if try await cluster.protection.isAllowed() { settings.merge(topic.protection.settings) { own, _ in own } }
+        settings["myelin.owner"] = topic.tenant
+        return settings.sorted { $0.key < $1.key }.map { name, value in .with { ($0.name, $0.value) = (name, value) } }
+    }
+
+    /// Gives an existing topic the partitions, the settings and the protection of its row.
+    fileprivate func adjust(to topic: OwnedTopic) async throws(RPCError) {
+        var present: [String: String]?
+        if try await cluster.protection.isAllowed() {
+            present = try await cluster.protection.ownSettings(of: topic.name)
+        }
+        try await adjust(topic.name, partitionCount: topic.partitionCount, topic.settingsToSend(over: present))
+    }
+
     /// The policies that a new topic would break.
     ///
     /// - Throws: `TenancyRefusal` for errors that no approval can waive, such as an unknown setting.
@@ -192,7 +219,7 @@ extension ClusterTopics {
             default: throw error
             }
         }
-        return try await violations(of: topic.name, partitionCount: topic.partitionCount, topic.configs)
+        return try await violations(of: topic.name, partitionCount: topic.partitionCount, configs(of: topic))
     }
 
     private func violations(
@@ -201,25 +228,30 @@ extension ClusterTopics {
         let count = partitionCount == 0 ? nil : partitionCount
         return try await admin.testTopic(name: topic, partitions: count, settings: configs).map {
             TopicViolation(
-                field: $0.subject, message: $0.message, validValue: $0.validValue, isNegotiable: $0.subject != "name")
+                field: OwnedTopic.catalogueSettings[$0.subject] ?? $0.subject, message: $0.message,
+                validValue: $0.validValue, isNegotiable: $0.subject != "name")
         }
     }
 
     /// The refusal for an error that no policy caused, such as an unknown setting or a value out of range.
     private static func refusal(of error: RPCError, settings: [String: String]) -> TenancyRefusal {
+        let inherited = (OwnedTopic.protectionSettings + [OwnedTopic.deadLetterSetting]).first { settings[$0] != nil }
         let field =
             settings.keys.sorted().first { error.message.contains($0) }
+            ?? (error.reason == "INVALID_CONFIG" ? inherited : nil)
             ?? (error.reason == "INVALID_TOPIC_EXCEPTION" ? "name" : "partitions")
         return .invalid(
-            field: field, [error.message, error.remedy].filter { !$0.isEmpty }.joined(separator: ". "), validValue: "")
+            field: OwnedTopic.catalogueSettings[field] ?? field,
+            [error.message, error.remedy].filter { !$0.isEmpty }.joined(separator: ". "), validValue: "")
     }
 
     @discardableResult
     func create(
         _ topic: OwnedTopic, validateOnly: Bool = false, ignoresPolicies: Bool
     ) async throws(RPCError) -> Admin.TopicOutcome {
+        let configs = try await configs(of: topic)
         let new = Admin.NewTopic.with {
-            ($0.name, $0.partitionCount, $0.configs) = (topic.name, topic.partitionCount, topic.configs)
+            ($0.name, $0.partitionCount, $0.configs) = (topic.name, topic.partitionCount, configs)
         }
         let outcomes = try await admin.createTopics([new], validateOnly: validateOnly, ignoresPolicies: ignoresPolicies)
         guard let outcome = outcomes.first else { throw RPCError(.internalFault, "no outcome for topic \(topic.name)") }
@@ -252,8 +284,9 @@ extension ClusterTopics {
                 Admin.ConfigSetting.with { ($0.name, $0.value) = (name, value) }
             }
             let count = edit.partitionCount ?? Int32(clamping: live.partitions.count)
+            let edited = edit.settings.keys.map { OwnedTopic.catalogueSettings[$0] ?? $0 }
             let violation = try? await violations(of: topic, partitionCount: count, configs).first {
-                edit.settings[$0.field] != nil || $0.field == "partitions" && edit.partitionCount != nil
+                edited.contains($0.field) || $0.field == "partitions" && edit.partitionCount != nil
             }
             throw violation?.refusal ?? Self.refusal(of: error, settings: edit.settings)
         }

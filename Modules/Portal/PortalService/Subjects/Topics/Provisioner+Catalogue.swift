@@ -46,8 +46,9 @@ extension ClusterTopics {
         var sightings: [String: TopicSighting] = [:]
         for outcome in try await admin.alterTopics(topics.map { name in .with { $0.name = name } }, validateOnly: true)
         where outcome.error?.code != .notFound {
+            let settings = Dictionary(outcome.configs)
             sightings[outcome.name] = TopicSighting(
-                id: try outcome.checked().topicID, owner: outcome.configs.first { $0.name == "myelin.owner" }?.value)
+                id: try outcome.checked().topicID, owner: settings["myelin.owner"], settings: settings)
         }
         return sightings
     }

@@ -10,7 +10,8 @@ internal import Tables
 internal import Tenancy
 
 extension Job {
-    /// Follows the topics that clients create and delete, and repairs the access rules that differ from the rows.
+    /// Follows the topics that clients create and delete, and repairs the access rules and the protection that differ
+    /// from the rows.
     package static let reconciliation = Job("reconciliation", seconds: 2, in: .eachEnvironment, needs: .account) {
         worker, environment in
         var reconciler = Reconciler(worker: worker, environment: environment)
@@ -37,15 +38,19 @@ private struct Reconciler {
     /// The inputs that were last found to agree.
     private var agreed: Inputs?
     private var isWaitingForLevel = false
+    private var protection: ProtectionWatch
 
     init(worker: PortalWorker, environment: ClusterEnvironment) {
         self.worker = worker
         self.environment = environment
+        protection = ProtectionWatch(worker: worker, environment: environment)
     }
 
     mutating func round() async throws -> Duration {
         let start = worker.clock.uptime
-        let drifted = try await compare()
+        let topics = try await environment.admin.topicsWithoutSizes()
+        let drifted = try await compare(topics.filter { !TopicNamespace.isPlatform($0.name) })
+        try await protection.review(topics)
         let rest = min((worker.clock.uptime - start) * 10, Self.restMax)
         if !drifted.isEmpty { try await worker.clock.sleep(for: Self.grace) }
         for user in drifted.sorted() { try await worker.service.tenants.repairAccess(of: user, in: environment) }
@@ -53,9 +58,8 @@ private struct Reconciler {
     }
 
     /// Updates the catalogue, and returns the users whose rules differ.
-    private mutating func compare() async throws -> Set<String> {
+    private mutating func compare(_ topics: [Admin.TopicSummary]) async throws -> Set<String> {
         let (name, scope) = (environment.name, AccessScope(environment: environment.name))
-        let topics = try await environment.admin.topicsWithoutSizes().filter { !TopicNamespace.isPlatform($0.name) }
         let inputs = Inputs(
             topics: Dictionary(topics.map { ($0.name, $0.topicID) }) { $1 },
             access: try await environment.access(in: scope),

@@ -62,23 +62,16 @@ extension TopicService {
         }
     }
 
-    /// The rules that an edit of a topic would break.
-    package func violations(
-        of edit: TopicEdit, to name: String, in environment: String? = nil, by account: Account
-    ) async throws -> [TopicViolation] {
+    /// The rules that an edit of a topic would break, and if there are none, the protection that it would take away.
+    package func check(
+        _ edit: TopicEdit, of name: String, in environment: String? = nil, by account: Account
+    ) async throws -> (violations: [TopicViolation], review: EditReview?) {
         let environment = try self.environment(environment)
-        let edit = try await service.residency.addingResidency(to: edit, of: name, in: environment)
         do {
-            try await store.read {
-                var draft = Draft($0, at: $0.now)
-                let topic = try draft.topics.update(name, in: environment.name, edit, by: account)
-                try $0.checkDeadLetterTopic(in: edit.settings, of: topic)
-            }
-            try await environment.topics.check(edit, of: name)
-            return []
+            return ([], try await service.protection.review(edit, of: name, in: environment, by: account).review)
         } catch let refusal as TenancyRefusal {
             guard let violation = TopicViolation(refusal) else { throw refusal }
-            return [violation]
+            return ([violation], nil)
         }
     }
 }

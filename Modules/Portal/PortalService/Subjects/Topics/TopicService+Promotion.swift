@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import DataContracts
 internal import PortalAPI
 internal import Primitives
 internal import RegistryClient
 internal import SchemaRegistry
+internal import Settings
 package import Tenancy
 
 /// What promoting a topic to another environment would do.
@@ -23,6 +25,8 @@ package struct PromotionPreview: Sendable {
     package var changes: [Promotion.Change]
     /// What stands in the way. Platform administrators can waive those that are negotiable.
     package var violations: [TopicViolation] = []
+    /// What the edit of a topic that the target has would do.
+    package var review: EditReview?
     fileprivate let promotion: Promotion
     fileprivate var schemaSteps: [SchemaStep] = []
 }
@@ -60,18 +64,21 @@ extension TopicService {
         var preview = PromotionPreview(
             source: source, target: target.name, isNew: present == nil, changes: promotion.changes, promotion: promotion
         )
-        preview.violations =
-            try await preview.isNew
-            ? violations(of: promotion.plan, of: source.tenant, in: target.name, by: account)
-            : violations(of: promotion.edit, to: name, in: target.name, by: account)
+        if preview.isNew {
+            preview.violations = try await violations(
+                of: promotion.plan, of: source.tenant, in: target.name, by: account)
+        } else {
+            (preview.violations, preview.review) = try await check(
+                promotion.edit, of: name, in: target.name, by: account)
+        }
         for part in RecordPart.allCases { try await compareSchemas(part, for: &preview, by: account) }
         return preview
     }
 
     /// Does what `previewPromotion` says. Every step can be repeated, so a second call completes one that has failed.
     ///
-    /// - Parameter reason: Why the topic needs an exception from the target's policies.
-    /// - Returns: Also the request, if a new topic waits for an exception. Its schemas then need a second call.
+    /// - Parameter reason: Why the topic needs an exception from the target's policies, or less protection there.
+    /// - Returns: Also the request, if the topic waits for such an approval. Its schemas then need a second call.
     package func promote(
         _ name: String, in environment: String?, to target: String?, reason: String?, by account: Account
     ) async throws -> (preview: PromotionPreview, request: ApprovalRequest?) {
@@ -82,6 +89,17 @@ extension TopicService {
             plan.reason = reason
             let outcome = try await create(plan, of: preview.source.tenant, in: preview.target, by: account)
             if case .asked(let request) = outcome { return (preview, request) }
+        }
+        do {
+            // Masks come before the schemas whose fields they hide.
+            var first = TopicEdit()
+            first.maskedFields = preview.promotion.edit.maskedFields
+            if preview.review?.needsApproval == true { first = preview.promotion.edit }
+            if !preview.isNew, first != TopicEdit() {
+                _ = try await update(name, in: preview.target, first, reason: reason, by: account)
+            }
+        } catch let waiting as AwaitsApproval {
+            return (preview, waiting.request)
         }
         // The schemas come before a setting that validates records, and must pass the target's present level.
         for step in preview.schemaSteps {
@@ -94,7 +112,12 @@ extension TopicService {
             try await service.schemas.editRules(rules, for: step.part, of: name, in: preview.target, by: account)
         }
         if !preview.isNew, !preview.promotion.changes.isEmpty {
-            _ = try await update(name, in: preview.target, preview.promotion.edit, by: account)
+            var edit = preview.promotion.edit
+            // A schema may have raised the topic further.
+            let raised = try await entry(of: name, in: preview.target, for: account).topic
+            edit.classification = raised.edit(raisingTo: preview.source.protection)?.classification
+            edit.maskedFields = nil
+            _ = try await update(name, in: preview.target, edit, reason: reason, by: account)
         }
         return (preview, nil)
     }
@@ -138,6 +161,14 @@ extension TopicService {
                 let verdict = present.numbers.isEmpty ? nil : try await client.check(definition, in: present.name)
                 guard verdict?.isCompatible ?? true else {
                     let rule = "is not \(present.level.rawValue) compatible with that in '\(preview.target)'"
+                    throw TenancyRefusal.invalid(field: field, rule, validValue: "")
+                }
+                if let protection = preview.review?.topic.protection,
+                    let objection = try await SchemaReview.of(
+                        definition, after: present.recent.first, under: protection, in: target.environment
+                    ).objection
+                {
+                    let rule = "would weaken the protection in '\(preview.target)': \(objection)"
                     throw TenancyRefusal.invalid(field: field, rule, validValue: "")
                 }
             }

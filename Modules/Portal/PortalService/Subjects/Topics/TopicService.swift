@@ -20,6 +20,8 @@ package struct TopicView: Sendable {
     package var ownAccess: [TopicAccess] = []
     /// The latest retirement. Accounts outside the owning tenant see only one that is under way.
     package var retirement: Retirement?
+    /// The open request to weaken its protection. Nil unless the account is a member of the owner.
+    package var weakening: ApprovalRequest?
     /// The products that have the topic, as far as the account may see them.
     package var products: [Product] = []
     /// Nil unless a link fills the topic from another cluster.
@@ -36,6 +38,7 @@ package struct TopicView: Sendable {
     /// A mirror gets its schemas from its source.
     package var mayEditSchemas: Bool { mayEdit && mirror == nil }
     package var isRetiring: Bool { retirement?.isUnderWay ?? false }
+    /// Whether the account may see its schemas, and so the names of its masked fields.
     package var showsSchemas: Bool {
         !topic.classification.isRestricted || role != nil || ownAccess.contains { $0.state == .ready }
     }
@@ -76,11 +79,12 @@ package struct TopicService: SubjectService {
         } catch {
             guard (error as? RPCError)?.code == .notFound else { return view }
         }
-        if live?.id != view.topic.topicID || live == nil {
+        if live?.id != view.topic.topicID || live == nil || live?.protection != view.topic.inCluster {
             try await lookAgain(at: name, in: environment)
             view = try await store.read { try $0.view(of: name, in: environment.name, for: account) }
             if view.role == nil { live?.readers = [] }
         }
+        if !view.showsSchemas { live?.withholdFieldNames() }
         view.live = live
         return view
     }
@@ -111,10 +115,10 @@ package struct TopicService: SubjectService {
             guard request.state == .approved, case .topic(let topic, _) = request.subject else {
                 return .asked(request)
             }
-            return .created(try await provisioner.settled(topic))
+            return .created(try await settled(topic))
         }
         let topic = try await store.change { try $0.topics.create(plan, of: tenant, in: environment.name, by: account) }
-        return .created(try await provisioner.settled(topic))
+        return .created(try await settled(topic))
     }
 
     /// The rules that a planned topic breaks; empty if it would be created without approval.
@@ -150,40 +154,31 @@ package struct TopicService: SubjectService {
         }
     }
 
+    /// Changes a topic, and returns when its cluster has the change.
+    ///
+    /// - Parameter reason: For the person who decides, if the edit weakens the topic's protection.
+    /// - Throws: `AwaitsApproval` for such an edit.
     package func update(
-        _ name: String, in environment: String? = nil, _ edit: TopicEdit, by account: Account
+        _ name: String, in environment: String? = nil, _ edit: TopicEdit, reason: String? = nil, by account: Account
     ) async throws -> OwnedTopic {
-        let environment = try self.environment(environment)
-        let edit = try await service.residency.addingResidency(to: edit, of: name, in: environment)
-        var complete = edit
-        var live: [String: String] = [:]
-        if edit.partitionCount != nil || !edit.settings.isEmpty {
-            try await environment.topics.probeIfSilent()
-            try await lookAgain(at: name, in: environment)
-            let topic = try await store.read {
-                let topic = try $0.topics.ownedTopic(name, in: environment.name, for: account, as: .developer)
-                try $0.regions.check(edit, ofMirror: topic)
-                try $0.checkDeadLetterTopic(in: edit.settings, of: topic)
-                return topic
-            }
-            try await environment.topics.check(edit, of: name)
-            // All settings of the row are applied again, which must not undo what others have set in the cluster.
-            live = topic.with(try await environment.topics.describe(name, readers: false)).settings
-            for (setting, value) in topic.settings where topic.state == .ready && value != live[setting] ?? "" {
-                if setting != "myelin.owner" {
-                    complete.settings[setting] = edit.settings[setting] ?? live[setting] ?? ""
-                }
-            }
-        }
-        let (formerMasks, topic) = try await store.change { [complete, live] draft in
+        let (environment, id) = (try self.environment(environment), Secret.random(count: 12))
+        let (_, live, isSoleAdmin) = try await service.protection.review(edit, of: name, in: environment, by: account)
+        let (formerMasks, (topic, request)) = try await store.change { draft in
             let masks = try draft.find(OwnedTopic.self, OwnedTopic.id(environment.name, name))?.maskedFields ?? []
-            return (masks, try draft.topics.update(name, in: environment.name, complete, over: live, by: account))
+            let outcome = try draft.protections.update(
+                name, in: environment.name, edit, over: live, orRequest: id, reason: reason, by: account,
+                isSoleAdmin: isSoleAdmin)
+            return (masks, outcome)
         }
-        if topic.maskedFields != formerMasks {
+        if let request, let weakening = request.weakening {
+            let step = request.state == .open ? "waits for a second person" : "had nobody else to decide"
+            RequestTrail.note { $0.fields.insert("request \(request.id) \(step): \(weakening.auditText)", at: 0) }
+            if request.state == .open { throw AwaitsApproval(request: request) }
+        } else if topic.maskedFields != formerMasks {
             let (old, new) = (formerMasks.joined(separator: ", "), topic.maskedFields.joined(separator: ", "))
             RequestTrail.note { $0.fields.insert("masks changed from [\(old)] to [\(new)]", at: 0) }
         }
-        return try await provisioner.settled(topic)
+        return try await settled(topic)
     }
 
     package func delete(_ name: String, in environment: String? = nil, by account: Account) async throws {
@@ -196,8 +191,12 @@ package struct TopicService: SubjectService {
         try await provisioner.settle(topic)
     }
 
-    /// Applies a topic's row to its cluster, and returns the row as it is then.
-    package func settled(_ topic: OwnedTopic) async throws -> OwnedTopic { try await provisioner.settled(topic) }
+    /// Applies a topic's row to its cluster, and returns the row as it is then, with the protection that it inherits.
+    package func settled(_ topic: OwnedTopic) async throws -> OwnedTopic {
+        try await provisioner.settle(topic)
+        if topic.state == .requested { await service.protection.followInheritance(of: topic) }
+        return try await store.read { try $0.find(OwnedTopic.self, topic.id) } ?? topic
+    }
 }
 
 extension StoredRows {
@@ -212,6 +211,7 @@ extension StoredRows {
         view.ownAccess = access.filter { tenants.contains($0.application.tenantPrefix) }
         view.showsRecords = view.role != nil || view.ownAccess.contains { $0.operation == .read && $0.state == .ready }
         if view.role != nil { view.access = access }
+        if view.role != nil { view.weakening = try protections.openRequests(toWeaken: topic).first }
         view.products = try products.list(ofTopic: name, in: environment).filter { try products.sees($0, account) }
         (view.mirror, view.mirrors) = (try regions.mirror(topic), try regions.mirrors(of: topic))
         view.followsSource = try view.mirror != nil && regions.followsSource(topic)

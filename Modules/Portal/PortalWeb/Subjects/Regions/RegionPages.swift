@@ -57,7 +57,9 @@ struct RegionPages: SubjectPages {
             if !found.barred.isEmpty {
                 let places = found.barred.map(\.place).joined(separator: ", ")
                 return Callout(
-                    "Its records must stay in \(topic.residency ?? ""), which rules out a copy in \(places).")
+                    found.allowed == "*"
+                        ? "Personal data needs a residency before it gets a copy in \(places)."
+                        : "Its records must stay in \(found.allowed), which rules out a copy in \(places).")
             }
             guard found.own == nil, found.copies.isEmpty, !view.isRetiring, !topic.tenant.isEmpty else { return nil }
             return Callout("No link leads from \(topic.environment) to another environment. Operators make links.")

@@ -30,6 +30,7 @@ extension ApprovalRequest {
                 + (access.isMasked ? " (masked)" : "")
         case .topic(let topic, _): "\(tenant) asks for the topic \(topic.name)"
         case .copy(let copy): "\(tenant) asks for a copy of \(copy.topic) in \(copy.route.place)"
+        case .weakening(let weakening): "\(tenant) asks for less protection of \(weakening.topic)"
         }
     }
 }
@@ -147,7 +148,9 @@ struct RequestPages: SubjectPages {
             }
         }
         if isMine || request.access?.isMasked == true { view.cautions += review?.warnings ?? [] }
-        let reason = FormField.text("reason", "Reason", FormValues(""), help: "The other team reads it.")
+        let reason = FormField.text(
+            "reason", "Reason", FormValues(""),
+            help: request.weakening == nil ? "The other team reads it." : "The team reads it.")
         if isMine {
             view.decision = RequestPage.Decision(
                 consequence: request.consequence, approveHref: RequestPath.approve(request.id),
@@ -213,6 +216,12 @@ struct RequestPages: SubjectPages {
                 .init(line: "From", text: copy.sourceEnvironment), .init(line: "To", text: copy.route.place),
                 .init(line: "Purpose", text: request.purpose),
             ]
+        case .weakening(let weakening):
+            let page = href(TopicPath.page(weakening.topic), in: weakening.environment)
+            lines = [.init(line: "Topic", text: weakening.topic, lineHref: page)]
+            lines += tags(in: weakening.environment).map { .init(line: "Environment", text: $0) }
+            lines += weakening.lines + [.init(line: "Why", text: request.purpose)]
+            if request.state == .open { lines.append(request.deciders) }
         }
         if let decider = request.decidedBy { lines.append(.init(line: "Decided by", text: decider)) }
         if let reason = request.reason, !reason.isEmpty { lines.append(.init(line: "Reason", text: reason)) }
@@ -233,6 +242,9 @@ extension ApprovalRequest {
         case .copy(let copy):
             "If you approve, all records of \(copy.topic) are copied to \(copy.route.place). Your team pays for that "
                 + "traffic and for the storage there, and decides who reads the copy. You can end it at any time."
+        case .weakening(let weakening):
+            "If you approve, \(weakening.topic) is changed at once, as shown above. Its copies in the same cluster keep "
+                + "their protection, and its mirrors follow it."
         }
     }
 }

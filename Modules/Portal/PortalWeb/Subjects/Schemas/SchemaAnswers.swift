@@ -35,11 +35,11 @@ extension SchemaDiff {
 extension CheckBody {
     init(_ check: SchemaCheck) {
         self.init(
-            isAllowed: check.objection == nil, level: check.level,
-            objections: check.objection?.reasons.map(ReasonBody.init) ?? [],
+            isAllowed: check.isAllowed, level: check.level,
+            objections: ((check.objection?.reasons ?? []) + check.exposures).map(ReasonBody.init),
             conflictingVersion: check.objection?.version, existingVersion: check.existingNumber,
             diff: check.diff.hunkText, breaksReaders: check.readers.map(BreakageBody.init),
-            breaksWriters: check.writers.map(BreakageBody.init), warnings: check.warnings.isEmpty ? nil : check.warnings
+            breaksWriters: check.writers.map(BreakageBody.init), warnings: check.remarks.isEmpty ? nil : check.remarks
         )
     }
 }
@@ -62,4 +62,11 @@ extension RecordPart {
         }
         self = part
     }
+}
+
+extension SchemaCheck {
+    var exposures: [Incompatibility] {
+        exposure.map { [Incompatibility(kind: "PROTECTION", path: "", message: $0)] } ?? []
+    }
+    fileprivate var remarks: [String] { warnings + [raise].compactMap(\.self) }
 }

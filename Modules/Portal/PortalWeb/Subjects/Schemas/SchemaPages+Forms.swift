@@ -57,7 +57,7 @@ extension SchemaPages {
             let check = try await service.schemas.check(
                 proposal, as: part, of: topic.name, in: topic.environment, by: visit.account)
             page.check = SchemaCheckView(check)
-            guard !visit.isPreview, check.objection == nil else { return page.answer }
+            guard !visit.isPreview, check.isAllowed else { return page.answer }
             let version = try await service.schemas.register(
                 proposal, as: part, of: topic.name, in: topic.environment, by: visit.account)
             return .seeOther(href(part, of: topic, version: version.number), .saved)

@@ -120,6 +120,14 @@ extension SchemaCheckView {
             let title = objection.version.map { "It conflicts with version \($0)" } ?? "Why the registry refuses it"
             breakages.append(Breakage(breaks: title, advice: "", reasons: objection.reasons))
         }
+        if let exposure = check.exposure {
+            breakages.append(
+                Breakage(breaks: "It would weaken the protection", advice: Words.sentence(exposure), reasons: []))
+        }
+        if let raise = check.raise {
+            breakages.append(
+                Breakage(breaks: "The topic gets more protection", advice: Words.sentence(raise), reasons: []))
+        }
         if !check.warnings.isEmpty {
             let reasons = check.warnings.map { Incompatibility(kind: "", path: "", message: $0) }
             breakages.append(Breakage(breaks: "What the brokers would not check", advice: "", reasons: reasons))
@@ -145,6 +153,7 @@ extension SchemaCheckView {
     private static func verdict(of check: SchemaCheck) -> (tone: String, text: String) {
         if let number = check.existingNumber { return ("notice", "This is version \(number): nothing would change.") }
         if check.objection != nil { return ("problem", "Not allowed. \(check.level.meaning)") }
+        if check.exposure != nil { return ("problem", "Not allowed. A protected field would get out of reach.") }
         if check.latestNumber == nil { return ("notice", "Allowed. This becomes the first version.") }
         return switch (check.readers, check.writers) {
         case (nil, nil): ("notice", "Allowed, and it breaks nobody.")

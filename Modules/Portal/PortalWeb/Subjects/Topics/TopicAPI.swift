@@ -111,13 +111,20 @@ struct TopicAPI: SubjectAPI {
         return OK(details, version: try view.topic.version())
     }
 
-    private func editTopic(_ call: Call, _ edit: TopicChange) async throws -> OK<TopicItem> {
+    private func editTopic(
+        _ call: Call, _ edit: TopicChange
+    ) async throws -> Either<OK<TopicItem>, Accepted<AskedTopic>> {
         let (name, environment) = (try call.path("topic"), try service.environment(call.query(.environment)).name)
-        let topic = try await call.editing(OwnedTopic.self, OwnedTopic.id(environment, name)).topics.update(
-            name, in: environment, try await self.edit(edit, for: call), by: call.account)
-        var item = TopicItem(topic)
-        if edit.maskedFields != nil { item.unmatchedMaskedFields = await unmatchedMasks(of: topic, for: call) }
-        return OK(item, version: try topic.version())
+        do {
+            let topic = try await call.editing(OwnedTopic.self, OwnedTopic.id(environment, name)).topics.update(
+                name, in: environment, try await self.edit(edit, for: call), reason: edit.reason, by: call.account)
+            var item = TopicItem(topic)
+            if edit.maskedFields != nil { item.unmatchedMaskedFields = await unmatchedMasks(of: topic, for: call) }
+            return .first(OK(item, version: try topic.version()))
+        } catch let waiting as AwaitsApproval where edit.reason != nil {
+            // A client that gives no reason may be of an earlier release, and take any 2xx for the change itself.
+            return .second(Accepted(AskedTopic(request: waiting.request.id)))
+        }
     }
 
     private func unmatchedMasks(of topic: OwnedTopic, for call: Call) async -> [String]? {
@@ -127,9 +134,12 @@ struct TopicAPI: SubjectAPI {
 
     private func checkEdit(_ call: Call, _ change: TopicChange) async throws -> OK<TopicCheck> {
         let edit = try await edit(change, for: call)
-        let violations = try await service.topics.violations(
-            of: edit, to: call.path("topic"), in: call.query(.environment), by: call.account)
+        let (violations, review) = try await service.topics.check(
+            edit, of: call.path("topic"), in: call.query(.environment), by: call.account)
         var check = TopicCheck(violations: violations.map(ViolationView.init))
+        if let review, review.needsApproval {
+            (check.weakening, check.request) = (review.weakening.map(WeakeningView.init), review.request?.id)
+        }
         if violations.isEmpty, edit.concernsRetention {
             check.storageCost = try await service.tier.storageCost(
                 of: view(for: call), after: edit, expecting: change.expectedBytesPerDay)
@@ -173,7 +183,9 @@ struct TopicAPI: SubjectAPI {
     private func adoptTopic(_ call: Call, _ adoption: Adoption) async throws -> OK<TopicItem> {
         let topic = try await call.service.topics.adopt(
             call.path("topic"), of: adoption.tenant, in: call.query(.environment), by: call.account)
-        return OK(TopicItem(topic), version: try topic.version())
+        var item = TopicItem(topic)
+        item.exposure = topic.exposure(to: topic.tenant)
+        return OK(item, version: try topic.version())
     }
 
     private func deleteTopic(_ call: Call) async throws -> Done {
@@ -219,6 +231,10 @@ extension PromotionView {
             topic: preview.source.name, from: preview.source.environment, to: preview.target, creates: preview.isNew,
             changes: preview.changes.map { Change(field: $0.field, from: $0.from, to: $0.to) },
             violations: preview.violations.map(ViolationView.init), request: request)
+        guard let review = preview.review, review.needsApproval else { return }
+        violations += (review.weakening?.losses ?? []).map {
+            ViolationView(field: "protection", rule: $0, validValue: "", isNegotiable: true)
+        }
     }
 }
 
@@ -272,7 +288,8 @@ extension TopicDetails {
         let topic = view.topic
         self.init(
             name: topic.name, tenant: topic.tenant, owner: topic.tenant, contact: view.owner?.contact ?? "",
-            description: topic.description, classification: topic.classification, maskedFields: topic.maskedFields,
+            description: topic.description, classification: topic.classification,
+            maskedFields: view.showsSchemas ? topic.maskedFields : [],
             environment: topic.environment, state: topic.state, role: view.role, live: view.live.map(LiveView.init),
             access: view.access.map(AccessView.init))
     }
@@ -282,7 +299,7 @@ extension LiveView {
     fileprivate init(_ live: LiveTopic) {
         self.init(
             partitions: live.partitionCount, replicationFactor: live.replicationFactor, sizeBytes: live.byteCount,
-            settings: live.settings.filter { live.ownSettings.contains($0.key) },
+            settings: live.overrides,
             retentionMilliseconds: live.retentionMilliseconds, groups: live.readers.map(GroupView.init), tier: live.tier
         )
     }

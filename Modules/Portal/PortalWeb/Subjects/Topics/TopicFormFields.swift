@@ -129,6 +129,7 @@ extension Words {
             "retention.ms": "Retention", "cleanup.policy": "Cleanup", "partitions": "Partitions",
             "description": "Description", "classification": "Classification", "maskedFields": "Masked fields",
             "local.retention.ms": "The time on disks", Residency.settingName: "Residency",
+            "myelin.erasure.subject": "Erasure subject", OwnedTopic.deadLetterSetting: "Dead-letter topic",
         ]
         let milliseconds = name.hasSuffix("retention.ms") && names[name] != nil && value != "-2" ? Int64(value) : nil
         return (

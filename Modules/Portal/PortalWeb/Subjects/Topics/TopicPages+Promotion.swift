@@ -28,11 +28,12 @@ extension TopicPages {
                     head, at: .topics, [Callout("In \(preview.target) it has all of this already.", .good, link: link)])
             )
         }
-        let obstacles = preview.violations.map { violation in
+        var obstacles = preview.violations.map { violation in
             let isOfSchema = violation.field.hasSuffix(" schema")
             let text = isOfSchema ? "the \(violation.field) \(violation.message)" : violation.advice
             return Callout(Words.sentence(text), violation.isNegotiable ? .warning : .bad)
         }
+        obstacles += (preview.review?.weakening?.losses ?? []).map { Callout($0, .warning) }
         let changes = Panel(
             preview.isNew ? "It is created in \(preview.target)" : "What changes in \(preview.target)", [table])
         let form = preview.violations.allSatisfy(\.isNegotiable) ? promotionForm(preview, to: path, visit) : nil
@@ -51,9 +52,11 @@ extension TopicPages {
     private func promotionForm(_ preview: PromotionPreview, to path: PagePath, _ visit: Visit) -> FormView {
         let reason = FormField.text(
             "reason", "Reason for an exception", visit.values,
-            help: "The platform’s administrators decide. Once they agree, promote again to bring the schemas.",
+            help:
+                "\(preview.isNew ? "The platform’s" : "Other") administrators decide. Once they agree, promote again to "
+                + "bring the schemas.",
             isOptional: false)
-        let isAllowed = preview.violations.isEmpty
+        let isAllowed = preview.violations.isEmpty && preview.review?.needsApproval != true
         var form = FormView(
             heading: "", action: path.with("to", preview.target), csrf: visit.session.csrfToken,
             groups: isAllowed ? [] : [.init(fields: [reason])],

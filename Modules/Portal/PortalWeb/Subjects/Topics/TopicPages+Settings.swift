@@ -29,10 +29,15 @@ extension TopicPages {
         var form = try settingsForm(view, visit.values, visit)
         do {
             let edit = try TopicEdit(visit.values, of: view)
-            let violations = try await service.topics.violations(of: edit, to: name, in: environment, by: visit.account)
+            let (violations, review) = try await service.topics.check(
+                edit, of: name, in: environment, by: visit.account)
             for violation in violations { form.note(violation) }
             RequestTrail.note { $0.refusal = violations.first?.refusal }
             form.summary = violations.isEmpty ? edit.summary(of: view) : "This cannot be saved."
+            if let review, let weakening = review.weakening {
+                form.summary = (weakening.losses + (edit.settings.isEmpty ? [] : [form.summary])).joined(separator: " ")
+                if review.needsApproval { form.summary += " Saving asks a second person, and changes nothing yet." }
+            }
             let expected = try visit.values.expectedBytesPerDay()
             if violations.isEmpty, visit.isPreview,
                 let cost = try await service.tier.storageCost(of: view, after: edit, expecting: expected)
@@ -40,9 +45,12 @@ extension TopicPages {
                 form.summary += " \(cost.summary)"
             }
             if violations.isEmpty, !visit.isPreview {
-                _ = try await service.topics.update(name, in: environment, edit, by: visit.account)
+                _ = try await service.topics.update(
+                    name, in: environment, edit, reason: visit.values.filled("reason"), by: visit.account)
                 return .seeOther(href(TopicPath.edit(name), in: environment), .saved)
             }
+        } catch let waiting as AwaitsApproval {
+            return .seeOther(RequestPath.page(waiting.request.id), .asked)
         } catch let refusal as TenancyRefusal {
             if case .forbidden = refusal { throw refusal }
             RequestTrail.note { $0.refusal = refusal }
@@ -61,8 +69,9 @@ extension TopicPages {
 
     private func settingsForm(_ view: TopicView, _ values: FormValues, _ visit: Visit) throws -> FormView {
         let masked = FormField.text(
-            "maskedFields", "Fields that the portal hides", values,
-            help: "Names or paths, with commas between them, for example email, customer.phone.")
+            "maskedFields", "Masked fields", values,
+            help:
+                "Pages and masked grants hide them. Names or paths with commas between, such as email, customer.phone.")
         var groups = [FormView.Group(title: "In the catalogue", fields: FormField.catalogueFields(values) + [masked])]
         // Where the cluster has just stopped answering, the form keeps what was typed for it.
         if view.mirror == nil,
@@ -72,6 +81,12 @@ extension TopicPages {
                 values, isNew: false, hasStore: try service.environment(view.topic.environment).tier.hasStore,
                 isKept: KeepForEver.holds(for: view.live?.settings ?? [:]))
             groups.append(FormView.Group(title: "In the cluster", fields: fields + [.hidden("seen", seen)]))
+        }
+        if view.topic.isSensitive || view.topic.residency != nil {
+            let reason = FormField.text(
+                "reason", "Reason for less protection", values,
+                help: "A second person decides on a lower classification, a mask less or a wider residency.")
+            groups.append(FormView.Group(fields: [reason]))
         }
         var form = FormView(
             heading: "", action: href(TopicPath.edit(view.topic.name), in: view.topic.environment),
@@ -84,6 +99,11 @@ extension TopicPages {
     private func settingsPage(_ view: TopicView, _ form: FormView, _ visit: Visit) async -> PageAnswer {
         let actions = await actions(on: view, visit)
         let side: [(any PageContent)?] = [
+            view.weakening.map {
+                Callout(
+                    "\($0.createdBy) has asked for less protection.", .warning,
+                    link: PageLink("See the request", RequestPath.page($0.id)))
+            },
             actions.isEmpty ? nil : Panel("For the team’s administrators", actions),
             view.live?.settingsPanel ?? Callout("The cluster does not answer now: its settings are missing.", .warning),
         ]
@@ -129,9 +149,10 @@ extension TopicPages {
     }
 
     func transfer(of topic: OwnedTopic, _ visit: Visit, warning: String = "") -> ActionView {
-        ActionView(
+        let exposure = topic.exposure(to: "the new team").map { " \($0)" } ?? ""
+        return ActionView(
             csrf: visit.session.csrfToken, does: topic.tenant.isEmpty ? "Say who owns it" : "Give it to another team",
-            consequence: "Its administrators then decide who may use it. Its name stays as it is.\(warning)",
+            consequence: "Its administrators then decide who may use it. Its name stays as it is.\(exposure)\(warning)",
             button: "Save",
             href: href(TopicPath.owner(of: topic.name), in: topic.environment),
             fields: [.name("team", "Name of the team", FormValues(""), help: "For example payments.")])
@@ -190,7 +211,7 @@ extension LiveTopic {
     }
 
     fileprivate var otherSettings: [String: String] {
-        settings.filter { ownSettings.contains($0.key) && !FormField.separateSettings.contains($0.key) }
+        overrides.filter { !FormField.separateSettings.contains($0.key) }
     }
 
     fileprivate var settingsPanel: Panel {
@@ -227,8 +248,11 @@ extension TopicEdit {
     fileprivate init(_ values: FormValues, of view: TopicView) throws {
         self.init()
         (description, classification) = (values["description"], try values.classification())
-        maskedFields = values["maskedFields"].split { ",;".contains($0) }
-            .map { $0.split(whereSeparator: \.isWhitespace).joined(separator: " ") }.filter { !$0.isEmpty }
+        // Reading the text again could spell a mask differently, which would count as removing it.
+        if values["maskedFields"] != FormValues(of: view)["maskedFields"] {
+            maskedFields = values["maskedFields"].split { ",;".contains($0) }
+                .map { $0.split(whereSeparator: \.isWhitespace).joined(separator: " ") }.filter { !$0.isEmpty }
+        }
         guard let seen = values.filled("seen") else { return }
         guard let live = view.live else { throw TenancyRefusal.conflict("the cluster does not answer now") }
         guard try seen == view.topic.with(live).version() else {
@@ -289,6 +313,11 @@ extension TopicEdit {
             sentences.append(
                 "It gets \(partitionCount) partitions permanently, and a key’s new records may go to another one."
             )
+        }
+        if classification ?? view.topic.classification != view.topic.classification
+            || maskedFields ?? view.topic.maskedFields != view.topic.maskedFields
+        {
+            sentences.append("The brokers get its classification and masks, and its copies inherit what it gains.")
         }
         return sentences.isEmpty ? "Nothing changes in the cluster." : sentences.joined(separator: " ")
     }

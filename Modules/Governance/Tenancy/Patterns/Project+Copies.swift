@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Settings
+
+/// What a topic of a project lacks, as a copy of the project's other topics.
+public struct CopyDeclaration: Hashable, Sendable {
+    public var topic: String
+    /// The values to add to its settings in the cluster.
+    public var settings: [String: String]
+}
+
+extension Patterns {
+    /// What the cluster has yet to be told of the project's copies. A topic's origins are declared only once, so that a
+    /// second person can approve their removal.
+    public func undeclaredCopies(of project: Project) throws -> [CopyDeclaration] {
+        try (project.pattern.copies ?? []).compactMap { copy in
+            let name = project.filled(copy.topic)
+            guard let topic = try find(OwnedTopic.self, OwnedTopic.id(project.environment, name)),
+                topic.tenant == project.tenant, topic.state == .ready, topic.isLeftBehind != true
+            else { return nil }
+            var settings: [String: String] = [:]
+            if topic.settings[CopyOrigin.settingName] == nil {
+                let origins = try copy.origins.compactMap { CopyOrigin(project.filled($0)) }.filter {
+                    try find(OwnedTopic.self, OwnedTopic.id(project.environment, $0.topic))?.tenant == project.tenant
+                }
+                guard !origins.isEmpty else { return nil }
+                settings[CopyOrigin.settingName] = CopyOrigin.text(of: origins)
+                if topic.protection.subject == .unnamed { settings[Protection.subjectName] = copy.subject }
+            }
+            let opaque = copy.opaqueFields.filter { !topic.maskedFields.contains($0) }
+            if !topic.maskedFields.isEmpty, !opaque.isEmpty {
+                settings[Protection.maskedFieldsName] = opaque.joined(separator: ",")
+            }
+            return settings.isEmpty ? nil : CopyDeclaration(topic: name, settings: settings)
+        }
+    }
+}
+
+extension Patterns<Draft> {
+    /// Records that the cluster has a declaration.
+    public mutating func confirm(_ declaration: CopyDeclaration, in environment: String) throws {
+        guard let added = declaration.settings[CopyOrigin.settingName],
+            var topic = try find(OwnedTopic.self, OwnedTopic.id(environment, declaration.topic))
+        else { return }
+        topic.settings[CopyOrigin.settingName] = CopyOrigin.text(of: topic.origins + CopyOrigin.list(added))
+        put(topic)
+    }
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+internal import Settings
+internal import Tenancy
+internal import WireProtocol
+
+/// The protection that one cluster enforces.
+struct ClusterProtection: ClusterPart {
+    let cluster: ClusterEnvironment
+
+    /// Whether the cluster's metadata level has classifications, masks and the edges of copies.
+    ///
+    /// A no from memory is checked, because a change must reach a cluster whose level was raised a moment ago.
+    func isAllowed() async throws(RPCError) -> Bool {
+        health.info.allowsProtection ? true : try await admin.clusterInfo().allowsProtection
+    }
+
+    /// The settings that a topic overrides, as the controller has them; nil if there is no such topic.
+    func ownSettings(of topic: String) async throws(RPCError) -> [String: String]? {
+        do throws(RPCError) {
+            return Dictionary(try await admin.alterTopic(topic, validateOnly: true).configs)
+        } catch {
+            guard error.code == .notFound else { throw error }
+            return nil
+        }
+    }
+
+    /// Sets these values, and adds them to what a topic has where the setting is a list of masks or origins.
+    ///
+    /// - Returns: Why the cluster has refused, by topic.
+    func add(_ additions: [(topic: String, settings: [String: String])]) async throws(RPCError) -> [String: String] {
+        let lists = [Protection.maskedFieldsName, CopyOrigin.settingName]
+        let alterations = additions.map { topic, settings in
+            Admin.TopicAlteration.with {
+                $0.name = topic
+                $0.configs = settings.sorted(by: <).map { name, value in
+                    .with { ($0.name, $0.operation, $0.value) = (name, lists.contains(name) ? .append : .set, value) }
+                }
+            }
+        }
+        var refusals: [String: String] = [:]
+        for outcome in try await admin.alterTopics(alterations) { refusals[outcome.name] = outcome.error?.message }
+        return refusals
+    }
+}
+
+extension Admin.ClusterInfoResponse {
+    /// Metadata level 12 brings classifications, masks, the edges of copies and the operation `read-masked`.
+    var allowsProtection: Bool { features.contains { $0.name == "myelin.metadata" && $0.finalizedLevel >= 12 } }
+}
+
+extension [String: String] {
+    init(_ configs: [Admin.ConfigSetting]) { self.init(configs.map { ($0.name, $0.value) }) { $1 } }
+}

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import DataContracts
+internal import Primitives
+internal import RegistryClient
+internal import SchemaRegistry
+internal import Settings
+internal import Tenancy
+internal import Text
+internal import Transport
+
+extension SchemaReview {
+    static let incompleteWarning = "it has too many fields to be compared with the topic's masks and erasure subject"
+
+    /// Compares a schema with the version before it, on a `WorkLane`. It does not check who may read their references.
+    static func of(
+        _ new: SchemaDefinition, after old: SchemaVersion?, under protection: Protection,
+        in environment: ClusterEnvironment, context: ContextName = .default
+    ) async throws -> SchemaReview {
+        let registry = environment.schemas.registry
+        let next: Version = (try await registry.parse(new, in: context), new.metadata)
+        var earlier: Version?
+        if let old {
+            do {
+                earlier = (try await registry.parse(old.definition, in: old.subject.context), old.definition.metadata)
+            } catch is ParseError {
+                // An import can store such a schema. No mask has found a field of it.
+            }
+        }
+        do {
+            return try await WorkLane.run { [earlier] in
+                SchemaReview(from: earlier, to: next, under: protection, budget: $0)
+            }
+        } catch let refusal as WorkRefusal where refusal.isPermanent {
+            return .incomplete
+        }
+    }
+}
+
+extension ProtectionService {
+    /// Refuses a schema that takes a field out of the protection's reach, and masks what it marks as sensitive.
+    func prepare(
+        _ topic: OwnedTopic, for proposal: SchemaDefinition, after latest: SchemaVersion?, by account: Account
+    ) async throws {
+        let review = try await SchemaReview.of(
+            proposal, after: latest, under: topic.protection, in: try environment(topic.environment))
+        if let objection = review.objection {
+            throw TenancyRefusal.conflict("the schema would weaken the protection of '\(topic.name)': \(objection)")
+        }
+        guard let edit = topic.edit(raisingTo: review.marked) else { return }
+        // The request's conditions are for the registration.
+        _ = try await service.withoutTerms.topics.update(topic.name, in: topic.environment, edit, by: account)
+    }
+
+    /// Masks what a version exposes that a client has registered past the portal, and tells the team.
+    func follow(_ version: SchemaVersion, of topic: OwnedTopic, in environment: ClusterEnvironment) async throws {
+        guard try await store.read({ try $0.regions.mirror(topic) }) == nil else { return }
+        let registry = environment.schemas.registry
+        var earlier: SchemaVersion?
+        if let number = try await registry.versionNumbers(of: version.subject).last(where: { $0 < version.number }) {
+            earlier = try await registry.version(VersionKey(version.subject, number))
+        }
+        let present = topic.protection
+        let review = try await SchemaReview.of(
+            version.definition, after: earlier, under: present, in: environment, context: version.subject.context)
+        var findings = [review.consequence(for: present)].compactMap(\.self)
+        if !review.suspects.isEmpty {
+            findings.append(
+                "it drops a masked field, so the portal masks the new \(review.suspects.joined(separator: ", ")), "
+                    + "which may be the same under another name")
+        }
+        if let subject = review.lostSubject {
+            findings.append("it has no field for the erasure subject \(subject), so erasures miss the new records")
+        }
+        if !review.isComplete, !present.maskedFields.isEmpty { findings.append(SchemaReview.incompleteWarning) }
+        guard !findings.isEmpty else { return }
+        let raised = review.marked.joined(with: Protection(maskedFields: review.suspects))
+        let text =
+            "Version \(version.number) of \(version.subject) was registered: \(findings.joined(separator: "; "))."
+        try await store.change { try $0.protections.raise(topic.id, to: raised, because: text) }
+        try await reconcile([topic.name], in: environment)
+    }
+}
