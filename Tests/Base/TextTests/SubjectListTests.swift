@@ -15,7 +15,7 @@ struct SubjectListTests {
             "004711\n004712", "\u{feff}004711\r\n\r\n 004712 \r\n", "004711\r004712\r", "\"004711\"\n\"004712\"",
             "004711;\n;\n004712;", "\t004711\n\t004712", "sep=|\n004711|\n004712|", "Customer ID\n004711\n004712",
             "customerId,\n004711,\n004712,", "=\"004711\"\n\"=\"\"004712\"\"\"", "004711\n004712\n004711",
-            "004711\u{a0}\n004712",
+            "004711\u{a0}\n004712", "```csv\n004711\n004712\n```", "Week 12\n\nid\n004711\n004712",
         ])
     func saved(text: String) throws { #expect(try SubjectList(text).subjects == ["004711", "004712"]) }
 
@@ -75,7 +75,7 @@ struct SubjectListTests {
         #expect(try SubjectList("004711\n13").notes.isEmpty)
         #expect(refusal("Kundennummer\nc-1\nc-2")?.problem.contains("may be a title") == true)
         #expect(refusal("4006381333931110\n4006381333931120")?.problem.contains("15th digit") == true)
-        #expect(refusal("\n;\n")?.problem == "the list has no subject")
+        #expect(refusal("id\n;\n")?.problem == "the list has no subject")
         #expect(refusal((0...10_000).map { "c-\($0)" }.joined(separator: "\n"))?.problem.contains("10001") == true)
     }
 }

@@ -35,6 +35,8 @@ struct SubjectTable {
             cells = lines.map { SubjectCell(text: $0.text[...].trimmed, line: $0.line) }.filter { !$0.text.isEmpty }
             return
         }
+        // The fence of a list that was copied from a chat or a ticket.
+        lines.removeAll { $0.text.hasPrefix("```") }
         let separator = Self.takeSeparator(from: &lines)
         var rows: [[SubjectCell]] = []
         var rest = lines[...]
@@ -118,10 +120,13 @@ struct SubjectTable {
                 remedy: "put one key on each line", or: isJSON ? .verbatim : .column)
         }
         var cells = filled.flatMap(\.self)
-        guard let first = cells.first, cells.count > 1 else { return try Self.withoutBlanks(cells) }
-        if Self.isTitle(first.text) {
-            notes.append("line \(first.line) is taken as a title, and left out")
-            cells.removeFirst()
+        guard let first = cells.first else { return [] }
+        // A heading in words may stand above the title.
+        let headingCount = cells.prefix(3).prefix { $0.text.contains(" ") && !Self.isTitle($0.text) }.count
+        if let title = cells.dropFirst(headingCount).first, Self.isTitle(title.text) {
+            let above = headingCount == 0 ? "" : " with the lines above it"
+            notes.append("line \(title.line) is taken as a title, and left out\(above)")
+            cells.removeFirst(headingCount + 1)
         } else if !Self.looksLikeKey(first.text), cells.dropFirst().allSatisfy({ Self.looksLikeKey($0.text) }),
             cells.count > 2
         {
