@@ -106,9 +106,13 @@ extension ClusterPlan {
                     flaws.append(consent.require(.unrepeatable(erasure.order)))
                     continue
                 }
-                let copies = erasure.progress.copies
+                let earlier = erasure.progress
                 erasure.progress = ErasureProgress()
-                erasure.progress.copies = copies
+                erasure.progress.copies = earlier.copies
+                // The records of these subjects may already be gone from the store.
+                (erasure.progress.findings, erasure.progress.hasDecodedMatch) = (
+                    earlier.findings, earlier.hasDecodedMatch
+                )
                 openCount += 1
             } else if isCopiedBack(erasure.order) {
                 flaws.append(consent.require(.copiedBack(erasure.order)))
