@@ -50,10 +50,11 @@ package struct ErasureService: Sendable {
             scopes: try await scopes(from: [ErasureScope(name: topic.name, id: topic.id, ends: [])]),
             subjectField: "\(field)", subjects: request.hashedSubjects(under: key, decodes: image.allowsProtection))
         // A topic that calls itself a copy has agreed to the order. Of the others, only the name says so.
-        let graph = CopyGraph(of: image)
-        try caller.require(
-            .delete,
-            topics: order.scopes.filter { $0.lettersOf.isEmpty && graph.entries(of: $0.name).isEmpty }.map(\.name))
+        let (graph, names) = (CopyGraph(of: image), Set(order.scopes.map(\.name)))
+        let unrecorded = order.scopes.filter {
+            $0.lettersOf.isEmpty && !graph.entries(of: $0.name).contains { names.contains($0.topic) }
+        }
+        try caller.require(.delete, topics: unrecorded.map(\.name))
         order.reference = request.reference
         order.orderedBy =
             "\(caller.client.principal)" + (request.orderedFor.isEmpty ? "" : " for \(request.orderedFor)")

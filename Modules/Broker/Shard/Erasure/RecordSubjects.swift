@@ -61,7 +61,9 @@ final class RecordSubjects: SubjectDecoder {
         let image: RegistryImage? = if let port = registry.port { port.image } else { RegistryImage() }
         let readers = Readers(
             generation: image == nil ? nil : generation,
-            bySource: sources.map { SubjectReader($0, in: scope, registry: image ?? RegistryImage()) })
+            bySource: sources.map {
+                SubjectReader($0, in: scope, registry: image ?? RegistryImage(), isLatest: isCurrent && image != nil)
+            })
         cached.withLock { $0 = readers }
         return readers
     }
