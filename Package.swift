@@ -299,7 +299,7 @@ let broker: [Target] = [
 
 let registry: [Target] = [
     module("SchemaRegistry", .on, ["Primitives", "Text", "PersistentCollections", "Cryptography"]),
-    module("RecordPrivacy", .on, ["Primitives", "Text", "RecordBatch", "SchemaRegistry"]),
+    module("RecordPrivacy", .unchecked, ["Primitives", "Text", "RecordBatch", "SchemaRegistry"]),
     module(
         "RegistryServer", .off,
         [

@@ -7,6 +7,11 @@ internal import Text
 
 /// Masks one record. The value goes first, because what it hides and shows decides about the key and the headers.
 struct MaskedRecord {
+    /// Parts of the names of headers that describe a failure.
+    private static let failureWords = ["error", "exception", "dead", "dlq", "dlt", "fail"].map { Array($0.utf8) }
+    private static let textEndings = ["message", "reason", "stacktrace"].map { Array($0.utf8) }
+    private static let classEndings = ["error", "exception", "fqcn", "classname"].map { Array($0.utf8) }
+
     private(set) var record: Record
     private(set) var isChanged = false
     private let inspection: Inspection
@@ -18,7 +23,7 @@ struct MaskedRecord {
     /// - Throws: if the record cannot be shown at all.
     init(_ original: Record, _ inspection: Inspection, isLatest: Bool) throws(SubjectReader.Gap) {
         (record, self.inspection) = (original, inspection)
-        inspection.begin(notingValues: original.key != nil || !original.headers.isEmpty)
+        inspection.begin(notingValues: original.key != nil || !original.headers.isEmpty, value: original.value)
         try maskValue()
         inspection.hidesRepeats = true
         let hiddenCount = inspection.values.hidden.count
@@ -113,15 +118,12 @@ struct MaskedRecord {
     /// The message of a failure often quotes the record, in a form that no mask can follow. This covers the dead letters
     /// of Myelin, Connect, Streams and Spring, and those of applications that name their headers alike.
     private static func mayQuoteRecord(_ name: String, _ value: SharedBytes) -> Bool {
-        let words = name.utf8.split { !($0 | 0x20 >= UInt8(ascii: "a") && $0 | 0x20 <= UInt8(ascii: "z")) }
-        let folded = words.joined().map { $0 | 0x20 }
-        func ends(with endings: String...) -> Bool {
-            endings.contains { folded.reversed().starts(with: $0.utf8.reversed()) }
-        }
-        let isText = ends(with: "message", "reason", "stacktrace")
-        guard isText || ends(with: "error", "exception", "fqcn", "classname") else { return false }
-        guard ["error", "exception", "dead", "dlq", "dlt", "fail"].contains(where: { folded.contains(Array($0.utf8)) })
-        else {
+        // Most names are decided by their end, before any costly comparison of strings.
+        guard let last = name.utf8.last, "enr".utf8.contains(last | 0x20) else { return false }
+        let folded = name.utf8.filter(FoldedTexts.isLetter).map { $0 | 0x20 }
+        func ends(with ending: [UInt8]) -> Bool { folded.suffix(ending.count).elementsEqual(ending) }
+        let isText = textEndings.contains(where: ends)
+        guard isText || classEndings.contains(where: ends), failureWords.contains(where: folded.contains) else {
             return false
         }
         // The name of a class, or a short code, stays.

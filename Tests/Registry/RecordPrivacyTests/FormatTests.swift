@@ -244,6 +244,7 @@ struct JSONMaskTests {
     @Test("a blank also fits the latest version")
     func latest() throws {
         let old = topic.register(.json, #"{"type":"object"}"#)
+        #expect(try topic.masked(#"{"card":"S"}"#, old, "card") == #"{"card":null}"#)
         topic.register(.json, #"{"properties":{"card":{"type":"string","minLength":1}}}"#)
         #expect(try topic.masked(#"{"card":"S"}"#, old, "card") == #"{"card":"x"}"#)
     }

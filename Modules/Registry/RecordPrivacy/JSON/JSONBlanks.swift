@@ -140,7 +140,7 @@ struct JSONBlanks {
             found += multiples(of: abs(unit), scale: scale)
         }
         found += [lower?.text, upper?.text].compactMap(\.self)
-        if let low, let high, (low + high).isFinite { found.append("\(low + (high - low) / Double(variant + 2))") }
+        if let low, let high, (high - low).isFinite { found.append("\(low + (high - low) / Double(variant + 2))") }
         return found
     }
 

@@ -10,7 +10,7 @@ internal import Text
 /// branch of a `oneOf` that it fits, would give it away.
 final class JSONFiller {
     /// Bounds the memory of `blanks`, in values.
-    private static let blankValueCountMax = 16_384
+    private static let blankValueCountMax = 2_048
 
     /// The writer's schema, and then the latest of its subject if that is another one.
     private let schemas: [JSONSchema]

@@ -44,7 +44,7 @@ final class TopicPlans {
     private struct Entry {
         let plan: Result<Plan, SubjectReader.Gap>
         /// What the plan was made of. It stays in use for as long as a newer image has the very same.
-        var source: (version: SchemaVersion, family: Family)?
+        var source: (version: SchemaVersion, latest: SchemaVersion?, family: Family)?
         var generation: Int
     }
 
@@ -125,22 +125,22 @@ final class TopicPlans {
         }
         let version = holders[0]
         let family = family(of: holders, in: image, budget)
-        if var known, known.source?.version === version, known.source?.family === family {
+        // Only JSON Schema can refuse a blank that an earlier version accepts.
+        let latest = image.version(VersionKey(version.subject, SchemaVersion.latest)).flatMap {
+            purpose.isMasking && $0.definition.format == .json && $0.number > version.number ? $0 : nil
+        }
+        if var known, let source = known.source, source.version === version, source.latest === latest,
+            source.family === family
+        {
             known.generation = generation
             return known
         }
         var plan = Result<Plan, SubjectReader.Gap>.failure(.undecodable)
         if let history = family.history, let schema = try? image.parse(version, budget: budget) {
-            // Only JSON Schema can refuse a blank that an earlier version accepts.
-            let newest = image.version(VersionKey(version.subject, SchemaVersion.latest))
-            let latest = newest.flatMap {
-                purpose.isMasking && $0.definition.format == .json && $0.number > version.number
-                    ? try? image.parse($0, budget: budget) : nil
-            }
-            plan = compile(schema, latest: latest, history, budget)
+            plan = compile(schema, latest: latest.flatMap { try? image.parse($0, budget: budget) }, history, budget)
             planByteCount += budget.byteCount
         }
-        return Entry(plan: plan, source: (version, family), generation: generation)
+        return Entry(plan: plan, source: (version, latest, family), generation: generation)
     }
 
     private func compile(

@@ -57,11 +57,11 @@ struct AvroWalk {
             isKept = inspection.isPlainlyVisible(state) || inspection.keeps(Scalar(value), in: state)
         case .string:
             let text = try readCounted()
-            guard text.isUTF8 else { throw .unreadable }
+            guard reader.bytes.isUTF8(in: text) else { throw .unreadable }
             isKept = try keeps(text, from: start, in: state)
         case .bytes(nil): isKept = try keeps(readCounted(), from: start, in: state)
         case .bytes(let logicalType):
-            isKept = inspection.keeps(scalar(try readCounted(), logicalType, in: state), in: state)
+            isKept = inspection.keeps(scalar(reader.bytes[try readCounted()], logicalType, in: state), in: state)
         case .fixed(let byteCount, let logicalType):
             isKept = inspection.keeps(scalar(try reader.readBytes(count: byteCount), logicalType, in: state), in: state)
         case .enumeration(let symbols):
@@ -102,8 +102,8 @@ struct AvroWalk {
             for _ in 0..<count {
                 let keyStart = reader.position
                 let key = try readCounted()
-                guard key.isUTF8 else { throw .unreadable }
-                let next = inspection.plans.matcher.state(below: key.string, from: state, budget)
+                guard reader.bytes.isUTF8(in: key) else { throw .unreadable }
+                let next = inspection.plans.matcher.state(below: reader.bytes[key].string, from: state, budget)
                 // A key is a name where a path matches it, and otherwise a string like any other.
                 if next != .matched || state == .matched, try !keeps(key, from: keyStart, in: next) {
                     try blank(AvroPlan.plainString, from: keyStart)
@@ -119,8 +119,10 @@ struct AvroWalk {
 
     // MARK: Reading
 
-    private mutating func readCounted() throws(DecodeError) -> SharedBytes {
-        try reader.readBytes(count: Int(try reader.readVarint64()))
+    private mutating func readCounted() throws(DecodeError) -> Range<Int> {
+        let count = Int(try reader.readVarint64())
+        try reader.skip(count)
+        return reader.position - count..<reader.position
     }
 
     private mutating func readIndex(in range: Range<Int>) throws(DecodeError) -> Int {
@@ -163,8 +165,8 @@ struct AvroWalk {
     // MARK: Replacing
 
     /// - Returns: False if the string or the bytes must be blanked.
-    private mutating func keeps(_ text: SharedBytes, from start: Int, in state: PathState) throws(DecodeError) -> Bool {
-        switch try inspection.inspect(text: .bytes(text), in: state) {
+    private mutating func keeps(_ text: Range<Int>, from start: Int, in state: PathState) throws(DecodeError) -> Bool {
+        switch try inspection.inspect(text, of: reader.bytes, in: state) {
         case .kept: return true
         case .blank: return false
         case .changed(let document):

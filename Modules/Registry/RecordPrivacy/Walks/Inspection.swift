@@ -48,10 +48,10 @@ final class Inspection {
     init(_ plans: TopicPlans) { (self.plans, isMasking) = (plans, plans.purpose.isMasking) }
 
     /// Forgets the record before.
-    func begin(notingValues: Bool) {
+    func begin(notingValues: Bool, value: SharedBytes? = nil) {
         plans.trim()
         budget.renew()
-        values.reset()
+        values.reset(for: value ?? .empty)
         (notesValues, hidesRepeats, weighsBareValues, hasMetComposite) = (notingValues, false, false, false)
     }
 
@@ -165,6 +165,15 @@ final class Inspection {
         }
         if !isKept, notesValues { values.hide(scalar, budget) }
         return isKept
+    }
+
+    /// `inspect(text:in:)` for a part of the key or value at hand, with a short way for the usual visible string.
+    func inspect(_ place: Range<Int>, of bytes: SharedBytes, in state: PathState) throws(DecodeError) -> Outcome {
+        guard state != .matched, isPlainlyVisible(state), !JSONWalk.mayBeDocument(place, of: bytes) else {
+            return try inspect(text: .bytes(bytes[place]), in: state)
+        }
+        if isMasking, notesValues { values.show(textAt: place) }
+        return .kept
     }
 
     /// `keeps` for a string or bytes, which can hold a JSON document.

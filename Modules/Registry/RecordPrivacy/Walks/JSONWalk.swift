@@ -128,13 +128,19 @@ struct JSONWalk {
         return .blank
     }
 
+    /// False for nearly all texts that are no documents, by their first byte.
+    static func mayBeDocument(_ place: Range<Int>, of bytes: SharedBytes) -> Bool {
+        !place.isEmpty && mayOpenDocument(bytes[place.lowerBound])
+    }
+
+    private static func mayOpenDocument(_ byte: UInt8) -> Bool {
+        byte <= UInt8(ascii: "\"") || byte == UInt8(ascii: "[") || byte == UInt8(ascii: "e")
+            || byte >= UInt8(ascii: "{")
+    }
+
     private static func opening(of text: some Collection<UInt8>) -> Opening {
-        // Nearly all texts are decided by their first byte.
-        guard let first = text.first else { return .prose }
+        guard let first = text.first, mayOpenDocument(first) else { return .prose }
         if first == UInt8(ascii: "e") { return text.starts(with: "eyJ".utf8) ? .base64 : .prose }
-        guard first <= UInt8(ascii: "\"") || first == UInt8(ascii: "[") || first >= UInt8(ascii: "{") else {
-            return .prose
-        }
         var (decoder, bytes, isInArray, isInObject) = (UTF8(), text.makeIterator(), false, false)
         while case .scalarValue(let character) = decoder.decode(&bytes) {
             switch character {

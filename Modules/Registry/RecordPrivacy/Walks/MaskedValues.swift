@@ -5,131 +5,135 @@ internal import Text
 
 /// What the masked fields of one record held, and what its value shows. They decide about its key and headers.
 struct MaskedValues {
-    /// Further visible values are forgotten, which can only hide more.
-    private static let shownCountMax = 1_024
-    /// A shorter word, or a shorter number, turns up inside of unrelated texts by chance.
+    /// A masked value that is shorter turns up by chance: as a word of a text, as letters or digits within a word.
+    static let wholeWordLengthMin = 3
     private static let wordLengthMin = 4
     private static let numberLengthMin = 5
     /// The same for a text that is a part of a masked value.
     private static let partLengthMin = 8
+    /// Further visible values of a kind are forgotten, which can only hide more.
+    private static let shownCountMax = 1_024
 
     private(set) var hidden: [Scalar] = []
-    private var shown: [Scalar] = []
     /// The first of `hidden`, folded when they are first needed.
-    private var folded: [[UInt8]] = []
+    private var folded = FoldedTexts()
+    /// The text that is being judged.
+    private var probe = FoldedTexts()
+    /// The record's value. Most of what it shows is noted by its place, which needs no reference counting.
+    private var value = SharedBytes.empty
+    private var shownPlaces: [Range<Int>] = []
+    private var shownIntegers: [Int64] = []
+    private var shownOthers: [Scalar] = []
 
-    mutating func reset() {
+    mutating func reset(for value: SharedBytes) {
+        self.value = value
         hidden.removeAll(keepingCapacity: hidden.count <= Self.shownCountMax)
-        shown.removeAll(keepingCapacity: true)
-        folded.removeAll(keepingCapacity: folded.count <= Self.shownCountMax)
+        folded.reset()
+        probe.reset()
+        shownPlaces.removeAll(keepingCapacity: true)
+        shownIntegers.removeAll(keepingCapacity: true)
+        shownOthers.removeAll(keepingCapacity: true)
     }
 
     mutating func hide(_ scalar: Scalar, _ budget: WorkBudget) {
         if budget.spend(bytes: 64) { hidden.append(scalar) }
     }
 
+    mutating func show(textAt place: Range<Int>) {
+        if shownPlaces.count < Self.shownCountMax { shownPlaces.append(place) }
+    }
+
     mutating func show(_ scalar: Scalar) {
-        if shown.count < Self.shownCountMax { shown.append(scalar) }
+        if case .integer(let integer) = scalar {
+            if shownIntegers.count < Self.shownCountMax { shownIntegers.append(integer) }
+        } else if shownOthers.count < Self.shownCountMax {
+            shownOthers.append(scalar)
+        }
     }
 
     func isShown(_ scalar: Scalar, _ budget: WorkBudget) -> Bool {
-        budget.spend(steps: shown.count) && shown.contains { $0.isSame(as: scalar) }
+        guard budget.spend(steps: shownOthers.count + (shownPlaces.count + shownIntegers.count) / 16) else {
+            return false
+        }
+        if case .integer(let integer) = scalar { return shownIntegers.contains(integer) }
+        if shownOthers.contains(where: scalar.isSame) { return true }
+        guard !scalar.isNumber else { return false }
+        let text = scalar.text
+        return shownPlaces.contains { $0.count == text.count && value[$0] == text }
     }
 
     /// Whether a key that is one string or number can be shown. These are the portal's rules, or stricter ones.
     mutating func isHarmless(bareKey key: Scalar, _ budget: WorkBudget) -> Bool {
         if key.isNumber {
-            return !isHidden(key, budget) && (isShown(key, budget) || !isGivenAway(by: key, budget))
+            guard isGivenAway(by: key, budget) else { return true }
+            return budget.refusal == nil && !isHidden(probe.bytes.indices) && isShown(key, budget)
         }
         if isShown(key, budget) { return true }
         // What is left is a word with a number, such as `order-4711`.
         let text = key.text
-        guard !hidden.isEmpty, budget.spend(steps: text.count), text.isUTF8 else { return false }
-        let string = text.string
-        let word = string.prefix(while: \.isLetter)
-        let number = string.dropFirst(word.count).drop(while: "-_:/".contains)
-        guard !word.isEmpty, !number.isEmpty, number.allSatisfy(\.isNumber) else { return false }
-        guard !isGivenAway(by: key, budget) else { return false }
-        let (letters, digits) = (Self.folded(SharedBytes(String(word))), Array(number.utf8))
-        let whole = letters + digits
-        return !folded.contains { $0 == letters || $0 == digits || Self.contains(whole, in: $0, budget) }
-    }
-
-    /// Whether a masked value is this very text, in any case and with any punctuation.
-    private mutating func isHidden(_ scalar: Scalar, _ budget: WorkBudget) -> Bool {
-        let text = Self.folded(scalar.text)
-        return !fold(budget) || !text.isEmpty && folded.contains(text)
+        func end(from start: Int, while isPart: (UInt8) -> Bool) -> Int {
+            (start..<text.count).first { !isPart(text[$0]) } ?? text.count
+        }
+        let wordEnd = end(from: 0, while: FoldedTexts.isLetter)
+        let numberStart = end(from: wordEnd, while: "-_:/".utf8.contains)
+        guard wordEnd > 0, numberStart < text.count, end(from: numberStart, while: FoldedTexts.isDigit) == text.count,
+            !hidden.isEmpty, !isGivenAway(by: key, budget)
+        else { return false }
+        let whole = probe.bytes.indices
+        return !isHidden(0..<wordEnd) && !isHidden(wordEnd..<whole.upperBound)
+            && !folded.texts.contains { folded.has($0, around: whole, of: probe, budget) }
     }
 
     /// Whether the name of a header or member holds a masked value. A name has words that a value can have by chance.
     mutating func isInName(_ name: SharedBytes, _ budget: WorkBudget) -> Bool {
         guard !hidden.isEmpty else { return false }
-        let text = Self.folded(name)
-        return !fold(budget)
-            || folded.contains {
-                $0.count >= Self.partLengthMin
-                    ? Self.contains($0, in: text, budget) : $0.count >= Self.wordLengthMin && $0 == text
+        guard prepare(name, budget) else { return true }
+        let whole = probe.bytes.indices
+        return whole.count >= Self.wordLengthMin && isHidden(whole)
+            || folded.texts.contains {
+                $0.count >= Self.partLengthMin && probe.has(whole, around: $0, of: folded, budget)
             }
     }
 
     /// Whether a text repeats a masked value, or a telling part of one, in any case and with any punctuation.
     mutating func isGivenAway(by scalar: Scalar, _ budget: WorkBudget) -> Bool {
         guard !hidden.isEmpty else { return false }
-        let bytes = scalar.text
-        guard fold(budget), budget.spend(steps: bytes.count, bytes: 2 * bytes.count) else { return true }
-        let text = Self.folded(bytes)
-        guard !text.isEmpty else { return false }
-        let words = Self.lowercased(bytes).split { !Self.isKept($0) }.filter { $0.count >= Self.wordLengthMin - 1 }
-        let numbers = text.split { !Self.isDigit($0) }.filter { $0.count >= Self.numberLengthMin }.map(Array.init)
-        return folded.contains { value in
-            guard budget.spend(steps: 1 + words.count) else { return true }
-            if value == text || words.contains(value[...]) { return true }
-            let isLong = value.count >= Self.numberLengthMin
-            if isLong || value.count == Self.wordLengthMin && !value.allSatisfy(Self.isDigit) {
-                if Self.contains(value, in: text, budget) { return true }
-            }
-            if text.count >= Self.partLengthMin, Self.contains(text, in: value, budget) { return true }
-            return numbers.contains { Self.contains($0, in: value, budget) }
+        guard prepare(scalar.text, budget), budget.spend(steps: folded.texts.count * probe.words.count) else {
+            return true
         }
-    }
-
-    private mutating func fold(_ budget: WorkBudget) -> Bool {
-        while folded.count < hidden.count {
-            let text = hidden[folded.count].text
-            guard budget.spend(text: 64 + text.count) else { return false }
-            folded.append(Self.folded(text))
+        let whole = probe.bytes.indices
+        guard !whole.isEmpty else { return false }
+        if isHidden(whole) || probe.words.contains(where: isHidden) { return true }
+        for value in folded.texts where value.count >= Self.wordLengthMin {
+            let isTelling = value.count >= Self.numberLengthMin || !folded.bytes[value].allSatisfy(FoldedTexts.isDigit)
+            if isTelling, probe.has(whole, around: value, of: folded, budget) { return true }
         }
-        return budget.spend(steps: folded.count)
-    }
-
-    /// True also if the budget runs out.
-    private static func contains(_ part: [UInt8], in whole: [UInt8], _ budget: WorkBudget) -> Bool {
-        guard let first = part.first, part.count <= whole.count else { return false }
-        guard budget.spend(steps: 1 + whole.count / 16) else { return true }
-        for start in 0...whole.count - part.count where whole[start] == first {
-            var length = 1
-            while length < part.count, whole[start + length] == part[length] { length += 1 }
-            if length == part.count || length > 16 && !budget.spend(steps: length / 16) { return true }
+        if whole.count >= Self.partLengthMin, isPartOfHidden(whole, budget) { return true }
+        // A long number gives a masked one away also without its prefix or its last digits.
+        var start = 0
+        for end in 0...whole.count where end == whole.count || !FoldedTexts.isDigit(probe.bytes[end]) {
+            if end - start >= Self.numberLengthMin, isPartOfHidden(start..<end, budget) { return true }
+            start = end + 1
         }
         return false
     }
 
-    /// Only the letters, in lower case, and the digits. All that is not ASCII counts as a letter.
-    private static func folded(_ bytes: SharedBytes) -> [UInt8] {
-        var text = lowercased(bytes)
-        text.removeAll { !isKept($0) }
-        return text
+    /// Folds `text` into `probe`, and all masked values. False if the budget has run out.
+    private mutating func prepare(_ text: SharedBytes, _ budget: WorkBudget) -> Bool {
+        while folded.texts.count < hidden.count {
+            guard folded.append(hidden[folded.texts.count].text, budget) else { return false }
+        }
+        probe.reset()
+        return budget.spend(steps: hidden.count) && budget.releasing { probe.append(text, budget) }
     }
 
-    private static func lowercased(_ bytes: SharedBytes) -> [UInt8] {
-        var text = bytes.array
-        if text.contains(where: { $0 >= 0x80 }), bytes.isUTF8 { return Array(bytes.string.lowercased().utf8) }
-        for index in text.indices where text[index] &- UInt8(ascii: "A") < 26 { text[index] |= 0x20 }
-        return text
+    /// - Parameter part: Of `probe`.
+    private func isHidden(_ part: Range<Int>) -> Bool {
+        folded.texts.contains { folded.has($0, equalTo: part, of: probe) }
     }
 
-    private static func isDigit(_ byte: UInt8) -> Bool { byte &- UInt8(ascii: "0") < 10 }
-    private static func isKept(_ byte: UInt8) -> Bool {
-        isDigit(byte) || byte &- UInt8(ascii: "a") < 26 || byte >= 0x80
+    private func isPartOfHidden(_ part: Range<Int>, _ budget: WorkBudget) -> Bool {
+        !budget.spend(steps: folded.texts.count)
+            || folded.texts.contains { folded.has($0, around: part, of: probe, budget) }
     }
 }

@@ -87,9 +87,11 @@ struct ProtobufWalk {
             guard reader.position == end else { throw .unreadable }
             return isKept ? .kept : .dropped
         }
-        let text = try readCounted()
-        if case .scalar(.string) = field.type, field.mustBeUTF8, !text.isUTF8 { throw .unreadable }
-        switch try inspection.inspect(text: .bytes(text), in: state) {
+        let textEnd = try readEnd()
+        let text = reader.position..<textEnd
+        try reader.skip(text.count)
+        if case .scalar(.string) = field.type, field.mustBeUTF8, !reader.bytes.isUTF8(in: text) { throw .unreadable }
+        switch try inspection.inspect(text, of: reader.bytes, in: state) {
         case .kept: return .kept
         case .blank: return .blank
         case .changed(let document):

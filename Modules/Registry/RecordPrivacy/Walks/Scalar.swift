@@ -62,17 +62,36 @@ enum Scalar {
 }
 
 extension SharedBytes {
-    var isUTF8: Bool {
-        unsafe withUnsafeBytes { unsafe (try? UTF8Span(validating: $0.bindMemory(to: UInt8.self).span)) != nil }
+    var isASCII: Bool { isASCII(in: 0..<count) }
+
+    func isASCII(in range: Range<Int>) -> Bool {
+        var (bits, position) = (UInt64(0), range.lowerBound)
+        while position + 8 <= range.upperBound {
+            bits |= loadBigEndian(at: position)
+            position += 8
+        }
+        for rest in position..<range.upperBound { bits |= UInt64(self[rest]) }
+        return bits & 0x8080_8080_8080_8080 == 0
+    }
+
+    var isUTF8: Bool { isUTF8(in: 0..<count) }
+
+    func isUTF8(in range: Range<Int>) -> Bool {
+        if isASCII(in: range) { return true }
+        return unsafe self[range].withUnsafeBytes {
+            unsafe (try? UTF8Span(validating: $0.bindMemory(to: UInt8.self).span)) != nil
+        }
     }
 
     /// Whether the bytes are UTF-8 without control characters other than tabs and line ends.
     var isText: Bool {
-        (0..<count).allSatisfy { self[$0] >= 0x20 || self[$0] == 0x09 || self[$0] == 0x0a || self[$0] == 0x0d }
-            && isUTF8
+        for index in 0..<count where self[index] < 0x20 && !"\t\n\r".utf8.contains(self[index]) { return false }
+        return isUTF8
     }
 
     var string: String { unsafe withUnsafeBytes { unsafe String(decoding: $0, as: UTF8.self) } }
+
+    subscript(range: Range<Int>) -> SharedBytes { slice(from: range.lowerBound, count: range.count) }
 
     func dropping(first count: Int) -> SharedBytes { slice(from: count, count: self.count - count) }
 }

@@ -30,6 +30,7 @@ struct Splices {
     mutating func reserve(_ range: Range<Int>) -> Int {
         let end = splices.last?.removed.upperBound ?? 0
         precondition(range.lowerBound >= end, "a change at \(range.lowerBound) follows one up to \(end)")
+        if splices.capacity == 0 { splices.reserveCapacity(8) }
         splices.append(Splice(removed: range, replacement: 0..<0))
         return splices.count - 1
     }
@@ -49,14 +50,22 @@ struct Splices {
     func applied(to original: SharedBytes) -> SharedBytes? {
         guard !splices.isEmpty else { return nil }
         let replacements = inserted.shared
-        var (pieces, position) = ([SharedBytes](), 0)
-        pieces.reserveCapacity(2 * splices.count + 1)
-        for splice in splices {
-            pieces.append(original.slice(from: position, count: splice.removed.lowerBound - position))
-            pieces.append(replacements.slice(from: splice.replacement.lowerBound, count: splice.replacement.count))
-            position = splice.removed.upperBound
+        return unsafe SharedBytes(count: original.count + growth) { target in
+            var (read, written) = (0, 0)
+            func copy(_ part: SharedBytes) {
+                // Proof: `growth` is what the splices add, so the parts' sizes add up to that of the target.
+                unsafe part.withUnsafeBytes {
+                    unsafe UnsafeMutableRawBufferPointer(rebasing: target[written...]).copyMemory(from: $0)
+                }
+                written += part.count
+            }
+            for splice in splices {
+                copy(original[read..<splice.removed.lowerBound])
+                copy(replacements[splice.replacement])
+                read = splice.removed.upperBound
+            }
+            copy(original.dropping(first: read))
+            precondition(written == original.count + growth, "\(written) bytes of \(original.count) + \(growth)")
         }
-        pieces.append(original.slice(from: position, count: original.count - position))
-        return SharedBytes(joining: pieces)
     }
 }
