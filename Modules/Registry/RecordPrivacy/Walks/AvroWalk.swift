@@ -11,6 +11,7 @@ struct AvroWalk {
     private let budget: WorkBudget
     private var reader: ByteReader
     private var splices = Splices()
+    private var meter = StepMeter()
     private var depth = 0
 
     init(_ plan: AvroPlan, _ bytes: SharedBytes, from position: Int, for inspection: Inspection) {
@@ -37,7 +38,7 @@ struct AvroWalk {
     private mutating func pass(_ node: Int, in state: PathState) throws(DecodeError) {
         depth += 1
         defer { depth -= 1 }
-        guard depth <= AvroPlan.depthMax, budget.spend() else { throw .unreadable }
+        guard depth <= AvroPlan.depthMax, meter.step(budget) else { throw .unreadable }
         let start = reader.position
         let isKept: Bool
         switch plan.nodes[node] {

@@ -16,6 +16,7 @@ struct ProtobufWalk {
     private let budget: WorkBudget
     private var reader: ByteReader
     private var splices = Splices()
+    private var meter = StepMeter()
     private var depth = 0
 
     init(_ plan: ProtobufPlan, _ bytes: SharedBytes, from position: Int, for inspection: Inspection) {
@@ -120,7 +121,7 @@ struct ProtobufWalk {
     }
 
     private mutating func keepsNumber(of field: ProtobufPlan.Field, in state: PathState) throws(DecodeError) -> Bool {
-        guard budget.spend() else { throw .unreadable }
+        guard meter.step(budget) else { throw .unreadable }
         return try readNumber(of: field, in: state).map { inspection.keeps($0, in: state) } ?? true
     }
 
@@ -195,7 +196,7 @@ struct ProtobufWalk {
 
     private mutating func readTag() throws(DecodeError) -> (number: Int32, wireType: ProtoWireType) {
         let tag = try reader.readUnsignedVarint64()
-        guard budget.spend(), let wireType = ProtoWireType(rawValue: tag & 7), (1..<1 << 29).contains(tag >> 3) else {
+        guard meter.step(budget), let wireType = ProtoWireType(rawValue: tag & 7), (1..<1 << 29).contains(tag >> 3) else {
             throw .unreadable
         }
         return (Int32(tag >> 3), wireType)
