@@ -33,16 +33,21 @@ extension Grants {
             .filter { $0.operation == .read && $0.state != .removing }
     }
 
-    /// Refuses a masked grant for a topic under the application's own prefix, which ACLs cannot limit to masked reads.
-    func requireMaskable(_ access: TopicAccess) throws {
-        guard access.isMasked,
+    /// Why the access cannot be masked in any cluster: ACLs cannot limit a topic under the application's own prefix to
+    /// masked reads. Nil if it has no such topic.
+    public func obstacle(toMasking access: TopicAccess) throws -> String? {
+        guard
             let application = try find(
                 ClientApplication.self, ClientApplication.id(access.environment, access.application)),
             let topic = try topics(of: access).first(where: { application.claims.cover(.topic, $0.name) })
-        else { return }
-        throw TenancyRefusal.conflict(
+        else { return nil }
+        return
             "the name '\(topic.name)' is under the prefix of tenant '\(application.tenant)', so its applications can "
-                + "read that topic in full or not at all")
+            + "read that topic in full or not at all"
+    }
+
+    func requireMaskable(_ access: TopicAccess) throws {
+        if access.isMasked, let obstacle = try obstacle(toMasking: access) { throw TenancyRefusal.conflict(obstacle) }
     }
 
     /// An open request with the right that its decider has chosen.

@@ -9,7 +9,7 @@ package struct GrantReview: Sendable {
     package var masked: [OwnedTopic] = []
     /// Whether the account decides on the request, and so may know the names of those fields.
     package var decides = false
-    /// Why the cluster cannot enforce a masked grant, as a sentence; nil if it can, or was not asked.
+    /// Why a masked grant cannot be enforced, as a sentence; nil if it can, or the cluster was not asked.
     package var obstacle: String?
     /// Sentences that say how the application gets the masked fields even with a masked grant.
     package var bypasses: [String] = []
@@ -39,6 +39,7 @@ package struct GrantService: SubjectService {
         var review = try await store.read { rows in
             var review = GrantReview(masked: try rows.grants.topics(of: access).filter { !$0.maskedFields.isEmpty })
             review.decides = try rows.requests.decides(request, account)
+            review.obstacle = review.masked.isEmpty ? nil : try rows.grants.obstacle(toMasking: access)?.asSentence
             for topic in review.masked {
                 let other = try rows.grants.reading(topic, by: access.application)
                     .first { !$0.isMasked && $0.product != access.product }
@@ -49,7 +50,9 @@ package struct GrantService: SubjectService {
             }
             return review
         }
-        guard !review.masked.isEmpty, let cluster = try? environment(access.environment) else { return review }
+        guard !review.masked.isEmpty, review.obstacle == nil, let cluster = try? environment(access.environment) else {
+            return review
+        }
         do {
             let (obstacle, reads) = try await cluster.ask(within: .pagePart) { [topics = review.masked] _ in
                 async let obstacle = cluster.grants.obstacle(toMasking: topics)
