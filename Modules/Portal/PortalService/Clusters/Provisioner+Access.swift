@@ -68,6 +68,6 @@ extension Provisioner {
         }
         let unready = try await environment.grants.unready(topics)
         rules.removeAll { $0.entry.operation == .readMasked && unready[$0.entry.pattern.name] != nil }
-        return unready.min { $0.key < $1.key }?.value
+        return unready.values.min()
     }
 }

@@ -32,7 +32,7 @@ struct ClusterGrants: ClusterPart {
                 return "it only rehearses its ACLs, because \(Self.rehearsalSetting) is set"
             }
         }
-        return try await topicsLackingMasks(topics).first.map(Self.lacksMasks)
+        return try await faults(of: topics).values.min()
     }
 
     /// The topics that must not get a rule for masked reads yet, each with the reason.
@@ -40,7 +40,7 @@ struct ClusterGrants: ClusterPart {
         guard try await admin.clusterInfo().allowsProtection else {
             return Dictionary(topics.map { ($0.name, Self.levelIsLow) }) { $1 }
         }
-        return Dictionary(try await topicsLackingMasks(topics).map { ($0, Self.lacksMasks($0)) }) { $1 }
+        return try await faults(of: topics)
     }
 
     /// For each topic that the user could read in full even with a masked grant, what allows that.
@@ -72,21 +72,30 @@ struct ClusterGrants: ClusterPart {
         return found
     }
 
-    /// The controller answers the dry run of an empty change. A rule that is added afterwards follows the masks in the
-    /// metadata log, so no broker knows the rule without them.
-    private func topicsLackingMasks(_ topics: [OwnedTopic]) async throws -> [String] {
+    /// For each topic whose masked fields the brokers could not find, the reason.
+    private func faults(of topics: [OwnedTopic]) async throws -> [String: String] {
         let masked = topics.filter { !$0.maskedFields.isEmpty }
-        guard !masked.isEmpty else { return [] }
+        guard !masked.isEmpty else { return [:] }
+        var faults: [String: String] = [:]
+        // This cluster may have other schemas under the source's ids, with other names for the fields.
+        let status = try await admin.linkStatus(.with { ($0.topics, $0.skipsProgress) = (masked.map(\.name), true) })
+        for link in status.links where !link.parts.contains("schemas") {
+            for mirror in link.mirrors where mirror.state != .writable {
+                faults[mirror.topic] = "the link '\(link.name)' does not copy the schemas of '\(mirror.topic)'"
+            }
+        }
+        // The controller answers the dry run of an empty change. A rule that is added afterwards follows the masks in
+        // the metadata log, so no broker knows the rule without them.
         let outcomes = try await admin.alterTopics(
             masked.map { topic in .with { $0.name = topic.name } }, validateOnly: true)
         let settings = Dictionary(outcomes.map { ($0.name, $0.configs) }) { $1 }
-        return masked.filter { topic in
+        for topic in masked {
             let found = Protection { name in settings[topic.name]?.first { $0.name == name }?.value }
-            return !found.isAtLeast(Protection(maskedFields: topic.maskedFields))
-        }.map(\.name)
+            guard !found.isAtLeast(Protection(maskedFields: topic.maskedFields)) else { continue }
+            faults[topic.name] = "it does not have the masks of '\(topic.name)' yet"
+        }
+        return faults
     }
 
     private static let levelIsLow = "its metadata level is too low: run 'myelin cluster upgrade --finalize'"
-
-    private static func lacksMasks(_ topic: String) -> String { "it does not have the masks of '\(topic)' yet" }
 }
