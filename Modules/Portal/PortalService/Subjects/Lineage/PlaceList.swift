@@ -32,7 +32,7 @@ package struct PlaceList: Sendable {
         environments: [String: String]
     ) {
         (self.topic, self.isMember, self.seesFields) = (topic, isMember, seesFields)
-        let protection = Protection(ofRow: topic).joined(with: graph.nodes.first?.knownProtection ?? Protection())
+        let protection = topic.protection.joined(with: graph.nodes.first?.knownProtection ?? Protection())
         var root = PlaceItem(kind: "topic", topic: topic.name)
         (root.environment, root.replicas) = (topic.environment, replicas)
         root.region = graph.nodes.first.flatMap { $0.region.isEmpty ? nil : $0.region }
@@ -51,12 +51,13 @@ package struct PlaceList: Sendable {
             place.environment = node.isRemote ? environments[node.cluster] : topic.environment
             place.cluster = place.environment == nil ? node.cluster : nil
             place.region = node.region.isEmpty ? nil : node.region
-            // An origin, or a topic that takes the dead letters of many, may have masks for fields of other teams.
-            let shown = seesFields && Set(node.protection.maskedFields).isSubset(of: protection.maskedFields)
+            // An origin, or a topic that takes the records of many, may have masks for fields of other teams.
+            let isAlike = Set(node.protection.maskedFields).isSubset(of: protection.maskedFields)
+            let shown = seesFields && isAlike && !place.isUncertain
             place.protection =
                 edge.kind == "tier"
                 ? places[parent].protection : node.knownProtection.map { PlaceProtection($0, withFields: shown) }
-            if isMember, !node.problem.isEmpty { place.warnings = [node.problem.asSentence] }
+            if isMember, !place.isUncertain, !node.problem.isEmpty { place.warnings = [node.problem.asSentence] }
             placed[far] = add(place, needing: protection)
         }
     }
@@ -82,8 +83,8 @@ package struct PlaceList: Sendable {
             (place.parent, place.isUncertain, place.application) = (parent, true, each.application)
             (place.environment, place.region) = (each.topic.environment, holder.region)
             place.protection = PlaceProtection(
-                Protection(ofRow: each.topic), withFields: tenants.contains(each.topic.tenant))
-            let lacking = Protection(ofRow: each.topic).weakenings(from: needed).map { weakening in
+                each.topic.protection, withFields: tenants.contains(each.topic.tenant))
+            let lacking = each.topic.protection.weakenings(from: needed).map { weakening in
                 if case .unmasked = weakening, !seesFields { "masks" } else { weakening.description }
             }
             if !lacking.isEmpty {
@@ -128,13 +129,5 @@ extension PlaceProtection {
             classification: settings[Protection.classificationName], residency: settings[Residency.settingName],
             hasMasks: !protection.maskedFields.isEmpty)
         if withFields { (maskedFields, erasureSubject) = (protection.maskedFields, settings[Protection.subjectName]) }
-    }
-}
-
-extension Protection {
-    fileprivate init(ofRow topic: OwnedTopic) {
-        self.init(
-            classification: Classification(rawValue: topic.classification.rawValue), maskedFields: topic.maskedFields,
-            residency: topic.residency.flatMap(Residency.init) ?? .anywhere)
     }
 }
