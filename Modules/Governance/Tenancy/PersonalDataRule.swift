@@ -13,7 +13,7 @@ public struct PersonalDataRule: Row {
     public let regions: String
     public var id: String { Self.onlyID }
 
-    private var widest: Residency { Residency(regions) ?? .anywhere }
+    fileprivate var widest: Residency { Residency(regions) ?? .anywhere }
 
     /// - Parameter setting: A topic's `myelin.residency`, if it has one.
     public func admits(_ setting: String?) -> Bool {
@@ -61,13 +61,28 @@ extension Regions<Draft> {
     /// - Parameter regions: Blank ends the rule.
     public mutating func setPersonalDataRule(_ regions: String, by account: Account) throws {
         guard account.isPlatformAdmin else { throw TenancyRefusal.forbidden(needs: "a platform administrator") }
-        guard !regions.allSatisfy(\.isWhitespace) else { return delete(PersonalDataRule(regions: "")) }
+        guard !regions.allSatisfy(\.isWhitespace) else {
+            try tellOfWidening(to: nil, by: account)
+            return delete(PersonalDataRule(regions: ""))
+        }
         guard regions.utf8.count <= 1_000, let residency = Residency(regions),
             !residency.isAnywhere || regions.contains("*")
         else {
             throw TenancyRefusal.invalid(
                 field: "residency", "has to be names of regions, or their beginnings followed by *", validValue: "eu-*")
         }
+        try tellOfWidening(to: residency, by: account)
         put(PersonalDataRule(regions: residency.isAnywhere ? "*" : residency.description))
+    }
+
+    /// - Parameter residency: Nil if the rule ends.
+    private mutating func tellOfWidening(to residency: Residency?, by account: Account) throws {
+        guard let rule = try personalDataRule(), residency?.isWithin(rule.widest) != true else { return }
+        let change = residency.map { "widened it to \($0.isAnywhere ? "*" : $0.description)" } ?? "ended it"
+        try draft.notices.announce(
+            Notice(
+                .protectionChanged, key: "protection/rule", to: .platform, about: "personal data",
+                text: "The rule for personal data was \(rule.regions), and \(account.email) has \(change). "
+                    + "Each topic keeps its own residency.", path: "/admin/personal-data"))
     }
 }

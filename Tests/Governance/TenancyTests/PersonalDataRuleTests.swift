@@ -36,6 +36,8 @@ struct PersonalDataRuleTests {
         #expect(throws: TenancyRefusal.self) { try edit(&world, residency: "") }
         #expect(throws: TenancyRefusal.self) { try demand(",", in: &world) }
         try demand(" ", in: &world)
+        let news = try world.rows.notices.list(for: try world.account(.platformAdmin), at: Timestamp(2_000))
+        #expect(news.contains { $0.text.contains("has ended it") })
         try edit(&world, residency: "")
     }
 

@@ -50,11 +50,12 @@ private struct Reconciler {
         let start = worker.clock.uptime
         let topics = try await environment.admin.topicsWithoutSizes()
         let drifted = try await compare(topics.filter { !TopicNamespace.isPlatform($0.name) })
-        try await protection.review(topics)
-        let rest = min((worker.clock.uptime - start) * 10, Self.restMax)
+        let comparing = worker.clock.uptime - start
         if !drifted.isEmpty { try await worker.clock.sleep(for: Self.grace) }
         for user in drifted.sorted() { try await worker.service.tenants.repairAccess(of: user, in: environment) }
-        return rest
+        let resumed = worker.clock.uptime
+        try await protection.review(topics)
+        return min((comparing + worker.clock.uptime - resumed) * 10, Self.restMax)
     }
 
     /// Updates the catalogue, and returns the users whose rules differ.

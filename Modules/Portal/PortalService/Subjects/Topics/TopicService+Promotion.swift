@@ -91,10 +91,12 @@ extension TopicService {
             if case .asked(let request) = outcome { return (preview, request) }
         }
         do {
-            // Masks come before the schemas whose fields they hide.
-            var first = TopicEdit()
-            first.maskedFields = preview.promotion.edit.maskedFields
-            if preview.review?.needsApproval == true { first = preview.promotion.edit }
+            // The protection comes before the schemas that it covers. An edit that needs approval is asked for whole.
+            var first = preview.promotion.edit
+            if preview.review?.needsApproval != true {
+                (first.description, first.partitionCount) = (nil, nil)
+                first.settings = first.settings.filter { Protection.settingNames.contains($0.key) }
+            }
             if !preview.isNew, first != TopicEdit() {
                 _ = try await update(name, in: preview.target, first, reason: reason, by: account)
             }
@@ -113,10 +115,8 @@ extension TopicService {
         }
         if !preview.isNew, !preview.promotion.changes.isEmpty {
             var edit = preview.promotion.edit
-            // A schema may have raised the topic further.
-            let raised = try await entry(of: name, in: preview.target, for: account).topic
-            edit.classification = raised.edit(raisingTo: preview.source.protection)?.classification
-            edit.maskedFields = nil
+            // A schema may have raised these further.
+            (edit.classification, edit.maskedFields) = (nil, nil)
             _ = try await update(name, in: preview.target, edit, reason: reason, by: account)
         }
         return (preview, nil)
