@@ -32,6 +32,7 @@ struct MaskedRecord {
         // A header can repeat what the key or a later header hides.
         if inspection.values.hidden.count > hiddenCount { maskHeaders() }
         settleSchemaHeaders()
+        if let gap = inspection.embeddedGap, !isLatest { throw gap }
         guard inspection.budget.refusal == nil else { throw .undecodable }
     }
 
@@ -110,7 +111,7 @@ struct MaskedRecord {
         }
         switch try? inspection.inspect(text: .bytes(value), in: state) {
         case .kept?: return header
-        case .changed(let document)?: return RecordHeader(key: header.key, value: SharedBytes(document))
+        case .changed(let document)?: return RecordHeader(key: header.key, value: document)
         case .blank?, nil: return blank
         }
     }

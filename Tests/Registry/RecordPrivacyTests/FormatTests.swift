@@ -78,6 +78,20 @@ struct AvroMaskTests {
         #expect(try topic.masked(#"{"to":{"mail":"S"}}"#, schema, "email") == #"{"to":{"mail":""}}"#)
     }
 
+    @Test("a serialized record in a field of bytes is masked by its own schema, or blanked if it does not fit that")
+    func outbox() throws {
+        let outer = topic.register(.avro, avroRecord("Outbox", ["payload": #""bytes""#]))
+        func record(_ payload: [UInt8]) -> Record {
+            Record(value: topic.tagged([UInt8(2 * (payload.count + 5)), 0, 0, 0, 0, 2] + payload, outer))
+        }
+        let sale = record([4, 83, 83, 10])
+        #expect(topic.mask([Batch(of: [sale])], "card", isLatest: false).end == .missingSchema(.id(SchemaID(2))))
+        topic.register(.avro, avroRecord("Sale", ["card": #""string""#, "sum": #""int""#]), under: "Sale")
+        #expect(try topic.mask(sale, "payload.card") == record([0, 10]))
+        #expect(try topic.mask(record([2, 83]), "card")?.value == topic.tagged([0], outer))
+        #expect(topic.subjects(.field("card"), of: sale) == ["SS"])
+    }
+
     @Test("a block with a size loses it, and trailing or missing bytes withhold the record")
     func framing() throws {
         let schema = topic.register(.avro, #"{"type":"array","items":\#(avroRecord("Item", ["card": #""string""#]))}"#)

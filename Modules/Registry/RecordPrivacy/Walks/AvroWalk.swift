@@ -172,8 +172,8 @@ struct AvroWalk {
         case .blank: return false
         case .changed(let document):
             try replace(from: start) {
-                $0.writeVarint64(Int64(document.utf8.count))
-                $0.writeUTF8(document)
+                $0.writeVarint64(Int64(document.count))
+                $0.writeBytes(document)
                 return true
             }
             return true

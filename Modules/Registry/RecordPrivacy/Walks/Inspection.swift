@@ -13,8 +13,8 @@ final class Inspection {
     enum Outcome {
         case kept
         case blank
-        /// It holds a document with masked fields.
-        case changed(String)
+        /// It holds a document or a serialized record with masked fields.
+        case changed(SharedBytes)
     }
 
     /// A key or a value after its walk.
@@ -27,6 +27,8 @@ final class Inspection {
 
     static let keyHeader = SharedBytes(SchemaTag.keyHeader)
     static let valueHeader = SharedBytes(SchemaTag.valueHeader)
+    /// How often a document in a string or in bytes may itself hold one. Anything deeper is blanked.
+    static let embeddingCountMax = 4
     /// The most bytes that the indexes of a Protobuf message take.
     private static let indexesByteCountMax = 512
 
@@ -44,6 +46,8 @@ final class Inspection {
     var hasMetComposite = false
     /// How many documents in strings are around the value at hand.
     var embeddingCount = 0
+    /// A schema that bytes within the record seem to name, and that the image lacks.
+    private(set) var embeddedGap: SubjectReader.Gap?
 
     init(_ plans: TopicPlans) { (self.plans, isMasking) = (plans, plans.purpose.isMasking) }
 
@@ -51,6 +55,7 @@ final class Inspection {
     func begin(notingValues: Bool, value: SharedBytes? = nil) {
         plans.trim()
         budget.renew()
+        embeddedGap = nil
         values.reset(for: value ?? .empty)
         (notesValues, hidesRepeats, weighsBareValues, hasMetComposite) = (notingValues, false, false, false)
     }
@@ -169,7 +174,8 @@ final class Inspection {
 
     /// `inspect(text:in:)` for a part of the key or value at hand, with a short way for the usual visible string.
     func inspect(_ place: Range<Int>, of bytes: SharedBytes, in state: PathState) throws(DecodeError) -> Outcome {
-        guard state != .matched, isPlainlyVisible(state), !JSONWalk.mayBeDocument(place, of: bytes) else {
+        guard state != .matched, embeddingCount == 0, isPlainlyVisible(state), !JSONWalk.mayBeDocument(place, of: bytes)
+        else {
             return try inspect(text: .bytes(bytes[place]), in: state)
         }
         if isMasking, notesValues { values.show(textAt: place) }
@@ -178,12 +184,44 @@ final class Inspection {
 
     /// `keeps` for a string or bytes, which can hold a JSON document.
     func inspect(text: Scalar, in state: PathState) throws(DecodeError) -> Outcome {
-        if state != .matched, state != .bare || !isMasking,
-            let outcome = try JSONWalk(self).pass(embedded: text, in: state)
-        {
-            return outcome
+        if state != .matched, state != .bare || !isMasking {
+            if case .bytes(let bytes) = text, let outcome = try pass(serialized: bytes, in: state) { return outcome }
+            if let outcome = try JSONWalk(self).pass(embedded: text, in: state) { return outcome }
         }
         return keeps(text, in: state) ? .kept : .blank
+    }
+
+    /// An outbox puts what a serializer wrote, with its schema id, into a field of bytes.
+    ///
+    /// - Returns: Nil if the bytes name no schema. Eight bytes are taken for a number.
+    private func pass(serialized bytes: SharedBytes, in state: PathState) throws(DecodeError) -> Outcome? {
+        guard bytes.count != 8, !bytes.isEmpty, bytes[0] == 0, let tag = Self.tag(leading: bytes),
+            !Self.isImplausible(tag)
+        else { return nil }
+        if embeddingCount < Self.embeddingCountMax {
+            embeddingCount += 1
+            defer { embeddingCount -= 1 }
+            do throws(SubjectReader.Gap) {
+                guard let masked = try walk(tagged: bytes, header: nil, as: .value, from: state)?.bytes else {
+                    return .kept
+                }
+                budget.spend(text: masked.count)
+                return .changed(masked)
+            } catch {
+                if case .missingSchema = error {
+                    embeddedGap = error
+                    return nil
+                }
+            }
+        }
+        return try giveUp(on: .bytes(bytes))
+    }
+
+    /// For a document that cannot be read, and may hold any field.
+    func giveUp(on document: Scalar) throws(DecodeError) -> Outcome {
+        guard isMasking else { throw .unreadable }
+        _ = keeps(document, in: .matched)
+        return .blank
     }
 }
 

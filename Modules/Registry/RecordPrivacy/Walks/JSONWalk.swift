@@ -37,8 +37,6 @@ struct JSONWalk {
         case base64
     }
 
-    /// How often JSON in a string may itself hold JSON in a string. Anything deeper is blanked.
-    private static let embeddingCountMax = 4
     private static let byteOrderMark: [UInt8] = [0xef, 0xbb, 0xbf]
 
     private let inspection: Inspection
@@ -66,7 +64,7 @@ struct JSONWalk {
             switch try inspection.inspect(text: .string(text), in: state) {
             case .kept: return nil
             case .blank: return .hole
-            case .changed(let document): return .changed(document)
+            case .changed(let document): return .changed(document.string)
             }
         case .array(let elements):
             var masked: [MaskedJSON]?
@@ -116,19 +114,17 @@ struct JSONWalk {
         let bytes = opening == .base64 ? Base64.decode(text.text.string).map { SharedBytes($0) } : text.text
         let value = bytes.flatMap { try? document(in: $0) }
         guard value != nil || opening == .object else { return nil }
-        if let value, inspection.embeddingCount < Self.embeddingCountMax {
+        if let value, inspection.embeddingCount < Inspection.embeddingCountMax {
             inspection.embeddingCount += 1
             defer { inspection.embeddingCount -= 1 }
             guard let masked = try pass(value, in: state)?.plain.text else { return .kept }
             inspection.budget.spend(text: 2 * masked.utf8.count)
-            return .changed(opening == .base64 ? Base64.encode(masked.utf8) : masked)
+            return .changed(SharedBytes(opening == .base64 ? Base64.encode(masked.utf8) : masked))
         }
-        guard inspection.isMasking else { throw .unreadable }
-        _ = inspection.keeps(text, in: .matched)
-        return .blank
+        return try inspection.giveUp(on: text)
     }
 
-    /// False for nearly all texts that are no documents, by their first byte.
+    /// False for nearly all texts that are neither documents nor begin with a tag, by their first byte.
     static func mayBeDocument(_ place: Range<Int>, of bytes: SharedBytes) -> Bool {
         !place.isEmpty && mayOpenDocument(bytes[place.lowerBound])
     }

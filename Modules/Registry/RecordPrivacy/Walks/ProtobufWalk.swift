@@ -97,8 +97,8 @@ struct ProtobufWalk {
         case .blank: return .blank
         case .changed(let document):
             try replace(from: start) {
-                $0.writeUnsignedVarint64(UInt64(document.utf8.count))
-                $0.writeUTF8(document)
+                $0.writeUnsignedVarint64(UInt64(document.count))
+                $0.writeBytes(document)
                 return true
             }
             return .kept
@@ -196,7 +196,8 @@ struct ProtobufWalk {
 
     private mutating func readTag() throws(DecodeError) -> (number: Int32, wireType: ProtoWireType) {
         let tag = try reader.readUnsignedVarint64()
-        guard meter.step(budget), let wireType = ProtoWireType(rawValue: tag & 7), (1..<1 << 29).contains(tag >> 3) else {
+        guard meter.step(budget), let wireType = ProtoWireType(rawValue: tag & 7), (1..<1 << 29).contains(tag >> 3)
+        else {
             throw .unreadable
         }
         return (Int32(tag >> 3), wireType)
