@@ -335,7 +335,7 @@ let portal: [Target] = [
     cModule("CMarkdown", links: ["cmark-gfm", "cmark-gfm-extensions"]),
     cModule("CPatterns", links: []),
     module("Markdown", .on, ["CMarkdown"]),
-    module("RecordSearch", .on, ["Primitives", "Text", "RecordBatch", "SchemaRegistry"]),
+    module("RecordSearch", .on, ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordPrivacy"]),
     module(
         "Tables", .on,
         ["Primitives", "Text", "Cryptography", "RecordBatch", "AdminClient", "MyelinClient", "TopicLog", "GRDB"]),
@@ -347,7 +347,7 @@ let portal: [Target] = [
         ]),
     module(
         "PortalAPI", .off,
-        ["Primitives", "Text", "Tenancy", "Metering", "Usage", "Ledger", "Adoption", "SchemaRegistry"]),
+        ["Primitives", "Text", "AdminProtocol", "Tenancy", "Metering", "Usage", "Ledger", "Adoption", "SchemaRegistry"]),
     module(
         "PortalService", .off,
         [
@@ -355,7 +355,7 @@ let portal: [Target] = [
             "ClusterSecurity", "Governance", "Tenancy", "Metering", "Usage", "Ledger", "Adoption", "Settings",
             "SchemaRegistry",
             "DataContracts", "RecordSearch", "TextFiles", "Transport", "HTTPCalls", "TokenCheck",
-            "Markdown",
+            "Markdown", "RecordPrivacy",
             "Telemetry", "AdminClient", "MyelinClient", "RegistryClient", "Tables", "UsageStore", "PortalAPI",
             "Logging", "OrderedCollections", "Yams",
         ]),
@@ -385,7 +385,7 @@ let portal: [Target] = [
         ]),
 
     tests("Markdown", ["Markdown"]),
-    tests("RecordSearch", ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordSearch"]),
+    tests("RecordSearch", ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordPrivacy", "RecordSearch"]),
     tests("Tables", ["Primitives", "AdminClient", "MyelinClient", "Tables", "TestNode"]),
     tests(
         "Portal",

@@ -43,6 +43,9 @@ package struct RecordSchemas: Sendable {
         if schema == nil { missCounts[missing.part, default: 0] += 1 }
     }
 
+    /// Nil if the tag has not been looked up, or names no schema.
+    func schema(_ tag: SchemaTag) -> ParsedSchema? { (entries[tag] ?? nil)?.schema }
+
     /// Nil if the part names no known schema, or does not fit it or the budget.
     package func decoded(_ part: RecordPart, of record: Record, _ budget: WorkBudget) -> Decoded? {
         decoded(part, part == .key ? record.key : record.value, headers: record.headers, budget)
