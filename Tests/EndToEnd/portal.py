@@ -85,6 +85,12 @@ class Portal:
         assert self.administrator.call("PATCH", f"accounts/{account.email}", {"isCostViewer": True}).ok
         return account
 
+    def privacy_officer(self) -> Account:
+        """An account that makes privacy requests, sees all erasures and reads the audit log."""
+        account = self.account()
+        assert self.administrator.call("PATCH", f"accounts/{account.email}", {"isPrivacyOfficer": True}).ok
+        return account
+
     def audit(self, *filters):
         """The entries that `myelin audit search` finds."""
         found = self.node.myelin("audit", "search", *filters, "--output", "json", check=False)

@@ -75,7 +75,7 @@ class World:
         self.actors = {role: portal.account() for role in self.ROLES} | {
             "anonymous": Account(portal.address), "stranger": portal.account(),
             "platform administrator": portal.administrator, "cost viewer": portal.cost_viewer(),
-            "read-only token": portal.administrator.read_only()}
+            "privacy officer": portal.privacy_officer(), "read-only token": portal.administrator.read_only()}
         self.admin, self.stranger, self.third = self.actors["admin"], self.actors["stranger"], portal.account()
         self.tenant, self.foreign = tenant_of(self.admin), tenant_of(self.third)
         tenant_of(self.stranger)
@@ -93,7 +93,9 @@ class World:
         if role == "anybody" or actor == "platform administrator":
             return True
         if actor == "read-only token":
-            return method == "GET" or path.endswith("/check")
+            return (method == "GET" and not path.endswith("{privacy}/export")) or path.endswith("/check")
+        if role in ("privacy officer", "viewer of erasures"):
+            return actor == "privacy officer" or (role != "privacy officer" and actor in self.ROLES)
         if role in ("finance", "viewer of costs"):
             return actor == "cost viewer" or (role != "finance" and actor in self.ROLES)
         if role == "account":
@@ -201,6 +203,7 @@ class World:
             "topic": lambda: self._topic(self.admin, self.tenant),
             "group": self._group,
             "erasure": self._erasure,
+            "privacy": lambda: self.portal.administrator.post("privacy-requests", {"kind": "find", "subjects": ["ann"]}).json()["id"],
             "product": lambda: self._product(self.admin, self.tenant, self.lasting_topic),
             "name": lambda: self._made("use-cases"),
             "pattern": self._pattern,
@@ -242,7 +245,9 @@ def body_of(document, operation, world):
         body["partitions"] = 1_000
     if reference.endswith("Deprecation"):
         body = {"until": "2099-12-31"}
-    if "subjects" in body:
+    if reference.endswith("PrivacyWish"):
+        del body["due"]
+    elif "subjects" in body:
         body["topic"] = world.lasting_topic
     if "about" in body:
         body["about"] = {"kind": "topic", "name": world.foreign_topic}

@@ -70,10 +70,12 @@ def test_the_tool_reads_a_file_and_the_certificate_outlives_the_topic(portal, tm
     erase = "topic", "erase", orders, "--subjects-file", str(file)
     file.write_text("ann, bob\n")
     assert "line 1 has a comma" in portal.tool(shop.account, *erase, "--yes", check=False).stderr
-    file.write_bytes(b"\xef\xbb\xbfann\r\n\r\n bob \r\nann\r\n")
-    assert "would erase the records of 2 people" in portal.tool(shop.account, *erase, "--dry-run").stdout
+    file.write_bytes(b"\xef\xbb\xbfann\r\n\r\n bob \r\nann\r\ndora\r\n")
+    assert "would erase the records of 3 people" in portal.tool(shop.account, *erase, "--dry-run").stdout
     assert not shop.get("erasures")["items"]
-    order = json.loads(portal.tool(shop.account, *erase, "--yes", "--wait", "--output", "json").stdout)
+    done = portal.tool(shop.account, *erase, "--yes", "--wait", "--output", "json")
+    order = json.loads(done.stdout)
+    assert (order["result"], order["foundCount"], order["notFound"]) == ("passed", 2, [3]) and "not found: line 5" in done.stderr
     assert order["stage"] == "certified" and keys_of(shop, orders) == ["cy"]
 
     assert shop.account.call("DELETE", f"topics/{orders}").ok

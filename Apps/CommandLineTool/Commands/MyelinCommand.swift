@@ -40,7 +40,7 @@ struct MyelinCommand: ParsableCommand {
         "Tiered storage and disaster recovery": [TierCommand.self, LinkCommand.self],
         "Security and compliance": [
             AccessCommand.self, UserCommand.self, RoleCommand.self, CertsCommand.self, AuditCommand.self,
-            EraseCommand.self,
+            EraseCommand.self, PrivacyCommand.self,
         ],
         "Multi-tenancy and self-service": [
             PortalGroup.self, TenantCommand.self, ApplicationCommand.self, RequestCommand.self, QuotaCommand.self,

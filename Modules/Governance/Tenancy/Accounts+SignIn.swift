@@ -46,10 +46,13 @@ public struct ProviderPerson: Sendable {
 public struct SignInRules: Sendable {
     /// The addresses and the groups of the platform's administrators.
     public var admins, adminGroups: [String]
+    /// The groups of the privacy officers.
+    public var privacyGroups: [String]
     /// For how long after a sign-in the person's groups count.
     public var groupDays: Int
 
-    public init(admins: [String] = [], adminGroups: [String] = [], groupDays: Int = 14) {
+    public init(admins: [String] = [], adminGroups: [String] = [], privacyGroups: [String] = [], groupDays: Int = 14) {
+        self.privacyGroups = privacyGroups
         (self.admins, self.adminGroups, self.groupDays) = (admins, adminGroups, groupDays)
     }
 }

@@ -25,9 +25,18 @@ public struct Account: Row {
     public var isAdminByGroup: Bool?
     /// Whether the account may read the usage and the costs of all tenants. That gives it no right to their data.
     public var isCostViewer: Bool?
+    /// Whether the account may make privacy requests, see all erasures and read the audit log.
+    public var isPrivacyOfficer: Bool?
+    /// Whether it has that role only through one of its groups.
+    public var isPrivacyOfficerByGroup: Bool?
     public var id: String { email }
 
     public var seesAllCosts: Bool { isPlatformAdmin || isCostViewer == true }
+    public var handlesPrivacy: Bool { isPlatformAdmin || isPrivacyOfficer == true }
+
+    public func checkHandlesPrivacy() throws(TenancyRefusal) {
+        guard handlesPrivacy else { throw .forbidden(needs: "a privacy officer or a platform administrator") }
+    }
 
     public func checkIsPlatformAdmin() throws(TenancyRefusal) {
         guard isPlatformAdmin else { throw .forbidden(needs: "a platform administrator") }
@@ -177,7 +186,8 @@ extension Accounts<Draft> {
 
     /// Disables or enables an account, or changes its platform roles. A nil argument leaves that field unchanged.
     public mutating func edit(
-        _ email: String, isDisabled: Bool?, isPlatformAdmin: Bool?, isCostViewer: Bool? = nil, by admin: Account
+        _ email: String, isDisabled: Bool?, isPlatformAdmin: Bool?, isCostViewer: Bool? = nil,
+        isPrivacyOfficer: Bool? = nil, by admin: Account
     ) throws -> Account {
         try admin.checkIsPlatformAdmin()
         guard var account = try find(Account.self, Account.id(of: email)) else {
@@ -190,6 +200,9 @@ extension Accounts<Draft> {
         account.isPlatformAdmin = isPlatformAdmin ?? account.isPlatformAdmin
         if isPlatformAdmin != nil { account.isAdminByGroup = nil }
         if let isCostViewer { account.isCostViewer = isCostViewer ? true : nil }
+        if let isPrivacyOfficer {
+            (account.isPrivacyOfficer, account.isPrivacyOfficerByGroup) = (isPrivacyOfficer ? true : nil, nil)
+        }
         put(account)
         return account
     }

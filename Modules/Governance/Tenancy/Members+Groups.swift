@@ -47,6 +47,10 @@ extension Members<Draft> {
             account.isPlatformAdmin = rules.adminGroups.contains { account.isIn(Account.id(of: $0)) }
             account.isAdminByGroup = account.isPlatformAdmin ? true : nil
         }
+        if account.isPrivacyOfficer != true || account.isPrivacyOfficerByGroup == true {
+            let isOfficer: Bool? = rules.privacyGroups.contains { account.isIn(Account.id(of: $0)) } ? true : nil
+            (account.isPrivacyOfficer, account.isPrivacyOfficerByGroup) = (isOfficer, isOfficer)
+        }
         put(account)
         let given = try groups.flatMap { try all(GroupRole.self, where: "group", is: $0) }
         let former = try all(Member.self, where: "account", is: account.email).filter { $0.byGroup != nil }

@@ -66,6 +66,11 @@ extension Rows {
         _modify { yield &self[movedInto: Patterns.self] }
     }
 
+    public var privacy: Privacy<Self> {
+        get { Privacy(rows: self) }
+        _modify { yield &self[movedInto: Privacy.self] }
+    }
+
     public var products: Products<Self> {
         get { Products(rows: self) }
         _modify { yield &self[movedInto: Products.self] }

@@ -38,7 +38,8 @@ public struct PortalServer: Sendable {
         let service = SelfService(
             store: store, environments: environments,
             signInRules: SignInRules(
-                admins: settings.admins, adminGroups: settings.adminGroups, groupDays: settings.groupDays),
+                admins: settings.admins, adminGroups: settings.adminGroups, privacyGroups: settings.privacyGroups,
+                groupDays: settings.groupDays),
             allowsRegistration: settings.allowsRegistration,
             passwords: PasswordWorker(logRounds: settings.passwordLogRounds),
             messenger: messenger, logger: logger)

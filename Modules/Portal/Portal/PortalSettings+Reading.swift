@@ -44,6 +44,7 @@ extension PortalSettings {
             guard trustedProxies.add(proxy) else { throw PortalSettingsError.invalidProxy(proxy) }
         }
         adminGroups = settings[.portalAdminGroups]
+        privacyGroups = settings[.portalPrivacyGroups]
         groupDays = settings[.portalProviderGroupDays]
         if let issuer = settings[.portalProviderIssuer] {
             guard let clientID = settings[.portalProviderClientID], address != nil else {

@@ -17,6 +17,8 @@ public struct PortalSettings: Sendable {
     public var admins: [String] = []
     /// The identity provider's groups whose members are the platform's administrators.
     public var adminGroups: [String] = []
+    /// Those whose members are privacy officers.
+    public var privacyGroups: [String] = []
     /// For how many days after a sign-in the roles of a person's groups last.
     public var groupDays = 14
     public var trustedProxies = TrustedProxies()

@@ -48,6 +48,7 @@ package final class SelfService: Sendable {
     package var notices: NoticeService { .init(service: self) }
     package var patterns: PatternService { .init(service: self) }
     package var platform: PlatformService { .init(service: self) }
+    package var privacy: PrivacyService { .init(service: self) }
     package var products: ProductService { .init(service: self) }
     package var protection: ProtectionService { .init(service: self) }
     package var records: RecordService { .init(service: self) }

@@ -12,7 +12,8 @@ package struct Subject: Sendable {
     package static let all: [Subject] = [
         HomeSubject.definition, AccountsSubject.definition, TenantsSubject.definition, NoticesSubject.definition,
         WebhooksSubject.definition, ApplicationsSubject.definition, TopicsSubject.definition, TierSubject.definition,
-        RegionsSubject.definition, ResidencySubject.definition, ErasureSubject.definition, RecordsSubject.definition,
+        RegionsSubject.definition, ResidencySubject.definition, ErasureSubject.definition, PrivacySubject.definition,
+        RecordsSubject.definition,
         GroupsSubject.definition, SchemasSubject.definition, RequestsSubject.definition, UsageSubject.definition,
         LedgerSubject.definition, LineageSubject.definition, RetirementSubject.definition,
         CompletenessSubject.definition, ProductsSubject.definition, ContractsSubject.definition,

@@ -65,7 +65,7 @@ func checkEncodings(_ bytes: SharedBytes) {
     require(ByteText.unescaped(ByteText.escaped(array)) == array, "escapes")
     _ = (Base64.decode(text), Base64.decodeCanonical(text), ByteText.unescaped(text), SavedText.decodeASCII(array))
     guard let saved = try? SavedText.decode(array) else { return }
-    for isVerbatim in [false, true] { _ = try? ErasureSubjects.read(saved, isVerbatim: isVerbatim) }
+    for isVerbatim in [false, true] { _ = try? SubjectList(saved, SubjectList.Options(isVerbatim: isVerbatim)) }
 }
 
 /// SchemaFuzz covers the reader and the compact writer. This adds comments, the other styles, decimals and YAML.

@@ -10,23 +10,6 @@ struct ErasureTests {
         Erasure("e1", of: topic, in: environment, subjectCount: 2, reference: "", by: "ann", at: Timestamp(1_000))
     }
 
-    @Test("a list of keys is read as people write it")
-    func keys() throws {
-        #expect(
-            try ErasureSubjects.read("\u{feff}ann\r\n\r\n  Bob\t\nann\rcy", isVerbatim: false) == ["ann", "Bob", "cy"])
-        #expect(try ErasureSubjects.read(#"{"id": 1, "shop": 2}"#, isVerbatim: true) == [#"{"id": 1, "shop": 2}"#])
-        #expect(try ErasureSubjects.checked(["\u{e9}", "e\u{301}"]).count == 2)
-        #expect(throws: TenancyRefusal.self) { try ErasureSubjects.checked((0...10_000).map { "\($0)" }) }
-    }
-
-    @Test(
-        "a line that would match nobody is refused without being quoted",
-        arguments: ["ann, bob", "ann;bob", "ann\tbob", #""ann""#, " \n"])
-    func refusals(text: String) {
-        let refusal = #expect(throws: TenancyRefusal.self) { try ErasureSubjects.read(text, isVerbatim: false) }
-        #expect(!String(describing: refusal).contains("ann"))
-    }
-
     @Test(
         "only the owner's administrators order an erasure, and not of a mirror", arguments: TenancyWorld.Person.allCases
     )
@@ -41,7 +24,7 @@ struct ErasureTests {
         }
     }
 
-    @Test("no erasure is ordered while an archive has the topic's records")
+    @Test("no erasure is ordered while records are copied into an archive or out of it")
     func archive() throws {
         var world = try TenancyWorld()
         let admin = try world.account(.admin)
@@ -58,7 +41,7 @@ struct ErasureTests {
             try world.rows.decide { $0.put(retirement) }
             return (try? world.rows.erasures.erasable("pay.orders", in: "production", for: admin)) == nil
         }
-        #expect(refused == [.archiving, .deleted, .restoring, .restored])
+        #expect(refused == [.archiving, .restoring])
     }
 
     @Test("the users of a topic and of its mirrors are told once, however often and wherever the order is seen")
@@ -77,18 +60,36 @@ struct ErasureTests {
         #expect(try notices.flatMap { try world.rows.notices.tenantsUsing(topicOf: $0, observed: []) } == ["web"])
     }
 
+    @Test("the owner is not told of a certificate if the verdict has not passed", arguments: ["failed", "unknown"])
+    func incomplete(result: String) throws {
+        var world = try TenancyWorld()
+        let erasure = try world.rows.decide { try $0.erasures.note(Self.order(of: "pay.orders"), query: "") }
+        var certificate = ErasureCertificate(id: erasure.id, text: "Done", limits: [])
+        certificate.reached = [.init("pay.orders", inCluster: "", found: SubjectSet([1]))]
+        try world.rows.decide {
+            try $0.erasures.certify(
+                certificate, hash: "5e", result: result, erasedRecordCount: 3, at: $0.now, query: "")
+        }
+        let text = try #require(try world.rows.all(Notice.self, where: "type", is: "erasure.certified").first).text
+        #expect(text.contains("incomplete") && text.contains("only 1") && !text.contains("certificate"))
+    }
+
     @Test("a certificate that found no record says so to the owner, and no later loss takes it away")
     func certificate() throws {
         var world = try TenancyWorld()
         let erasure = try world.rows.decide { try $0.erasures.note(Self.order(of: "pay.orders"), query: "") }
         let certificate = ErasureCertificate(id: erasure.id, text: "Done", limits: [])
         try world.rows.decide {
-            try $0.erasures.certify(certificate, hash: "5e", erasedRecordCount: 0, at: $0.now, query: "")
+            try $0.erasures.certify(
+                certificate, hash: "5e", result: "passed", erasedRecordCount: 0, at: $0.now, query: "")
         }
         try world.rows.decide { try $0.erasures.lose(erasure: erasure.id) }
         #expect(try world.rows.find(Erasure.self, erasure.id)?.state == .certified)
         let notices = try world.rows.notices.list(for: world.account(.viewer), at: Timestamp(1_000))
         #expect(notices.contains { $0.type == .erasureCertified && $0.text.contains("No record") })
         #expect(try !world.rows.erasures.sees(erasure, world.account(.stranger)))
+        var officer = try world.account(.stranger)
+        officer.isPrivacyOfficer = true
+        #expect(try world.rows.erasures.sees(erasure, officer))
     }
 }

@@ -34,6 +34,14 @@ struct PortalAccounts: ParsableCommand, PortalCommand {
     @Option(help: ArgumentHelp("Ends that role.", valueName: "email"))
     var hideCosts: [String] = []
 
+    @Option(
+        help: ArgumentHelp(
+            "Lets an account make privacy requests, see all erasures and read the audit log.", valueName: "email"))
+    var appointPrivacy: [String] = []
+
+    @Option(help: ArgumentHelp("Ends the role of a privacy officer.", valueName: "email"))
+    var dismissPrivacy: [String] = []
+
     @Option(help: ArgumentHelp("Lists only accounts whose names or addresses have these words.", valueName: "words"))
     var search: String?
 
@@ -44,6 +52,8 @@ struct PortalAccounts: ParsableCommand, PortalCommand {
             (appoint, AccountEdit(isPlatformAdmin: true)), (dismiss, AccountEdit(isPlatformAdmin: false)),
             (shutOut, AccountEdit(isDisabled: true)), (letIn, AccountEdit(isDisabled: false)),
             (showCosts, AccountEdit(isCostViewer: true)), (hideCosts, AccountEdit(isCostViewer: false)),
+            (appointPrivacy, AccountEdit(isPrivacyOfficer: true)),
+            (dismissPrivacy, AccountEdit(isPrivacyOfficer: false)),
         ]
         for (emails, edit) in edits {
             for email in emails { try await portal.perform(PortalCall(.patch, "accounts", email, body: edit)) }
@@ -62,6 +72,7 @@ private struct AccountListReport: Report {
                 "email": .string($0.email), "name": .string($0.name), "isPlatformAdmin": .boolean($0.isPlatformAdmin),
                 "isDisabled": .boolean($0.isDisabled), "isProved": .boolean($0.isProved == true),
                 "isCostViewer": .boolean($0.isCostViewer == true),
+                "isPrivacyOfficer": .boolean($0.isPrivacyOfficer == true),
             ]
         }
         return ["accounts": .array(items)]
@@ -70,7 +81,10 @@ private struct AccountListReport: Report {
     func lines(on terminal: Terminal) -> [String] {
         var table = Table([.text("ACCOUNT"), .text("NAME"), .text("ADDRESS"), .text("STATUS")])
         for account in accounts {
-            let role = account.isPlatformAdmin ? "administrator" : account.isCostViewer == true ? "cost viewer" : ""
+            let roles = [(account.isCostViewer, "cost viewer"), (account.isPrivacyOfficer, "privacy officer")]
+            let role =
+                account.isPlatformAdmin
+                ? "administrator" : roles.filter { $0.0 == true }.map(\.1).joined(separator: ", ")
             let standing = account.isDisabled ? "disabled" : role
             let address = account.isProved == true ? "verified" : "not verified"
             table.add([Cell(account.email), Cell(account.name), Cell(address), Cell(standing)])

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import AdminProtocol
 import ArgumentParser
 import PortalAPI
-import Tenancy
+import Primitives
 import Text
-import TextFiles
 
 struct TopicErase: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
@@ -20,38 +20,21 @@ struct TopicErase: ParsableCommand, PortalCommand {
 
     @OptionGroup var topic: PortalTopicArgument
 
-    @Option(name: .customLong("subject"), parsing: .unconditionalSingleValue, help: "A person's key. Can be repeated.")
-    var subjects: [String] = []
-
-    @Option(help: ArgumentHelp("A file with one key on each line.", valueName: "file"), completion: .file())
-    var subjectsFile: String?
-
-    @Flag(help: "The keys contain commas, blanks or quotation marks.")
-    var verbatim = false
+    @OptionGroup var people: SubjectOptions
 
     @Option(help: "For the certificate, such as the number of a ticket.")
     var reference: String?
 
-    @Flag(help: "Returns when the order has its certificate.")
+    @Flag(help: "Return only once the order has finished, and fail if data remains.")
     var wait = false
 
     @OptionGroup var confirmation: ConfirmationOptions
     @OptionGroup var common: CommonPortalOptions
 
-    func validate() throws {
-        if subjects.isEmpty, subjectsFile == nil {
-            throw ValidationError("name people with --subject or --subjects-file")
-        }
-        guard verbatim || !subjects.contains(where: { $0.contains(where: ",;".contains) }) else {
-            throw ValidationError(
-                "--subject takes one key: repeat it, or add --verbatim if the key has a comma or semicolon")
-        }
-    }
-
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let query: KeyValuePairs<String, String?> = ["environment": topic.environment.environment]
-        let wish = ErasureWish(
-            topic: topic.name, subjects: subjects + (try filedSubjects(in: context)), reference: reference)
+        let given = try people.read(in: context)
+        let wish = ErasureWish(topic: topic.name, subjects: given.keys, reference: reference)
         let preview: Verbatim<ErasurePreview> = try await portal.call(
             PortalCall(.post, "erasures", "check", query: query, body: wish))
         if confirmation.validateOnly { return try context.show(preview, as: common.output) }
@@ -66,23 +49,15 @@ struct TopicErase: ParsableCommand, PortalCommand {
             order = try await portal.call(PortalCall(.get, "erasures", order.id, query: query))
         }
         try context.show(order, as: common.output)
+        given.tell(notFound: order.notFound, in: context)
         if order.stage == .lost { throw Failure("the cluster no longer knows the order", advice: ["Order it again."]) }
-    }
-
-    private func filedSubjects(in context: CommandEnvironment) throws -> [String] {
-        guard let subjectsFile else { return [] }
-        let file = try TextFile(subjectsFile, in: context)
-        do {
-            return try ErasureSubjects.read(file.text, isVerbatim: verbatim)
-        } catch TenancyRefusal.invalid(_, let message, _) {
-            throw Failure.usage("\(file.name): \(message)", advice: ["--verbatim takes each line as one key."])
-        }
+        if order.result == .failed { throw Failure("erasure \(order.id) has failed, because data remains") }
     }
 }
 
 struct TopicErasures: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
-        commandName: "erasures", abstract: "Lists the erasures of your tenants' topics, and what holds them back.",
+        commandName: "erasures", abstract: "Lists the erasures that you may see, and what holds them back.",
         discussion: """
             EXAMPLES:
               myelin topic erasures
@@ -103,7 +78,7 @@ struct TopicErasures: ParsableCommand, PortalCommand {
             empty: "no erasures"
         ) {
             [
-                $0.id, $0.environment, $0.topic, "\($0.subjectCount)", $0.orderedAt.text, $0.stage.rawValue,
+                $0.id, $0.environment, $0.topic, "\($0.subjectCount)", $0.orderedAt.text, $0.standing,
                 $0.awaited.first ?? "",
             ]
         }
@@ -141,11 +116,19 @@ extension ErasurePreview: Tabular {
 }
 
 extension ErasureItem: Tabular {
+    fileprivate var standing: String {
+        result == .failed ? "finished, but FAILED" : result == .unknown ? "certified with gaps" : stage.rawValue
+    }
+
     func lines(on terminal: Terminal) -> [String] {
-        ([
-            "erasure \(id) of \(topic): \(stage.rawValue), \(Units.count(erasedRecords, "record")) erased, counting each replica and copy"
-        ] + awaited)
-        .map(\.printable)
+        let erased = "\(Units.count(erasedRecords, "record")) erased, counting each replica and copy"
+        var lines = ["erasure \(id) of \(topic): \(standing), \(erased)"] + awaited
+        if let foundCount {
+            let missing = SubjectSet((notFound ?? []).map { $0 - 1 }.filter { (0..<subjectCount).contains($0) })
+            let none = missing.isEmpty ? "" : "; none for \(missing.positionsText(runCountMax: 50)) of the list"
+            lines.append("records found for \(foundCount) of \(subjectCount) subjects\(none)")
+        }
+        return .sections(lines.map(\.printable), result == .passed ? [] : verdict?.verdict.lines(on: terminal) ?? [])
     }
 }
 

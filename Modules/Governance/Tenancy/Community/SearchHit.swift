@@ -4,13 +4,13 @@
 public struct SearchHit: Hashable, Sendable {
     /// Of hits that are equally good, those of an earlier kind come first.
     public enum Kind: String, Codable, CaseIterable, Sendable {
-        case product, topic, field
+        case page, product, topic, field
         case useCase = "use-case"
         case pattern, post
     }
 
     public var kind: Kind
-    /// Of a post: its id. Of a field: the name of its topic.
+    /// Of a post: its id. Of a field: the name of its topic. Of a page: its address.
     public var name: String
     public var title: String
     /// Its description, or the Markdown of a post.

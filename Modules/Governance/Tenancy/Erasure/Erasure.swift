@@ -27,6 +27,13 @@ public struct Erasure: Row, Hashable {
     public internal(set) var certificateHash: String?
     /// Summed over all replicas and other places; nil until it is certified.
     public internal(set) var erasedRecordCount: Int64?
+    /// `passed`, `failed` or `unknown`; nil until it is certified, and if an earlier release has done that.
+    public internal(set) var result: String?
+    /// The subjects that had records; nil until it is certified, and if the cluster does not know.
+    public internal(set) var foundCount: Int?
+
+    /// Begins the ids of the orders that privacy requests place.
+    public static let privacyPrefix = "privacy-"
 
     public var id: String { Self.id(environment, order) }
     public static func id(_ environment: String, _ order: String) -> String { "\(environment)/\(order)" }
@@ -43,15 +50,48 @@ public struct Erasure: Row, Hashable {
     }
 }
 
+extension Erasure {
+    /// What the notice of its certificate says after the order's name.
+    fileprivate var ending: String {
+        let ending = result == "passed" ? "has its certificate." : "has ended, but is incomplete: its page says why."
+        // A privacy request asks every topic for its people, and most have none of them.
+        guard !order.hasPrefix(Self.privacyPrefix) else { return "\(ending) A privacy request has ordered it." }
+        if let foundCount, foundCount > 0, foundCount < subjectCount {
+            return "\(ending) Records were found for only \(foundCount) of them: check how the other keys are written."
+        }
+        return erasedRecordCount == 0
+            ? "\(ending) No record of theirs was found here: check how the keys are written." : ending
+    }
+}
+
 /// The certificate of an `Erasure`. A cluster keeps only its latest ones, and the portal all.
 public struct ErasureCertificate: Row, Hashable {
     public static let kind = "erasure-certificate"
+
+    /// A topic that the order has covered.
+    public struct Reach: Codable, Hashable, Sendable {
+        /// Empty for the order's own cluster.
+        public var cluster: String
+        public var topic: String
+        /// The subjects that had records there.
+        public var found: SubjectSet
+
+        public init(_ topic: String, inCluster cluster: String, found: SubjectSet) {
+            (self.cluster, self.topic, self.found) = (cluster, topic, found)
+        }
+    }
 
     /// That of the `Erasure`.
     public var id: String
     public var text: String
     /// What it cannot vouch for, as sentences.
     public var limits: [String]
+    /// As the API gives it, in JSON; nil if an earlier release has stored the row.
+    public var verdict: String?
+    /// Nil if the cluster does not know whom it has found.
+    public var reached: [Reach]?
+
+    public var found: SubjectSet? { reached?.reduce(into: SubjectSet()) { $0.formUnion($1.found) } }
 
     public init(id: String, text: String, limits: [String]) { (self.id, self.text, self.limits) = (id, text, limits) }
 }
@@ -75,22 +115,28 @@ extension Erasures {
         if try rows.regions.mirror(topic).flatMap(rows.regions.source(of:)) != nil {
             try rows.regions.requireNoMirror(topic, so: "order the erasure there: the link passes it on")
         }
-        // The brokers do not know that an archive has the topic's records, and would certify the erasure without it.
-        let isArchived = try rows.retirements.list(of: name, in: environment).contains {
-            $0.tenant == topic.tenant && $0.state != .removing
-                && [.archiving, .deleted, .restoring, .restored].contains($0.step)
-        }
-        guard !isArchived else {
-            throw TenancyRefusal.conflict(
-                "a retirement has left an archive of '\(name)', which an erasure does not reach: delete the archive first"
-            )
-        }
+        try requireNoCopying(of: name, in: environment)
         return topic
     }
 
-    /// The members of the tenant that has ordered it see an order, also after its topic is deleted.
+    /// The topics that hold the records of a retired topic of this name.
+    public func archives(of topic: OwnedTopic) throws -> [String] {
+        try rows.retirements.list(of: topic.name, in: topic.environment)
+            .filter { $0.tenant == topic.tenant && [.deleted, .restored].contains($0.step) }.map(\.archive)
+    }
+
+    /// A portal that copies a topic into its archive, or back, may have read records that it writes after the order.
+    public func requireNoCopying(of topic: String, in environment: String) throws {
+        let steps = try rows.retirements.list(of: topic, in: environment).map(\.step)
+        guard !steps.contains(.archiving), !steps.contains(.restoring) else {
+            throw TenancyRefusal.conflict("'\(topic)' is being archived or restored: erase it when that has ended")
+        }
+    }
+
+    /// The members of the tenant that has ordered it see an order, also after its topic is deleted. So do the privacy
+    /// officers.
     public func sees(_ erasure: Erasure, _ account: Account) throws -> Bool {
-        try rows.tenants.role(of: account, in: erasure.tenant, at: erasure.createdAt) != nil
+        try account.handlesPrivacy || rows.tenants.role(of: account, in: erasure.tenant, at: erasure.createdAt) != nil
     }
 
     /// The topic's mirrors, their mirrors, and so on.
@@ -137,20 +183,21 @@ extension Erasures<Draft> {
 
     /// Keeps the certificate of an open order, and tells the tenant that has ordered it.
     public mutating func certify(
-        _ certificate: ErasureCertificate, hash: String, erasedRecordCount: Int64, at time: Timestamp, query: String
+        _ certificate: ErasureCertificate, hash: String, result: String, erasedRecordCount: Int64, at time: Timestamp,
+        query: String
     ) throws {
         guard var erasure = try find(Erasure.self, certificate.id), erasure.state != .certified else { return }
         (erasure.state, erasure.certifiedAt, erasure.certificateHash) = (.certified, time, hash)
-        erasure.erasedRecordCount = erasedRecordCount
+        (erasure.erasedRecordCount, erasure.result) = (erasedRecordCount, result)
+        erasure.foundCount = certificate.found?.count
         put(erasure)
         put(certificate)
         let mirror = try find(TopicMirror.self, OwnedTopic.id(erasure.environment, erasure.topic))
         guard try mirror.flatMap(draft.regions.source(of:)) == nil else { return }
-        let doubt = erasedRecordCount == 0 ? " No record of theirs was found here: check how the keys are written." : ""
         try draft.notices.announce(
             Notice(
                 .erasureCertified, key: "certificate/\(erasure.id)", to: .team(erasure.tenant), about: erasure.topic,
-                text: "The erasure of \(erasure.people) from \(erasure.topic) has its certificate.\(doubt)",
+                text: "The erasure of \(erasure.people) from \(erasure.topic) \(erasure.ending)",
                 path: "/erasures/\(erasure.order)\(query)"))
     }
 

@@ -8,6 +8,8 @@ public enum Audience: Hashable, Sendable {
     case admins(of: String)
     /// The platform's administrators.
     case platform
+    /// The privacy officers and the platform's administrators.
+    case privacy
     /// One person, by email.
     case account(String)
     /// The other tenants that have access to the notice's topics, or have lately read or written them. A job finds
@@ -20,14 +22,14 @@ public enum Audience: Hashable, Sendable {
     public var tenant: String? {
         switch self {
         case .team(let name), .admins(let name): name
-        case .platform, .account, .topicUsers, .followers: nil
+        case .platform, .privacy, .account, .topicUsers, .followers: nil
         }
     }
 }
 
 extension Audience: RawRepresentable, Codable, CustomStringConvertible {
-    /// Followers are stored as an account that cannot exist, since an earlier release reads no other kind of audience.
-    private static let followersPrefix = "followers/"
+    /// These are stored as accounts that cannot exist, since an earlier release reads no other kind of audience.
+    private static let followersPrefix = "followers/", privacyName = "role/privacy"
 
     public var description: String { rawValue }
 
@@ -36,6 +38,7 @@ extension Audience: RawRepresentable, Codable, CustomStringConvertible {
         case .team(let name): "team:\(name)"
         case .admins(let name): "admins:\(name)"
         case .platform: "platform"
+        case .privacy: "account:\(Self.privacyName)"
         case .account(let email): "account:\(email)"
         case .topicUsers: "users"
         case .followers(let key): "account:\(Self.followersPrefix)\(key)"
@@ -49,6 +52,7 @@ extension Audience: RawRepresentable, Codable, CustomStringConvertible {
         case "team": self = .team(name)
         case "admins": self = .admins(of: name)
         case "platform": self = .platform
+        case "account" where name == Self.privacyName: self = .privacy
         case "account" where name.hasPrefix(Self.followersPrefix):
             self = .followers(of: String(name.dropFirst(Self.followersPrefix.count)))
         case "account": self = .account(name)
@@ -62,6 +66,7 @@ extension Notices {
     /// The audiences that an account is in. A platform administrator is only in those of its own tenants.
     public func audiences(of account: Account) throws -> [Audience] {
         var audiences: [Audience] = account.isPlatformAdmin ? [.platform] : []
+        if account.handlesPrivacy { audiences.append(.privacy) }
         audiences.append(.account(account.email))
         for member in try all(Member.self, where: "account", is: account.email) {
             audiences.append(.team(member.tenant))

@@ -56,6 +56,7 @@ extension Deliveries {
         case .team: member?.role ?? .viewer >= .developer
         case .admins: member?.role == .admin
         case .platform: account.isPlatformAdmin
+        case .privacy: account.handlesPrivacy
         case .account(let email): account.has(email)
         case .followers(let key): try find(Follow.self, Follow.id(email, key)) != nil
         case .topicUsers: false

@@ -125,7 +125,7 @@ extension Notices {
         case .team(let name), .admins(let name):
             try find(Tenant.self, name).map { $0.createdAt <= notice.raisedAt } ?? false
         case .account(let email): try find(Account.self, email)?.isMeant(by: email, at: notice.raisedAt) ?? false
-        case .platform, .topicUsers, .followers: true
+        case .platform, .privacy, .topicUsers, .followers: true
         }
     }
 }

@@ -50,6 +50,9 @@ public struct NoticeType: RawRepresentable, Codable, Hashable, Sendable, CustomS
         case .copyStopped: "Copy stopped"
         case .erasureOrdered: "People are being erased"
         case .erasureCertified: "Erasure certified"
+        case .privacyDue: "Privacy request due"
+        case .privacyOverdue: "Privacy request overdue"
+        case .privacyFinished: "Privacy request finished"
         case .test: "Test"
         default: "Notice"
         }

@@ -24,10 +24,12 @@ package struct AccountView: APIBody {
     package var isProved: Bool?
     /// Whether it may read the usage and the costs of all tenants.
     package var isCostViewer: Bool?
+    /// Whether it may make privacy requests, see all erasures and read the audit log.
+    package var isPrivacyOfficer: Bool?
 
     package static let example = AccountView(
         email: "ann@example.com", name: "Ann Lee", isPlatformAdmin: false, isDisabled: false, isProved: true,
-        isCostViewer: false)
+        isCostViewer: false, isPrivacyOfficer: false)
     package static let schemaName = "Account"
 }
 
@@ -36,33 +38,41 @@ extension AccountView {
         self.init(
             email: account.email, name: account.name, isPlatformAdmin: account.isPlatformAdmin,
             isDisabled: account.isDisabled, isProved: account.provedAt != nil,
-            isCostViewer: account.isCostViewer == true)
+            isCostViewer: account.isCostViewer == true, isPrivacyOfficer: account.isPrivacyOfficer == true)
     }
 }
 
 package struct AccountEdit: APIBody {
-    package var isDisabled, isPlatformAdmin, isCostViewer: Bool?
+    package var isDisabled, isPlatformAdmin, isCostViewer, isPrivacyOfficer: Bool?
 
-    package init(isDisabled: Bool? = nil, isPlatformAdmin: Bool? = nil, isCostViewer: Bool? = nil) {
+    package init(
+        isDisabled: Bool? = nil, isPlatformAdmin: Bool? = nil, isCostViewer: Bool? = nil, isPrivacyOfficer: Bool? = nil
+    ) {
+        self.isPrivacyOfficer = isPrivacyOfficer
         (self.isDisabled, self.isPlatformAdmin, self.isCostViewer) = (isDisabled, isPlatformAdmin, isCostViewer)
     }
 
-    package static let example = AccountEdit(isDisabled: true, isPlatformAdmin: false, isCostViewer: true)
+    package static let example = AccountEdit(
+        isDisabled: true, isPlatformAdmin: false, isCostViewer: true, isPrivacyOfficer: false)
 }
 
 package struct Me: APIBody {
     package var email, name: String
     package var isPlatformAdmin: Bool
-    package var isCostViewer: Bool?
+    package var isCostViewer, isPrivacyOfficer: Bool?
     package var tenants: [Membership]
 
-    package init(email: String, name: String, isPlatformAdmin: Bool, isCostViewer: Bool? = nil, tenants: [Membership]) {
+    package init(
+        email: String, name: String, isPlatformAdmin: Bool, isCostViewer: Bool? = nil, isPrivacyOfficer: Bool? = nil,
+        tenants: [Membership]
+    ) {
         (self.email, self.name, self.isPlatformAdmin) = (email, name, isPlatformAdmin)
-        (self.isCostViewer, self.tenants) = (isCostViewer, tenants)
+        (self.isCostViewer, self.isPrivacyOfficer, self.tenants) = (isCostViewer, isPrivacyOfficer, tenants)
     }
 
     package static let example = Me(
-        email: "ann@example.com", name: "Ann Lee", isPlatformAdmin: false, isCostViewer: false, tenants: [.example])
+        email: "ann@example.com", name: "Ann Lee", isPlatformAdmin: false, isCostViewer: false, isPrivacyOfficer: false,
+        tenants: [.example])
 }
 
 package struct Membership: APIBody {

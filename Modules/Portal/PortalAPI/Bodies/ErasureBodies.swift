@@ -12,7 +12,7 @@ package enum ErasureStage: String, Codable, Choice {
 
 package struct ErasureWish: APIBody {
     package var topic: String
-    /// Keys, or values of a header, as the topic's `myelin.erasure.subject` says. They are compared byte by byte.
+    /// As the topic's `myelin.erasure.subject` has them. Results name a subject by its position here, from 1.
     package var subjects: [String]
     /// For the certificate, such as the number of a ticket. It must name nobody.
     package var reference: String?
@@ -31,7 +31,7 @@ package struct ErasureWish: APIBody {
 /// What an order would cover.
 package struct ErasurePreview: APIBody {
     package var subjectCount: Int
-    /// The topic, and then its dead-letter topics.
+    /// The topic, and then its copies in the cluster.
     package var topics: [String]
 
     package init(subjectCount: Int, topics: [String]) { (self.subjectCount, self.topics) = (subjectCount, topics) }
@@ -52,6 +52,13 @@ package struct ErasureItem: APIBody {
     package var certifiedAt: Moment?
     /// The SHA-256 of the certificate, as the cluster's audit log has it.
     package var certificateHash: String?
+    /// That of the verdict, once the order is certified. The erasure is complete only if this is `passed`.
+    package var result: VerdictResult?
+    /// The subjects that had records; absent until the order is certified, and if the cluster does not know.
+    package var foundCount: Int?
+    /// The positions of the others, and the verdict. A list of erasures has neither.
+    package var notFound: [Int]?
+    package var verdict: VerdictView?
 
     package init(
         id: String, environment: String, topic: String, tenant: String, subjectCount: Int, reference: String,
@@ -69,6 +76,7 @@ package struct ErasureItem: APIBody {
             stage: .certified)
         (item.erasedRecords, item.awaited) = (42, ["Broker 3 is unavailable."])
         (item.certifiedAt, item.certificateHash) = (.example, String(repeating: "5e", count: 32))
+        (item.result, item.foundCount, item.notFound, item.verdict) = (.failed, 0, [1], .example)
         return item
     }
 

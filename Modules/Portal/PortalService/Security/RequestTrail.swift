@@ -17,6 +17,8 @@ package final class RequestTrail: Sendable {
         package var rows: [RowKey] = []
         /// Whether the request only asks what a change would do.
         package var isDryRun = false
+        /// Whether the request hands out unmasked records, and is therefore recorded although it only reads.
+        package var isDisclosure = false
         /// What a form that was shown again was refused with.
         package var refusal: TenancyRefusal?
         /// The fields of the request's body, as far as they may be recorded.

@@ -52,6 +52,9 @@ package struct Deadline: Sendable {
     static let markerSearch = Deadline(seconds: 3)
     static let download = Deadline(seconds: 10)
 
+    /// One slice of a privacy request's scan, after which its progress is stored.
+    static let privacySlice = Deadline(seconds: 2)
+
     // MARK: Start and health
 
     /// The cluster's rows at the start. After it the portal serves those that it had.

@@ -54,10 +54,10 @@ struct APIServer: Sendable {
         _ route: Route, _ request: Request, _ context: PortalContext, for caller: Caller?
     ) async throws -> any Reply {
         try uses.use(caller?.account.email ?? context.host, at: .now)
-        guard caller?.isReadOnly != true || route.changesNothing else {
+        guard caller?.isReadOnly != true || route.changesNothing && !route.isDisclosure else {
             throw TenancyRefusal.forbidden(needs: "a token that is not limited to reading")
         }
-        RequestTrail.note { $0.isDryRun = route.isDryRun }
+        RequestTrail.note { ($0.isDryRun, $0.isDisclosure) = (route.isDryRun, route.isDisclosure) }
         let body = try await request.body.collect(upTo: .max)
         return try await route.answer(
             Call(request, body: Array(buffer: body), context, service: service, by: caller?.account))

@@ -17,6 +17,9 @@ struct Route: Sendable {
         case costViewer = "viewer of costs"
         /// An account that sees the costs of all tenants.
         case finance
+        /// A viewer of the tenant, or an account that handles privacy requests.
+        case erasureViewer = "viewer of erasures"
+        case privacy = "privacy officer"
         case platformAdmin = "platform administrator"
     }
 
@@ -32,6 +35,14 @@ struct Route: Sendable {
     let isVersioned: Bool
     let answer: @Sendable (Call) async throws -> any Reply
     var counterparts = Counterparts()
+    /// Whether the answer has unmasked records. Each call is audited, and a read-only token is refused.
+    private(set) var isDisclosure = false
+
+    var disclosing: Route {
+        var route = self
+        route.isDisclosure = true
+        return route
+    }
 
     /// Whether the route only tells what a change would do.
     var isDryRun: Bool { path.hasSuffix("/check") }

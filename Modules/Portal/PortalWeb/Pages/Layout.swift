@@ -40,11 +40,16 @@ struct Layout: PageContent {
     var crumbs: [PageLink] = []
 
     /// The places, by what people come for.
-    static func menu(at current: PageView.Place, waiting: Int, isAdministrator: Bool) -> [Section] {
+    static func menu(at current: PageView.Place, waiting: Int, isAdministrator: Bool, handlesPrivacy: Bool = false)
+        -> [Section]
+    {
         let sections: [(String?, [PageView.Place])] = [
             (nil, [.home]), ("Discover", [.products, .topics, .patterns, .community]),
             ("Operate", [.applications, .groups, .requests, .teams]),
-            ("Insights", [.useCases, .costs, .adoption] + (isAdministrator ? [.admin] : [])),
+            (
+                "Insights",
+                [.useCases, .costs, .adoption] + (handlesPrivacy ? [.privacy] : []) + (isAdministrator ? [.admin] : [])
+            ),
         ]
         return sections.map { caption, places in
             let entries = places.compactMap { place -> Entry? in

@@ -31,7 +31,8 @@ final class PageFrame: Sendable {
             layout.search = page.search
             layout.waitingInAll = waiting > 0 ? waiting : nil
             layout.menu = Layout.menu(
-                at: page.place, waiting: waiting, isAdministrator: session.account.isPlatformAdmin)
+                at: page.place, waiting: waiting, isAdministrator: session.account.isPlatformAdmin,
+                handlesPrivacy: session.account.handlesPrivacy)
         }
         layout.crumbs = crumbs
         return Response(

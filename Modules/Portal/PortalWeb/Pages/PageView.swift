@@ -5,7 +5,7 @@ struct PageView: Sendable {
     /// A part of the portal, as the menu has it.
     enum Place: Sendable, CaseIterable {
         case home, topics, groups, applications, requests, teams, costs, admin, account, none
-        case products, useCases, patterns, community, adoption
+        case products, useCases, patterns, community, adoption, privacy
 
         /// Its first page.
         var link: PageLink? {
@@ -22,6 +22,7 @@ struct PageView: Sendable {
             case .patterns: PageLink("Patterns", PatternPath.list)
             case .community: PageLink("Community", CommunityPath.page)
             case .adoption: PageLink("Adoption", AdoptionPath.page)
+            case .privacy: PageLink("Privacy", PrivacyPath.list)
             case .admin: PageLink("Administration", PlatformPath.admin)
             case .account: PageLink("Account", AccountPath.page)
             case .none: nil

@@ -21,13 +21,13 @@ struct AuditedRequests: RouterMiddleware {
     private static let unnamedKinds: Set = [
         "books", "deleted-topic", "former-address", "former-masks", "keyed", "link", "lost-topic", "mail", "message",
         "milestone",
-        "notice", "resending", "schema-bookmark", "tenure", "topic-fields",
+        "notice", "privacy-subjects", "resending", "schema-bookmark", "tenure", "topic-fields",
     ]
     /// The fields whose values are recorded. Of all others, which may hold a secret, only the name is.
     private static let shownFields = priceFields.union([
         "application", "classification", "cleanup.policy", "environment", "isDisabled", "isPlatformAdmin",
-        "keepForEver", "masked", "maskedFields", "myelin.residency", "name", "operation", "partitions", "plan",
-        "region",
+        "isEverywhere", "isPrivacyOfficer", "keepForEver", "kind", "masked", "maskedFields", "myelin.residency", "name",
+        "operation", "partitions", "plan", "region",
         "residency", "retention.ms", "role",
         "team",
         "tenant", "to",
@@ -76,7 +76,7 @@ struct AuditedRequests: RouterMiddleware {
     private func outcome(of request: Request, _ status: Int, _ facts: RequestTrail.Facts) -> PortalAction.Outcome? {
         if facts.isSignIn { return status < 400 ? .done : .failed }
         if [401, 403, 429].contains(status) { return .denied }
-        if tool != nil { return status < 400 ? .done : .failed }
+        if tool != nil || facts.isDisclosure { return status < 400 ? .done : .failed }
         if request.isSafe { return nil }
         if case .forbidden? = facts.refusal { return .denied }
         if status >= 400 { return facts.isDryRun ? nil : .failed }

@@ -43,8 +43,11 @@ package struct PortalSite: Sendable {
         limits.uploadByteCountsMax = [
             "\(APIServer.prefix)contracts": 1 << 20, "\(ContractPath.importContract)": 1 << 20,
         ]
-        // An erasure names up to 10,000 people.
-        for path in ["\(APIServer.prefix)erasures", "\(ErasurePath.list)"] {
+        // An erasure or a privacy request names up to 10,000 people.
+        for path in [
+            "\(APIServer.prefix)erasures", "\(ErasurePath.list)", "\(APIServer.prefix)privacy-requests",
+            "\(PrivacyPath.list)",
+        ] {
             limits.uploadByteCountsMax[path] = 2 << 20
         }
         return try await HTTPListener.bind(

@@ -104,11 +104,13 @@ package struct AccountService: SubjectService {
     }
 
     package func edit(
-        _ email: String, isDisabled: Bool?, isPlatformAdmin: Bool?, isCostViewer: Bool? = nil, by admin: Account
+        _ email: String, isDisabled: Bool?, isPlatformAdmin: Bool?, isCostViewer: Bool? = nil,
+        isPrivacyOfficer: Bool? = nil, by admin: Account
     ) async throws -> Account {
         try await store.change {
             try $0.accounts.edit(
-                email, isDisabled: isDisabled, isPlatformAdmin: isPlatformAdmin, isCostViewer: isCostViewer, by: admin)
+                email, isDisabled: isDisabled, isPlatformAdmin: isPlatformAdmin, isCostViewer: isCostViewer,
+                isPrivacyOfficer: isPrivacyOfficer, by: admin)
         }
     }
 }

@@ -2,6 +2,7 @@
 
 internal import AdminClient
 internal import AdminProtocol
+internal import PortalAPI
 internal import Primitives
 internal import Synchronization
 internal import Tenancy
@@ -92,11 +93,25 @@ private struct ErasureWatch {
         try await worker.store.changeIfNeeded { try $0.erasures.note(erasure, query: query) }
         guard order.isCertified else { return }
         let certified = try await environment.admin.erasureCertificate(order.id)
-        let certificate = ErasureCertificate(id: erasure.id, text: certified.certificate, limits: certified.limits)
+        let certificate = try ErasureCertificate(certified, id: erasure.id)
         try await worker.store.change {
             try $0.erasures.certify(
-                certificate, hash: certified.certificateHash, erasedRecordCount: certified.erasedRecordCount,
+                certificate, hash: certified.certificateHash, result: VerdictResult(certified.verdict.result).rawValue,
+                erasedRecordCount: certified.erasedRecordCount,
                 at: certified.certifiedAt ?? $0.now, query: query)
+        }
+    }
+}
+
+extension ErasureCertificate {
+    fileprivate init(_ order: Admin.ErasureDescription, id: String) throws {
+        self.init(id: id, text: order.certificate, limits: order.limits)
+        verdict = try VerdictView(order.verdict).stored()
+        guard order.tracksSubjects else { return }
+        let found = Dictionary(order.findings.map { ([$0.clusterID, $0.topic], $0.found) }) { $1 }
+        let all = order.topics.map { ["", $0] } + order.places.map { [$0.clusterID, $0.topic] } + found.keys
+        reached = Set(all).filter { !$0[1].isEmpty }.sorted { $0.lexicographicallyPrecedes($1) }.map {
+            Reach($0[1], inCluster: $0[0], found: found[$0] ?? SubjectSet())
         }
     }
 }

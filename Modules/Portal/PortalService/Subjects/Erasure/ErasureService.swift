@@ -7,6 +7,7 @@ internal import Primitives
 internal import Synchronization
 internal import Tables
 package import Tenancy
+internal import Text
 internal import WireProtocol
 
 /// Orders to erase people's records.
@@ -29,9 +30,9 @@ package struct ErasureService: SubjectService {
         let seed = key.map { "\(account.email) \(wish.topic) \($0)" } ?? Secret.random(count: 24)
         let id = String(Secret.hash(seed).filter { $0.isLetter || $0.isNumber }.prefix(16))
         let order = try await place(wish, id: id, in: environment, validateOnly: false, by: account)
-        guard try key == nil || order.subjectCount == ErasureSubjects.checked(wish.subjects).count else {
-            throw ReusedKey()
-        }
+        // A cluster of an earlier release counts a repeated subject once.
+        let counts = [wish.subjects.count, Set(wish.subjects.map { Array($0.utf8) }).count]
+        guard key == nil || counts.contains(Int(order.subjectCount)) else { throw ReusedKey() }
         memory.orders(in: environment) { $0[order.id] = order }
         var seen = Erasure(order, in: environment.name)
         seen.createdBy = account.email
@@ -54,11 +55,26 @@ package struct ErasureService: SubjectService {
         _ wish: ErasureWish, id: String, in environment: ClusterEnvironment, validateOnly: Bool, by account: Account
     ) async throws -> Admin.ErasureDescription {
         try await service.topics.lookAgain(at: wish.topic, in: environment)
-        try await store.read { [name = wish.topic] in
-            _ = try $0.erasures.erasable(name, in: environment.name, for: account)
+        let archives = try await store.read { [name = wish.topic] in
+            try $0.erasures.archives(of: try $0.erasures.erasable(name, in: environment.name, for: account))
         }
-        let subjects = try ErasureSubjects.checked(wish.subjects).map { SharedBytes(Array($0.utf8)) }
+        try SubjectList.check(exact: wish.subjects)
         try await environment.topics.probeIfSilent()
+        if !archives.isEmpty {
+            let covered = try await start(wish, id: "", in: environment, validateOnly: true, by: account).topics
+            guard archives.allSatisfy(covered.contains) else {
+                throw TenancyRefusal.conflict(
+                    "a retirement has left an archive of '\(wish.topic)', which cluster '\(environment.name)' does not "
+                        + "know as a copy of it: delete the archive first")
+            }
+        }
+        return try await start(wish, id: id, in: environment, validateOnly: validateOnly, by: account)
+    }
+
+    private func start(
+        _ wish: ErasureWish, id: String, in environment: ClusterEnvironment, validateOnly: Bool, by account: Account
+    ) async throws -> Admin.ErasureDescription {
+        let subjects = wish.subjects.map { SharedBytes($0) }
         do throws(RPCError) {
             return try await environment.admin.startErasure(
                 .with {
@@ -79,7 +95,8 @@ package struct ErasureService: SubjectService {
 
     /// The orders that the account may see, the newest first.
     ///
-    /// - Parameter topic: Without it, the orders of the account's tenants in all environments.
+    /// - Parameter topic: Without it, the orders of the account's tenants in all environments. Privacy officers and the
+    ///   platform's administrators get all orders.
     package func list(
         ofTopic topic: String? = nil, in environment: String? = nil, from start: Int = 0, atMost count: Int = 50,
         for account: Account
@@ -90,12 +107,17 @@ package struct ErasureService: SubjectService {
                 return try rows.all(Erasure.self, where: "topic", is: topic)
                     .filter { try $0.environment == environment && rows.erasures.sees($0, account) }
             }
+            if account.handlesPrivacy {
+                return try rows.rows.ids(
+                    Erasure.kind, where: .always, in: .descending("createdAt"), atMost: start + count + 1
+                ).compactMap { try rows.find(Erasure.self, $0) }
+            }
             return try rows.tenantNames(of: account).flatMap {
                 try rows.rows.ids(
                     Erasure.kind, where: "tenant", is: $0, descendingBy: "createdAt", atMost: start + count + 1)
             }.compactMap { try rows.find(Erasure.self, $0) }.filter { try rows.erasures.sees($0, account) }
         }
-        let page = found.sorted { ($1.createdAt, $0.id) < ($0.createdAt, $1.id) }.dropFirst(start).prefix(count)
+        let page = found.sorted { ($1.createdAt, $1.id) < ($0.createdAt, $0.id) }.dropFirst(start).prefix(count)
         return Page(items: page.map(item), next: found.count - start > count ? start + count : nil)
     }
 
@@ -113,7 +135,10 @@ package struct ErasureService: SubjectService {
         let view = certificate.map {
             CertificateView(certificate: $0.text, hash: erasure.certificateHash ?? "", limits: $0.limits)
         }
-        return (item(for: erasure), view)
+        var item = item(for: erasure)
+        item.verdict = try certificate?.verdict.map(VerdictView.init(stored:))
+        item.notFound = certificate?.found?.complement(among: erasure.subjectCount).positions
+        return (item, view)
     }
 
     /// The row, and for an open order its progress from memory.
@@ -124,6 +149,9 @@ package struct ErasureService: SubjectService {
             orderedAt: Moment(erasure.createdAt), stage: erasure.state == .lost ? .lost : .certified)
         (item.certifiedAt, item.certificateHash) = (erasure.certifiedAt.map(Moment.init), erasure.certificateHash)
         item.erasedRecords = erasure.erasedRecordCount ?? 0
+        item.foundCount = erasure.foundCount
+        // An earlier release has certified without a verdict.
+        if erasure.state == .certified { item.result = erasure.result.flatMap(VerdictResult.init) ?? .unknown }
         guard erasure.state == .open else { return item }
         guard let cluster = try? environment(erasure.environment), cluster.health.answers,
             let order = memory.orders(in: cluster, { $0[erasure.order] })
@@ -149,5 +177,14 @@ extension Erasure {
         self.init(
             order.id, of: order.topic, in: environment, subjectCount: Int(order.subjectCount),
             reference: order.reference, by: order.orderedBy, at: order.orderedAt)
+    }
+}
+
+extension SubjectList {
+    /// Checks the subjects of an API call, which are taken exactly as given, repetitions included.
+    static func check(exact subjects: [String]) throws(TenancyRefusal) {
+        guard (1...countMax).contains(subjects.count), !subjects.contains("") else {
+            throw .invalid(field: "subjects", "takes 1 to 10,000 keys, and no empty one", validValue: "")
+        }
     }
 }

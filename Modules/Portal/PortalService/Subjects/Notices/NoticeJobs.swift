@@ -78,6 +78,7 @@ extension StoredRows {
             case .team(let name), .admins(let name):
                 try all(Member.self, where: "tenant", is: name).sorted { $0.role > $1.role }.map(\.account)
             case .platform: try page(Account.self, atMost: .max).filter(\.isPlatformAdmin).map(\.email)
+            case .privacy: try page(Account.self, atMost: .max).filter(\.handlesPrivacy).map(\.email)
             case .account(let email): [email]
             case .followers(let key): try all(Follow.self, where: "key", is: key).map(\.account)
             case .topicUsers: []

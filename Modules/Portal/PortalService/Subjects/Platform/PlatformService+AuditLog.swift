@@ -45,7 +45,7 @@ package struct AuditQuery: Sendable {
 }
 
 extension PlatformService {
-    /// The records that fit, the newest first. Only platform administrators may ask.
+    /// The records that fit, the newest first. Only platform administrators and privacy officers may ask.
     ///
     /// The search reads the log backwards for a moment, so a page may be short, or empty, although there is a next one.
     /// - Parameter end: `next` of the page before; nil begins with the newest record.
@@ -53,7 +53,7 @@ extension PlatformService {
     package func auditRecords(
         _ query: AuditQuery, in name: String?, before end: Int?, atMost count: Int, for account: Account
     ) async throws -> Page<AuditRecordView>? {
-        try account.checkIsPlatformAdmin()
+        try account.checkHandlesPrivacy()
         let (environment, filter) = (try environment(name), try query.filter())
         guard try await environment.ask({ try await $0.id(of: .audit) }) != nil else { return nil }
         let found = try await environment.within(.question) {

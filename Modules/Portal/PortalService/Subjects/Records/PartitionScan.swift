@@ -41,6 +41,8 @@ struct PartitionScan: Sendable {
         var offsets: Range<Offset>
         var batches: [Batch] = []
         var byteCount = 0
+        /// Those of aborted transactions. Only a forward scan keeps them.
+        var aborted: [Batch] = []
     }
 
     mutating func fetchStep(in environment: ClusterEnvironment) async throws -> Step {
@@ -61,7 +63,7 @@ struct PartitionScan: Sendable {
         let fetched = try await fetch(from: rest.lowerBound, byteCountMax: stepByteCount, in: environment)
         return Step(
             offsets: rest.lowerBound..<min(fetched.nextOffset, rest.upperBound), batches: fetched.batches,
-            byteCount: fetched.byteCount)
+            byteCount: fetched.byteCount, aborted: fetched.aborted)
     }
 
     /// A log can only be read forward, so this guesses how many offsets make a step, from the step before.

@@ -7,9 +7,11 @@ internal import Transport
 /// Runs the steps of scans one at a time on a thread of its own, so that they take at most one processor and none of
 /// the threads that serve pages.
 final class ScanWorker: Sendable {
-    /// There are two, so that a list of records never waits behind searches.
+    /// Searches have their own, so that a list of records never waits behind searches.
     static let searching = ScanWorker(scanCountMax: 12)
     static let browsing = ScanWorker(scanCountMax: 64)
+    /// For privacy requests, whose scans take hours and delay nobody's search.
+    static let privacy = ScanWorker(scanCountMax: 64)
 
     private let lane: WorkLane
     /// Bounds the memory, since each scan holds what it has fetched.

@@ -72,7 +72,10 @@ extension StoredRows {
         let replies = source(.post, PostReply.self, containing: text) { reply in
             try find(Post.self, reply.post).flatMap { try hit(of: $0, showing: reply.body, for: account) }
         }
-        return [products, topics, fields, useCases, patterns, builtInPatterns(TopicSearch(text)), posts, replies]
+        return [
+            .pages(TopicSearch(text), for: account), products, topics, fields, useCases, patterns,
+            builtInPatterns(TopicSearch(text)), posts, replies,
+        ]
     }
 
     /// They are no rows, and few enough to look at each.

@@ -23,7 +23,8 @@ struct AccountAPI: SubjectAPI {
             )
             .offered(on: AccountPath.person(":account"), by: "portal account"),
             Route(
-                .patch, "accounts/{account}", "Shut an account out, or make it an administrator or a cost viewer",
+                .patch, "accounts/{account}",
+                "Shut an account out, or make it an administrator, a cost viewer or a privacy officer",
                 .platformAdmin,
                 use: editAccount
             ).offered(on: AccountPath.person(":account"), by: "portal accounts"),
@@ -82,7 +83,7 @@ struct AccountAPI: SubjectAPI {
     private func editAccount(_ call: Call, _ edit: AccountEdit) async throws -> OK<AccountView> {
         let account = try await call.service.accounts.edit(
             call.path("account"), isDisabled: edit.isDisabled, isPlatformAdmin: edit.isPlatformAdmin,
-            isCostViewer: edit.isCostViewer, by: call.account)
+            isCostViewer: edit.isCostViewer, isPrivacyOfficer: edit.isPrivacyOfficer, by: call.account)
         return OK(AccountView(account))
     }
 
@@ -92,6 +93,7 @@ struct AccountAPI: SubjectAPI {
             Me(
                 email: call.account.email, name: call.account.name, isPlatformAdmin: call.account.isPlatformAdmin,
                 isCostViewer: call.account.isCostViewer == true,
+                isPrivacyOfficer: call.account.isPrivacyOfficer == true,
                 tenants: overview.memberships.map { Membership(tenant: $0.tenant, role: $0.role) }))
     }
 

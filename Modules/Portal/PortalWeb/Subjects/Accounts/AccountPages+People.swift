@@ -15,7 +15,8 @@ extension AccountPages {
                 let account = try await service.accounts.edit(
                     visit.namedAccount(), isDisabled: Bool(visit.values["isDisabled"]),
                     isPlatformAdmin: Bool(visit.values["isPlatformAdmin"]),
-                    isCostViewer: Bool(visit.values["isCostViewer"]), by: visit.account)
+                    isCostViewer: Bool(visit.values["isCostViewer"]),
+                    isPrivacyOfficer: Bool(visit.values["isPrivacyOfficer"]), by: visit.account)
                 return .seeOther(AccountPath.person(account.email.formEncoded), .saved)
             },
             .post(AccountPath.passwordLink(of: ":account")) { visit in
@@ -132,6 +133,15 @@ extension AccountPages {
                 "isCostViewer", to: true, "Let it see all costs",
                 "It reads the usage and the statements of every team. That gives it no access to records.",
                 "Make it a cost viewer")
+        let privacy =
+            account.isPrivacyOfficer == true
+            ? edit(
+                "isPrivacyOfficer", to: false, "End the role of privacy officer",
+                "The requests that it has made go on.", "End it")
+            : edit(
+                "isPrivacyOfficer", to: true, "Let it handle privacy requests",
+                "It finds, exports and erases people’s records in all topics, masked fields included, and reads the "
+                    + "audit log.", "Make it a privacy officer")
         let power =
             account.isPlatformAdmin
             ? edit(
@@ -146,7 +156,7 @@ extension AccountPages {
             : edit(
                 "isDisabled", to: true, "Disable the account",
                 "Its password, sessions and tokens stop working at once. It keeps its roles.", "Disable it")
-        return [reset, costs, power, access, holdings.deletion(csrf: csrf, href: AccountPath.delete(step))]
+        return [reset, costs, privacy, power, access, holdings.deletion(csrf: csrf, href: AccountPath.delete(step))]
     }
 }
 

@@ -9,7 +9,8 @@ extension Account {
     var tags: [Tag] {
         let all: [(Bool, Tag)] = [
             (isDisabled, Tag("disabled", .bad)), (isPlatformAdmin, Tag("platform administrator")),
-            (isCostViewer == true, Tag("cost viewer")), (identity != nil, Tag("company sign-in")),
+            (isCostViewer == true, Tag("cost viewer")), (isPrivacyOfficer == true, Tag("privacy officer")),
+            (identity != nil, Tag("company sign-in")),
             (provedAt == nil, Tag("address not proved")),
         ]
         return all.filter(\.0).map(\.1)

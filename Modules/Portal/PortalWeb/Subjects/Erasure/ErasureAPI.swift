@@ -19,25 +19,28 @@ struct ErasureAPI: SubjectAPI {
                 OK(try await service.erasure.preview(wish, in: call.query(.environment), by: call.account))
             }.offered(on: ErasurePath.list, by: "topic erase"),
             Route(
-                .get, "erasures", "The erasures of my tenants, the newest first", .account,
+                .get, "erasures", "The erasures of my tenants, or all for a privacy officer; the newest first",
+                .account,
                 query: [.erasedTopic, .environment] + .paging, use: erasures
             ).offered(on: ErasurePath.list, ErasurePath.page(of: ":topic"), by: "topic erasures"),
-            Route(.get, "erasures/{erasure}", "One erasure, and what holds it back", .viewer, query: [.environment]) {
+            Route(
+                .get, "erasures/{erasure}", "One erasure, and what holds it back", .erasureViewer, query: [.environment]
+            ) {
                 OK(
                     try await service.erasure.erasure($0.path("erasure"), in: $0.query(.environment), for: $0.account)
                         .item)
             }.offered(on: ErasurePath.page(":erasure"), by: "topic erase"),
             Route(
-                .get, "erasures/{erasure}/certificate", "The certificate of an erasure", .viewer,
-                query: [.environment, .certificateFormat], use: certificate
+                .get, "erasures/{erasure}/certificate", "The certificate of an erasure", .erasureViewer,
+                query: [.environment, .textFormat], use: certificate
             ).offered(on: ErasurePath.page(":erasure"), by: "topic certificate"),
         ]
     }
 
     private func erase(_ call: Call, _ wish: ErasureWish) async throws -> Accepted<ErasureItem> {
-        // `call.service` would store a hash of the body, from which a person's key could be guessed.
-        let key = HTTPField.Name("idempotency-key").flatMap { call.request.headers[$0] }
-        return Accepted(try await service.erasure.erase(wish, in: call.query(.environment), key: key, by: call.account))
+        Accepted(
+            try await service.erasure.erase(
+                wish, in: call.query(.environment), key: call.keyForSubjects, by: call.account))
     }
 
     private func erasures(_ call: Call) async throws -> OK<List<ErasureItem>> {
@@ -55,8 +58,9 @@ struct ErasureAPI: SubjectAPI {
             let reasons = ["erasure '\(item.id)' has no certificate: it is \(item.stage.rawValue)."] + item.awaited
             throw TenancyRefusal.conflict(reasons.joined(separator: " "))
         }
-        return try call.choice(CertificateFormat.self, .certificateFormat) == .text
-            ? .second(CertificateFile(order: item.id, text: certificate.certificate)) : .first(OK(certificate))
+        return try call.wantsText
+            ? .second(CertificateFile(name: "erasure-\(item.id)", text: certificate.certificate))
+            : .first(OK(certificate))
     }
 }
 
@@ -64,16 +68,24 @@ private enum CertificateFormat: String, Choice { case json, text }
 
 extension Parameter {
     fileprivate static let erasedTopic = Parameter(name: "topic", meaning: "Only those of this topic")
-    fileprivate static let certificateFormat = Parameter(
+    static let textFormat = Parameter(
         "format", CertificateFormat.self, meaning: "`text` gives the file that has the hash")
 }
 
+extension Call {
+    /// The `Idempotency-Key` of a call that names people. `service` would store a hash of the body under it, from which
+    /// a person's key could be guessed.
+    var keyForSubjects: String? { HTTPField.Name("idempotency-key").flatMap { request.headers[$0] } }
+
+    var wantsText: Bool { get throws { try choice(CertificateFormat.self, .textFormat) == .text } }
+}
+
 /// A certificate that a browser saves.
-private struct CertificateFile: Reply {
+struct CertificateFile: Reply {
     static let kinds = [ReplyKind(status: .ok, body: nil, mediaType: "text/plain")]
 
     /// Has only letters, digits and dashes.
-    let order: String
+    let name: String
     let text: String
 
     func response() -> Response {
@@ -81,7 +93,7 @@ private struct CertificateFile: Reply {
             status: .ok,
             headers: [
                 .contentType: "text/plain; charset=utf-8", .cacheControl: "no-store",
-                .contentDisposition: "attachment; filename=\"erasure-\(order).txt\"",
+                .contentDisposition: "attachment; filename=\"\(name).txt\"",
             ], body: ResponseBody(byteBuffer: ByteBuffer(string: text)))
     }
 }

@@ -46,15 +46,8 @@ struct ErasurePages: SubjectPages {
             return subjectForm(topic, visit)
         }
         guard view.role == .admin else { return Callout("The team’s administrators can erase people’s records.") }
-        let place = subject.contains(":") ? "header \(subject.drop { $0 != ":" }.dropFirst())" : "key"
-        var keys = FormField.long(
-            "subjects", "The people", visit.values,
-            help: "One on each line, exactly as in a record’s \(place); up to 10,000. Paste them, or choose a file. "
-                + "The portal does not keep them.")
-        (keys.isCode, keys.rowCount) = (true, 6)
+        let people = SubjectFields.fields(visit.values, as: "in a record’s \(subject.replacing(":", with: " "))")
         let fields: [FormField] = [
-            .hidden("topic", topic.name), keys,
-            .checkbox("isVerbatim", "The keys contain commas, blanks or quotation marks", isOn: false),
             .text(
                 "reference", "Reference", visit.values,
                 help: "For the certificate, such as a ticket. Do not include personal data."),
@@ -62,18 +55,22 @@ struct ErasurePages: SubjectPages {
         ]
         var form = FormView(
             heading: "Erase people’s records",
-            intro: "GDPR erasure is permanent. It covers the topic, its dead letters, tiered storage and copies. The "
+            intro:
+                "GDPR erasure is permanent. It covers the topic, its dead letters, archives, tiered storage and copies. The "
                 + "teams that use it are notified. An order reads the topic twice, so collect a week’s requests.",
             action: href(ErasurePath.list, in: topic.environment), csrf: visit.session.csrfToken,
-            groups: [.init(fields: fields)], submit: "Erase their records")
+            groups: [.init(fields: [.hidden("topic", topic.name)] + people + fields)], submit: "Erase their records")
         form.isPart = true
         return form
     }
 
     private func subjectForm(_ topic: OwnedTopic, _ visit: Visit) -> FormView {
         let fields: [FormField] = [
-            .choice("place", "Where?", visit.values["place"], [("key", "In the key"), ("header", "In a header")]),
+            .choice(
+                "place", "Where?", visit.values["place"],
+                [("key", "In the key"), ("header", "In a header"), ("field", "In a field")]),
             .name("header", "Name of the header", visit.values, help: "Such as customer-id.", isOptional: true),
+            .name("field", "Path of the field", visit.values, help: "Such as customer.id.", isOptional: true),
         ]
         var form = FormView(
             heading: "Which part of a record identifies the person?",
@@ -85,21 +82,23 @@ struct ErasurePages: SubjectPages {
     }
 
     @Sendable private func setErasureSubject(_ visit: Visit) async throws -> PageAnswer {
-        let header = visit.values.filled("header")
-        guard (visit.values["place"] == "header") == (header != nil) else {
-            let rule = header == nil ? "name the header" : "choose “In a header” above, or leave this empty"
-            throw TenancyRefusal.invalid(field: "header", rule, validValue: "")
-        }
         var edit = TopicEdit()
-        edit.settings[ErasureService.erasureSetting] = header.map { "header:\($0)" } ?? "key"
+        edit.settings[ErasureService.erasureSetting] = "key"
+        for place in ["header", "field"] {
+            let name = visit.values.filled(place)
+            guard (visit.values["place"] == place) == (name != nil) else {
+                let rule = name == nil ? "name the \(place)" : "choose “In a \(place)” above, or leave this empty"
+                throw TenancyRefusal.invalid(field: place, rule, validValue: "")
+            }
+            if let name { edit.settings[ErasureService.erasureSetting] = "\(place):\(name)" }
+        }
         let topic = try await service.topics.update(visit.part("topic"), in: visit.environment, edit, by: visit.account)
         return .seeOther(href(ErasurePath.page(of: topic.name), in: topic.environment), .saved)
     }
 
     @Sendable private func erase(_ visit: Visit) async throws -> PageAnswer {
         let values = visit.values
-        let subjects = try ErasureSubjects.read(
-            values.exactly("subjects") ?? "", isVerbatim: values.filled("isVerbatim") != nil)
+        let subjects = try SubjectFields.read(values)
         try visit.requireConfirmation(of: values["topic"])
         let wish = ErasureWish(topic: values["topic"], subjects: subjects, reference: values.filled("reference"))
         guard !visit.isPreview else {
@@ -117,6 +116,7 @@ struct ErasurePages: SubjectPages {
             title: "Orders", text: page.items.isEmpty ? "None yet. A topic’s tab Erasure has the form." : nil,
             table: table(of: page.items),
             link: page.next.map { PageLink("Older ones", ErasurePath.list.with("from", $0)) })
+        if visit.account.handlesPrivacy { return .page(PrivacyTab.erasures.page([panel])) }
         let head = PageHead(
             heading: "Erasures", intro: "Your teams’ GDPR erasure orders, including those of deleted topics.")
         return .page(PageView(head, at: .topics, [panel]))
@@ -125,25 +125,32 @@ struct ErasurePages: SubjectPages {
     @Sendable private func showErasure(_ visit: Visit) async throws -> PageAnswer {
         let (item, certificate) = try await service.erasure.erasure(
             visit.part("erasure"), in: visit.environment, for: visit.account)
+        // The tab is for the topic's team.
+        let topic =
+            visit.account.isPrivacyOfficer == true ? TopicPath.page(item.topic) : ErasurePath.page(of: item.topic)
         let facts = Properties([
-            ("Topic", .init(item.topic, href: href(ErasurePath.page(of: item.topic), in: item.environment))),
-            ("People", .init(Words.grouped(Int64(item.subjectCount)))),
+            ("Topic", .init(item.topic, href: href(topic, in: item.environment))),
+            (
+                "People",
+                .init(Words.grouped(Int64(item.subjectCount)), note: item.foundCount.map { "records found for \($0)" })
+            ),
             ("Ordered", .init(TimeText(item.orderedAt.timestamp).exact, note: "by \(item.orderedBy)")),
             ("Reference", .init(item.reference.isEmpty ? "none" : item.reference)),
-            ("State", .init(item.stage.words, note: item.stage.meaning, isWarning: item.stage == .lost)),
+            ("State", .init(item.standing, note: item.stage.meaning, isWarning: item.needsAttention)),
             ("Records erased", .init(Words.grouped(item.erasedRecords), note: "each replica and copy counts its own")),
         ])
-        var parts: [(any PageContent)?] = [Panel("Order", [facts])]
+        // An order from below metadata level 12 knows only how many records it has erased.
+        let nobody = certificate != nil && item.erasedRecords == 0 ? Array(0..<item.subjectCount) : nil
+        let doubt = SubjectFields.warning(notFound: item.notFound ?? nobody, of: item.subjectCount)
+        var parts: [(any PageContent)?] = [doubt, Panel("Order", [facts]), item.verdict?.panel]
         if !item.awaited.isEmpty { parts.append(Panel("It waits for", item.awaited.map { Callout($0) })) }
         if let certificate {
             let file = PagePath("api", "v1", "erasures", item.id, "certificate").with("format", "text")
-            let doubt = Callout("No record of these people was found. Check how the keys are written.", .warning)
             parts.append(
                 Panel(
                     "Certificate",
                     link: PageLink("Download the certificate", href(file, in: item.environment)),
                     [
-                        item.erasedRecords == 0 ? doubt : nil,
                         Properties([("SHA-256", .init(certificate.hash, isCode: true, isCopyable: true))]),
                         CodeBlock(certificate.certificate),
                     ]))
@@ -163,12 +170,21 @@ struct ErasurePages: SubjectPages {
                     href: href(ErasurePath.page(item.id), in: item.environment)),
                 .init(item.topic, tags: environmentTags(item.environment)),
                 .init(TimeText(item.orderedAt.timestamp).ago, note: "by \(item.orderedBy)"),
-                .init(item.stage.words, note: item.awaited.first, isWarning: item.stage == .lost),
+                .init(item.standing, note: item.awaited.first, isWarning: item.needsAttention),
                 .init(Words.grouped(Int64(item.subjectCount))),
             ]
         }
         return TableView(
             columns: ["Order", "Topic", "Ordered", "State"].map { .text($0) } + [.figure("People")], rows: rows)
+    }
+}
+
+extension ErasureItem {
+    fileprivate var needsAttention: Bool { stage == .lost || stage == .certified && result != .passed }
+
+    fileprivate var standing: String {
+        guard stage == .certified, result != .passed else { return stage.words }
+        return result == .failed ? "Ended, data remains" : "Ended, not verified"
     }
 }
 

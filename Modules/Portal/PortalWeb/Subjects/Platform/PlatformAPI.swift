@@ -45,8 +45,8 @@ struct PlatformAPI: SubjectAPI {
             ).offered(on: PlatformPath.accessRules, by: "tenant rules"),
             Route(
                 .get, "audit", "Search the audit log, the newest first; a page may be empty and still have a next one",
-                .platformAdmin, query: .audit + .paging, use: audit
-            ).offered(on: PlatformPath.auditLog, by: "audit search"),
+                .privacy, query: .audit + .paging, use: audit
+            ).offered(on: PlatformPath.auditLog, by: "audit search", "privacy audit"),
         ]
     }
 

@@ -22,7 +22,7 @@ extension PlatformPages {
         guard let page else {
             let advice = Callout(
                 "This cluster keeps no audit log. Start its brokers with myelin.audit.enable=true.", .warning)
-            return .page(AdminTab.audit.page([try environmentChoice(visit), advice]))
+            return .page(try auditPage(visit, [advice]))
         }
         // A new search begins with the newest record.
         var filterValues = FormValues("")
@@ -38,7 +38,13 @@ extension PlatformPages {
             }
             return Callout("", link: PageLink("Older records", search.with("before", next)))
         }
-        return .page(AdminTab.audit.page([try environmentChoice(visit), list, older]))
+        return .page(try auditPage(visit, [list, older]))
+    }
+
+    /// A privacy officer gets it without the other tabs of the administration.
+    private func auditPage(_ visit: Visit, _ parts: [(any PageContent)?]) throws -> PageView {
+        let parts = [try environmentChoice(visit)] + parts
+        return visit.account.isPlatformAdmin ? AdminTab.audit.page(parts) : PrivacyTab.audit.page(parts)
     }
 
     private static func auditFilters(_ values: FormValues) -> [FormField] {

@@ -18,6 +18,7 @@ extension PagePath {
     init(of hit: SearchHit, defaultEnvironment: String) {
         let page: PagePath =
             switch hit.kind {
+            case .page: PagePath(steps: hit.name.split(separator: "/"))
             case .product: ProductPath.page(hit.name)
             case .topic: TopicPath.page(hit.name)
             case .field: TopicTab.schema.path(of: hit.name)

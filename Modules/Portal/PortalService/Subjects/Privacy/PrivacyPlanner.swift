@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+internal import Metering
+internal import Primitives
+internal import Settings
+internal import Tenancy
+internal import Usage
+internal import UsageStore
+internal import WireProtocol
+
+/// Lists the places of a request in one environment.
+struct PrivacyPlanner: SubjectService {
+    let service: SelfService
+    let cluster: ClusterEnvironment
+
+    private static let lettersSetting = OwnedTopic.deadLetterSetting
+    private static let queueLettersSetting = TopicKey<Bool>.takesDeadLetters.name
+    private static let contextSetting = TopicKey<String>.schemaContext.name
+    private static let unmirroredSuffix = ".unmirrored"
+    private static let describedCountMax = 500
+
+    func plan(_ request: PrivacyRequest) async throws {
+        let (places, skippedCount) = try await inventory(for: request).places(of: request, in: cluster.name)
+        for start in stride(from: 0, to: places.count, by: PortalWorker.batchCount) {
+            try await store.changeIfNeeded {
+                try $0.privacy.add(places.dropFirst(start).prefix(PortalWorker.batchCount))
+            }
+        }
+        try await store.change { try $0.privacy.endPlanning(of: request, in: cluster.name, skippedCount: skippedCount) }
+    }
+
+    /// Asks the cluster itself, because the catalogue may lag, and lacks the topics that operators have made.
+    private func inventory(for request: PrivacyRequest) async throws -> PrivacyInventory {
+        let summaries = try await cluster.admin.topicsWithoutSizes(includingInternal: true)
+            .filter { InternalTopic(rawValue: $0.name) == nil }
+        let settings = try await settings(of: summaries.map(\.name))
+        var topics: [String: PrivacyInventory.Topic] = [:]
+        for summary in summaries {
+            topics[summary.name] = settings[summary.name].map { Self.topic(summary.name, id: summary.topicID, $0) }
+        }
+        // A cluster below metadata level 12 records no edges.
+        for (name, settings) in settings.sorted(by: { $0.key < $1.key }) {
+            if let letters = settings[Self.lettersSetting] {
+                topics[letters]?.origins.append(name)
+                topics[letters]?.holdsLetters = true
+            }
+            topics[name + Self.unmirroredSuffix]?.origins.append(name)
+        }
+        for (name, source) in try await sources(for: request) { topics[name]?.source = source }
+        let deleted = try await cluster.tier.restorableTopics().map { topic in
+            let settings = Dictionary(topic.configs.map { ($0.name, $0.value) }) { $1 }
+            return Self.topic(topic.name, id: topic.folderID, settings)
+        }
+        var inventory = try await store.read { [topics] in
+            try $0.completing(topics, deleted: deleted, in: cluster.name)
+        }
+        if !request.isEverywhere { inventory.derived = try await derived(from: inventory.marked) }
+        return inventory
+    }
+
+    /// Leaves out a topic that was deleted meanwhile.
+    private func settings(of topics: [String]) async throws -> [String: [String: String]] {
+        let names = [
+            Protection.classificationName, Protection.subjectName, CopyOrigin.settingName, Self.lettersSetting,
+            Self.queueLettersSetting, Self.contextSetting,
+        ]
+        var settings: [String: [String: String]] = [:]
+        for start in stride(from: 0, to: topics.count, by: Self.describedCountMax) {
+            let resources = topics.dropFirst(start).prefix(Self.describedCountMax).map(Admin.ConfigResource.topic)
+            for described in try await cluster.admin.describeConfigs(resources, names: names) {
+                if described.error?.code == .notFound { continue }
+                if let error = described.error { throw error }
+                settings[described.resource.name] = Dictionary(described.entries.map { ($0.name, $0.value ?? "") }) {
+                    $1
+                }
+            }
+        }
+        return settings
+    }
+
+    private static func topic(_ name: String, id: TopicID, _ settings: [String: String]) -> PrivacyInventory.Topic {
+        var topic = PrivacyInventory.Topic(name, id: id)
+        let (protection, origins) = (Protection(settings: settings), CopyOrigin.list(settings[CopyOrigin.settingName]))
+        topic.field = protection.subject == .unnamed ? nil : protection.subject.description
+        topic.isPersonal = protection.classification == .personal
+        topic.origins = origins.filter { $0 != .anyDeadLetters }.map(\.topic)
+        topic.takesAnyLetters =
+            origins.contains(.anyDeadLetters) || settings[queueLettersSetting]?.lowercased() == "true"
+        topic.holdsLetters = topic.takesAnyLetters || origins.contains { $0.kind == .deadLetters }
+        topic.schemaContext = settings[contextSetting].flatMap { ["", "default"].contains($0) ? nil : $0 }
+        return topic
+    }
+
+    /// The sources of the cluster's mirrors, by the mirror's name.
+    private func sources(for request: PrivacyRequest) async throws -> [String: PrivacyInventory.Topic.Source] {
+        let status: Admin.LinkStatusResponse
+        do throws(RPCError) { status = try await cluster.admin.linkStatus() } catch {
+            guard error.code == .notSupported else { throw error }
+            return [:]
+        }
+        let clusters = Dictionary(status.links.map { ($0.name, $0.sourceClusterID) }) { $1 }
+        let known = environments.filter { request.environments.contains($0.name) }.map(\.health.info.clusterID)
+        return LinkSighting(status).mirrors.mapValues { mirror in
+            let id = clusters[mirror.link] ?? ""
+            return !id.isEmpty && known.contains(id)
+                ? .reachable : .foreign("'\(mirror.sourceTopic)' at the source of link '\(mirror.link)'")
+        }
+    }
+
+    /// The topics that applications write which were seen reading these, and so on.
+    private func derived(from topics: [String]) async throws -> Set<String> {
+        guard !topics.isEmpty else { return [] }
+        return try await cluster.usage.read { usage in
+            // One walk from a topic that stands for all of them, since their lineages overlap.
+            let graph = try LineageGraph(around: "", upstream: 0, downstream: .max / 2, linkCountMax: .max) { node in
+                switch node {
+                case .topic(""): try topics.flatMap { try usage.contacts(of: .topic($0)) }
+                case .topic(let name): try usage.contacts(of: .topic(name))
+                case .user(let name): try usage.contacts(of: .principal(name))
+                }
+            }
+            return Set(graph.links.filter { $0.edge.direction == .write }.map(\.edge.topic))
+        }
+    }
+}
+
+extension StoredRows {
+    /// Adds what only the portal knows of topics in a cluster below metadata level 12, and of old archives.
+    fileprivate func completing(
+        _ found: [String: PrivacyInventory.Topic], deleted: [PrivacyInventory.Topic], in environment: String
+    ) throws -> PrivacyInventory {
+        var topics = found
+        for topic in try all(OwnedTopic.self, where: "classification", is: OwnedTopic.Classification.personal.rawValue)
+        where topic.environment == environment {
+            topics[topic.name]?.isPersonal = true
+        }
+        for retirement in try all(Retirement.self, where: "environment", is: environment) {
+            guard var archive = topics[retirement.archive] else { continue }
+            let former = Protection(settings: retirement.entry?.settings ?? [:]).subject
+            archive.origins.append(retirement.topic)
+            archive.formerField = former == .unnamed ? nil : former.description
+            archive.isPersonal = archive.isPersonal || retirement.entry?.classification == .personal
+            topics[archive.name] = archive
+        }
+        var inventory = PrivacyInventory()
+        inventory.topics = topics.values.sorted { $0.name < $1.name }
+        inventory.deleted = try deleted.map { topic in
+            var topic = topic
+            let entry = try find(DeletedTopic.self, DeletedTopic.id(environment, topic.id))?.entry
+            topic.isPersonal = topic.isPersonal || entry?.classification == .personal
+            return topic
+        }
+        return inventory
+    }
+}
