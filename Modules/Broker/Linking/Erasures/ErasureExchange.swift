@@ -122,7 +122,9 @@ struct ErasureExchange: Sendable {
             let hasRoom = await peer.host.cluster.image().openErasures().count < Self.openCountMax
             let texts =
                 hasRoom ? try await peer.ask { ($0.readsArchive, $0.wantedIDs) = (true, batch.map(\.id)) }.orders : []
-            let orders = try texts.map(ErasureDocument.order(in:))
+            let orders = try texts.map(ErasureDocument.order(in:)).filter {
+                $0.subjects?.decodes != true || pair.image.allowsProtection
+            }
             for (id, topics) in batch {
                 let problem = "erasure \(id) of the source has not reached this cluster"
                 guard let theirs = orders.first(where: { $0.id == id }) else {
