@@ -35,7 +35,7 @@ extension SnapshotFolder {
     /// All orders that a cluster had at its snapshot, as `ErasureArchive` has them for a running one.
     func erasures(of lost: LostCluster) async throws -> [Erasure] {
         var dropped: [Erasure] = []
-        guard lost.image.mayHaveDroppedErasures else { return lost.image.erasures() }
+        guard ReportErasure.mayHaveDroppedOrders(from: lost.image) else { return lost.image.erasures() }
         try await forEachArchivedErasure(of: lost) { document, time in
             guard var erasure = Erasure(archived: document, at: time), lost.image.erasure(erasure.order.id) == nil
             else { return }

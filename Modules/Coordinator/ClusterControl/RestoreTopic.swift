@@ -97,7 +97,7 @@ public struct RestoreTopic: ControllerCommand {
         }
         var records = [.tierRemoved(folder: folder.id)] + plan.records
         records += folder.commits(of: pointers, isAdopted: isReadOnly != true)
-        records += state.image.records(placing: erasures ?? [], on: created.id, named: created.name)
+        records += (erasures ?? []).records(placedOn: created.id, named: created.name, in: state.image)
         return Decision(.success(created), records: records)
     }
 

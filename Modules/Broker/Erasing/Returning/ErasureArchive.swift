@@ -17,7 +17,7 @@ package struct ErasureArchive: Sendable {
     /// The oldest first. An order that the metadata has dropped counts as finished when its certificate was written.
     package func all() async throws -> [Erasure] {
         let before = await cluster.image()
-        guard before.mayHaveDroppedErasures, before.allowsRecovery else { return before.erasures() }
+        guard ReportErasure.mayHaveDroppedOrders(from: before), before.allowsRecovery else { return before.erasures() }
         var dropped = [Erasure]()
         try await cluster.forEachArchivedErasure { document, time in
             guard var erasure = Erasure(archived: document, at: time), before.erasure(erasure.order.id) == nil else {

@@ -62,10 +62,10 @@ public struct OrderErasure: ControllerCommand {
     }
 }
 
-extension MetadataImage {
-    /// The records that place orders of one scope each on a topic that the same batch creates.
-    func records(placing orders: [ErasureOrder], on topic: TopicID, named name: String) -> [MetadataRecord] {
-        orders.filter { $0.scopes.count == 1 && erasure($0.id) == nil }.flatMap { given -> [MetadataRecord] in
+extension [ErasureOrder] {
+    /// The records that place these orders, of one scope each, on a topic that the same batch creates.
+    func records(placedOn topic: TopicID, named name: String, in image: MetadataImage) -> [MetadataRecord] {
+        filter { $0.scopes.count == 1 && image.erasure($0.id) == nil }.flatMap { given -> [MetadataRecord] in
             var order = given
             (order.scopes[0].id, order.scopes[0].name) = (topic, name)
             return [.erasure(.orderSet(order)), .erasure(.progressSet(id: order.id, ErasureProgress()))]

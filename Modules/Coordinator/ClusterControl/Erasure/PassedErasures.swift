@@ -36,7 +36,7 @@ package struct PassedErasures: Sendable {
             newest = Timestamp(Int64(first.dropFirst(Self.heading.count)) ?? 0)
         }
         ids = Set(lines.filter { !$0.hasPrefix(Self.heading) })
-        guard image.allowsRecovery, image.mayHaveDroppedErasures, !self.topics.isEmpty,
+        guard image.allowsRecovery, ReportErasure.mayHaveDroppedOrders(from: image), !self.topics.isEmpty,
             let oldest = image.erasures().first(where: { $0.progress.stage == .certified })
         else { return }
         droppedSince = ids.contains(oldest.order.id) ? nil : newest
@@ -98,9 +98,9 @@ package struct PassedErasures: Sendable {
     }
 }
 
-extension MetadataImage {
+extension ReportErasure {
     /// Whether `__erasures` may have orders that the metadata no longer has.
-    package var mayHaveDroppedErasures: Bool {
-        erasures().count { $0.progress.stage == .certified } >= ReportErasure.certifiedCountMax
+    package static func mayHaveDroppedOrders(from image: MetadataImage) -> Bool {
+        image.erasures().count { $0.progress.stage == .certified } >= certifiedCountMax
     }
 }

@@ -57,7 +57,7 @@ public struct StartMirrors: ControllerCommand {
                     started[new.topic.name] = Mirror(
                         topic: id, link: link, sourceTopic: new.sourceTopic, sourceID: new.sourceID,
                         generation: max(0, new.generation ?? 0), state: .mirroring)
-                    orders += state.image.records(placing: new.erasures ?? [], on: id, named: new.topic.name)
+                    orders += (new.erasures ?? []).records(placedOn: id, named: new.topic.name, in: state.image)
                     return id
                 } catch {
                     throw .topic(new.topic.name, error)
