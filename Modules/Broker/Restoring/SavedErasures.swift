@@ -68,6 +68,17 @@ struct ForgottenErasures: Sendable {
     /// Call this before the process takes a snapshot, which would replace the one that knows them.
     init(on host: RestoreHost) async throws {
         let folder = try await SnapshotFolder(of: host.cluster.broker.clusterID, on: host)
+        // Only a new snapshot replaces one that is damaged, or that a later release has written.
+        let cause: String
+        do { return try await find(in: folder, on: host) } catch let damage as SnapshotDamage {
+            cause = damage.description
+        } catch let error as RPCError where error.code == .refused {
+            cause = error.message
+        }
+        await host.state.warn("the newest snapshot cannot be searched for forgotten erasures: \(cause)")
+    }
+
+    private mutating func find(in folder: SnapshotFolder, on host: RestoreHost) async throws {
         let saved = try await folder.lostCluster([.metadata, .credentials])
         let theirs = try await folder.erasures(of: saved)
         guard !theirs.isEmpty else { return }

@@ -27,6 +27,8 @@ struct ErasuresDuty: LinkDuty {
     /// What the metadata of the two clusters showed at the last comparison, which may have read both archives.
     private var compared: (gaps: ErasureGaps, mirrors: [Mirror], findings: [ErasureExchange.Finding], round: Int)?
     private var roundCount = 0
+    /// Whether the source has turned out not to be Myelin. An idle link then leaves it alone.
+    private var isForeign = false
     /// Why the source of an idle link has not answered.
     private var silence: String?
 
@@ -38,7 +40,7 @@ struct ErasuresDuty: LinkDuty {
         defer {
             if let silence { round.notes("", "the erasures cannot be compared with the other cluster's: \(silence)") }
         }
-        guard round.isOnDemand || roundCount % Self.idleRoundCount == 1, !mirrors.isEmpty else { return }
+        guard round.isOnDemand || roundCount % Self.idleRoundCount == 1, !mirrors.isEmpty, !isForeign else { return }
         silence = nil
         do { try await work(on: mirrors, &round, host) } catch let fault as RemoteFault {
             // After a takeover, a source that stays away is no news, unless it has orders to get.
@@ -50,7 +52,8 @@ struct ErasuresDuty: LinkDuty {
 
     private mutating func work(on mirrors: [Mirror], _ round: inout LinkRound, _ host: LinkHost) async throws {
         let source = try host.source(of: round.link)
-        guard try await source.isMyelin() else { return }
+        isForeign = try await !source.isMyelin()
+        guard !isForeign else { return }
         let peer = ErasurePeer(source, of: round.link, on: host)
         let taken = round.image.erasures().filter { $0.order.origin?.link == round.link.name }
         let response = try await peer.ask { $0.knownIDs = taken.compactMap(\.order.origin?.id) }

@@ -55,7 +55,9 @@ struct ErasureExchange: Sendable {
         guard !mirrors.isEmpty else { return [] }
         let theirs = try await peer.history()
         let own = try await ErasureArchive(of: peer.host.cluster).all()
-        guard theirs.hasHistory else { return try await compareByList(own, with: peer, for: mirrors, in: round) }
+        guard theirs.hasHistory, round.image.allowsRecovery else {
+            return try await compareByList(own, with: peer, for: mirrors, in: round)
+        }
         let gaps = ErasureGaps(own: own, theirs: theirs.history, mirrors: mirrors)
         var findings = round.isFailback ? Self.running(among: own, theirs.history, on: mirrors) : []
         let lacking = Set(gaps.here)
@@ -122,15 +124,13 @@ struct ErasureExchange: Sendable {
             let hasRoom = await peer.host.cluster.image().openErasures().count < Self.openCountMax
             let texts =
                 hasRoom ? try await peer.ask { ($0.readsArchive, $0.wantedIDs) = (true, batch.map(\.id)) }.orders : []
-            let orders = try texts.map(ErasureDocument.order(in:)).filter {
-                $0.subjects?.decodes != true || pair.image.allowsProtection
-            }
+            let orders = try texts.map(ErasureDocument.order(in:))
             for (id, topics) in batch {
                 let problem = "erasure \(id) of the source has not reached this cluster"
                 guard let theirs = orders.first(where: { $0.id == id }) else {
                     let remedy =
-                        "The source has not sent it. Allow the link's user read on the topic there, and finish the "
-                        + "upgrade of this cluster. If the source has lost the subjects, order the erasure again."
+                        "The source has not sent it. Allow the link's user read on the topic there. If the "
+                        + "source has lost the subjects, order the erasure again."
                     findings.append(
                         Finding(
                             kind: hasRoom ? .lack : .pending, id: id, problem: problem, remedy: hasRoom ? remedy : ""))
@@ -212,7 +212,7 @@ struct ErasureExchange: Sendable {
 
     // MARK: Earlier releases
 
-    /// A source below metadata level 12 only lists its latest orders, and neither sends nor takes a certified one.
+    /// A cluster below metadata level 12 knows only its latest orders, and neither sends nor takes a certified one.
     private func compareByList(
         _ own: [Erasure], with peer: ErasurePeer, for all: [Mirror], in round: LinkRound
     ) async throws -> [Finding] {
