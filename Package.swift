@@ -144,7 +144,7 @@ let protocols: [Target] = [
             "ClusterSecurity",
             "Transport", "TestServer",
         ]),
-    tests("HTTPRouting", ["Transport", "HTTPRouting", "NIOCore", "NIOPosix"]),
+    tests("HTTPRouting", ["Transport", "HTTPRouting", "HTTPTypes", "Hummingbird", "Logging", "NIOCore", "NIOPosix"]),
     tests(
         "HTTPCalls",
         [
