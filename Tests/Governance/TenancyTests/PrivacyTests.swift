@@ -29,6 +29,13 @@ struct PrivacyTests {
         }
     }
 
+    @discardableResult
+    private mutating func add(to request: PrivacyRequest) throws -> PrivacyPlace {
+        let place = PrivacyPlace("orders", id: .zero, in: "production", .named, of: request)
+        try world.rows.decide { try $0.privacy.add([place]) }
+        return try #require(try world.rows.find(PrivacyPlace.self, place.id))
+    }
+
     private func stored() throws -> PrivacyRequest { try #require(try world.rows.find(PrivacyRequest.self, "p1")) }
     private func keepsHashes() throws -> Bool { try world.rows.find(PrivacySubjects.self, "p1") != nil }
 
@@ -138,8 +145,7 @@ struct PrivacyTests {
 
     @Test("of two portals that take the same step, one counts")
     mutating func steps() throws {
-        let place = PrivacyPlace("orders", id: .zero, in: "production", .named, of: try open(.find))
-        try world.rows.decide { try $0.privacy.add([place]) }
+        let place = try add(to: try open(.find))
         var next = place
         next.readCount = 10
         let counted = try (0..<2).map { _ in try world.rows.decide { try $0.privacy.advance(place, to: next) } }
@@ -150,8 +156,7 @@ struct PrivacyTests {
     @Test("a repeated request remembers whom it has erased, and drops its hashes when it is certified")
     mutating func repeating() throws {
         let officer = officer
-        let place = PrivacyPlace("orders", id: .zero, in: "production", .named, of: try open(.erase))
-        try world.rows.decide { try $0.privacy.add([place]) }
+        let place = try add(to: try open(.erase))
         var certificate = ErasureCertificate(id: "production/o", text: "", limits: [])
         certificate.reached = ["", "far"].map { .init("orders", inCluster: $0, found: SubjectSet([1])) }
         try world.rows.decide { try $0.privacy.take(certificate, hash: "5e", for: place) { "cluster \($0)" } }
@@ -159,9 +164,7 @@ struct PrivacyTests {
         #expect(try stored().state == .incomplete && !stored().isCertified && keepsHashes())
 
         let again = try world.rows.decide { try $0.privacy.repeat("p1", in: ["production"], by: officer) }
-        try world.rows.decide {
-            try $0.privacy.add([PrivacyPlace("orders", id: .zero, in: "production", .named, of: again)])
-        }
+        try add(to: again)
         let places = try world.rows.all(PrivacyPlace.self, where: "request", is: "p1")
         #expect(places.map(\.environment) == ["cluster far", "production"] && places.map(\.attempt) == [1, 2])
         #expect(places.allSatisfy { $0.erased == SubjectSet([1]) } && places[1].orderHash == nil)

@@ -92,8 +92,8 @@ public struct PrivacyPlace: Row, Hashable {
     public var isReached = false
     /// The topic's own order, and once that has ended its certificate's hash and its verdict in JSON.
     public var order, orderHash, orderVerdict: String?
-    /// `notable` if there is something to tell about the place; for the index.
-    public private(set) var mark: String?
+    /// For indexes: the request, if there is something to tell about the place, and while the place is not done.
+    private var notableIn, openIn: String?
 
     public init(_ topic: String, id: TopicID?, in environment: String, _ reason: Reason, of request: PrivacyRequest) {
         (self.request, attempt) = (request.id, request.attempt)
@@ -108,15 +108,13 @@ public struct PrivacyPlace: Row, Hashable {
         "\(request)/\(environment)/\(topic)"
     }
 
-    public static let notable = "notable"
-
     /// The place as it is stored.
     var marked: PrivacyPlace {
         var place = self
         let isQuiet =
             found.isEmpty && possible.isEmpty && erased.isEmpty && unreadCount == 0 && obstacle == nil && trouble == nil
             && foreignSource == nil
-        place.mark = isQuiet ? nil : Self.notable
+        (place.notableIn, place.openIn) = (isQuiet ? nil : request, phase == .done ? nil : request)
         return place
     }
 

@@ -17,12 +17,16 @@ struct PlaceOrders: SubjectService {
     /// A cluster takes 200 open orders. The rest is left to teams, operators and links.
     private static let openCountMax = 100
 
-    /// - Parameter retries: Whether to try the orders again that were refused.
+    /// - Parameter retries: Whether to try the orders again that were refused. Other rounds read only the first places.
     func round(retries: Bool) async throws {
         let (places, openCount) = try await store.read { rows in
             let open = try rows.all(
                 Erasure.self, matching: ["environment": cluster.name, "state": "open"], atMost: Self.openCountMax)
-            return (try rows.privacy.places(of: request, in: cluster.name, .ordering, atMost: .max), open.count)
+            return (
+                try rows.privacy.places(
+                    of: request, in: cluster.name, .ordering, atMost: retries ? .max : 2 * Self.openCountMax),
+                open.count
+            )
         }
         for place in places where place.order != nil { try await follow(place) }
         let unordered = places.filter { $0.order == nil && (retries || $0.trouble == nil) }.shuffled()

@@ -18,53 +18,60 @@ struct PlaceScan: SubjectService {
 
     func slice(of old: PrivacyPlace) async throws {
         var (place, finds) = (old, [PrivacyFinds]())
+        place.trouble = nil
         do {
-            finds = try await read(&place)
+            // What was read before a fetch has failed is kept, or a slow object store would never let the scan end.
+            do { try await read(&place, &finds) } catch { place.trouble = "\(error)" }
+            // Fetches go by name, so what they have brought counts only if the topic is still the same.
+            if let partitionCount = try await cluster.topics.partitionCount(of: old) {
+                if place.cursor.partition >= partitionCount { place.endScan(of: request.action, at: clock.now) }
+            } else {
+                (place, finds) = (old, [])
+                place.end(at: clock.now, because: .deleted)
+            }
         } catch {
-            try Task.checkCancellation()
-            place = old
+            (place, finds) = (old, [])
             place.trouble = "\(error)"
         }
+        try Task.checkCancellation()
         try await store.changeIfNeeded { [place, finds] in try $0.privacy.advance(old, to: place, finds: finds) }
     }
 
-    private func read(_ place: inout PrivacyPlace) async throws -> [PrivacyFinds] {
+    private func read(_ place: inout PrivacyPlace, _ finds: inout [PrivacyFinds]) async throws {
+        guard let partitionCount = try await cluster.topics.partitionCount(of: place) else { return }
         var reader = try await PlaceReader(place, subjects, showsHits: false, in: cluster, store)
-        guard let partitionCount = try await cluster.topics.partitionCount(of: place) else {
-            place.end(at: clock.now, because: .deleted)
-            return []
-        }
-        let (before, end) = (place, clock.end(of: .privacySlice))
-        var finds: [PrivacyFinds] = []
-        // At least one step, so that a slow look-up cannot keep the scan from moving.
-        var hasTime = true
-        while hasTime, place.cursor.partition < partitionCount {
+        let end = clock.end(of: .privacySlice)
+        var current: PartitionScan?
+        while place.cursor.partition < partitionCount {
             let index = place.cursor.partition
-            var rest = place.cursor.rest.map { Offset($0.lowerBound)..<Offset($0.upperBound) }
-            if rest == nil { rest = try await reader.offsets(of: index) }
-            var scan = PartitionScan(reader.partition(index), rest ?? .zero..<Offset.zero, isBackward: false, count: 1)
-            while hasTime, !scan.rest.isEmpty {
+            var scan = if let current { current } else { try await begin(at: place.cursor, reader) }
+            if !scan.rest.isEmpty {
                 let progress = try await reader.step(&scan).progress
                 place.add(progress, of: index)
-                if request.action == .export, !progress.hits.isEmpty, place.foundCount <= Self.exportedCountMax {
+                if request.action == .export, place.foundCount > Self.exportedCountMax {
+                    place.obstacle = .tooManyRecords
+                } else if request.action == .export, !progress.hits.isEmpty {
                     finds.append(PrivacyFinds(progress.hits.map(\.offset.rawValue), in: place, partition: index))
                 }
-                hasTime = clock.uptime < end && finds.reduce(0) { $0 + 20 + $1.offsets.count } < Self.findCountMax
             }
-            place.cursor.rest = scan.rest.isEmpty ? nil : scan.rest.lowerBound.rawValue..<scan.rest.upperBound.rawValue
-            if scan.rest.isEmpty { place.cursor.partition += 1 }
-            hasTime = hasTime && clock.uptime < end
+            current = scan.rest.isEmpty ? nil : scan
+            place.cursor.rest = current.map { $0.rest.lowerBound.rawValue..<$0.rest.upperBound.rawValue }
+            if current == nil { place.cursor.partition += 1 }
+            // A row takes as much room as 20 positions.
+            guard clock.uptime < end, finds.reduce(0, { $0 + 20 + $1.offsets.count }) < Self.findCountMax else {
+                return
+            }
         }
-        // Fetches go by name, so what they have brought counts only if the topic is still the same.
-        guard let lastCount = try await cluster.topics.partitionCount(of: place) else {
-            place = before
-            place.end(at: clock.now, because: .deleted)
-            return []
-        }
-        if request.action == .export, place.foundCount > Self.exportedCountMax { place.obstacle = .tooManyRecords }
-        place.trouble = nil
-        if place.cursor.partition >= lastCount { place.endScan(of: request.action, at: clock.now) }
-        return finds
+    }
+
+    private func begin(at cursor: PrivacyPlace.Cursor, _ reader: PlaceReader) async throws -> PartitionScan {
+        let rest =
+            if let rest = cursor.rest {
+                Offset(rest.lowerBound)..<Offset(rest.upperBound)
+            } else {
+                try await reader.offsets(of: cursor.partition)
+            }
+        return PartitionScan(reader.partition(cursor.partition), rest, isBackward: false, count: 1)
     }
 }
 

@@ -94,9 +94,9 @@ package struct PrivacyService: SubjectService {
     ) async throws -> Page<PrivacyPlaceItem> {
         try await store.read { rows in
             let request = try rows.privacy.request(id, for: account)
-            let ids = try rows.rows.ids(
-                PrivacyPlace.kind, where: .member("request", is: id),
-                in: .first(.member("mark", is: PrivacyPlace.notable)), from: start, atMost: count + 1)
+            let notable = try rows.rows.ids(PrivacyPlace.kind, where: "notableIn", is: id)
+            let (all, isNotable) = (try rows.rows.ids(PrivacyPlace.kind, where: "request", is: id), Set(notable))
+            let ids = (notable + all.lazy.filter { !isNotable.contains($0) }.prefix(start + count + 1)).dropFirst(start)
             let places = try ids.prefix(count).compactMap { try rows.find(PrivacyPlace.self, $0) }
             return Page(
                 items: places.compactMap { $0.counted(for: request) }.map {
@@ -135,12 +135,8 @@ package struct PrivacyService: SubjectService {
     private func item(_ request: PrivacyRequest) -> PrivacyItem { PrivacyItem(request, at: Moment(clock.now)) }
 
     private func progress(of request: PrivacyRequest, _ rows: StoredRows) throws -> PrivacyItem.Progress {
-        let own = RowCondition.member("request", is: request.id)
-        let open = RowCondition.all([own, .member("phase", among: ["waiting", "scanning", "ordering"])])
-        let (count, openCount) = (
-            try rows.rows.ids(PrivacyPlace.kind, where: own).count,
-            try rows.rows.ids(PrivacyPlace.kind, where: open).count
-        )
+        let count = try rows.rows.ids(PrivacyPlace.kind, where: "request", is: request.id).count
+        let openCount = try rows.rows.ids(PrivacyPlace.kind, where: "openIn", is: request.id).count
         return PrivacyItem.Progress(
             placeCount: count, finishedPlaceCount: count - openCount,
             skippedTopicCount: request.skippedCounts.values.reduce(0, +),

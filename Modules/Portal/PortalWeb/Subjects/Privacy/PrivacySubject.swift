@@ -6,7 +6,9 @@ internal import PortalService
 enum PrivacySubject {
     static let definition = Subject(
         api: PrivacyAPI.self, pages: PrivacyPages.self, jobs: [.privacyWork, .privacyDesk],
-        indexedMembers: ["state", "createdAt", "forgetsAt", "request", "phase", "mark", "request,environment,phase"])
+        indexedMembers: [
+            "state", "createdAt", "forgetsAt", "request", "notableIn", "openIn", "request,environment,phase",
+        ])
 }
 
 enum PrivacyPath {
