@@ -70,7 +70,10 @@ struct ForgottenErasures: Sendable {
         let folder = try await SnapshotFolder(of: host.cluster.broker.clusterID, on: host)
         // Only a new snapshot replaces one that is damaged, or that a later release has written.
         let cause: String
-        do { return try await find(in: folder, on: host) } catch let damage as SnapshotDamage {
+        do {
+            try await find(in: folder, on: host)
+            return
+        } catch let damage as SnapshotDamage {
             cause = damage.description
         } catch let error as RPCError where error.code == .refused {
             cause = error.message
