@@ -69,7 +69,7 @@ def test_a_mirror_gets_no_record_before_the_mask_and_reports_its_copies(home: Si
     for words in (("link", "status"), ("doctor", "stopped-mirrors")):
         assert f"gets no records until it has the topic's {MASKS}" in " ".join(home.myelin(*words, check=False).stdout.split())
 
-    standby.myelin("policy", "delete", "bare", "--yes")
+    standby.myelin("policy", "remove", "bare")
     links.until_mirrored(home, standby, "cards", "dr.cards")
     assert masks(standby, "dr.cards") == masks(standby, "view") == ["card"]
     until(lambda: ("tier", "view", "us-east") in places(home, "cards"), "the source knows the copy of its mirror")
