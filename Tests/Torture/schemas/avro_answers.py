@@ -113,4 +113,5 @@ def main(seed, count):
         count -= 1
 
 
-main(*map(int, sys.argv[1:]))
+if __name__ == "__main__":
+    main(*map(int, sys.argv[1:]))

@@ -189,4 +189,5 @@ def main(seed, count):
 
 TYPES = descriptor_pb2.FieldDescriptorProto.Type
 SCALARS_BY_TYPE = {TYPES.Value(f"TYPE_{name.upper()}"): name for name in SCALARS}
-main(*map(int, sys.argv[1:]))
+if __name__ == "__main__":
+    main(*map(int, sys.argv[1:]))
