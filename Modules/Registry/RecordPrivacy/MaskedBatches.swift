@@ -14,7 +14,7 @@ package struct TopicMask: Hashable, Sendable {
 
 /// What a masked reader gets of the first batches of a read.
 package struct MaskedBatches: Sendable {
-    /// Why the masker did not go on to the next batch.
+    /// Why the masker did not continue with the next batch.
     package enum End: Equatable, Sendable {
         /// No whole batch is left.
         case complete

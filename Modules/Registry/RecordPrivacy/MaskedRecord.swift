@@ -116,8 +116,8 @@ struct MaskedRecord {
         }
     }
 
-    /// The message of a failure often quotes the record, in a form that no mask can follow. This covers the dead letters
-    /// of Myelin, Connect, Streams and Spring, and those of applications that name their headers alike.
+    /// The message of a failure often quotes the record, in a form that no mask can follow. This covers the dead
+    /// letters of Myelin, Connect, Streams and Spring, and those of applications that name their headers alike.
     private static func mayQuoteRecord(_ name: String, _ value: SharedBytes) -> Bool {
         // Most names are decided by their end, before any costly comparison of strings.
         guard let last = name.utf8.last, "enr".utf8.contains(last | 0x20) else { return false }

@@ -42,7 +42,7 @@ final class AvroPlan {
     private var memberDefaults: [Int: [UInt8]] = [:]
     private var enumDefaults: [Int: Int] = [:]
 
-    /// - Parameter synonyms: For a mask, the aliases that the portal applies to every field of a name; nil for subjects.
+    /// - Parameter synonyms: For a mask, the aliases that the portal applies to every field of a name.
     init(_ schema: AvroSchema, history: FieldHistory, synonyms: [String: [String]]?, matcher: PathMatcher) {
         table = FieldTable(matcher)
         // The nodes of the definitions follow the first one, in their order.

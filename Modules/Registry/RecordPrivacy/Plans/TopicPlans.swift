@@ -48,7 +48,7 @@ final class TopicPlans {
         var generation: Int
     }
 
-    /// Above this estimate, everything is compiled anew. The largest schema takes about a quarter of it.
+    /// Above this estimate, everything is compiled again. It is room for a few of the largest schemas.
     private static let byteCountMax = 64 << 20
 
     let purpose: Purpose
