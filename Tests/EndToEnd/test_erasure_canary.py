@@ -95,7 +95,8 @@ class History:
     def erase_on_the_mirror_and_promote(self) -> None:
         topic = self.dice.choice(list(self.topics))
         order = certified(self.standby, self.order(self.standby, topic, self.mirrored(topic)))
-        until(lambda: f"erase repeat {order['id']}" in str(links.status(self.standby, "dr")), "the source lacks the order")
+        until(lambda: f"erase repeat {order['id']}" in str(links.status(self.standby, "dr")), "the source lacks the order",
+              facts=lambda: self.standby.myelin("link", "status", "dr", check=False).stdout)
         assert order["id"] in self.standby.myelin("doctor", check=False).stdout
         plan = json.loads(self.standby.myelin("link", "promote", "dr", "--dry-run", "--output", "json", check=False).stdout)
         assert f"erasure:{order['id']}" in plan["unaccepted"]

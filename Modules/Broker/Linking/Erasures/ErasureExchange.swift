@@ -66,8 +66,7 @@ struct ErasureExchange: Sendable {
         let concerned = Set((gaps.here + gaps.there).map(\.topic))
         let pair = try await peer.pair(
             for: mirrors.filter { concerned.contains($0.topic) }, in: round.image, isThorough: true)
-        // A mirror outlives its source's topic, which then neither gives nor takes orders.
-        let live = Set(pair.mirrors.filter { pair.counterpart(of: $0) != nil }.map(\.topic))
+        let live = Set(pair.mirrors.filter(pair.isExchanging).map(\.topic))
         // The duty takes the orders that wait for this link, with all their topics.
         let awaited = Set(round.isFailback ? [] : theirs.awaitingIDs)
         let here = gaps.here.filter { live.contains($0.topic) && !awaited.contains($0.id) }

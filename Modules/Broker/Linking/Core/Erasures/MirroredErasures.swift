@@ -23,6 +23,13 @@ struct MirroredErasures {
         known[mirror.sourceTopic].flatMap { $0.id == mirror.sourceID ? $0 : nil }
     }
 
+    /// A mirror outlives its source's topic. And once a former source mirrors its successor, its own link compares the
+    /// two, and an order that is placed on it stays there like any mirror's.
+    func isExchanging(_ mirror: Mirror) -> Bool {
+        guard let other = counterpart(of: mirror) else { return false }
+        return mirror.state != .writable || other.state != Mirror.State.mirroring.rawValue
+    }
+
     /// The handovers of the source's topic, if it has taken over from the one here.
     private func successorHandovers(of mirror: Mirror) -> [Handover]? {
         guard let other = counterpart(of: mirror), other.state == Mirror.State.writable.rawValue,
