@@ -11,6 +11,7 @@ package struct LogCompactor {
     package func startCleaner(with worker: any CompactionWorker) {
         let cleaner = Cleaner(shard: shard, worker: worker)
         shard.duties?.cleaner = cleaner
+        shard.duties?.cleanerWorker = worker
         cleaner.start()
     }
 

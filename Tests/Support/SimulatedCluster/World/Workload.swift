@@ -48,7 +48,7 @@ package enum Milestone: String, CaseIterable, Sendable {
     case oldFoldersStarted = "recovery: old folders started"
     case erasureCertified = "erasure: certificates"
     case erasureRepeated = "erasure: orders placed again"
-    case failbackAfterErasure = "erasure: failbacks of a named cluster"
+    case failbackAfterErasure = "erasure: failbacks that owe one"
     case canaryRejected = "erasure: dead letters of canaries"
     case residencyAccepted = "erasure: residencies accepted"
     case residencyRefused = "erasure: residencies refused"
