@@ -44,7 +44,7 @@ struct WebhookBody {
         details["product"] = request.product
         details["application"] = request.access?.application
         details["operation"] = request.access?.operation.rawValue
-        details["masked"] = request.access?.maskedIfReading.map { "\($0)" }
+        details["masked"] = request.access?.isMasked == true ? "true" : nil
         details["copyEnvironment"] = request.copy?.environment
         details["decidedBy"] = request.decidedBy
         details["reason"] = request.reason
