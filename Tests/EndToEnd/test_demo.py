@@ -99,7 +99,7 @@ def test_marketing_gets_the_sales_without_the_cards(demo: Demo) -> None:
     (request,) = answered(ann.get("requests", params={"open": "true"}))["items"]
     assert answered(ann.post(f"requests/{request['id']}/approve")) == {"request": request["id"], "state": "approved", "masked": True}
     counts = []
-    for command in re.findall(r"^ *(kcat -F \$KEYS/.*?) *#", (ROOT / "README.md").read_text(), re.MULTILINE):
+    for command in re.findall(r"^ *(kcat -Cqe -F \$KEYS/.*?) *#", (ROOT / "README.md").read_text(), re.MULTILINE):
         done = subprocess.run(
             command, shell=True, env=clean_environment() | {"KEYS": demo.keys}, capture_output=True, text=True, timeout=PATIENCE, check=False)
         assert not done.stderr

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from portal import Account, Pages, Portal
-from tenant_clients import Application, Team, answered
+from tenant_clients import Team, answered, numbers
 from waiting import until
 
 CARD = "card-4711"
@@ -35,8 +35,8 @@ class Shop:
         answered(self.tills.account.post(f"requests/{request}/approve"))
         return request
 
-    def gets_card(self, application: Application | None = None) -> bool:
-        (record,) = (application or self.offers).read(self.topic, 1, "sums", errors=[], partition=0)
+    def gets_card(self) -> bool:
+        (record,) = self.offers.read(self.topic, 1, f"sums-{next(numbers)}", errors=[], partition=0)
         assert json.loads(record.value())["cents"] == 250
         return CARD.encode() in record.value()
 
@@ -61,7 +61,7 @@ def test_the_approver_chooses_and_the_broker_enforces_it(shop: Shop) -> None:
     assert "approved (masked)" in shop.tool(owner, "request", "approve", request, "--masked")
     assert shop.operations() == ["read-masked"] and not shop.gets_card()
     assert [one["masked"] for one in shop.tills.get(f"topics/{shop.topic}")["access"]] == [True]
-    until(lambda: any("access=masked" in one["detail"] and request in str(one) for one in shop.portal.audit()))
+    until(lambda: any("access=masked" in str(one) and request in str(one) for one in shop.portal.audit()))
 
     full = shop.grant()
     assert shop.operations() == ["read"] and shop.gets_card()
@@ -97,7 +97,7 @@ def test_no_feature_of_the_portal_gives_a_masked_reader_the_card(shop: Shop) -> 
         texts += [pages.text(f"/topics/{topic}{tab}") for tab in ("", "/records")]
         assert all("250" in text and CARD not in text for text in texts)
         assert not shop.ads.get(f"topics/{topic}/records", contains=CARD)["items"]
-    assert ads.post(f"topics/{dead}/dead-letters/resend", {"letters": ["0:0"]}).status_code == 403
+    assert ads.post(f"topics/{dead}/dead-letters/resend", {"letters": [{"partition": 0, "offset": 0}]}).status_code == 403
 
 
 def test_a_file_declares_a_masked_grant_for_a_product(shop: Shop, tmp_path: Path) -> None:

@@ -55,6 +55,11 @@ def test_a_reader_asks_for_a_copy_and_the_owner_grants_pays_and_ends_it(portal):
     ]:
         assert "is a mirror of" in answered(shop.account.call(method, f"topics/{orders}{path}{OVERSEAS}", body), 409)["detail"]
 
+    def places() -> list[tuple[str, str, str, bool | None]]:
+        found = shop.get(f"topics/{orders}/places")["places"]
+        return [(one["kind"], one["environment"], one["topic"], one.get("protection", {}).get("hasMasks")) for one in found]
+    until(lambda: places() == [("topic", "production", orders, True), ("mirror", "overseas", orders, True)], facts=places)
+
     abroad = reader_overseas(reports, shop, orders)
     assert len(abroad.read(orders, 50, "abroad")) == 50
     wish = {"application": abroad.name, "operation": "write", "purpose": "Corrections"}

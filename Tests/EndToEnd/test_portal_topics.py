@@ -112,7 +112,7 @@ def test_ask_for_and_approve_access(portal, browser):
     assert "holds personal data" in browser.visit(f"requests/{first}")
     browser.examine("topics-request")
     browser.click("=Approve")
-    assert "parcels.sender\tread\t31 January 2090" in browser.visit(f"topics/{topic}/access")
+    assert "parcels.sender\tread masked\t31 January 2090" in browser.visit(f"topics/{topic}/access")
     browser.examine("topics-access")
     assert "a@example.com" not in browser.visit(f"topics/{topic}")
     browser.examine("topics-overview")
