@@ -81,6 +81,9 @@ package struct RetirementService: SubjectService {
         -> Retirement
     {
         let environment = try self.environment(environment)
+        // The step `deleted` is shown a moment before the topic has left the cluster and the catalogue.
+        let latest = try await store.read { try $0.retirements.list(of: name, in: environment.name).last }
+        if let latest, latest.step == .deleted, latest.state != .ready { try await settle(latest) }
         // A client may have created a topic of that name, which the catalogue does not have yet.
         try await service.topics.catalog(name, in: environment)
         return try await settled { try $0.retirements.restoreTopic(name, in: environment.name, by: account) }
