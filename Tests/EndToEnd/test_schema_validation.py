@@ -207,8 +207,10 @@ def test_a_dead_letter_topic_that_cannot_keep_a_record_makes_the_batch_fail(node
 def test_dead_letters_need_the_producers_right_to_write_them(certificates, secure_node):  # noqa: F811
     ann, admin = as_user(certificates, "ann", "secret"), as_admin(certificates)
     secure_node.myelin("topic", "create", "payments", environment=admin)
-    secure_node.myelin("topic", "create", "orders", "--set", f"{LEVEL}=id", "--set", f"{DEAD_LETTERS}=payments",
-                       environment=ann)
+    creation = ("topic", "create", "orders", "--set", f"{LEVEL}=id", "--set", f"{DEAD_LETTERS}=payments")
+    # Naming the topic would change its protection.
+    assert "may not write topic 'payments'" in secure_node.myelin(*creation, environment=ann, check=False).stderr
+    secure_node.myelin(*creation, environment=admin)
     refused = secure_node.myelin("topic", "produce", "orders", input="text\n", environment=ann, check=False)
     assert "the dead-letter topic 'payments' may not be written by User:ann" in refused.stderr
     secure_node.myelin("acl", "allow", "--user", "ann", "--operation", "write", "--topic", "payments",
