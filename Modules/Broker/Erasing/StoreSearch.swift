@@ -136,7 +136,8 @@ struct StoreSearch {
             for version in part {
                 guard let fault = faults[version] else { continue }
                 guard fault.kind == .refused else { throw fault }
-                refusals[version] = fault.reason
+                // Tenants read the certificate, and the request has the store's address.
+                refusals[version] = String(fault.reason.split(separator: " was answered with ").last ?? "")
             }
         }
         return refusals

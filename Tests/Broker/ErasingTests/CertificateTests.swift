@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import AdminProtocol
+import BrokerPorts
 import ClusterControl
 import Erasing
+import FakePorts
 import Metadata
 import ObjectStorage
 import Primitives
@@ -135,5 +137,30 @@ struct CertificateTests {
             try order(version: 2, field: "field:a").subjects == HashedSubjects(key: 1, hashes: [2, 1], decodes: true))
         #expect(throws: RPCError.self) { try order(version: 1, field: "field:a") }
         #expect(throws: RPCError.self) { try order(version: 3, field: "key") }
+    }
+
+    @Test(
+        "a target that cannot decode gets a raw order only if raw bytes have matched everything",
+        arguments: [false, true])
+    func olderTarget(isDecoded: Bool) async throws {
+        let store = try Store()
+        let (cluster, service) = (store.cluster, ErasureService(in: store.cluster, store.cluster))
+        let topic = try #require(cluster.snapshot.image.topic(named: "orders")).id
+        _ = try cluster.run(AnnounceCopies(cluster: "there", link: "dr", region: nil, [.init(of: topic, named: "m")]))
+            .get()
+        func offers() async throws -> [Bool?] {
+            try await service.orders(.with { ($0.clusterID, $0.link) = ("there", "dr") }, store).orders
+                .map { try ErasureDocument.order(in: $0).subjects?.decodes }
+        }
+        _ = try await service.start(
+            .with { ($0.id, $0.topic, $0.subjects) = ("e", "orders", [SharedBytes("ann")]) }, store)
+        #expect(try await offers() == [])
+
+        _ = store.report(.found(SubjectSet([0]), in: topic, isDecoded: isDecoded), about: "e")
+        let eraser = Eraser()
+        eraser.start(on: store, cluster)
+        try await cluster.until { $0.erasure("e")?.progress.stage == .awaitingMirrors }
+        await eraser.stop()
+        #expect(try await offers() == [isDecoded])
     }
 }
