@@ -25,21 +25,7 @@ struct EraseStart: ParsableCommand, NodeCommand {
     @Option(help: ArgumentHelp("The topic.", valueName: "name"), completion: .topics)
     var topic: String
 
-    @Option(
-        name: .customLong("subject"), parsing: .unconditionalSingleValue,
-        help: ArgumentHelp("One person. Can be repeated.", valueName: "key"))
-    var subjects: [String] = []
-
-    @Option(
-        help: ArgumentHelp("A list or a CSV file; - is standard input.", valueName: "path"),
-        completion: .file())
-    var subjectsFile: String?
-
-    @Option(help: ArgumentHelp("The file's column with the subjects, by title or number.", valueName: "column"))
-    var column: String?
-
-    @Flag(help: "Take each line as one subject, and question none.")
-    var verbatim = false
+    @OptionGroup var people: SubjectOptions
 
     @Option(help: "How the subjects are written, if the records have them in binary.")
     var encoding = SubjectEncoding.text
@@ -52,11 +38,6 @@ struct EraseStart: ParsableCommand, NodeCommand {
 
     @OptionGroup var confirmation: ConfirmationOptions
     @OptionGroup var common: CommonOptions
-
-    func validate() throws {
-        if subjects.isEmpty, subjectsFile == nil { throw ValidationError("Give --subject or --subjects-file") }
-        if column != nil, subjectsFile == nil { throw ValidationError("--column needs --subjects-file") }
-    }
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         var request = Admin.ErasureStartRequest()
@@ -84,45 +65,15 @@ struct EraseStart: ParsableCommand, NodeCommand {
 
     /// No message quotes a subject, because the tool's errors end up in the logs of pipelines.
     private func readSubjects(in context: CommandEnvironment) throws -> [(place: String, bytes: SharedBytes)] {
-        let options = SubjectList.Options(isVerbatim: verbatim || encoding != .text, column: column)
-        var texts: [(place: String, text: String)] = []
-        func add(from origin: String, _ place: (Int) -> String, _ read: () throws -> SubjectList) throws {
-            do {
-                let list = try read()
-                for note in list.notes { context.console.note("\(origin): \(note).".printable) }
-                texts += zip(list.lines, list.subjects).map { (place($0), $1) }
-            } catch let refusal as SubjectList.Refusal {
-                throw Failure.usage("\(origin): \(refusal)", advice: refusal.advice)
-            }
-        }
-        if !subjects.isEmpty {
-            try add(from: "--subject", { "--subject number \($0)" }) {
-                try SubjectList(keys: subjects, isVerbatim: options.isVerbatim)
-            }
-        }
-        if let subjectsFile {
-            let file = try TextFile(subjectsFile, in: context)
-            try add(from: file.name, { "line \($0) of \(file.name)" }) { try SubjectList(file.text, options) }
-        }
+        var people = people
+        people.verbatim = people.verbatim || encoding != .text
+        let given = try people.read(in: context)
         var seen = Set<[UInt8]>()
-        return try texts.compactMap { place, text in
+        return try zip(given.places, given.keys).compactMap { place, text in
             guard let bytes = encoding.decode(text), !bytes.isEmpty else {
                 throw Failure.usage("\(place) is not valid \(encoding)", advice: [])
             }
             return seen.insert(bytes).inserted ? (place, SharedBytes(bytes)) : nil
-        }
-    }
-}
-
-extension SubjectList.Refusal {
-    /// The options of the tool that let the list pass.
-    var advice: [String] {
-        let verbatim = "If the keys are meant exactly as they are written, add --verbatim."
-        return switch wayOut {
-        case .verbatim: [verbatim]
-        case .column:
-            ["If it is a table, name the column with the keys: --column TITLE, or --column NUMBER.", verbatim]
-        case nil: []
         }
     }
 }

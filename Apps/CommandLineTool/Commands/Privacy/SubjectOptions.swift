@@ -4,7 +4,7 @@ import ArgumentParser
 import Text
 import TextFiles
 
-/// The people of a command that goes through the portal.
+/// The people of an erasure or a privacy request.
 struct SubjectOptions: ParsableArguments {
     @Option(name: .customLong("subject"), parsing: .unconditionalSingleValue, help: "A person's key. Can be repeated.")
     var subjects: [String] = []
@@ -68,5 +68,18 @@ struct GivenSubjects {
             context.console.note("not found: \(places[index])".printable)
         }
         if missing.count > Self.shownCountMax { context.console.note("and \(missing.count - Self.shownCountMax) more") }
+    }
+}
+
+extension SubjectList.Refusal {
+    /// The options of the tool that let the list pass.
+    fileprivate var advice: [String] {
+        let verbatim = "If the keys are meant exactly as they are written, add --verbatim."
+        return switch wayOut {
+        case .verbatim: [verbatim]
+        case .column:
+            ["If it is a table, name the column with the keys: --column TITLE, or --column NUMBER.", verbatim]
+        case nil: []
+        }
     }
 }
