@@ -10,7 +10,6 @@ from collections.abc import Callable, Iterator
 from contextlib import closing
 from typing import Any
 
-import cluster_wire
 import key_wire
 import links
 import logins
@@ -195,8 +194,7 @@ def test_tiered_records_and_the_rpc_port_are_masked(shop: Shop, topic: str) -> N
 
     def is_only_in_the_store() -> bool:
         shop.myelin("tier", "flush", topic, check=False)
-        with cluster_wire.connect(shop.bootstrap) as connection:
-            return cluster_wire.list_offsets(connection, topic, {0: -1}, -4)[0] == (0, 10)
+        return [int(file.stem) for file in (shop.data / f"{topic}-0").glob("*.log")] == [10]
     until(is_only_in_the_store)
     assert sums(consume(shop, topic)) == list(range(10))
     told = shop.myelin("topic", "consume", topic, "--max", "10", environment={"MYELIN_USER": "crm", "MYELIN_PASSWORD": PASSWORD})
@@ -307,5 +305,5 @@ def test_a_grant_follows_a_link_with_its_effect_and_a_masked_link_copies_nothing
         standby.myelin(
             "link", "create", "masked", "--source", shop.address, "--source-config", str(file), "--topics", topic,
             "--without", "groups,acls,quotas,users,schemas")
-        links.until_trouble(standby, "masked", topic, "a masked grant is not enough")
-        assert links.ends(standby, topic) == {0: 0}
+        until(lambda: "A masked grant is not enough" in str(links.status(standby, "masked")))
+        assert links.status(standby, "masked")["mirrors"] == []

@@ -68,7 +68,11 @@ package final class Masking {
         for topic in delta.removedTopics { (schemaWaits[topic.id], numbers.topics[topic.name]) = (nil, nil) }
     }
 
-    func abandon() { (turns, running, worker) = (FairTurns(), nil, nil) }
+    func abandon() {
+        // The worker may still hold its pass.
+        if let timer = running?.timer { shard.cancel(timer) }
+        (turns, running, worker) = (FairTurns(), nil, nil)
+    }
 
     /// Whether masked readers get the topic's records as they are.
     func isOpen(_ topic: TopicID) -> Bool { masks.entry(of: topic, in: shard.image) == .open }

@@ -60,7 +60,7 @@ struct CopyAnnouncement {
             round.fails(
                 "topic:\(name)",
                 "the source does not let the link read topic '\(name.dropFirst(round.link.prefix.count))'",
-                remedy: "Allow the link's user Read on the topic at the source.")
+                remedy: "Allow the link's user Read on the topic at the source. A masked grant is not enough.")
         }
         return wanted.filter { problems[$0.id] == nil }
     }
