@@ -87,9 +87,9 @@ class Shop(Node):
     def crm(self) -> dict[str, Any]:
         return logins.librdkafka_settings(self.address, "SCRAM-SHA-512", "crm", PASSWORD) | {"log_level": 0}
 
-    def offer(self, topic: str, settings: dict[str, str] | None = None) -> None:
+    def offer(self, topic: str, settings: dict[str, str] | None = None, partitions: int = 1) -> None:
         """Creates a masked topic, and lets `crm` consume it in groups whose names begin like it."""
-        links.create(self, topic, settings=MASKED | (settings or {}))
+        links.create(self, topic, partitions, MASKED | (settings or {}))
         self.myelin("acl", "allow", "--user", "crm", "--consume", "--masked", "--topic", topic, "--group", f"{topic}*")
 
     def metric(self, start: str) -> float:
@@ -118,19 +118,21 @@ def sale(number: int) -> bytes:
     return json.dumps({"sum": number, "card": CARD}).encode()
 
 
-def avro_sales(shop: Shop, topic: str, numbers: range) -> list[bytes]:
-    serialize = AvroSerializer(SchemaRegistryClient({"url": shop.registry}), SCHEMA)
+def avro_sales(shop: Shop, topic: str, numbers: range, schema: str = SCHEMA) -> list[bytes]:
+    serialize = AvroSerializer(SchemaRegistryClient({"url": shop.registry}), schema)
     return [serialize({"sum": number, "card": CARD}, SerializationContext(topic, MessageField.VALUE)) for number in numbers]
 
 
-def consume(shop: Shop, topic: str, then: Callable[[Consumer], object] = id, **settings: Any) -> list[Any]:
+def consume(
+    shop: Shop, topic: str, then: Callable[[Consumer], object] = id, partitions: int = 1, **settings: Any,
+) -> list[Any]:
     """What a member of a group gets up to the end of the topic."""
     found, ends = [], []
     with closing(Consumer({
             **shop.crm, "group.id": topic, "auto.offset.reset": "earliest", "enable.auto.commit": False,
             "enable.partition.eof": True, "check.crcs": True, "fetch.wait.max.ms": 10, **settings})) as consumer:
         consumer.subscribe([topic])
-        for _ in turns_until(lambda: ends, f"{topic} ends"):
+        for _ in turns_until(lambda: len({end.partition() for end in ends}) == partitions, f"{topic} ends"):
             for message in consumer.consume(1_000, briefly(0.02)):
                 assert not message.error() or message.error().code() == KafkaError._PARTITION_EOF, message.error()
                 (ends if message.error() else found).append(message)
@@ -156,6 +158,19 @@ def test_a_consumer_reads_masked_avro_with_the_topics_schema_and_commits(
     assert [read(message.value(), context) for message in messages] == [{"sum": n, "card": None} for n in range(2_000)]
     assert links.committed(shop, topic, topic) == {0: 2_000}
     assert all(CARD.encode() in value for value in links.values(shop, topic))
+
+
+@pytest.mark.parametrize("fetch_bytes", [100_000, 50_000_000])
+def test_partitions_that_take_many_steps_or_fetches_arrive_whole_and_in_order(shop: Shop, topic: str, fetch_bytes: int) -> None:
+    shop.offer(topic, partitions=2)
+    values = [json.dumps({"sum": number, "card": CARD, "note": "x" * 2_000}).encode() for number in range(300)]
+    for partition, codec in enumerate(["none", "gzip"]):
+        links.produce(shop, topic, values, partition, {"compression.type": codec, "batch.num.messages": 20})
+    # librdkafka ends a connection on which a response is larger than this.
+    limits = {"fetch.max.bytes": fetch_bytes, "message.max.bytes": fetch_bytes, "receive.message.max.bytes": fetch_bytes + 512}
+    messages = consume(shop, topic, partitions=2, **limits)
+    for partition in range(2):
+        assert sums([message for message in messages if message.partition() == partition]) == list(range(300))
 
 
 def test_transactions_hold_and_consumers_pass_withheld_records(shop: Shop, topic: str) -> None:
@@ -293,8 +308,11 @@ def test_a_grant_follows_a_link_with_its_effect_and_a_masked_link_copies_nothing
         standby.myelin("link", "create", "west", *source, "--prefix", "dr.", "--without", "users")
         check = ("acl", "check", "--user", "crm", "--consume", "--masked", "--topic", f"dr.{topic}", "--group", topic)
         until(lambda: standby.myelin(*check, check=False).returncode == 0, "the grant has followed")
+        # The link copies this record before its schema.
+        evolved = SCHEMA.replace('"fields": [', '"fields": [{"name": "till", "type": "int", "default": 0}, ')
+        links.produce(shop, topic, avro_sales(shop, topic, range(1), evolved))
         links.until_mirrored(shop, standby, topic, f"dr.{topic}")
-        assert len(consume(standby, f"dr.{topic}", **{"group.id": topic})) == 3
+        assert len(consume(standby, f"dr.{topic}", **{"group.id": topic})) == 4
         assert ".west" in standby.myelin("topic", "describe", f"dr.{topic}").stdout
         standby.assert_nothing_leaked()
 

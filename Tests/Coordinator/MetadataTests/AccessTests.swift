@@ -185,6 +185,19 @@ struct AccessTests {
         #expect(later.isEmpty, "a program that knows only level 3 reads the snapshot")
     }
 
+    @Test("a masked grant is for topics only, and needs metadata level 12, which goes back only without one")
+    func maskedGrants() throws {
+        var deciding = try Deciding()
+        let lowering = UpdateFeatures([.init(name: Features.metadata.name, level: 11, direction: .safeDowngrade)])
+        #expect(try add(allow(.readMasked, .group), to: &deciding) == .operationNotOfKind(.readMasked, .group))
+        #expect(try add(allow(.readMasked), to: &deciding) == nil)
+        #expect(deciding.image.security.entries() == [allow(.readMasked)])
+        #expect(try deciding.run(lowering)[0].refusal == .factsInUse(current: Features.metadata.levelMax))
+        try deciding.run(AlterAccessEntries(removing: [AccessFilter()]))
+        #expect(try deciding.run(lowering)[0].refusal == nil)
+        #expect(try add(allow(.readMasked), to: &deciding) == .levelTooLowForMaskedGrant(11, needed: 12))
+    }
+
     @Test("a delta tells of other rules, whether from records or from images, and of none that came and went")
     func deltas() throws {
         var deciding = try Deciding()
