@@ -40,7 +40,7 @@ struct RecordWords {
         words += key.subjects
         add(record.key, decoded: schemas.decoded(.key, of: record, budget)?.value)
         let isValueRead = add(record.value, decoded: schemas.decoded(.value, of: record, budget)?.value)
-        return (words, isValueRead && key.gap == nil)
+        return (words, isValueRead && (key.gap == nil || key.gap == .ambiguous))
     }
 
     private func collect(_ value: JSONValue, into words: inout [SharedBytes]) {

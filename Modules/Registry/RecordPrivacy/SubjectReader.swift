@@ -23,6 +23,8 @@ package final class SubjectReader: Sendable {
     package enum Gap: Error, Hashable, Sendable {
         case missingSchema(SchemaTag, RecordPart)
         case undecodable
+        /// It was decoded, and any of several fields could name the person.
+        case ambiguous
     }
 
     package struct Reading: Equatable, Sendable {
@@ -34,10 +36,14 @@ package final class SubjectReader: Sendable {
 
     /// Proof: an inspection is either in the list of idle ones, or with the one thread that has taken it from there.
     private struct Loan: @unchecked Sendable {
-        let inspection: Inspection
+        /// One for each path, since each has its own shallowest field.
+        let inspections: [Inspection]
     }
 
     private let source: Source
+    private let paths: [String]
+    /// Whether the first path is all the others as one name with spaces. They count only if no field has that name.
+    private let hasSpacedName: Bool
     private let schemas: TopicPlans.Schemas
     /// Whether the topic's keys are known to have no schemas, so that one which looks like a tag is a binary number.
     private let hasPlainKeys: Bool
@@ -47,6 +53,7 @@ package final class SubjectReader: Sendable {
     /// - Parameter isLatest: Whether `registry` has every schema that was registered before the records were written.
     package init(_ source: Source, in scope: SchemaScope, registry: RegistryImage, isLatest: Bool = false) {
         (self.source, schemas) = (source, .registry(registry, scope))
+        (paths, hasSpacedName) = Self.paths(of: source)
         hasPlainKeys =
             isLatest && scope.hasSubject(for: .value, in: registry) && !scope.hasSubject(for: .key, in: registry)
     }
@@ -61,34 +68,46 @@ package final class SubjectReader: Sendable {
         schema: @escaping @Sendable (SchemaTag, RecordPart) -> ParsedSchema?
     ) {
         (self.source, schemas, hasPlainKeys) = (source, .given(versions: versions, schema), false)
+        (paths, hasSpacedName) = Self.paths(of: source)
+    }
+
+    private static func paths(of source: Source) -> ([String], hasSpacedName: Bool) {
+        guard case .field(let entry) = source else { return ([""], false) }
+        let listed = FieldPath.list(entry)
+        let isSpaced = listed.count > 1 && listed == entry.split(whereSeparator: \.isWhitespace).map(String.init)
+        return (isSpaced || listed.isEmpty ? [entry] + listed : listed, isSpaced)
     }
 
     package func read(_ record: Record) -> Reading {
-        let loan = idle.withLock { $0.popLast() } ?? Loan(inspection: makeInspection())
+        let loan =
+            idle.withLock { $0.popLast() }
+            ?? Loan(inspections: paths.map { Inspection(TopicPlans(.subjects(at: $0), schemas)) })
         defer {
             // The values of the record share the memory of its batch.
-            loan.inspection.begin(notingValues: true)
+            for inspection in loan.inspections { inspection.begin(notingValues: true) }
             idle.withLock { $0.append(loan) }
         }
         var reading = Reading()
         switch source {
         case .key:
             guard let key = record.key else { break }
-            reading = readWhole(key, header: Inspection.schemaHeader(for: .key, of: record), loan.inspection)
+            reading = readWhole(key, header: Inspection.schemaHeader(for: .key, of: record), loan.inspections[0])
         case .header(let name):
             for header in record.headers where header.key.count == name.utf8.count && header.key == SharedBytes(name) {
+                guard let whole = header.value.map({ readWhole($0, header: nil, loan.inspections[0]) }) else {
+                    continue
+                }
+                reading.subjects += whole.subjects
                 // No convention gives a header a schema, so one that only looks tagged has been read in full.
-                reading.subjects += header.value.map { readWhole($0, header: nil, loan.inspection).subjects } ?? []
+                if whole.gap == .ambiguous { reading.gap = .ambiguous }
             }
         case .field:
-            for part in RecordPart.allCases { readFields(of: part, in: record, loan.inspection, into: &reading) }
+            for (place, inspection) in loan.inspections.enumerated() {
+                let fits = readPath(in: record, inspection, into: &reading)
+                if fits, place == 0, hasSpacedName { break }
+            }
         }
         return reading
-    }
-
-    private func makeInspection() -> Inspection {
-        let paths = if case .field(let paths) = source { paths } else { "" }
-        return Inspection(TopicPlans(.subjects(at: paths), schemas))
     }
 
     /// The bytes themselves, and the one string or number that they stand for.
@@ -105,8 +124,10 @@ package final class SubjectReader: Sendable {
             if header != nil || !isBinary(key: bytes, despite: error) { reading.gap = error }
         }
         if isDecoded {
-            if !inspection.hasMetComposite, inspection.values.hidden.count == 1 {
-                decoded = inspection.values.hidden[0]
+            if inspection.doubtDepth == .max, inspection.values.hidden.count <= 1 {
+                decoded = inspection.values.hidden.first
+            } else {
+                reading.gap = .ambiguous
             }
         } else if header == nil {
             decoded = Self.binaryScalar(bytes)
@@ -115,10 +136,31 @@ package final class SubjectReader: Sendable {
         return reading
     }
 
-    private func readFields(
-        of part: RecordPart, in record: Record, _ inspection: Inspection, into reading: inout Reading
-    ) {
-        guard let content = part == .key ? record.key : record.value else { return }
+    /// Only the shallowest fields that fit count, because an erasure must not mistake `items.id` for `id`.
+    ///
+    /// - Returns: Whether any field fits the path.
+    private func readPath(in record: Record, _ inspection: Inspection, into reading: inout Reading) -> Bool {
+        var (least, subjects, isInDoubt) = (Int32.max, [SharedBytes](), false)
+        for part in RecordPart.allCases {
+            guard walk(part, of: record, inspection, gap: &reading.gap) else { continue }
+            let depth = inspection.matchDepth
+            if depth < least { (least, subjects, isInDoubt) = (depth, [], false) }
+            guard depth == least, depth < .max else { continue }
+            // Which of several fields names the person is not known, and a guess would erase other people's records.
+            if inspection.doubtDepth == depth {
+                isInDoubt = true
+            } else {
+                subjects += zip(inspection.values.hidden, inspection.depths).filter { $1 == depth }.map(\.0.text)
+            }
+        }
+        reading.subjects += subjects
+        if isInDoubt, reading.gap == nil { reading.gap = .ambiguous }
+        return least < .max
+    }
+
+    /// - Returns: Whether the inspection has seen all fields of the part.
+    private func walk(_ part: RecordPart, of record: Record, _ inspection: Inspection, gap: inout Gap?) -> Bool {
+        guard let content = part == .key ? record.key : record.value else { return false }
         let header = Inspection.schemaHeader(for: part, of: record)
         inspection.begin(notingValues: true)
         do throws(Gap) {
@@ -127,13 +169,12 @@ package final class SubjectReader: Sendable {
             if !isTagged, part == .key ? Self.opensJSON(content) : !content.isEmpty {
                 _ = try inspection.walk(plain: content, from: .bare)
             }
-            // Which of several fields names the person is not known, and a guess would erase other people's records.
-            guard !inspection.hasMetComposite else { throw .undecodable }
-            reading.subjects += inspection.values.hidden.map(\.text)
+            return true
         } catch {
-            guard part == .value || header != nil || !isBinary(key: content, despite: error) else { return }
+            guard part == .value || header != nil || !isBinary(key: content, despite: error) else { return false }
             // A missing schema comes first, because the caller can do something about it.
-            if reading.gap == nil || reading.gap == .undecodable { reading.gap = error }
+            if case .missingSchema? = gap {} else { gap = error }
+            return false
         }
     }
 

@@ -21,7 +21,6 @@ struct SubjectReaderTests {
                 .avro, #"{"type":"fixed","name":"U","size":16,"logicalType":"uuid"}"#, #""zzzzzzzzzzzzzzz0""#,
                 "7a7a7a7a-7a7a-7a7a-7a7a-7a7a7a7a7a30"
             ),
-            (.avro, avroRecord("K", ["a": #""int""#, "b": #"["null","int"]"#]), #"{"a":1,"b":null}"#, nil),
             (.protobuf, "syntax = 'proto3'; message K { sint64 id = 1; }", #"{"id":"-17"}"#, "-17"),
             (.json, "{}", #""c-17""#, "c-17"), (.json, "{}", #"{"id":17.0}"#, "17"),
         ] as [(SchemaFormat, String, String, String?)])
@@ -33,7 +32,7 @@ struct SubjectReaderTests {
     @Test(
         "a key without a schema is never undecodable",
         arguments: [
-            ("c-17", nil), (#""c-17""#, "c-17"), (#"{"id":"c-17"}"#, "c-17"), (#"{"a":1,"b":2}"#, nil), ("{x", nil),
+            ("c-17", nil), (#""c-17""#, "c-17"), (#"{"id":"c-17"}"#, "c-17"), ("{x", nil),
             ("\0\0\0\0\0\0\0\u{11}", "17"), ("\0\0\0\u{11}", "17"), ("\0\u{7f}abcdef", "35854397244466534"),
             ("\u{2}x", nil),
         ] as [(String, String?)])
@@ -53,6 +52,62 @@ struct SubjectReaderTests {
         #expect(read(isLatest: false).gap != nil && read(isLatest: true).gap == nil)
     }
 
+    @Test("a key or header with several fields yields its bytes, and is not looked at")
+    func severalFields() throws {
+        let pair = avroRecord("K", ["a": #""int""#, "b": #"["null","int"]"#])
+        let tagged = try topic.encode(#"{"a":1,"b":null}"#, topic.register(.avro, pair, under: "sales-key"))
+        let plain = SharedBytes(#"{"a":1,"b":2}"#)
+        let cases: [(SubjectReader.Source, SharedBytes)] = [
+            (.key, tagged), (.key, plain), (.key, SharedBytes("[1,2]")), (.header("user"), plain),
+        ]
+        for (source, bytes) in cases {
+            let reading = SubjectReader(source, in: topic.scope, registry: topic.image)
+                .read(Record(key: bytes, value: nil, ["user": bytes]))
+            #expect(reading.subjects == [bytes] && reading.gap == .ambiguous)
+        }
+    }
+
+    @Test(
+        "only the shallowest fields that fit name the person",
+        arguments: [
+            ("id", #"{"items":[{"id":2}],"id":1}"#, ["1"]), ("id", #"{"a":{"id":2},"id":null}"#, []),
+            ("id", #"{"before":{"id":1},"after":{"id":2,"a":{"id":3}}}"#, ["1", "2"]),
+            ("id", #"{"a":{"id":{"x":2,"y":3}},"id":1}"#, ["1"]), ("id", #"{"a.id":2,"id":1}"#, ["1"]),
+            ("id", #"{"items":[{"id":2}]}"#, nil), ("id", #"[{"id":1}]"#, ["1"]), ("$.id", #"{"a.id":2}"#, []),
+            ("$.a.id", #"{"a.id":2}"#, ["2"]), ("id, mail", #"{"id":1,"a":{"mail":"m"}}"#, ["1", "m"]),
+            ("Buyer ID", #"{"id":2,"buyerId":1}"#, ["1"]), ("a b", #"{"a":1,"b":2}"#, ["1", "2"]),
+        ] as [(String, String, [String]?)])
+    func shallowest(paths: String, value: String, subjects: [String]?) {
+        #expect(topic.subjects(.field(paths), of: Record(json: value)) == subjects)
+    }
+
+    @Test(
+        "a deeper field does not stand in for one that the schema has and the record lacks",
+        arguments: [
+            (
+                .avro,
+                avroRecord(
+                    "Sale",
+                    [
+                        "buyer": "[\"null\",\(avroRecord("B", ["id": #""int""#]))]",
+                        "a": avroRecord("A", ["item": avroRecord("I", ["id": #""int""#, "n": #""int""#])]),
+                    ]), #"{"buyer":null,"a":{"item":{"id":2,"n":3}}}"#
+            ),
+            (
+                .protobuf, "syntax = 'proto3'; message S { int32 id = 1; repeated S items = 2; int32 n = 3; }",
+                #"{"items":[{"id":2}],"n":3}"#
+            ),
+            (
+                .json, #"{"properties":{"id":{},"items":{"items":{"properties":{"n":{}}}}}}"#,
+                #"{"items":[{"id":2,"n":3}]}"#
+            ),
+        ] as [(SchemaFormat, String, String)])
+    func absent(format: SchemaFormat, schema: String, value: String) throws {
+        let record = Record(value: try topic.encode(value, topic.register(format, schema)))
+        let reader = SubjectReader(.field("id, n"), in: topic.scope, registry: topic.image)
+        for _ in 0..<2 { #expect(reader.read(record).subjects == [SharedBytes("3")] && reader.read(record).gap == nil) }
+    }
+
     @Test("each header of the name counts")
     func headers() {
         let record = Record(
@@ -63,8 +118,8 @@ struct SubjectReaderTests {
     @Test(
         "paths find people in the value and the key, in lists and in documents inside of strings",
         arguments: [
-            ("buyer", ["ann", "bob", "kim"]), ("$.buyer", ["ann", "kim"]), ("guests, /id", ["1", "x", "y"]),
-            ("items.id", ["2"]), ("id", ["1", "2"]), ("nobody", []), ("items", nil),
+            ("buyer", ["ann", "kim"]), ("$.buyer", ["ann", "kim"]), ("guests, /id", ["x", "y", "1"]),
+            ("items.id", ["2"]), ("id", ["1"]), ("old.buyer, id", ["bob", "1"]), ("nobody", []), ("items", nil),
         ] as [(String, [String]?)])
     func fields(paths: String, subjects: [String]?) {
         let value = #"{"id":1,"buyer":"ann","guests":["x","y"],"items":[{"id":2,"n":3}],"old":"{\"buyer\":\"bob\"}"}"#

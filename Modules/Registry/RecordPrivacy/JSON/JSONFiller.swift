@@ -19,6 +19,8 @@ final class JSONFiller {
 
     init(writer: JSONSchema, latest: JSONSchema?) { schemas = [writer, latest].compactMap(\.self) }
 
+    var writer: JSONSchema { schemas[0] }
+
     /// - Returns: Nil if the original is valid, and no valid replacement was found.
     func fill(_ masked: MaskedJSON, of original: JSONValue, _ budget: WorkBudget) -> JSONValue? {
         let rules = JSONRules(schemas: schemas, budget: budget)

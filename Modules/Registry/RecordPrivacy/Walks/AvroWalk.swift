@@ -81,7 +81,7 @@ struct AvroWalk {
     }
 
     private mutating func passRecord(_ fields: Range<Int>, in state: PathState) throws(DecodeError) {
-        if state == .matched, fields.count > 1 { inspection.hasMetComposite = true }
+        if fields.count > 1 { inspection.meetComposite(in: state) }
         for index in fields {
             let (member, start) = (plan.members[index], reader.position)
             let next = plan.table.state(below: member.field, from: state, budget)
@@ -98,7 +98,7 @@ struct AvroWalk {
     }
 
     private mutating func passMap(of value: Int, in state: PathState) throws(DecodeError) {
-        if state == .matched { inspection.hasMetComposite = true }
+        inspection.meetComposite(in: state)
         while let count = try readBlockCount(in: state) {
             for _ in 0..<count {
                 let keyStart = reader.position

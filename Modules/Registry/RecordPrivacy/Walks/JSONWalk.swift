@@ -69,7 +69,7 @@ struct JSONWalk {
         case .array(let elements):
             var masked: [MaskedJSON]?
             for (index, element) in elements.enumerated() {
-                guard let changed = try pass(element, in: state) else { continue }
+                guard let changed = try pass(element, in: state.inList) else { continue }
                 if masked == nil { masked = elements.map(MaskedJSON.kept) }
                 masked?[index] = changed
             }
@@ -79,7 +79,7 @@ struct JSONWalk {
     }
 
     private func pass(_ members: [JSONMember], in state: PathState) throws(DecodeError) -> MaskedJSON? {
-        if state == .matched, members.count > 1 { inspection.hasMetComposite = true }
+        if members.count > 1 { inspection.meetComposite(in: state) }
         var masked: [(name: String, value: MaskedJSON)]?
         for (index, member) in members.enumerated() {
             let next = inspection.plans.matcher.state(below: member.name, from: state, inspection.budget)

@@ -38,7 +38,7 @@ struct ProtobufWalk {
         defer { depth -= 1 }
         guard depth <= ProtobufPlan.depthMax else { throw .unreadable }
         let message = plan.messages[index]
-        if state == .matched, message.isComposite { inspection.hasMetComposite = true }
+        if message.isComposite { inspection.meetComposite(in: state) }
         let packedType = message.kind == .any ? try typeOfAny(upTo: end, group: group) : nil
         while reader.position < end {
             let start = reader.position
