@@ -47,8 +47,9 @@ final class RecordSubjects: SubjectDecoder {
             if case .missingSchema = reading.gap, readers.generation == nil || !isCurrent { return nil }
             subjects.candidates += reading.subjects
             guard reading.gap != nil else { continue }
-            subjects.candidates += UndecodedSubjects.guess(in: record, at: sources[place])
             subjects.isComplete = false
+            guard reading.gap != .ambiguous else { continue }
+            subjects.candidates += UndecodedSubjects.guess(in: record, at: sources[place])
         }
         return subjects
     }

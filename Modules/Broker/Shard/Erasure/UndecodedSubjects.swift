@@ -17,7 +17,9 @@ enum UndecodedSubjects {
         case .header: return []
         case .key: return record.key.map(strings) ?? []
         case .field(let paths):
-            let readings = FieldPath.readings(of: paths)
+            // The words of a name such as `Buyer ID` are no paths.
+            let isName = !paths.contains(",") && FieldPath.list(paths).count > 1
+            let readings = isName ? [FieldPath(name: paths)] : FieldPath.readings(of: paths)
             return [record.key, record.value].flatMap { $0.map { members(at: readings, in: $0.array) } ?? [] }
         }
     }
@@ -35,6 +37,8 @@ enum UndecodedSubjects {
     private static let quote = UInt8(ascii: "\"")
 
     /// Follows braces and names as far as the bytes have any, and skips whatever else there is.
+    ///
+    /// Paths count from the top only: the part that is lost may have had a shallower field that fits.
     private static func members(at paths: [FieldPath], in bytes: [UInt8]) -> [SharedBytes] {
         var rest = bytes.dropFirst(bytes.first == 0 ? frameByteCount : 0).drop { $0 != UInt8(ascii: "{") }
         // What is left of the paths in each open object, and in the member that is being read.
@@ -49,7 +53,7 @@ enum UndecodedSubjects {
                 if byte == quote, rest.first(where: { $0 > 0x20 }) == UInt8(ascii: ":") {
                     // A path that has ended at an object names none of its members.
                     let steps = FieldPath.steps(ofMember: token)
-                    member = (open.last ?? paths).filter { !$0.isComplete }.map { $0.passing(steps) }
+                    member = (open.last ?? paths).filter { !$0.isComplete }.compactMap { $0.passing(onlyMember: steps) }
                 } else if member.contains(where: \.isComplete) {
                     found.append(SharedBytes(token))
                 }
