@@ -122,16 +122,18 @@ def test_a_letter_that_an_erasure_has_missed_is_not_sent_again(portal: Portal) -
 
 def test_a_schema_version_takes_no_field_out_of_reach(portal: Portal) -> None:
     shop = Team(portal, "shop")
-    topic = shop.topic("orders", maskedFields=["email"])
+    topic = shop.topic("orders", maskedFields=["email"], settings={SUBJECT: "field:who"})
     schemas = f"topics/{topic}/schemas/value"
-    answered(shop.account.post(f"{schemas}/versions", avro("email")), 201)
-    assert not answered(shop.account.post(f"{schemas}/check", avro("contact")))["isAllowed"]
-    assert "mask the new name" in answered(shop.account.post(f"{schemas}/versions", avro("contact")), 409)["detail"]
-    answered(shop.account.post(f"{schemas}/versions", avro("email", phone="PII")), 201)
-    assert in_cluster(portal, topic) == ("personal", "email,phone")
+    answered(shop.account.post(f"{schemas}/versions", avro("who", "email")), 201)
+    assert not answered(shop.account.post(f"{schemas}/check", avro("email")))["isAllowed"]
+    assert "field:who" in answered(shop.account.post(f"{schemas}/versions", avro("email")), 409)["detail"]
+    renamed = avro("who", "contact")
+    assert "masks contact" in answered(shop.account.post(f"{schemas}/check", renamed))["warnings"][0]
+    answered(shop.account.post(f"{schemas}/versions", renamed), 201)
+    assert in_cluster(portal, topic) == ("internal", "email,contact")
     past_the_portal = f"{portal.node.registry}/subjects/{topic}-value/versions"
-    assert requests.post(past_the_portal, json=avro("contact", phone="PII"), timeout=PATIENCE).ok
-    until(lambda: in_cluster(portal, topic) == ("personal", "email,phone,contact"))
+    assert requests.post(past_the_portal, json=avro("who", "contact", phone="PII"), timeout=PATIENCE).ok
+    until(lambda: in_cluster(portal, topic) == ("personal", "email,contact,phone"))
 
 
 def test_outsiders_learn_no_field_and_a_new_owner_is_told_what_it_gets(portal: Portal) -> None:

@@ -114,10 +114,10 @@ def test_an_archive_has_its_topics_protection_and_brings_back_nobody_who_was_era
     archive = old.reaches("deleted")["archive"]
     described = portal.node.myelin("topic", "describe", archive).stdout
     assert all(text in described for text in (f"archive:{old.topic}", "personal", "email"))
-    portal.node.myelin("erase", "start", archive, "--subject", "ann", "--yes", "--wait")
+    portal.node.myelin("erase", "start", "--topic", archive, "--subject", "ann", "--yes", "--wait")
     old.do("restore")
     old.reaches("restored")
-    assert [record["key"] for record in old.team.get(f"topics/{old.topic}/records")["items"]] == ["cy", "bob"]
+    assert portal.node.kcat("-C", "-e", "-q", "-t", old.topic, "-f", "%o:%k ").stdout.split() == ["0:bob", "1:cy"]
 
 
 def test_an_unused_topic_is_archived_deleted_and_restored(portal):

@@ -13,7 +13,7 @@ public struct SchemaReview: Sendable {
     /// Instead of more new masks than this, a topic gets the one that hides every field.
     private static let maskCountMax = 100
 
-    /// The classification and the masks that the fields which the version newly marks as sensitive ask for.
+    /// What the topic has to gain: masks for the `suspects`, and what fields ask for that are newly tagged as sensitive.
     public private(set) var marked = Protection()
     /// The masked fields that the version no longer has where the masks find them.
     public private(set) var escaped: [String] = []
@@ -46,6 +46,7 @@ public struct SchemaReview: Sendable {
         let masks = sensitive.filter { !present.hides(field: $0.names) }.map { FieldMask.entry(for: $0.path) }
         marked = Protection(classification: sensitive.compactMap(\.mark).max(), maskedFields: Self.bounded(masks))
         findEscapes(from: before, to: after, present, FieldMask(protection.maskedFields + marked.maskedFields))
+        marked.maskedFields += suspects
         if case .field(let path) = protection.subject, case let subject = FieldMask([path]),
             before.contains(where: { subject.hides(field: $0.names) }),
             !after.contains(where: { subject.hides(field: $0.names) })
@@ -112,15 +113,12 @@ public struct SchemaReview: Sendable {
 }
 
 extension SchemaReview {
-    /// Why the portal does not register the version; nil if nothing gets out of reach.
+    /// Why the portal does not register the version; nil if it does.
     public var objection: String? {
-        if let lostSubject {
-            return "it has no field for the erasure subject \(lostSubject), so erasures would miss the new records. "
+        lostSubject.map {
+            "it has no field for the erasure subject \($0), so erasures would miss the new records. "
                 + "Keep the field, or change \(Protection.subjectName) first"
         }
-        guard !escaped.isEmpty else { return nil }
-        return "it drops the masked \(Self.phrase(escaped)), and adds the unmasked \(Self.phrase(suspects)). "
-            + "If that is a renaming, mask the new name first. If not, make two versions of it"
     }
 
     /// What registering the version does to the topic; nil if nothing.
@@ -134,7 +132,13 @@ extension SchemaReview {
             case .subjectRemoved, .residency: nil
             }
         }
-        return steps.isEmpty ? nil : "it marks fields as sensitive, so the topic \(steps.joined(separator: " and "))"
+        guard !steps.isEmpty else { return nil }
+        let causes = [
+            marked.classification == nil ? nil : "marks fields as sensitive",
+            escaped.isEmpty ? nil : "may have renamed the masked \(Self.phrase(escaped))",
+        ]
+        return
+            "it \(causes.compactMap(\.self).joined(separator: " and ")), so the topic \(steps.joined(separator: " and "))"
     }
 
     private static func phrase(_ fields: [String]) -> String {

@@ -33,7 +33,7 @@ struct SchemaReviewTests {
     }
 
     @Test(
-        "a masked field may not get a name that no mask finds",
+        "a field that may be a masked one under another name gets a mask",
         arguments: [
             (field("email"), field("contact"), ["contact"]),
             (field("email"), field("contact", #", "aliases": ["email"]"#), []),
@@ -50,7 +50,7 @@ struct SchemaReviewTests {
     func renaming(old: String, new: String, suspects: [String]) throws {
         let review = try review(
             Self.record("R", old), Self.record("R", new), masks: ["email", "iban", "customer.phone"])
-        #expect(review.suspects == suspects && (review.objection == nil) == suspects.isEmpty)
+        #expect(review.marked.maskedFields == suspects && review.objection == nil)
     }
 
     @Test("the field of the erasure subject has to stay")

@@ -38,7 +38,7 @@ extension SchemaReview {
 }
 
 extension ProtectionService {
-    /// Refuses a schema that takes a field out of the protection's reach, and masks what it marks as sensitive.
+    /// Refuses a schema in which erasures would find nobody, and masks what it would expose.
     func prepare(
         _ topic: OwnedTopic, for proposal: SchemaDefinition, after latest: SchemaVersion?, by account: Account
     ) async throws {
@@ -50,6 +50,9 @@ extension ProtectionService {
         guard let edit = topic.edit(raisingTo: review.marked) else { return }
         // The request's conditions are for the registration.
         _ = try await service.withoutTerms.topics.update(topic.name, in: topic.environment, edit, by: account)
+        let text =
+            "\(account.email) registers a schema for \(topic.name): \(review.consequence(for: topic.protection) ?? "")."
+        try await provisioner.store.change { try $0.protections.raise(topic.id, to: review.marked, because: text) }
     }
 
     /// Masks what a version exposes that a client has registered past the portal, and tells the team.
@@ -64,20 +67,14 @@ extension ProtectionService {
         let review = try await SchemaReview.of(
             version.definition, after: earlier, under: present, in: environment, context: version.subject.context)
         var findings = [review.consequence(for: present)].compactMap(\.self)
-        if !review.suspects.isEmpty {
-            findings.append(
-                "it drops a masked field, so the portal masks the new \(review.suspects.joined(separator: ", ")), "
-                    + "which may be the same under another name")
-        }
         if let subject = review.lostSubject {
             findings.append("it has no field for the erasure subject \(subject), so erasures miss the new records")
         }
         if !review.isComplete, !present.maskedFields.isEmpty { findings.append(SchemaReview.incompleteWarning) }
         guard !findings.isEmpty else { return }
-        let raised = review.marked.joined(with: Protection(maskedFields: review.suspects))
         let text =
             "Version \(version.number) of \(version.subject) was registered: \(findings.joined(separator: "; "))."
-        try await store.change { try $0.protections.raise(topic.id, to: raised, because: text) }
+        try await store.change { try $0.protections.raise(topic.id, to: review.marked, because: text) }
         try await reconcile([topic.name], in: environment)
     }
 }
