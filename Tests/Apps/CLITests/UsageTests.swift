@@ -99,6 +99,7 @@ struct UsageTests {
         ["tenant", "describe"], ["tenant", "alter"], ["tenant", "members"], ["tenant", "quota"], ["tenant", "delete"],
         ["app", "list"],
         ["app", "create"], ["app", "rotate"], ["app", "revoke"], ["app", "delete"], ["request", "list"],
+        ["request", "describe"], ["request", "mask"], ["topic", "places"],
         ["request", "access"], ["request", "approve"], ["request", "reject"], ["request", "revoke"], ["plan"],
         ["apply"],
         ["export"], ["certs", "init"], ["certs", "issue"], ["certs", "renew"], ["certs", "revoke"], ["certs", "show"],

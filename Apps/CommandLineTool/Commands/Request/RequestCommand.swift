@@ -93,7 +93,7 @@ struct RequestAccess: ParsableCommand, PortalCommand {
 
             EXAMPLES:
               myelin request access shop.reports payments.orders --purpose 'daily sales'
-              myelin request access shop.reports payments.orders --masked --purpose 'sums only'
+              myelin request access shop.reports payments.orders --masked --purpose sums
             """)
 
     @Argument(

@@ -52,7 +52,7 @@ struct RequestMask: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
         commandName: "mask", abstract: "Turns the full grants of approved requests into masked ones.",
         discussion: """
-            The applications go on reading, without the values of masked fields. To get them back, they ask again.
+            The applications keep reading, without the values of masked fields. To get them back, they ask again.
 
             EXAMPLES:
               myelin request mask fJ2bx7Kq --reason 'the sums are enough'

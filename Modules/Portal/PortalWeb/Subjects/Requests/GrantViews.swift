@@ -73,7 +73,7 @@ extension GrantReview {
         reason.idPrefix = "mask-"
         return ActionView(
             csrf: csrf, does: "Mask this access",
-            consequence: "The application goes on reading, but without \(fields). It can ask for full access again.",
+            consequence: "The application keeps reading, but without \(fields). It can ask for full access again.",
             button: "Mask the access", href: RequestPath.mask(request.id), affected: bypasses, fields: [reason])
     }
 }
