@@ -5,7 +5,7 @@ internal import RecordBatch
 internal import RecordPrivacy
 internal import Text
 
-/// Finds subjects in records that cannot be decoded, as most dead letters cannot: JSON that is cut off or malformed, and
+/// Finds subjects in records that cannot be decoded, as most dead letters cannot: cut-off or malformed JSON, and
 /// a string or JSON behind an unknown schema id. It yields only what stands where the topic names its subjects.
 enum UndecodedSubjects {
     /// The magic byte and a schema id.
@@ -65,7 +65,7 @@ enum UndecodedSubjects {
         return found
     }
 
-    /// A string without its escapes, or a number. Nil if the bytes end inside it, since its beginning may be another key.
+    /// A string without its escapes, or a number. Nil if the bytes end inside it: its beginning may be another key.
     private static func takeToken(from rest: inout ArraySlice<UInt8>) -> String? {
         let start = rest.startIndex
         var end = start + 1
