@@ -390,7 +390,12 @@ final class LinkSteps {
         guard case .success(let plan) = await tool.call(Admin.linkFailback, request) else { return }
         losses = Losses()
         (request.validateOnly, request.accepted) = (false, consider(plan))
-        let result = try await op.run(Admin.linkFailback, request, at: tool)
+        var result = try await op.run(Admin.linkFailback, request, at: tool)
+        // The passes of an erasure can outlast the command, which then says to repeat it.
+        for _ in 0..<6 {
+            guard case .failure(let error) = result, error.remedy.contains("myelin erase status") else { break }
+            result = await tool.call(Admin.linkFailback, request)
+        }
         world.tell("failback: \(result.map(\.topics)); \(losses)")
         switch result {
         // No topic had taken over, so there is no link back.

@@ -40,7 +40,8 @@ final class Privacy {
                 "erases on a mirror, and copies it anew", 2, for: [.compaction, .history, .nothing],
                 if: self.op.phase == .linked && self.apps.movedReaders.isEmpty, copyMirrorAnew),
             .init(
-                "starts one broker's old folder", 6, for: [.folders], if: self.op.phase != .takenOver, startOldBroker),
+                "starts one broker's old folder", 6, for: [.folders],
+                if: self.op.phase != .takenOver && self.apps.movedReaders.isEmpty, startOldBroker),
         ]
     }
 
@@ -222,14 +223,23 @@ final class Privacy {
     private func export(_ canaries: [Canary], at site: Site) async throws(Stall) {
         guard let tool = tools.first(where: { $0.site === site }), let id = tool.id(of: InternalTopic.erasures.name)
         else { return }
-        let fetch = FetchRequest(InternalTopic.erasures.firstPartition, from: .zero, byteCountMax: 1 << 20)
+        var next: Offset? = .zero
+        while let offset = next { next = try await export(canaries, from: offset, of: id, by: tool) }
+    }
+
+    /// - Returns: Where to go on; nil at the end.
+    private func export(_ canaries: [Canary], from offset: Offset, of id: TopicID, by tool: SiteClient)
+        async throws(Stall) -> Offset?
+    {
+        let fetch = FetchRequest(InternalTopic.erasures.firstPartition, from: offset, byteCountMax: 1 << 20)
         let response = try await tool.insist(fetch, version: 12, at: .leader(InternalTopic.erasures.firstPartition)) {
             $0.responses.first?.partitions.first?.errorCode
         }
-        guard case .inline(let bytes) = response.responses[0].partitions[0].records else { return }
-        var batches = Batches(bytes)
+        guard case .inline(let bytes) = response.responses[0].partitions[0].records else { return nil }
+        var (batches, next) = (Batches(bytes), offset)
         do {
             while let batch = try batches.next() {
+                next = batch.header.nextOffset
                 var records = try Records(batch, using: Decompressor())
                 for record in try records.remaining() {
                     let root = ErasureOrder.rootID(of: String(decoding: record.key?.array ?? [], as: UTF8.self))
@@ -239,7 +249,8 @@ final class Privacy {
                     canary.export = String(decoding: record.value?.array ?? [], as: UTF8.self)
                 }
             }
-        } catch { throw Stall(rule: "readers get whole batches", details: "\(id) of \(site.name): \(error)") }
+        } catch { throw Stall(rule: "readers get whole batches", details: "\(id) of \(tool.site.name): \(error)") }
+        return next > offset && next.rawValue < response.responses[0].partitions[0].highWatermark ? next : nil
     }
 
     private func repeatOrders(of canaries: [Canary], at site: Site) async throws(Stall) {
