@@ -6,8 +6,8 @@ internal import ObjectStorage
 internal import Primitives
 internal import Tiering
 
-/// The last step of an order in a cluster with an object store. It deletes the old versions of the objects of the order's
-/// topics, whatever has left them behind, and looks for folders of those names that no pass has read.
+/// The last step of an order in a cluster with an object store. It deletes the old versions of the objects of the
+/// order's topics, whatever has left them behind, and looks for folders of those names that no pass has read.
 struct StoreSearch {
     private struct Obstacle: Error {
         let reason: String

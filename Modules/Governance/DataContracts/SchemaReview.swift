@@ -13,7 +13,8 @@ public struct SchemaReview: Sendable {
     /// Instead of more new masks than this, a topic gets the one that hides every field.
     private static let maskCountMax = 100
 
-    /// What the topic has to gain: masks for the `suspects`, and what fields ask for that are newly tagged as sensitive.
+    /// What the topic has to gain: masks for the `suspects`, and what fields ask for that are newly tagged as
+    /// sensitive.
     public private(set) var marked = Protection()
     /// The masked fields that the version no longer has where the masks find them.
     public private(set) var escaped: [String] = []

@@ -60,7 +60,8 @@ public struct OwnedTopic: ProvisionedRow {
         (seenAfter, isLeftBehind, inCluster) = (current.seenAfter, current.isLeftBehind, current.inCluster)
     }
 
-    /// All settings of the row are applied again after an edit, which must not undo what others have set in the cluster.
+    /// All settings of the row are applied again after an edit, which must not undo what others have set in the
+    /// cluster.
     fileprivate mutating func follow(_ live: [String: String], alsoIn edited: some Sequence<String>) {
         guard state == .ready else { return }
         for name in Set(settings.keys).union(edited) where name != "myelin.owner" {

@@ -20,8 +20,8 @@ extension Admin {
         public var id = ""  // field 5
         /// Checks everything, changes nothing.
         public var validateOnly = false  // field 6
-        /// In place of `subjects`, for a caller that keeps no names: a random key, and the `SubjectHash` of each subject
-        /// under it, both as `SubjectHash.bytes(of:)` writes them.
+        /// In place of `subjects`, for a caller that keeps no names: a random key, and the `SubjectHash` of each
+        /// subject under it, both as `SubjectHash.bytes(of:)` writes them.
         public var hashKey = SharedBytes.empty  // field 7
         public var hashes = SharedBytes.empty  // field 8
         public init() {}
@@ -210,7 +210,8 @@ extension Admin.ErasureDescription {
         tracksSubjects ? findings.reduce(into: SubjectSet()) { $0.formUnion($1.found) } : nil
     }
 
-    /// Such as `records found for 2 of 5 subjects; none for numbers 1-2, 5 of the list`; nil if the order does not know.
+    /// Such as `records found for 2 of 5 subjects; none for numbers 1-2, 5 of the list`; nil if the order does not
+    /// know.
     ///
     /// - Parameter runCountMax: Further positions are only counted.
     public func foundText(runCountMax: Int = .max) -> String? {

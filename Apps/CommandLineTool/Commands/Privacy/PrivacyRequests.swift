@@ -153,7 +153,9 @@ struct PrivacyClose: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         try await PortalChange(
             verb: ("close", "closed"), object: "privacy request \(id)",
-            consequences: ["Request \(id) ends as it is, and cannot be repeated. Erasures that it has ordered go on."],
+            consequences: [
+                "Request \(id) ends as it is, and cannot be repeated. Erasures that it has ordered continue."
+            ],
             call: PortalCall(.post, "privacy-requests", id, "close"), fields: ["id": .string(id)]
         ).perform(confirmation, at: portal, as: common.output, in: context)
     }

@@ -55,7 +55,8 @@ public struct Authorizer: Sendable {
         return isAllowed || policy.allowsWithoutEntries && !image.hasEntries(covering: name, kind)
     }
 
-    /// Whether the client's only right to the topic's records is a masked grant. A rehearsal does not widen such a grant.
+    /// Whether the client's only right to the topic's records is a masked grant. A rehearsal does not widen such a
+    /// grant.
     public func masks(_ topic: String, for client: ClientIdentity) -> Bool {
         image.hasMaskedEntries && !grants(client, .read, .topic, topic) && grants(client, .readMasked, .topic, topic)
     }

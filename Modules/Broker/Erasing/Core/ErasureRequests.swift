@@ -118,7 +118,8 @@ extension Admin.ErasureConfirmRequest {
         }
     }
 
-    /// The checks of the other cluster's verdict that have not passed. An earlier release sends none, and does not pass.
+    /// The checks of the other cluster's verdict that have not passed. An earlier release sends none, and does not
+    /// pass.
     private var gaps: [ErasureGap] {
         var theirs = erasure.verdict.checks.compactMap(ErasureGap.init)
         if erasure.verdict.checks.isEmpty {

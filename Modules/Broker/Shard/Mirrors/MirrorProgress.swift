@@ -10,7 +10,8 @@ package struct MirrorFault: Hashable, Sendable {
         case loginRefused = "login-refused"
         /// The link's user may not read the topic, or the topic's residency excludes this cluster.
         case forbidden
-        /// The mirror lacks a mask, the classification or the residency of its topic, or the source has yet to hear of it.
+        /// The mirror lacks a mask, the classification or the residency of its topic, or the source has yet to hear of
+        /// it.
         case unprotected
         /// Another cluster answers at the source's address.
         case otherCluster = "other-cluster"

@@ -28,7 +28,8 @@ extension Erasure {
         "Records that were written after the order, or that name a person only in another field.",
     ]
 
-    /// What the certificate cannot vouch for, as the cluster is now. The gaps come first, for tools that know no verdict.
+    /// What the certificate cannot vouch for, as the cluster is now. The gaps come first, for tools that know no
+    /// verdict.
     package func limits(in image: MetadataImage) -> [String] {
         guard progress.finishedAt == nil else { return progress.limits }
         var seen: Set<String> = []
@@ -159,7 +160,8 @@ extension Erasure {
             return ErasureGap(
                 .notLookedAt, "undecoded:\(scope.name)",
                 "the records of \(scope.name) that could not be decoded\(origin): \(count), counting each replica",
-                remedy: "Register their schemas and repeat the order, or trim the topic.")
+                remedy: "Register their schemas and repeat the order, or trim the topic. For a key with several fields "
+                    + "or a nested field, give its whole path in myelin.erasure.subject=field:PATH.")
         }
     }
 

@@ -45,7 +45,8 @@ public struct ReportErasure: ControllerCommand {
         /// The places and limits are those of the other cluster, and of the clusters behind it.
         case confirmed(
             ErasureProgress.Confirmation, places: [ErasedPlace], limits: [String], evidence: ErasureEvidence? = nil)
-        /// A broker is about to remove records of these subjects. `isDecoded` is whether raw bytes would not have matched.
+        /// A broker is about to remove records of these subjects. `isDecoded` is whether raw bytes would not have
+        /// matched.
         case found(SubjectSet, in: TopicID, isDecoded: Bool)
         /// After the last round, a broker has searched the object store for old versions and unknown folders.
         case searchedStore(deletedVersionCount: Int64, gaps: [ErasureGap])

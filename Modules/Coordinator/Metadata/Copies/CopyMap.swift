@@ -80,7 +80,8 @@ public struct CopyMap: Sendable {
         public let isPossible: Bool
     }
 
-    /// The first is the topic itself. Each later one, unless it is an origin, is the end of an arrow from an earlier one.
+    /// The first is the topic itself. Each later one, unless it is an origin, is the end of an arrow from an earlier
+    /// one.
     public private(set) var places: [Place] = []
     public private(set) var arrows: [Arrow] = []
     /// The topics of this cluster among the places.

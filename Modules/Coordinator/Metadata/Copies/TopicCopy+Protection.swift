@@ -6,7 +6,8 @@ public import Settings
 extension Protection {
     /// What a mirror lacks before it may get more records of a topic with this protection.
     ///
-    /// - Parameter reported: nil if none is recorded, as for a cluster of an earlier release. That one obeys a residency.
+    /// - Parameter reported: nil if none is recorded, as for a cluster of an earlier release. That one obeys a
+    ///   residency.
     public func shortfall(ofMirrorWith reported: Protection?) -> [Weakening] {
         var mirror = reported ?? Protection(residency: residency)
         mirror.subject = mirror.binding.subject

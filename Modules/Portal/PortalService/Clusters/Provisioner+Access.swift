@@ -55,7 +55,8 @@ extension Provisioner {
         return (added, removed, delay)
     }
 
-    /// Takes out the rules for masked reads of topics whose masks the cluster lacks, since they would reveal everything.
+    /// Takes out the rules for masked reads of topics whose masks the cluster lacks, since they would reveal
+    /// everything.
     ///
     /// - Returns: Why the first of them has to wait.
     private func withholdEarlyMaskedReads(

@@ -6,8 +6,8 @@ package import ClusterSecurity
 /// Translates the access rules of a link's source into rules for the standby.
 ///
 /// The translation allows nothing that the source denies, also on topics that do not exist yet. On the mirrors it
-/// allows all that the source allows, but for `withheld`, `untranslated` and `unmasked`. No rule reaches a topic that the
-/// standby has of its own, and none is about the cluster.
+/// allows all that the source allows, but for `withheld`, `untranslated` and `unmasked`. No rule reaches a topic that
+/// the standby has of its own, and none is about the cluster.
 package struct MirroredRules {
     /// Half of what a cluster can have, which leaves room for its own rules. With more, `entries` is incomplete.
     static let countMax = AlterAccessEntries.entryCountMax / 2

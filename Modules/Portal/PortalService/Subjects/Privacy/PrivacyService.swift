@@ -123,7 +123,9 @@ package struct PrivacyService: SubjectService {
         let (request, subjects) = try await store.read { rows in
             (try rows.privacy.request(id, for: account), try rows.find(PrivacySubjects.self, id))
         }
-        guard request.action == .export else { throw TenancyRefusal.conflict("privacy request '\(id)' is no export") }
+        guard request.action == .export else {
+            throw TenancyRefusal.conflict("privacy request '\(id)' is not an export")
+        }
         guard let end = request.exportEndsAt else { throw TenancyRefusal.conflict("the export is not ready yet") }
         guard clock.now < end, let subjects else {
             throw TenancyRefusal.conflict(

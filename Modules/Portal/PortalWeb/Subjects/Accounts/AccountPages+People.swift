@@ -137,7 +137,7 @@ extension AccountPages {
             account.isPrivacyOfficer == true
             ? edit(
                 "isPrivacyOfficer", to: false, "End the role of privacy officer",
-                "The requests that it has made go on.", "End it")
+                "The requests that it has made continue.", "End it")
             : edit(
                 "isPrivacyOfficer", to: true, "Let it handle privacy requests",
                 "It finds, exports and erases people’s records in all topics, masked fields included, and reads the "

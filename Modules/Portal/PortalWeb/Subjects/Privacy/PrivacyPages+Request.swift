@@ -91,7 +91,7 @@ extension PrivacyPages {
             button: "Repeat it", href: PrivacyPath.repeat(item.id))
         let close = ActionView(
             csrf: csrf, does: "Close the request",
-            consequence: "It ends as it is, and cannot be repeated. Erasures that it has ordered go on.",
+            consequence: "It ends as it is, and cannot be repeated. Erasures that it has ordered continue.",
             button: "Close it", href: PrivacyPath.close(item.id), isDanger: true)
         return [item.state == .incomplete ? again : nil, close]
     }
