@@ -45,6 +45,18 @@ package struct PartitionRead: Sendable {
     package var preferredReplica: NodeID?
     /// Whether there are no records because they have yet to come from the object store.
     var awaitsStore = false
+    /// The records that masking has taken out of `records`, ascending.
+    package var withheld: [Range<Offset>] = []
+
+    /// The offsets that a reader gets who has asked from `start`. The last range may be empty.
+    package func offsets(from start: Offset) -> [Range<Offset>] {
+        var (ranges, next) = ([Range<Offset>](), start)
+        for gap in withheld where gap.upperBound > next {
+            if next < gap.lowerBound { ranges.append(next..<gap.lowerBound) }
+            next = gap.upperBound
+        }
+        return ranges + [next..<max(next, nextOffset)]
+    }
 }
 
 /// The properties of a reader that decide which replica serves it and how far it may read.

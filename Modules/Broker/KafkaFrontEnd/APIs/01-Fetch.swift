@@ -248,6 +248,18 @@ final class LongPoll {
         context.clientID?.hasPrefix(Link.clientIDPrefix) == true && shard.allows(context.connection.client, .describe)
     }
 
+    /// Leaves out the withheld records, so that the completeness audit does not take them for read.
+    private func meter(_ read: PartitionRead, of id: PartitionID, from start: Offset) {
+        guard let usage = shard.usage else { return }
+        func note(_ offsets: Range<Offset>, byteCount: Int) {
+            usage.sent(offsets, byteCount: byteCount, of: id, to: context.connection.client, in: request.rackID)
+        }
+        guard !read.withheld.isEmpty else { return note(start..<read.nextOffset, byteCount: read.records.byteCount) }
+        for (place, offsets) in read.offsets(from: start).enumerated() where place == 0 || !offsets.isEmpty {
+            note(offsets, byteCount: place == 0 ? read.records.byteCount : 0)
+        }
+    }
+
     private func add(
         _ target: FetchTarget, at address: ResolvedPartition, _ outcome: Outcome, to answer: inout FetchAnswer
     ) {
@@ -272,9 +284,7 @@ final class LongPoll {
             if answer.hasRoom(for: read.records.byteCount) {
                 records = read.records
                 if records.byteCount > 0, !isByLink, let id = address.id {
-                    shard.usage?.sent(
-                        target.fetchOffset..<read.nextOffset, byteCount: records.byteCount, of: id,
-                        to: context.connection.client, in: request.rackID)
+                    meter(read, of: id, from: target.fetchOffset)
                 }
                 aborted = read.abortedTransactions.map { FetchResponse.AbortedTransaction($0) }
             } else if case .incremental(let session, _) = fetch {

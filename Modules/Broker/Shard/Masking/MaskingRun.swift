@@ -38,7 +38,7 @@ package struct MaskedRun: Sendable {
     package func replacing(_ read: PartitionRead) -> Result<PartitionRead, ReadFailure> {
         guard !isDeferred else { return .failure(.notMasked) }
         var read = read
-        (read.records, read.nextOffset) = (records, nextOffset)
+        (read.records, read.nextOffset, read.withheld) = (records, nextOffset, withheld)
         if isLeftOut { read.abortedTransactions = [] }
         return .success(read)
     }
