@@ -257,6 +257,17 @@ def test_a_queue_goes_on_past_withheld_records_whose_letters_are_empty(shop: Sho
     assert links.values(shop, letters) == [None] * 3
 
 
+def test_a_record_that_is_withheld_from_one_member_goes_to_another(shop: Shop, topic: str) -> None:
+    shop.offer(topic)
+    configure_queue(shop, topic)
+    with member(shop, topic, False) as owner, member(shop, topic, True) as crm:
+        links.produce(shop, topic, [sale(1)])
+        assert until(owner.take) == [(0, 0, 1)]
+        links.produce(shop, topic, [UNDECODABLE, sale(2)])
+        assert until(crm.take) == [(2, 2, 1)]
+        assert until(owner.take) == [(1, 1, 1)]
+
+
 @pytest.mark.parametrize("twist", ["revoked", "restarted"])
 def test_dead_letters_reveal_nothing_that_a_masked_member_has_rejected(shop: Shop, topic: str, twist: str) -> None:
     shop.offer(topic)

@@ -195,7 +195,7 @@ final class SharePoll {
         }
     }
 
-    /// Replaces a delivery. A withheld record is rejected for the member, which could not acknowledge it.
+    /// Replaces a delivery. A withheld record goes back, because the member could not acknowledge it.
     private func deliver(_ masked: MaskedRun, of id: PartitionID) {
         guard let whole = entries[id]?.delivery.take() else { return }
         let (delivery, withheld, unsent) = whole.replaced(by: masked)
@@ -204,10 +204,7 @@ final class SharePoll {
         if !unsent.isEmpty { withdraw(unsent, of: id) }
         guard !withheld.isEmpty else { return }
         let (key, session) = (ShareKey(terms.group, id), terms.session)
-        // If this is refused, the locks have ended, and the records are delivered again.
-        shard.tell(shard.shard(of: id)) {
-            $0.queues.acknowledge(withheld.map { Acknowledgement($0, .reject) }, in: key, by: session) { _ in }
-        }
+        shard.tell(shard.shard(of: id)) { $0.queues.withhold(withheld, in: key, from: session) }
     }
 
     private func respond() {

@@ -48,9 +48,9 @@ extension ShareWatch.Delivery {
     /// Divides the acquired records into those that `masked` holds, those that it withholds, and those beyond its end.
     package func replaced(
         by masked: MaskedRun
-    ) -> (delivery: Self?, withheld: [Range<Offset>], unsent: [AcquiredRecords]) {
+    ) -> (delivery: Self?, withheld: [AcquiredRecords], unsent: [AcquiredRecords]) {
         guard case .bytes(let bytes) = masked.records else { return (nil, [], records) }
-        var (sent, withheld, unsent): ([AcquiredRecords], [Range<Offset>], [AcquiredRecords]) = ([], [], [])
+        var (sent, withheld, unsent): ([AcquiredRecords], [AcquiredRecords], [AcquiredRecords]) = ([], [], [])
         var gaps = masked.withheld[...]
         for acquired in records {
             var (next, end) = (acquired.offsets.lowerBound, min(acquired.offsets.upperBound, masked.nextOffset))
@@ -58,7 +58,7 @@ extension ShareWatch.Delivery {
                 gaps = gaps.drop { $0.upperBound <= next }
                 let gap = gaps.first?.clamped(to: next..<end) ?? end..<end
                 if next < gap.lowerBound { sent.append(acquired.part(next..<gap.lowerBound)) }
-                if !gap.isEmpty { withheld.append(gap) }
+                if !gap.isEmpty { withheld.append(acquired.part(gap)) }
                 next = gap.upperBound
             }
             end = acquired.offsets.upperBound

@@ -69,11 +69,16 @@ package final class Queues {
         drivers[key.partition]?[key.group]?.change { $0.withdraw(records, from: session) }
     }
 
+    /// Takes back records that a session has acquired, but that cannot be masked for its client.
+    package func withhold(_ records: [AcquiredRecords], in key: ShareKey, from session: ShareSessionID) {
+        drivers[key.partition]?[key.group]?.withhold(records, from: session)
+    }
+
     package func endWatch(of session: ShareSessionID) { watches[session]?.end() }
 
     /// Releases the records of a session that has ended.
     package func detach(_ session: ShareSessionID, of group: ShareGroupID, from partitions: [PartitionID]) {
-        for partition in partitions { drivers[partition]?[group]?.change { $0.detach(session) } }
+        for partition in partitions { drivers[partition]?[group]?.detach(session) }
     }
 
     func drop(_ driver: SharePartitionDriver) {

@@ -3,6 +3,7 @@
 internal import ClusterControl
 internal import ClusterSecurity
 internal import Metadata
+internal import NodeRuntime
 internal import Primitives
 internal import Replication
 internal import Settings
@@ -17,6 +18,8 @@ internal import WireProtocol
 final class SharePartitionDriver {
     /// The pause after a read that found nothing where records should be, as when the disk is busy.
     private static let stallMilliseconds: Int64 = 50
+    /// How long a member keeps the lock of a record that was withheld from it, and so gets on with other records.
+    private static let passingMilliseconds: Int64 = 250
 
     let key: ShareKey
     let partition: Partition
@@ -28,6 +31,7 @@ final class SharePartitionDriver {
     /// The dead letters of records below this are masked: a member with a masked grant may have given them up.
     private(set) var maskedEnd = Offset.zero
     private(set) var isStopped = false
+    private var members: [ShareSessionID: ClientIdentity] = [:]
     private var replies: [RequestToken: (ShareRefusal?) -> Void] = [:]
     private var lastToken = RequestToken(0)
     /// The fetches that wait for records, the longest first.
@@ -66,7 +70,33 @@ final class SharePartitionDriver {
 
     func attach(_ session: ShareSessionID, of client: ClientIdentity) {
         self.client = client
+        members[session] = client
         change { $0.attach(session) }
+    }
+
+    func detach(_ session: ShareSessionID) {
+        members[session] = nil
+        change { $0.detach(session) }
+    }
+
+    /// Takes back records that a masked member cannot get. They wait for a member that reads in full, at the cost of
+    /// no attempt. If the partition has none, they are rejected, since they would hold up the group for ever.
+    func withhold(_ records: [AcquiredRecords], from session: ShareSessionID) {
+        if members.values.contains(where: { !isMasked(for: $0) }) {
+            shard.schedule(afterMilliseconds: Self.passingMilliseconds) { [weak self] in
+                if self?.isStopped == false { self?.change { $0.withdraw(records, from: session) } }
+            }
+            return
+        }
+        let offsets = records.map(\.offsets)
+        // If this is refused, the locks have ended, and the records are delivered again.
+        acknowledge(offsets.map { Acknowledgement($0, .reject) }, by: session) { [self] refusal in
+            guard refusal == nil, !core.rules.writesDeadLetters, let first = offsets.first, let last = offsets.last
+            else { return }
+            shard.logger.warning(
+                "share group '\(key.group)' drops the records of \(partition.folder) that cannot be masked, from offset \(first.lowerBound) to \(last.upperBound.rawValue - 1)",
+                limitedBy: "withheld share records")
+        }
     }
 
     func acknowledge(
