@@ -211,7 +211,9 @@ final class LongPoll {
             guard let id = addresses[place].id, case .success(let read) = outcomes[place] else { continue }
             places.append(place)
             runs.append(
-                MaskingRun(read.records, of: id, until: read.nextOffset, room: fetch.targets[place].byteCountMax))
+                MaskingRun(
+                    read.records, of: id, until: read.nextOffset, room: fetch.targets[place].byteCountMax,
+                    highWatermark: read.highWatermark))
         }
         shard.masking.mask(
             runs, byteCountMax: byteCountMax, for: context.connection.client, charging: context.rates?.request

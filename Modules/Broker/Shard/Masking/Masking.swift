@@ -45,9 +45,6 @@ package final class Masking {
     private static let readerByteCountMax = 32 << 20
     /// This also bounds the number of jobs.
     private static let jobByteCountMin = 64 << 10
-    /// How long a mirror's readers wait for a schema that the link has yet to copy, and how often.
-    private static let schemaWaitMilliseconds: Int64 = 15_000
-    private static let schemaWaitIntervalMilliseconds: Int64 = 60_000
 
     private unowned let shard: BrokerShard
     /// Nil in a node without threads, where a timer of the shard takes each step.
@@ -57,8 +54,7 @@ package final class Masking {
     private var turns = FairTurns<Principal, Job>()
     private var running: Job?
     private var waitingByteCounts: [Principal: Int] = [:]
-    /// When the readers of each mirror last began to wait for a schema.
-    private var schemaWaits: [TopicID: Instant] = [:]
+    private var schemaWaits: [TopicID: [PartitionIndex: SchemaWait]] = [:]
     package private(set) var numbers = MaskingNumbers()
 
     init(shard: BrokerShard) { self.shard = shard }
@@ -173,8 +169,8 @@ package final class Masking {
     }
 
     private func goOnWithoutSchema(_ job: Job) {
-        if job.lookUp == .done, !awaitsLink(of: job.pass.items[job.pass.place].run.partition.topic) {
-            job.pass.withholdsUnknown = true
+        if job.lookUp == .done, let end = withholdingEnd(of: job.pass) {
+            job.pass.withholdingEnd = end
         } else {
             numbers.registryCount += 1
             job.pass.endItem(isDeferred: true)
@@ -182,15 +178,15 @@ package final class Masking {
         turns.add(job, of: job.reader, isBegun: true)
     }
 
-    /// A mirror's records can arrive before their schemas. The wait is rare enough that readers make progress anyway.
-    private func awaitsLink(of topic: TopicID) -> Bool {
-        guard let mirror = shard.image.mirror(topic), mirror.state == .mirroring,
+    /// The offset below which the current item's records are withheld for an unknown schema; nil if it has to wait,
+    /// because a mirror's records can arrive before their schemas.
+    private func withholdingEnd(of pass: MaskingPass) -> Offset? {
+        let run = pass.items[pass.place].run
+        guard let mirror = shard.image.mirror(run.partition.topic), mirror.state == .mirroring,
             shard.image.link(named: mirror.link)?.parts.contains(.schemas) == true
-        else { return false }
-        let waited = schemaWaits[topic].map { shard.now.milliseconds(since: $0) } ?? .max
-        guard waited >= Self.schemaWaitIntervalMilliseconds else { return waited < Self.schemaWaitMilliseconds }
-        schemaWaits[topic] = shard.now
-        return true
+        else { return Offset(.max) }
+        return schemaWaits[run.partition.topic, default: [:]][run.partition.index, default: SchemaWait()]
+            .end(missingAt: pass.missingOffset, logEnd: run.logEnd, at: shard.now)
     }
 
     // MARK: Answering

@@ -39,8 +39,10 @@ final class MaskingPass: @unchecked Sendable {
     private var byteCount = 0
     private let byteCountMax: Int
     var registry: RegistryImage
-    /// Whether a record of the current item is withheld if `registry` lacks its schema.
-    var withholdsUnknown = false
+    /// In the current item's batches that begin below this, a record is withheld if `registry` lacks its schema.
+    var withholdingEnd = Offset.zero
+    /// Where the step has ended that needs a schema.
+    private(set) var missingOffset = Offset.zero
 
     /// - Parameter byteCountMax: Bounds the results, but for the first batch.
     init(_ items: [Item], byteCountMax: Int, registry: RegistryImage) {
@@ -57,14 +59,14 @@ final class MaskingPass: @unchecked Sendable {
                 continue
             }
             guard work < Self.stepByteCountMax else { return .working }
-            guard let input = nextBatches() else {
+            guard let (input, first) = nextBatches() else {
                 items[place].isUnreadable = true
                 endItem(isDeferred: true)
                 continue
             }
             let room = min(items[place].run.room - itemByteCount, byteCountMax - byteCount)
             let masked = masker.mask(
-                input, by: mask, registry: registry, isLatest: withholdsUnknown, byteCountMax: max(0, room))
+                input, by: mask, registry: registry, isLatest: first < withholdingEnd, byteCountMax: max(0, room))
             work += max(masked.inputByteCount, masked.bytes.count)
             // Masks can make a batch larger, and the client may have no buffer for more than it has asked for.
             guard byteCount == 0 || byteCount + masked.bytes.count <= byteCountMax else {
@@ -75,7 +77,9 @@ final class MaskingPass: @unchecked Sendable {
             switch masked.end {
             case .complete where masked.inputByteCount > 0: work += Self.callByteCount
             case .limit: work = Self.stepByteCountMax
-            case .missingSchema: return .needsSchema
+            case .missingSchema:
+                missingOffset = masked.nextOffset ?? first
+                return .needsSchema
             case .complete, .corruptBatch:
                 items[place].isUnreadable = true
                 endItem(isDeferred: true)
@@ -92,7 +96,7 @@ final class MaskingPass: @unchecked Sendable {
             items[place].result.records = .bytes(pieces.count == 1 ? pieces[0] : SharedBytes(joining: pieces))
         }
         items[place].result.isDeferred = isDeferred && itemByteCount == 0
-        (place, position, pieces, itemByteCount, withholdsUnknown) = (place + 1, 0, [], 0, false)
+        (place, position, pieces, itemByteCount, withholdingEnd) = (place + 1, 0, [], 0, .zero)
     }
 
     /// Leaves all items with what they have. The client gets an error if that is nothing at all.
@@ -115,8 +119,9 @@ final class MaskingPass: @unchecked Sendable {
         items[place].withheldCount += masked.withheldCount
     }
 
-    /// The bytes from `position` on, with at least one whole batch; nil if the file has been cut meanwhile.
-    private func nextBatches() -> SharedBytes? {
+    /// The bytes from `position` on, with at least one whole batch, and all on one side of `withholdingEnd`; nil if the
+    /// file has been cut meanwhile.
+    private func nextBatches() -> (bytes: SharedBytes, first: Offset)? {
         let records = items[place].run.records
         let rest = records.byteCount - position
         func read(_ count: Int) -> SharedBytes? {
@@ -126,7 +131,12 @@ final class MaskingPass: @unchecked Sendable {
             case .file(let file): file.lease.bytes(at: file.position + Int64(position), count: min(count, rest))
             }
         }
-        guard let start = read(BatchHeader.byteCount), let header = try? BatchHeader(parsing: start) else { return nil }
-        return read(max(Self.stepByteCountMax, BatchHeader.lengthPrefixByteCount + Int(header.batchLength)))
+        guard let start = read(BatchHeader.byteCount), let header = try? BatchHeader(parsing: start),
+            let bytes = read(max(Self.stepByteCountMax, BatchHeader.lengthPrefixByteCount + Int(header.batchLength)))
+        else { return nil }
+        guard header.baseOffset < withholdingEnd else { return (bytes, header.baseOffset) }
+        var (batches, count) = (Batches(bytes), 0)
+        while let batch = try? batches.next(), batch.header.baseOffset < withholdingEnd { count += batch.bytes.count }
+        return (count > 0 ? bytes.slice(from: 0, count: count) : bytes, header.baseOffset)
     }
 }

@@ -11,8 +11,14 @@ package struct MaskingRun: Sendable {
     let nextOffset: Offset
     /// The bytes after which no further batch is masked.
     let room: Int
+    /// The partition has the records below this, as far as the read knows.
+    let logEnd: Offset
 
-    package init(_ records: FetchedRecords, of partition: PartitionID, until nextOffset: Offset, room: Int = .max) {
+    package init(
+        _ records: FetchedRecords, of partition: PartitionID, until nextOffset: Offset, room: Int = .max,
+        highWatermark: Offset = .zero
+    ) {
+        logEnd = max(nextOffset, highWatermark)
         (self.records, self.partition, self.nextOffset, self.room) = (records, partition, nextOffset, room)
     }
 

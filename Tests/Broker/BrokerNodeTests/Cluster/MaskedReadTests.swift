@@ -212,6 +212,24 @@ struct MaskedReadTests {
     }
 }
 
+@Suite("a mirror's wait for schemas")
+struct SchemaWaitTests {
+    @Test("each record gets a whole wait, which it shares with those that were there when the wait began")
+    func wholeWait() {
+        var wait = SchemaWait()
+        func end(missingAt offset: Int64, logEnd: Int64, second: Int64) -> Int64? {
+            let now = Instant(nanoseconds: second * 1_000_000_000)
+            return wait.end(missingAt: Offset(offset), logEnd: Offset(logEnd), at: now)?.rawValue
+        }
+        #expect(end(missingAt: 0, logEnd: 10, second: 0) == nil)
+        #expect(end(missingAt: 0, logEnd: 20, second: 59) == nil)
+        #expect(end(missingAt: 0, logEnd: 20, second: 60) == 10)
+        #expect(end(missingAt: 10, logEnd: 30, second: 61) == nil)
+        #expect(end(missingAt: 9, logEnd: 30, second: 62) == 10)
+        #expect(end(missingAt: 10, logEnd: 40, second: 121) == 30)
+    }
+}
+
 @Suite("fair turns")
 struct FairTurnsTests {
     @Test("two owners get the same time, whatever their work costs and however much of it waits")
