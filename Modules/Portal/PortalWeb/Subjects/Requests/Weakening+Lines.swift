@@ -10,7 +10,7 @@ extension Weakening {
                 let (old, new) = (
                     Words.setting(difference.field, difference.from), Words.setting(difference.field, difference.to)
                 )
-                let texts = [old.value, new.value].map { $0.isEmpty ? "none" : $0 }
+                let texts = [old.value, new.value].map { $0.isEmpty ? "not set" : $0 }
                 return .init(line: new.name, text: texts.joined(separator: " → "))
             }
     }
