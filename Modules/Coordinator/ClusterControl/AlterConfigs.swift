@@ -189,6 +189,13 @@ extension MetadataImage {
         let checked = try checkedForMirror(records, of: resource)
         guard case .topic(let name) = resource, mayWeaken != true else { return checked }
         let own = configs(of: resource, after: records).own
+        // In another context the same schema ids can give the masked fields other names.
+        let context = TopicKey<String>.schemaContext.name
+        if !protection(of: name).maskedFields.isEmpty,
+            own[context] ?? "default" != configValue(context, of: resource) ?? "default"
+        {
+            throw .weakensProtection("the schema context in which the masks are applied")
+        }
         let guarded = [Protection.classificationName, Protection.maskedFieldsName]
         let weakenings = Protection(settings: own).weakenings(from: protection(of: name))
         let kept = Set(CopyOrigin.list(own[CopyOrigin.settingName]))

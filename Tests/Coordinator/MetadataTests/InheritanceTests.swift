@@ -79,6 +79,9 @@ struct InheritanceTests {
         ])
         #expect(try world.set("t", [masks: ""]) == .weakensProtection("the mask on card"))
         #expect(try world.set("view", [edges: ""]) == .weakensProtection("the edge derived:t"))
+        let context = ["confluent.schema.validation.context.name": ".mine"]
+        #expect(try world.set("t", context) == .weakensProtection("the schema context in which the masks are applied"))
+        #expect(try world.set("t", context, mayWeaken: true) == nil)
         let below = ProtectionProblem.weakerThanOrigin(copy: "view", origin: "t", [.unmasked(["card"])])
         #expect(try world.set("view", [masks: ""], mayWeaken: true) == .setting(.protection(below)))
         let inUse = ProtectionProblem.edgeInUse(copy: "dead", edge: "dead-letters:t")
