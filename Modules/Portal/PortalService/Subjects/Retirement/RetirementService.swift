@@ -81,9 +81,17 @@ package struct RetirementService: SubjectService {
         -> Retirement
     {
         let environment = try self.environment(environment)
-        // The step `deleted` is shown a moment before the topic has left the cluster and the catalogue.
-        let latest = try await store.read { try $0.retirements.list(of: name, in: environment.name).last }
-        if let latest, latest.step == .deleted, latest.state != .ready { try await settle(latest) }
+        // The step `deleted` is shown a moment before the worker has removed the topic. Removing it here as well would
+        // let the worker's removal meet the restored topic.
+        try? await environment.within(.topicNews) { [store] in
+            while case let latest? = try await store.read({
+                try $0.retirements.list(of: name, in: environment.name).last
+            }),
+                latest.step == .deleted, latest.state != .ready, latest.trouble == nil
+            {
+                try await environment.clock.sleep(for: .milliseconds(50))
+            }
+        }
         // A client may have created a topic of that name, which the catalogue does not have yet.
         try await service.topics.catalog(name, in: environment)
         return try await settled { try $0.retirements.restoreTopic(name, in: environment.name, by: account) }
