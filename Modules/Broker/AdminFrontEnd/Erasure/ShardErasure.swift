@@ -39,9 +39,7 @@ struct ShardErasure: ErasureHost {
         guard let worker = cleaner else { return nil }
         // Another broker may have registered a schema that this one has yet to read.
         var isCurrent = true
-        if order.subjects?.decodes == true, let port = registry.port {
-            isCurrent = (try? await port.latestImage()) != nil
-        }
+        if order.subjects?.decodes == true { isCurrent = (try? await registry.port?.latestImage()) != nil }
         return order.scopes.reduce(into: [:]) { passes, scope in
             passes[scope.id] = order.rule(for: scope, in: image, registry, isCurrent: isCurrent).map {
                 Pass(

@@ -54,12 +54,12 @@ final class RecordSubjects: SubjectDecoder {
         return subjects
     }
 
-    /// A node without a registry knows no schema, and never will.
-    private var generation: Int { registry.port?.generation ?? 0 }
+    /// The broker serves and erases before its process has attached the registry.
+    private var generation: Int? { registry.port?.generation }
 
     private func renewReaders() -> Readers {
         let generation = generation
-        let image: RegistryImage? = if let port = registry.port { port.image } else { RegistryImage() }
+        let image = registry.port?.image
         let readers = Readers(
             generation: image == nil ? nil : generation,
             bySource: sources.map {
