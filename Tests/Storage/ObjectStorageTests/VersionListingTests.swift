@@ -49,5 +49,6 @@ struct VersionListingTests {
         let old = VersionPage.versions([ObjectVersion(name: "a", id: "1")], last: nil)
         #expect(settings.hazards(below: "", old).last?.contains("has old versions") == true)
         #expect(settings.hazards(below: "", .unlisted(reason: "no", isVersioned: true)).count == 2)
+        #expect(settings.hazards(below: "", .versions([], last: "a")).last?.contains("too many objects") == true)
     }
 }

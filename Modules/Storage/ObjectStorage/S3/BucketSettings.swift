@@ -65,6 +65,7 @@ package struct BucketSettings {
             [
                 "the bucket has old versions of deleted objects, which keep their records until an erasure or a lifecycle rule deletes them"
             ]
+        case .versions(_, _?): ["the bucket has too many objects to check them all for old versions"]
         case .versions, nil: []
         }
     }
