@@ -100,7 +100,8 @@ struct StoreSearch {
         guard !page.isEmpty else { return [] }
         if !hasLease, let refusal = try await host.awaitStoreLease() { throw Obstacle(reason: refusal) }
         hasLease = true
-        let versions = page.filter { !$0.isMarker }
+        let deleted = try await deletedObjects(among: page.filter { $0.name.hasPrefix(prefix) })
+        let versions = page.filter { !$0.isMarker && deleted.contains($0.name) }
         var refusals = try await delete(versions)
         // A gateway that drops the version's id also answers with success.
         guard case .versions(let rest, _) = try await store.oldVersions(prefix, after: last) else {
@@ -112,9 +113,20 @@ struct StoreSearch {
         }
         deletedCount += Int64(versions.count - refusals.count)
         // Without its marker, an object that still has a version would come back.
-        let kept = Set(rest.filter { !$0.isMarker }.map(\.name))
-        _ = try await delete(rest.filter { $0.isMarker && !kept.contains($0.name) })
+        let emptied = deleted.subtracting(rest.filter { !$0.isMarker }.map(\.name))
+        _ = try await delete(rest.filter { emptied.contains($0.name) })
         return versions.filter(Self.mayHaveRecords).compactMap { refusals[$0] }
+    }
+
+    /// Leaves out the objects in use, which a store that ignores the version's id would delete. Their old versions come
+    /// from repeated uploads, and have the bytes that the order has read.
+    private func deletedObjects(among versions: [ObjectVersion]) async throws -> Set<String> {
+        var names = Set(versions.filter(\.isMarker).map(\.name))
+        // Not every store marks a deletion.
+        for name in Set(versions.map(\.name)).subtracting(names).sorted() {
+            if try await store.list(name, after: nil).first?.name != name { names.insert(name) }
+        }
+        return names
     }
 
     /// - Returns: The versions that the store refuses to delete, with its answers.
