@@ -50,11 +50,11 @@ struct ErasureRegistrar: ErasureRole {
         let (broker, order) = (host.broker, erasure.order)
         let text = ErasureCertificate.text(of: erasure, in: broker.clusterID, isAudited: broker.isAudited)
         guard try await archive(order, certificate: text) else { return false }
-        let detail = "sha256 \(ErasureCertificate.hash(of: text))"
+        let detail = "sha256 \(ErasureCertificate.hash(of: text))" + (erasure.hasFailed ? ", FAILED: data remains" : "")
         let client = ClientIdentity(.user("broker \(broker.id)"), host: "", listener: "", node: .broker)
         let resources = ["erasure:\(order.id)", "topic:\(order.topic)"]
         try await host.announce(
-            "erasure \(order.id) of topic \(order.topic) is certified: \(detail)",
+            "erasure \(order.id) of topic \(order.topic) \(erasure.hasFailed ? "has finished" : "is certified"): \(detail)",
             AuditEvent("ErasureCertify", by: client, at: runtime.wallClock, on: resources, detail: detail))
         return try await host.report(.recorded(certificate: text), about: order.id)
     }

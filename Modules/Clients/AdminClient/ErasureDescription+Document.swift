@@ -17,10 +17,13 @@ extension Admin.ErasureDescription {
 
     /// The order as the tool and the portal show it to programs. docs/operations/cli.md lists the fields.
     package var document: JSONValue {
-        [
+        // Scripts that know no verdict take a certified order for complete.
+        let hasFailed = isCertified && verdict.result == .failed
+        let (stage, certifiedAt) = hasFailed ? ("failed", nil) : ("\(stage)", certifiedAt)
+        return [
             "id": .string(id), "topic": .string(topic), "subjectField": .string(subjectField),
             "subjectCount": .whole(subjectCount), "reference": .string(reference), "orderedBy": .string(orderedBy),
-            "orderedAt": .whole(orderedAt.rawValue), "stage": .string("\(stage)"), "topics": .texts(topics),
+            "orderedAt": .whole(orderedAt.rawValue), "stage": .string(stage), "topics": .texts(topics),
             "places": .array(places.map(\.document)), "awaited": .texts(awaited), "limits": .texts(limits),
             "certifiedAt": certifiedAt.map { .whole($0.rawValue) } ?? .null,
             "certificate": .textOrNull(certificate), "certificateHash": .textOrNull(certificateHash),

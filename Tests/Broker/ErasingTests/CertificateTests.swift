@@ -3,6 +3,7 @@
 import AdminProtocol
 import BrokerPorts
 import ClusterControl
+import ClusterSecurity
 import Erasing
 import FakePorts
 import Metadata
@@ -15,7 +16,7 @@ import WireProtocol
 /// A bucket with old versions of 30 objects of the topic and one of another, which it lists four at a time.
 final class VersionedBucket: ObjectStore {
     enum Behavior: CaseIterable {
-        case deletes, locks, ignoresDeletions, deniesListing, isAway
+        case deletes, ignoresPrefix, locks, ignoresDeletions, deniesListing, isAway
     }
 
     let versions: Mutex<[ObjectVersion]>
@@ -32,6 +33,7 @@ final class VersionedBucket: ObjectStore {
     func oldVersions(_ prefix: String, after last: String?) throws(ObjectStoreFault) -> VersionPage {
         if behavior == .isAway { throw ObjectStoreFault(.away, "no connection") }
         guard behavior != .deniesListing else { return .unlisted(reason: "it is denied", isVersioned: false) }
+        let prefix = behavior == .ignoresPrefix ? "" : prefix
         let all = versions.withLock { $0 }.filter { $0.name.hasPrefix(prefix) && $0.name > last ?? "" }
         let names = Set(all.map(\.name)).sorted()
         return .versions(all.filter { names.prefix(4).contains($0.name) }, last: names.count > 4 ? names[3] : nil)
@@ -88,14 +90,30 @@ struct CertificateTests {
         let erasure = try await Store(bucket: bucket).erase("ann")
         let expected: Admin.Check.Result =
             switch behavior {
-            case .deletes: .passed
+            case .deletes, .ignoresPrefix: .passed
             case .locks, .ignoresDeletions: .failed
             case .deniesListing, .isAway: .unknown
             }
         #expect(erasure.verdict.result == expected && gaps(erasure) == (expected == .passed ? [] : ["versions:orders"]))
-        #expect(bucket.versions.withLock(\.count) == (behavior == .deletes ? 2 : 62))
-        #expect(erasure.certificate.contains("old versions of objects: 30 deleted") == (behavior == .deletes))
+        #expect(bucket.versions.withLock(\.count) == (expected == .passed ? 2 : 62))
+        #expect(erasure.certificate.contains("old versions of objects: 30 deleted") == (expected == .passed))
         #expect(erasure.certificate.contains("FAILED") == (expected == .failed))
+    }
+
+    @Test("no deletion names an object that is in use, and a deleted one needs no marker")
+    func objectInUse() async throws {
+        let repeated = ObjectVersion(name: "topics/orders/f/50", id: "1")
+        let bucket = VersionedBucket(.deletes, objects: [repeated.name])
+        bucket.versions.withLock { $0 = [ObjectVersion(name: "topics/orders/f/5", id: "1"), repeated] }
+        _ = try await Store(bucket: bucket).erase("ann")
+        #expect(bucket.versions.withLock { $0 } == [repeated])
+    }
+
+    @Test("a caller that knows no verdict learns of a failure from the first limit, and so does the audit log")
+    func failure() async throws {
+        let store = try Store(bucket: VersionedBucket(.locks))
+        #expect(try await store.erase("ann").limits.first?.hasPrefix("FAILED: ") == true)
+        #expect(store.cluster.state.withLock { $0.audit.last?.detail }?.hasSuffix("FAILED: data remains") == true)
     }
 
     @Test("it names each folder of the topic's name that the cluster does not know")

@@ -7,6 +7,9 @@ internal import Primitives
 internal import WireProtocol
 
 extension Erasure {
+    /// Whether the order has finished, and data is known to remain.
+    var hasFailed: Bool { progress.isJudged && progress.gaps.contains { $0.kind == .remains } }
+
     /// A check for each place: passed where the order has read everything, whether or not it has found somebody.
     ///
     /// - Parameter hidden: Dead-letter topics without a finding, which are counted and not named.
