@@ -139,8 +139,10 @@ def addresses(demo: Demo) -> dict[str, str]:
         "reply": answered(ann.post(f"posts/{post}/replies", {"body": "Welcome"}), 201)["id"],
         "request": answered(diego.get("requests"))["items"][0]["id"],
         "project": answered(ann.post(f"tenants/tills/patterns/{pattern}", {"name": "tour"}), 201)["name"],
+        "privacy": answered(demo.administrator.post("privacy-requests", {"kind": "export", "subjects": ["card-1"]}), 202)["id"],
         "erasure": answered(ann.post("erasures", {"topic": "tills.cards", "subjects": ["card-1"]}), 202)["id"]}
     until(lambda: ann.get(f"erasures/{names['erasure']}/certificate").ok)
+    until(lambda: demo.administrator.get(f"privacy-requests/{names['privacy']}/report").ok)
     answered(ann.post("tenants/tills/applications", {"name": "connect", "program": "connect"}), 201)
     answered(diego.post("tenants", {"name": "gone"}), 201)
     assert diego.call("DELETE", "tenants/gone").ok
@@ -161,11 +163,12 @@ def guests(demo: Demo) -> dict[str, Guest]:
     address, ann = demo.administrator.address, demo.person("ann")
     people = {"platform administrator": "priya", "team administrator": "ann", "developer": "tom", "reading team": "omar"}
     roles = {role: Guest(address, f"{name}@fernhill.example", demo.password) for role, name in people.items()}
-    for role in ("viewer", "cost viewer", "without a team"):
+    for role in ("viewer", "cost viewer", "privacy officer", "without a team"):
         email = Account(address, f"{role.replace(' ', '-')}@fernhill.example").email
         roles[role] = Guest(address, email, PASSWORD)
     assert ann.call("PUT", "tenants/tills/members/viewer@fernhill.example", {"role": "viewer"}).ok
     assert demo.administrator.call("PATCH", "accounts/cost-viewer@fernhill.example", {"isCostViewer": True}).ok
+    assert demo.administrator.call("PATCH", "accounts/privacy-officer@fernhill.example", {"isPrivacyOfficer": True}).ok
     return roles | {"anonymous": Guest(address)}
 
 

@@ -75,6 +75,23 @@ def test_a_hidden_monthly_consumer_is_caught_and_loses_nothing(portal):
     assert old.reaches("kept")["reason"] == f"'{monthly.name}' tried to use it (Fetch)" and old.denied() == []
 
 
+def test_erasures_reach_the_archive_before_and_after_a_restore(portal: Portal) -> None:
+    old, officer = Retiree(portal, settings={"myelin.erasure.subject": "key"}), portal.privacy_officer()
+    old.fill([{"key": key, "value": "1"} for key in ("archived-ann", "archived-bob", "cy")])
+    archive = f"_archive.{old.retire(advances=3)['id']}"
+    old.reaches("deleted")
+    request = answered(officer.post("privacy-requests", {"kind": "erase", "subjects": ["archived-ann"]}), 202)["id"]
+    until(lambda: officer.get(f"privacy-requests/{request}/report").ok)
+    places = answered(officer.get(f"privacy-requests/{request}/places"))["items"]
+    assert [(one["topic"], one["erased"]) for one in places if one["erased"]] == [(archive, [1])]
+    old.do("restore")
+    old.reaches("restored")
+    order = answered(old.team.account.post("erasures", {"topic": old.topic, "subjects": ["archived-bob"]}), 202)["id"]
+    until(lambda: old.team.get(f"erasures/{order}")["stage"] == "certified")
+    assert [record["key"] for record in old.team.get(f"topics/{old.topic}/records")["items"]] == ["cy"]
+    assert "archived-" not in portal.node.myelin("topic", "consume", archive, "--from", "earliest", "--output", "json").stdout
+
+
 def test_a_refused_write_brings_a_read_only_topic_back(portal):
     old = Retiree(portal)
     assert old.retire(advances=1)["step"] == "read-only" and old.denied() == ["write"]
