@@ -13,7 +13,7 @@ import WireProtocol
 
 @Suite("the jobs of privacy requests", .timeLimit(.minutes(2)))
 struct PrivacyJobTests {
-    /// The topic `orders` with 12,000 records of `ann`, which is more than one slice of an export takes.
+    /// The topic `orders` with 6,000 records of `ann`, which is more than one slice of an export takes.
     private func fill(_ portal: TestPortal) async throws {
         let subject = Admin.ConfigSetting.with { ($0.name, $0.value) = ("myelin.erasure.subject", "key") }
         _ = try await portal.node.client.createTopic("orders", partitions: 2, configs: [subject])
@@ -22,7 +22,7 @@ struct PrivacyJobTests {
         let records = (0..<2_000).map {
             ProducerRecord(topic: "orders", key: SharedBytes($0 % 4 == 0 ? "bob" : "ann"), value: SharedBytes("1"))
         }
-        for round in 0..<8 {
+        for round in 0..<4 {
             let partition = TopicPartition(topic: "orders", partition: PartitionIndex(Int32(round % 2)))
             _ = try await producer.append(records, to: partition, ifEndsAt: Offset(Int64(round / 2 * 2_000)))
         }
@@ -50,10 +50,10 @@ struct PrivacyJobTests {
             let item = try await portal.service.privacy.request(id, for: root)
             #expect(item.state == .done && item.notFound == [1])
             #expect(
-                try await portal.rows(PrivacyPlace.self).map { [$0.readCount, $0.foundCount] } == [[16_000, 12_000]])
+                try await portal.rows(PrivacyPlace.self).map { [$0.readCount, $0.foundCount] } == [[8_000, 6_000]])
             var lineCount = 0
             try await portal.service.privacy.export(id, for: root).write { lineCount += $0.count { $0 == 10 } }
-            #expect(lineCount == 12_000)
+            #expect(lineCount == 6_000)
 
             portal.pass(seconds: 7 * 86_400)
             await #expect(throws: TenancyRefusal.self) { try await portal.service.privacy.export(id, for: root) }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminProtocol
+internal import PortalAPI
 internal import Primitives
 internal import Tenancy
 
@@ -52,6 +53,9 @@ extension PrivacyPlace {
             parts.append(trouble ?? doing)
         } else if let gap {
             parts.append("not looked at: \(gap.problem)")
+        }
+        if orderHash != nil, orderVerdict.flatMap({ try? VerdictView(stored: $0) })?.result != .passed {
+            parts.append("its order has not passed")
         }
         if parts.isEmpty { parts.append("nothing found") }
         if let foreignSource { parts.append("not looked at: \(foreignSource)") }

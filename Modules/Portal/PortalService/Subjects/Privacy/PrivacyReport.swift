@@ -29,7 +29,7 @@ package struct PrivacyReport: Sendable {
         if request.action == .erase { verdict.checks += [remainsCheck, try orderCheck()] }
         verdict.checks.append(subjectCheck)
         if skippedCount > 0 {
-            let problem = "\(skippedCount) other topics were not looked at, since nothing marks them as personal"
+            let problem = "topics that were not looked at, since nothing marks them as personal: \(skippedCount)"
             verdict.leftOut = [Admin.Flaw("other-topics", problem, remedy: "make a request for everywhere")]
         }
     }
@@ -68,7 +68,7 @@ package struct PrivacyReport: Sendable {
             place.gap.map { place.flaw("was not looked at in full: \($0.problem)", remedy: $0.remedy) }
         }
         var check = check(
-            "topics", passed: "\(places.count) topics were looked at to their ends",
+            "topics", passed: "topics that were looked at to their ends: \(places.count)",
             unknown: "topics that were not looked at in full", remedy: doubts.first?.remedy ?? "", doubts)
         check.comparedCount = Int64(places.count - doubts.count)
         return check
@@ -77,11 +77,11 @@ package struct PrivacyReport: Sendable {
     private var recordCheck: Admin.Check {
         check(
             "records",
-            passed: "all \(places.reduce(0) { $0 + $1.readCount }) records that the portal has read were decoded",
+            passed: "records that the portal has read and decoded: \(places.reduce(0) { $0 + $1.readCount })",
             unknown: "topics with records that could not be decoded",
             remedy: "restore their schemas, or name people in the key or a header, and repeat the request",
             places.filter { $0.unreadCount > 0 }.map {
-                $0.flaw("has \($0.unreadCount) records that could not be decoded")
+                $0.flaw("has records that could not be decoded: \($0.unreadCount)")
             })
     }
 
@@ -109,7 +109,7 @@ package struct PrivacyReport: Sendable {
     private var remainsCheck: Admin.Check {
         let flaws = places.filter { !$0.found.isEmpty }.map {
             $0.flaw(
-                "still has \($0.foundCount) records of \($0.found.words(20))",
+                "still has records of \($0.found.words(20))",
                 remedy: $0.isOrderable
                     ? "repeat the request" : "set myelin.erasure.subject on it, and repeat the request")
         }
@@ -137,7 +137,7 @@ package struct PrivacyReport: Sendable {
             }
         }
         var joined = check(
-            "orders", passed: "the verdicts of \(count) orders have passed", unknown: "doubts in the orders' verdicts",
+            "orders", passed: "orders whose verdicts have passed: \(count)", unknown: "doubts in the orders' verdicts",
             remedy: doubts.first?.remedy ?? "", doubts)
         if !flaws.isEmpty {
             let notes = joined.notes

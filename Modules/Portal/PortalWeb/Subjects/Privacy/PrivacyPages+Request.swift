@@ -31,7 +31,7 @@ extension PrivacyPages {
             item.result == .failed ? .bad : .warning)
         let download = item.exportEndsAt.map {
             Callout(
-                "The records can be downloaded until \(Words.day($0.timestamp)). They are not masked, and each download "
+                "The records can be downloaded until \(Words.date($0.timestamp)). They are not masked, and each download "
                     + "is audited.", .sensitive,
                 link: PageLink("Download the records", PrivacyPath.file("export", of: item.id)))
         }

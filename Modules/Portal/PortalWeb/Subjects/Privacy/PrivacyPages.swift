@@ -66,7 +66,8 @@ struct PrivacyPages: SubjectPages {
         ]
         return FormView(
             heading: "New privacy request",
-            intro: "It covers all topics in all environments. The portal keeps only keyed hashes of the people.",
+            intro:
+                "It covers the personal data of all teams and environments. The portal keeps only keyed hashes of the people.",
             action: PrivacyPath.new, csrf: visit.session.csrfToken,
             groups: [.init(fields: [kind] + SubjectFields.fields(values, as: "the topics name them") + terms)],
             submit: "Make the request", cancelHref: PrivacyPath.list)
@@ -117,6 +118,6 @@ extension PrivacyItem {
     }
 
     var dueCell: TableView.Cell {
-        .init(Words.day(due.timestamp), note: isOverdue ? "overdue" : nil, isWarning: isOverdue)
+        .init(Words.date(due.timestamp), note: isOverdue ? "overdue" : nil, isWarning: isOverdue)
     }
 }
