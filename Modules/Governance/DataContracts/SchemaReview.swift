@@ -20,7 +20,7 @@ public struct SchemaReview: Sendable {
     public private(set) var escaped: [String] = []
     /// The unmasked fields that could be those under another name, as masks.
     public private(set) var suspects: [String] = []
-    /// The erasure subject, if it finds a field of the earlier version and none of this one.
+    /// The erasure subject, if one of its paths is a field of the earlier version and not of this one.
     public private(set) var lostSubject: ErasureSubject?
     /// False if a schema has too many fields to be compared.
     public private(set) var isComplete = true
@@ -48,12 +48,25 @@ public struct SchemaReview: Sendable {
         marked = Protection(classification: sensitive.compactMap(\.mark).max(), maskedFields: Self.bounded(masks))
         findEscapes(from: before, to: after, present, FieldMask(protection.maskedFields + marked.maskedFields))
         marked.maskedFields += suspects
-        if case .field(let path) = protection.subject, case let subject = FieldMask([path]),
-            before.contains(where: { subject.hides(field: $0.names) }),
-            !after.contains(where: { subject.hides(field: $0.names) })
-        {
+        guard case .field(let entry) = protection.subject else { return }
+        let paths = FieldPath.list(entry.filter { !$0.isWhitespace }).map(FieldPath.init(path:))
+        if paths.contains(where: { Self.has($0, among: before) && !Self.has($0, among: after) }) {
             lostSubject = protection.subject
         }
+    }
+
+    /// Whether a field has the whole path, from the top.
+    ///
+    /// - Parameter fields: Sorted, so that each follows the one around it.
+    private static func has(_ path: FieldPath, among fields: [Field]) -> Bool {
+        var reached: [[String]: (rest: FieldPath, nameCount: Int)] = [[]: (path, 0)]
+        for field in fields {
+            guard let outer = reached[field.path.dropLast()] else { continue }
+            let rest = outer.rest.passing(field.names.dropFirst(outer.nameCount).flatMap(FieldPath.steps(ofMember:)))
+            if rest.isComplete { return true }
+            if rest != outer.rest { reached[field.path] = (rest, field.names.count) }
+        }
+        return false
     }
 
     /// Nothing tells a renamed field from one that is removed while another is added, so both count as a renaming.

@@ -15,7 +15,7 @@ package final class SubjectReader: Sendable {
     package enum Source: Hashable, Sendable {
         case key
         case header(String)
-        /// One or more paths into the value or a structured key, written as masked fields are.
+        /// Whole paths from the top of the value or of a structured key, separated by commas.
         case field(String)
     }
 
@@ -23,7 +23,7 @@ package final class SubjectReader: Sendable {
     package enum Gap: Error, Hashable, Sendable {
         case missingSchema(SchemaTag, RecordPart)
         case undecodable
-        /// It was decoded, and any of several fields could name the person.
+        /// It was decoded, and a field may or may not name the person: one of several, or one that is not at the path.
         case ambiguous
     }
 
@@ -36,14 +36,12 @@ package final class SubjectReader: Sendable {
 
     /// Proof: an inspection is either in the list of idle ones, or with the one thread that has taken it from there.
     private struct Loan: @unchecked Sendable {
-        /// One for each path, since each has its own shallowest field.
+        /// One for each path, since a record can have one and lack another.
         let inspections: [Inspection]
     }
 
     private let source: Source
     private let paths: [String]
-    /// Whether the first path is all the others as one name with spaces. They count only if no field has that name.
-    private let hasSpacedName: Bool
     private let schemas: TopicPlans.Schemas
     /// Whether the topic's keys are known to have no schemas, so that one which looks like a tag is a binary number.
     private let hasPlainKeys: Bool
@@ -53,7 +51,7 @@ package final class SubjectReader: Sendable {
     /// - Parameter isLatest: Whether `registry` has every schema that was registered before the records were written.
     package init(_ source: Source, in scope: SchemaScope, registry: RegistryImage, isLatest: Bool = false) {
         (self.source, schemas) = (source, .registry(registry, scope))
-        (paths, hasSpacedName) = Self.paths(of: source)
+        paths = Self.paths(of: source)
         hasPlainKeys =
             isLatest && scope.hasSubject(for: .value, in: registry) && !scope.hasSubject(for: .key, in: registry)
     }
@@ -68,14 +66,14 @@ package final class SubjectReader: Sendable {
         schema: @escaping @Sendable (SchemaTag, RecordPart) -> ParsedSchema?
     ) {
         (self.source, schemas, hasPlainKeys) = (source, .given(versions: versions, schema), false)
-        (paths, hasSpacedName) = Self.paths(of: source)
+        paths = Self.paths(of: source)
     }
 
-    private static func paths(of source: Source) -> ([String], hasSpacedName: Bool) {
-        guard case .field(let entry) = source else { return ([""], false) }
-        let listed = FieldPath.list(entry)
-        let isSpaced = listed.count > 1 && listed == entry.split(whereSeparator: \.isWhitespace).map(String.init)
-        return (isSpaced || listed.isEmpty ? [entry] + listed : listed, isSpaced)
+    private static func paths(of source: Source) -> [String] {
+        guard case .field(let entry) = source else { return [""] }
+        // A space separates nothing, or `id` would stand in for `Buyer ID`.
+        let listed = entry.split { !$0.isWhitespace && FieldPath.list(String($0)).isEmpty }
+        return listed.map(String.init)
     }
 
     package func read(_ record: Record) -> Reading {
@@ -102,10 +100,7 @@ package final class SubjectReader: Sendable {
                 if whole.gap == .ambiguous { reading.gap = .ambiguous }
             }
         case .field:
-            for (place, inspection) in loan.inspections.enumerated() {
-                let fits = readPath(in: record, inspection, into: &reading)
-                if fits, place == 0, hasSpacedName { break }
-            }
+            for inspection in loan.inspections { readPath(in: record, inspection, into: &reading) }
         }
         return reading
     }
@@ -124,7 +119,7 @@ package final class SubjectReader: Sendable {
             if header != nil || !isBinary(key: bytes, despite: error) { reading.gap = error }
         }
         if isDecoded {
-            if inspection.doubtDepth == .max, inspection.values.hidden.count <= 1 {
+            if !inspection.isInDoubt, inspection.values.hidden.count <= 1 {
                 decoded = inspection.values.hidden.first
             } else {
                 reading.gap = .ambiguous
@@ -136,26 +131,20 @@ package final class SubjectReader: Sendable {
         return reading
     }
 
-    /// Only the shallowest fields that fit count, because an erasure must not mistake `items.id` for `id`.
-    ///
-    /// - Returns: Whether any field fits the path.
-    private func readPath(in record: Record, _ inspection: Inspection, into reading: inout Reading) -> Bool {
-        var (least, subjects, isInDoubt) = (Int32.max, [SharedBytes](), false)
+    /// Only a field with the whole path yields subjects, because a guess would erase other people's records. If the
+    /// record has only a deeper one, the path may be wrong, so the record must not count as looked at.
+    private func readPath(in record: Record, _ inspection: Inspection, into reading: inout Reading) {
+        var (fit, isInDoubt) = (PathMatcher.Fit.absent, false)
         for part in RecordPart.allCases {
             guard walk(part, of: record, inspection, gap: &reading.gap) else { continue }
-            let depth = inspection.matchDepth
-            if depth < least { (least, subjects, isInDoubt) = (depth, [], false) }
-            guard depth == least, depth < .max else { continue }
-            // Which of several fields names the person is not known, and a guess would erase other people's records.
-            if inspection.doubtDepth == depth {
+            fit = max(fit, inspection.plans.matcher.fit)
+            if inspection.isInDoubt {
                 isInDoubt = true
             } else {
-                subjects += zip(inspection.values.hidden, inspection.depths).filter { $1 == depth }.map(\.0.text)
+                reading.subjects += inspection.values.hidden.map(\.text)
             }
         }
-        reading.subjects += subjects
-        if isInDoubt, reading.gap == nil { reading.gap = .ambiguous }
-        return least < .max
+        if isInDoubt || fit == .loose, reading.gap == nil { reading.gap = .ambiguous }
     }
 
     /// - Returns: Whether the inspection has seen all fields of the part.

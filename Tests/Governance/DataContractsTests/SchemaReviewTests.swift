@@ -58,6 +58,12 @@ struct SchemaReviewTests {
         let (old, new) = (Self.record("R", Self.field("customerId")), Self.record("R", Self.field("buyerId")))
         #expect(try review(old, new, subject: .field("customer_id")).lostSubject == .field("customer_id"))
         #expect(try review(old, new, subject: .key).objection == nil)
+        let moved = Self.record("R", Self.nested("order", Self.field("customerId")))
+        #expect(try review(old, moved, subject: .field("customerId")).objection != nil)
+        #expect(try review(moved, moved, subject: .field("order.customerId")).objection == nil)
+        #expect(try review(moved, old, subject: .field("order.customerId, customerId")).objection != nil)
+        let aliased = Self.record("R", Self.field("buyerId", #", "aliases": ["customerId"]"#))
+        #expect(try review(old, aliased, subject: .field("$.customerId")).objection == nil)
     }
 
     @Test(

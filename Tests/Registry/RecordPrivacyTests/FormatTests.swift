@@ -89,7 +89,8 @@ struct AvroMaskTests {
         topic.register(.avro, avroRecord("Sale", ["card": #""string""#, "sum": #""int""#]), under: "Sale")
         #expect(try topic.mask(sale, "payload.card") == record([0, 10]))
         #expect(try topic.mask(record([2, 83]), "card")?.value == topic.tagged([0], outer))
-        #expect(topic.subjects(.field("card"), of: sale) == ["SS"])
+        #expect(topic.subjects(.field("payload.card"), of: sale) == ["SS"])
+        #expect(topic.subjects(.field("card"), of: sale) == nil)
     }
 
     @Test("a block with a size loses it, and trailing or missing bytes withhold the record")

@@ -68,21 +68,33 @@ struct SubjectReaderTests {
     }
 
     @Test(
-        "only the shallowest fields that fit name the person",
+        "only a field with the whole path names the person",
         arguments: [
             ("id", #"{"items":[{"id":2}],"id":1}"#, ["1"]), ("id", #"{"a":{"id":2},"id":null}"#, []),
-            ("id", #"{"before":{"id":1},"after":{"id":2,"a":{"id":3}}}"#, ["1", "2"]),
+            ("before.id, after.id", #"{"before":{"id":1},"after":{"id":2,"a":{"id":3}}}"#, ["1", "2"]),
             ("id", #"{"a":{"id":{"x":2,"y":3}},"id":1}"#, ["1"]), ("id", #"{"a.id":2,"id":1}"#, ["1"]),
-            ("id", #"{"items":[{"id":2}]}"#, nil), ("id", #"[{"id":1}]"#, ["1"]), ("$.id", #"{"a.id":2}"#, []),
-            ("$.a.id", #"{"a.id":2}"#, ["2"]), ("id, mail", #"{"id":1,"a":{"mail":"m"}}"#, ["1", "m"]),
-            ("Buyer ID", #"{"id":2,"buyerId":1}"#, ["1"]), ("a b", #"{"a":1,"b":2}"#, ["1", "2"]),
+            ("customer.id", #"{"customer":{"id":1},"product":{"id":2}}"#, ["1"]), ("id", #"[{"id":1}]"#, ["1"]),
+            ("$.a.id", #"{"a.id":2}"#, ["2"]), ("id, $.a.mail", #"{"id":1,"a":[{"mail":"m"}]}"#, ["1", "m"]),
+            ("Buyer ID", #"{"id":2,"buyerId":1}"#, ["1"]), ("customer.id", #"{"product":{"id":2}}"#, []),
         ] as [(String, String, [String]?)])
-    func shallowest(paths: String, value: String, subjects: [String]?) {
+    func wholePath(paths: String, value: String, subjects: [String]?) {
         #expect(topic.subjects(.field(paths), of: Record(json: value)) == subjects)
     }
 
     @Test(
-        "a deeper field does not stand in for one that the schema has and the record lacks",
+        "a field that fits only as a mask would yields nobody, and the record is not looked at",
+        arguments: [
+            ("id", #"{"customer":{"id":1},"product":{"id":2}}"#), ("id", #"{"items":[{"id":2}]}"#),
+            ("$.id", #"{"a.id":2}"#), ("a.id", #"{"a":{"b":{"id":2}}}"#), ("Buyer ID", #"{"id":2}"#),
+            ("a b", #"{"a":1,"b":2}"#),
+        ])
+    func looseFit(paths: String, value: String) {
+        let reading = SubjectReader(.field(paths), in: topic.scope, registry: topic.image).read(Record(json: value))
+        #expect(reading.subjects.isEmpty && reading.gap == .ambiguous)
+    }
+
+    @Test(
+        "a deeper field does not stand in under a schema either, and another path still counts",
         arguments: [
             (
                 .avro,
@@ -104,8 +116,19 @@ struct SubjectReaderTests {
         ] as [(SchemaFormat, String, String)])
     func absent(format: SchemaFormat, schema: String, value: String) throws {
         let record = Record(value: try topic.encode(value, topic.register(format, schema)))
-        let reader = SubjectReader(.field("id, n"), in: topic.scope, registry: topic.image)
-        for _ in 0..<2 { #expect(reader.read(record).subjects == [SharedBytes("3")] && reader.read(record).gap == nil) }
+        let reader = SubjectReader(.field("id, items.n, a.item.n, n"), in: topic.scope, registry: topic.image)
+        for _ in 0..<2 {
+            let reading = reader.read(record)
+            #expect(reading.subjects == [SharedBytes("3")] && reading.gap == .ambiguous)
+        }
+    }
+
+    @Test("Avro's unions and lists add no step to a path")
+    func transparent() throws {
+        let buyers = #"["null",{"type":"array","items":["null",\#(avroRecord("B", ["id": #"["null","int"]"#]))]}]"#
+        let schema = topic.register(.avro, avroRecord("Sale", ["buyers": buyers]))
+        let record = Record(value: topic.tagged([2, 2, 2, 2, 14, 0], schema))
+        #expect(topic.subjects(.field("buyers.id"), of: record) == ["7"])
     }
 
     @Test("each header of the name counts")

@@ -18,8 +18,7 @@ enum UndecodedSubjects {
         case .key: return record.key.map(strings) ?? []
         case .field(let paths):
             // The words of a name such as `Buyer ID` are no paths.
-            let isName = !paths.contains(",") && FieldPath.list(paths).count > 1
-            let readings = isName ? [FieldPath(name: paths)] : FieldPath.readings(of: paths)
+            let readings = FieldPath.list(paths.filter { !$0.isWhitespace }).map(FieldPath.init(path:))
             return [record.key, record.value].flatMap { $0.map { members(at: readings, in: $0.array) } ?? [] }
         }
     }
@@ -37,8 +36,6 @@ enum UndecodedSubjects {
     private static let quote = UInt8(ascii: "\"")
 
     /// Follows braces and names as far as the bytes have any, and skips whatever else there is.
-    ///
-    /// Paths count from the top only: the part that is lost may have had a shallower field that fits.
     private static func members(at paths: [FieldPath], in bytes: [UInt8]) -> [SharedBytes] {
         var rest = bytes.dropFirst(bytes.first == 0 ? frameByteCount : 0).drop { $0 != UInt8(ascii: "{") }
         // What is left of the paths in each open object, and in the member that is being read.

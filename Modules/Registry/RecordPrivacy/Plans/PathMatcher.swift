@@ -3,14 +3,10 @@
 package import Text
 
 /// How far the names on the way to a value have come in a list of paths.
-///
-/// Two states are equal if the same is left of the paths, however deep they are.
 struct PathState: Hashable {
     fileprivate let index: Int32
-    /// How many names lead here, or to the field at which a path was complete.
-    fileprivate(set) var depth: Int32 = 0
-    /// Whether the way leads through a JSON list that the paths do not name.
-    fileprivate(set) var isInUnnamedList = false
+    /// Whether a field on the way fits a subject's path only as a mask would.
+    fileprivate var fitsLoosely = false
 
     /// No name has been passed: a value here is bare, and could be the content of any field.
     static let bare = PathState(index: 0)
@@ -18,18 +14,18 @@ struct PathState: Hashable {
     static let matched = PathState(index: -1)
     fileprivate static let unknown = PathState(index: -2)
     fileprivate static let notBegun = PathState(index: 1)
-
-    static func == (one: PathState, other: PathState) -> Bool { one.index == other.index }
-    func hash(into hasher: inout Hasher) { hasher.combine(index) }
-
-    /// The state of the elements of a JSON list.
-    var inList: PathState {
-        PathState(index: index, depth: depth, isInUnnamedList: isInUnnamedList || self == .notBegun)
-    }
 }
 
 /// Matches names against a list of paths, as an automaton whose states and transitions are made on first use.
 final class PathMatcher {
+    /// How well a field fits a subject's path.
+    enum Fit: Comparable {
+        case absent
+        /// As it would fit a mask: usually, other fields stand before or between the steps.
+        case loose
+        case whole
+    }
+
     private struct Transition: Hashable {
         let state: PathState
         let name: String
@@ -38,58 +34,45 @@ final class PathMatcher {
     /// Names in data can be as many as the records, so only short ones are remembered, and only so many.
     private static let nameByteCountMax = 64
     private static let nameCountMax = 2_048
-    /// Keeps the sum of depths from overflowing.
-    private static let flattenedDepthMax = 64
 
-    /// For each path, whether it allows no other field before and between its steps.
-    private let isExact: [Bool]
-    /// What is left of each path; nil for an exact path that has gone astray.
+    /// Whether the first path is a subject's, which allows no other field before and between its steps. The others
+    /// then complete nothing, and only tell that a field fits loosely.
+    private let isForSubjects: Bool
+    /// What is left of each path; nil for a subject's path that has gone astray.
     private var states: [[FieldPath?]]
     private var known: [[FieldPath?]: PathState]
     private var transitions: [Transition: PathState] = [:]
     /// An estimate of the memory of the automaton, with the tables that plans keep of it.
     fileprivate(set) var byteCount = 0
-    /// The depth of the shallowest field at which a path was complete, since the caller last set this.
-    var matchDepth = Int32.max
+    /// The best fit of a field since the caller last set this.
+    var fit = Fit.absent
 
-    private init(paths: [FieldPath], isExact: [Bool]) {
-        self.isExact = isExact
+    private init(paths: [FieldPath], isForSubjects: Bool) {
+        self.isForSubjects = isForSubjects
         // The second state has the paths of the first, but is not bare.
         (states, known) = ([paths, paths], [paths: .notBegun])
     }
 
     convenience init(masking entries: [String]) {
-        let paths = entries.flatMap(FieldPath.readings)
-        self.init(paths: paths, isExact: paths.map { _ in false })
+        self.init(paths: entries.flatMap(FieldPath.readings), isForSubjects: false)
     }
 
-    /// One path, which is exact if it begins with `$` or `/`.
     convenience init(subjectsAt path: String) {
-        if path.hasPrefix("$") || path.hasPrefix("/") {
-            self.init(paths: [FieldPath(path: path)], isExact: [true])
-        } else {
-            self.init(paths: [FieldPath(name: path), FieldPath(path: path)], isExact: [false, false])
-        }
+        let whole = FieldPath(path: path.filter { !$0.isWhitespace })
+        self.init(paths: [whole] + FieldPath.readings(of: path), isForSubjects: true)
     }
 
     /// The state below a member of a JSON object, an entry of a map, or a header.
     func state(below name: String, from state: PathState, _ budget: WorkBudget) -> PathState {
         guard state != .matched else { return state }
         // The price is the same for a known name, so that the fate of a record does not depend on those before it.
-        guard budget.spend(steps: (1 + name.utf8.count) * (1 + isExact.count / 16)) else { return state }
+        guard budget.spend(steps: (1 + name.utf8.count) * (1 + states[0].count / 16)) else { return state }
         let transition = Transition(state: state, name: name)
-        return arrive(at: transitions[transition] ?? learn(transition, budget), from: state)
+        return arrive(at: transitions[transition] ?? learn(transition, budget))
     }
 
-    /// The state below an entry of a map, whose name only a record can tell.
-    func state(belowAnyNameFrom state: PathState, _ budget: WorkBudget) -> PathState {
-        arrive(at: self.state(below: [], from: state, budget), from: state)
-    }
-
-    /// - Parameter step: Its depth counts from `state`.
-    fileprivate func arrive(at step: PathState, from state: PathState) -> PathState {
-        let next = PathState(index: step.index, depth: state.depth + step.depth, isInUnnamedList: state.isInUnnamedList)
-        if next == .matched { matchDepth = min(matchDepth, next.depth) }
+    fileprivate func arrive(at next: PathState) -> PathState {
+        if next == .matched { fit = .whole } else if next.fitsLoosely, fit == .absent { fit = .loose }
         return next
     }
 
@@ -109,26 +92,18 @@ final class PathMatcher {
     /// - Parameters:
     ///   - steps: The folded names of one field.
     ///   - isMember: Whether they are the steps of one name, which can be flattened, instead of synonyms.
-    /// - Returns: A state whose depth counts from `state`.
     fileprivate func state(below steps: [String], from state: PathState, isMember: Bool = false, _ budget: WorkBudget)
         -> PathState
     {
-        let rests = zip(states[Int(state.index)], isExact).map { path, isExact in
-            path.flatMap { path -> FieldPath? in
-                if isExact, isMember { return path.passing(onlyMember: steps) }
-                let rest = path.passing(steps)
-                return isExact && rest == path ? nil : rest
-            }
+        let paths = states[Int(state.index)]
+        var rests = paths.map { $0?.passing(steps) }
+        if isForSubjects {
+            rests[0] = isMember ? paths[0]?.passing(onlyMember: steps) : rests[0] == paths[0] ? nil : rests[0]
         }
-        var next = self.state(with: rests, budget)
-        next.depth = isMember ? Int32(min(max(steps.count - 1, 1), Self.flattenedDepthMax)) : 1
-        return next
-    }
-
-    private func state(with rests: [FieldPath?], _ budget: WorkBudget) -> PathState {
-        if rests.contains(where: { $0?.isComplete == true }) { return .matched }
+        let isAnyComplete = rests.contains { $0?.isComplete == true }
+        if isForSubjects ? rests[0]?.isComplete == true : isAnyComplete { return .matched }
         if let next = known[rests] { return next }
-        let next = PathState(index: Int32(states.count))
+        let next = PathState(index: Int32(states.count), fitsLoosely: isAnyComplete)
         states.append(rests)
         known[rests] = next
         byteCount += 64 + 32 * rests.count
@@ -171,7 +146,7 @@ struct FieldTable {
         guard state != .matched else { return state }
         let row = Int(state.index)
         let isKnown = row < rows.count && field < rows[row].count && rows[row][field] != .unknown
-        return matcher.arrive(at: isKnown ? rows[row][field] : learn(field, from: state, budget), from: state)
+        return matcher.arrive(at: isKnown ? rows[row][field] : learn(field, from: state, budget))
     }
 
     private mutating func learn(_ field: Int, from state: PathState, _ budget: WorkBudget) -> PathState {
@@ -185,7 +160,7 @@ struct FieldTable {
         budget.spend(steps: steps[field].count)
         rows[row][field] =
             steps[field].isEmpty
-            ? PathState(index: state.index) : matcher.state(below: steps[field], from: state, budget)
+            ? state : matcher.state(below: steps[field], from: state, budget)
         return rows[row][field]
     }
 }

@@ -62,7 +62,6 @@ final class TopicPlans {
     private var entries: [Key: Entry] = [:]
     private var families: [[SubjectName]: Family] = [:]
     private var planByteCount = 0
-    private var depths = SchemaDepths()
 
     init(_ purpose: Purpose, _ schemas: Schemas) {
         (self.purpose, self.schemas, matcher) = (purpose, schemas, Self.matcher(for: purpose))
@@ -91,12 +90,6 @@ final class TopicPlans {
     func trim() {
         guard byteCount > Self.byteCountMax else { return }
         (entries, families, planByteCount, matcher) = ([:], [:], 0, Self.matcher(for: purpose))
-        depths = SchemaDepths()
-    }
-
-    /// The depth of the shallowest field below a node that fits the paths; nil if none does.
-    func depth(in plan: Plan, at node: Int, from state: PathState) -> Int32? {
-        depths.depth(in: plan, at: node, from: state, matcher)
     }
 
     func plan(for tag: SchemaTag, of part: RecordPart) throws(SubjectReader.Gap) -> Plan {

@@ -42,13 +42,8 @@ final class Inspection {
     var hidesRepeats = false
     /// Whether a bare value may be shown if it is harmless. That can be told only for a key, by the record's value.
     var weighsBareValues = false
-    /// The least depth at which a path has ended at something that need not be the subject, such as a record with two
-    /// fields.
-    private(set) var doubtDepth = Int32.max
-    /// For reading subjects: the depth of each of `values.hidden`.
-    private(set) var depths: [Int32] = []
-    /// The least depth at which a schema of the record has a field that fits.
-    private var schemaDepth = Int32.max
+    /// Whether a path has ended at something that need not be the subject, such as a record with two fields.
+    private(set) var isInDoubt = false
     /// How many documents in strings are around the value at hand.
     var embeddingCount = 0
     /// A schema that bytes within the record seem to name, and that the image lacks.
@@ -63,21 +58,12 @@ final class Inspection {
         embeddedGap = nil
         values.reset(for: value ?? .empty)
         (notesValues, hidesRepeats, weighsBareValues) = (notingValues, false, false)
-        guard !isMasking else { return }
-        (doubtDepth, depths, schemaDepth, plans.matcher.matchDepth) = (.max, [], .max, .max)
+        (isInDoubt, plans.matcher.fit) = (false, .absent)
     }
-
-    /// The least depth of a field that fits, in the record or in its schemas.
-    var matchDepth: Int32 { min(schemaDepth, plans.matcher.matchDepth) }
 
     /// Notes that the walk is at several different things.
     func meetComposite(in state: PathState) {
-        if state == .matched { doubtDepth = min(doubtDepth, state.depth) }
-    }
-
-    private func meet(_ plan: TopicPlans.Plan, at node: Int, in state: PathState) {
-        guard !isMasking, state != .matched else { return }
-        schemaDepth = min(schemaDepth, plans.depth(in: plan, at: node, from: state) ?? .max)
+        if state == .matched { isInDoubt = true }
     }
 
     // MARK: Keys and values
@@ -118,16 +104,13 @@ final class Inspection {
         do throws(DecodeError) {
             switch plan {
             case .avro(let avro):
-                meet(plan, at: avro.root, in: state)
                 var walk = AvroWalk(avro, content, from: header == nil ? prefixCount : 0, for: self)
                 result.bytes = try walk.run(from: state)
             case .protobuf(let protobuf):
                 let message = try Self.message(of: protobuf, in: tagged, at: &prefixCount)
-                meet(plan, at: message, in: state)
                 var walk = ProtobufWalk(protobuf, content, from: header == nil ? prefixCount : 0, for: self)
                 result.bytes = try walk.run(message, from: state)
             case .json(let filler):
-                meet(plan, at: 0, in: state)
                 let prefix = content.slice(from: 0, count: header == nil ? prefixCount : 0)
                 let document = try JSONWalk(self).document(in: content.dropping(first: prefix.count))
                 if let masked = try JSONWalk(self).pass(document, in: state) {
@@ -179,11 +162,6 @@ final class Inspection {
     func keeps(_ scalar: Scalar, in state: PathState) -> Bool {
         if state == .matched {
             if notesValues { values.hide(scalar, budget) }
-            if depths.count < values.hidden.count, !isMasking {
-                depths.append(state.depth)
-                // Without a schema, nothing tells whether this record only lacks the field that is meant.
-                if state.isInUnnamedList, state.depth != schemaDepth { doubtDepth = min(doubtDepth, state.depth) }
-            }
             return true
         }
         guard isMasking else { return true }

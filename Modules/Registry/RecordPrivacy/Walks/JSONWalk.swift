@@ -69,7 +69,7 @@ struct JSONWalk {
         case .array(let elements):
             var masked: [MaskedJSON]?
             for (index, element) in elements.enumerated() {
-                guard let changed = try pass(element, in: state.inList) else { continue }
+                guard let changed = try pass(element, in: state) else { continue }
                 if masked == nil { masked = elements.map(MaskedJSON.kept) }
                 masked?[index] = changed
             }

@@ -178,8 +178,8 @@ struct ProtobufWalk {
         guard inspection.isMasking else {
             // A later version of the schema may say that it is, or holds, the subject.
             let names = plan.history.names(ofNumber: number, in: plan.schema.types.messages[message].name)
-            let next = names.reduce(state) { inspection.plans.matcher.state(below: $1, from: $0, budget) }
-            guard names.isEmpty || next != .matched && wireType != .counted && wireType != .groupStart else {
+            let fits = names.contains { inspection.plans.matcher.state(below: $0, from: state, budget) == .matched }
+            guard names.isEmpty || !fits && wireType != .counted && wireType != .groupStart else {
                 throw .unreadable
             }
             return try skip(number, wireType)
