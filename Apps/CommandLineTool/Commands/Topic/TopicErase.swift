@@ -42,7 +42,7 @@ struct TopicErase: ParsableCommand, PortalCommand {
         var order: Verbatim<ErasureItem> = try await portal.call(
             PortalCall(.post, "erasures", query: query, body: wish))
         var told: [String] = []
-        while wait, ![.certified, .lost].contains(order.stage) {
+        while wait, !order.stage.isFinal {
             if order.awaited != told { for line in order.awaited { context.console.note(line.printable) } }
             told = order.awaited
             try await Task.sleep(for: .milliseconds(500))

@@ -8,6 +8,10 @@ package enum ErasureStage: String, Codable, Choice {
     case unknown
     /// The cluster has forgotten the order, and the portal has no certificate.
     case lost
+    /// The order has ended, and data is known to remain.
+    case failed
+
+    package var isFinal: Bool { [.certified, .lost, .failed].contains(self) }
 }
 
 package struct ErasureWish: APIBody {
@@ -73,7 +77,7 @@ package struct ErasureItem: APIBody {
         var item = ErasureItem(
             id: "fJ2bx7KqTzWa", environment: "production", topic: "payments.orders", tenant: "payments",
             subjectCount: 1, reference: "PRIVACY-128", orderedBy: "ann@example.com", orderedAt: .example,
-            stage: .certified)
+            stage: .failed)
         (item.erasedRecords, item.awaited) = (42, ["Broker 3 is unavailable."])
         (item.certifiedAt, item.certificateHash) = (.example, String(repeating: "5e", count: 32))
         (item.result, item.foundCount, item.notFound, item.verdict) = (.failed, 0, [1], .example)

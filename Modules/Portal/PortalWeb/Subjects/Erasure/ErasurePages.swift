@@ -155,8 +155,7 @@ struct ErasurePages: SubjectPages {
                         CodeBlock(certificate.certificate),
                     ]))
         }
-        let source =
-            [.certified, .lost].contains(item.stage) ? nil : href(ErasurePath.page(item.id), in: item.environment)
+        let source = item.stage.isFinal ? nil : href(ErasurePath.page(item.id), in: item.environment)
         let head = PageHead(heading: "Erasure \(item.id)", tags: environmentTags(item.environment))
         return .page(
             PageView(head, at: .topics, [Refreshing(id: "erasure", from: source, everySeconds: 2, Stack(parts))]))
@@ -180,12 +179,9 @@ struct ErasurePages: SubjectPages {
 }
 
 extension ErasureItem {
-    fileprivate var needsAttention: Bool { stage == .lost || stage == .certified && result != .passed }
+    fileprivate var needsAttention: Bool { stage.isFinal && result != .passed }
 
-    fileprivate var standing: String {
-        guard stage == .certified, result != .passed else { return stage.words }
-        return result == .failed ? "Ended, data remains" : "Ended, not verified"
-    }
+    fileprivate var standing: String { stage == .certified && result != .passed ? "Ended, not verified" : stage.words }
 }
 
 extension ErasureStage {
@@ -198,6 +194,7 @@ extension ErasureStage {
         case .certified: "Certified"
         case .unknown: "Not known now"
         case .lost: "Lost"
+        case .failed: "Ended, data remains"
         }
     }
 
@@ -207,7 +204,7 @@ extension ErasureStage {
         case .scanning: "step 2 of 4: the brokers read everything again, and must find nothing"
         case .awaitingMirrors: "step 3 of 4: the clusters with copies do the same"
         case .recording: "step 4 of 4: the cluster writes the certificate"
-        case .certified, .unknown: nil
+        case .certified, .failed, .unknown: nil
         case .lost: "the cluster no longer knows this order, so order the erasure again"
         }
     }
