@@ -9,6 +9,8 @@ package struct SchemaScope: Hashable, Sendable {
     package var context: ContextName
     /// For a topic that holds copies, such as dead letters: the scopes of the topics that its records come from.
     package var origins: [SchemaScope]
+    /// Whether the records carry the ids of another cluster's registry, which may stand for other schemas in this one.
+    package var hasForeignIDs = false
 
     package init(topic: String, context: ContextName = .default, origins: [SchemaScope] = []) {
         (self.topic, self.context, self.origins) = (topic, context, origins)
@@ -38,6 +40,8 @@ extension SchemaScope {
             subjects.flatMap { subject in versions(in: subject.context).filter { $0.subject == subject } }
         }
         let scopes = withOrigins
+        // A GUID follows from the schema's text, so it means the same in every registry.
+        if case .id = tag, scopes.contains(where: \.hasForeignIDs) { throw .missingSchema(tag, part) }
         var found = versions(under: scopes.flatMap { $0.subjects(of: part, in: image) })
         if found.isEmpty {
             // A client can choose a context by the registry's URL, without the topic knowing.
@@ -54,7 +58,8 @@ extension SchemaScope {
 
     /// Whether the registry has a subject for this part of the topic's records.
     func hasSubject(for part: RecordPart, in image: RegistryImage) -> Bool {
-        withOrigins.flatMap { $0.subjects(of: part, in: image) }.contains {
+        guard !withOrigins.contains(where: \.hasForeignIDs) else { return false }
+        return withOrigins.flatMap { $0.subjects(of: part, in: image) }.contains {
             !image.versions(of: $0, includingDeleted: true).isEmpty
         }
     }

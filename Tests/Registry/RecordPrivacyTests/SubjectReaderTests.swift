@@ -52,6 +52,21 @@ struct SubjectReaderTests {
         #expect(read(isLatest: false).gap != nil && read(isLatest: true).gap == nil)
     }
 
+    @Test("the id of another registry is neither masked nor read with the schema that has this id here")
+    func foreignIDs() throws {
+        let local = topic.register(.avro, avroRecord("Sale", ["note": #""string""#]))
+        let record = Record(value: try topic.encode(#"{"note":"4111"}"#, local))
+        #expect(try topic.mask(record, "card") != nil)
+        var mirror = topic.scope
+        mirror.hasForeignIDs = true
+        for scope in [mirror, SchemaScope(topic: "letters", origins: [mirror])] {
+            topic.scope = scope
+            #expect(try topic.mask(record, "card") == nil)
+            #expect(topic.subjects(.field("card"), of: record) == nil)
+            #expect(try topic.mask(Record(json: #"{"card":"4111"}"#), "card") != nil)
+        }
+    }
+
     @Test("a key or header with several fields yields its bytes, and is not looked at")
     func severalFields() throws {
         let pair = avroRecord("K", ["a": #""int""#, "b": #"["null","int"]"#])

@@ -16,6 +16,10 @@ struct SchemasDuty: LinkDuty {
 
     static func runs(for link: Link) -> Bool { link.state == .active && link.parts.contains(.schemas) }
 
+    /// Tells the brokers that the ids in the mirrors' records mean the same schemas here as at the source. Without it,
+    /// masks and erasures decode no record by its id.
+    private static let sameIDs = CopiedItem("schema ids")
+
     private var source = SourceRegistry()
     /// The generation of this cluster's registry when a round last found nothing to do or to report.
     private var settledGeneration: Int?
@@ -23,6 +27,8 @@ struct SchemasDuty: LinkDuty {
     mutating func run(_ round: inout LinkRound, on host: LinkHost) async throws {
         let cluster = try host.source(of: round.link)
         guard let client = try await cluster.schemaRegistry() else {
+            settledGeneration = nil
+            try await Self.note(hasSameIDs: false, in: round, on: host)
             return try await Self.reportNoRegistry(at: cluster, in: &round)
         }
         let wasSettled = settledGeneration.take()
@@ -35,8 +41,20 @@ struct SchemasDuty: LinkDuty {
         let registry = port.client(actingAs: round.client)
         let wanted = SchemaPlacement(link: round.link).placed(source.dump)
         let clashing = try await Self.copyVersions(of: wanted, to: registry, port, in: &round, on: host)
+        let hasSameIDs = !clashing.contains(where: SchemaPlacement(link: round.link).concernsMirrors)
+        try await Self.note(hasSameIDs: hasSameIDs, in: round, on: host)
         try await Self.copySettings(of: wanted, except: clashing, to: registry, port, in: &round, on: host)
-        if round.changedCount == 0, !round.hasFindings { settledGeneration = generation }
+        // A round that only compares has noted nothing.
+        if round.applies, round.changedCount == 0, !round.hasFindings { settledGeneration = generation }
+    }
+
+    private static func note(hasSameIDs: Bool, in round: LinkRound, on host: LinkHost) async throws {
+        guard round.applies, hasSameIDs != round.copiedItems(.schemas).contains(sameIDs) else { return }
+        if hasSameIDs {
+            try await host.own([sameIDs], .schemas, of: round.link)
+        } else {
+            try await host.disown([sameIDs], .schemas, of: round.link)
+        }
     }
 
     /// A registry that keeps its schemas in the source shows by its topic.
@@ -134,7 +152,7 @@ struct SchemasDuty: LinkDuty {
         own.modes = own.modes.filter { !$0.key.isContext }
         let plan = CopyPlan(
             wanted: settings(in: wanted).filter { !clashing.contains($0.key) }, present: settings(in: own),
-            copied: round.copiedItems(.schemas), adopts: true, isFrozen: clashing.contains
+            copied: round.copiedItems(.schemas).subtracting([sameIDs]), adopts: true, isFrozen: clashing.contains
         ) { CopiedItem("subject", $0.rawValue) }
         for subject in plan.clashes {
             round.notes(

@@ -228,6 +228,10 @@ package final class Masking {
         shard.logger.warning(
             "\(reader) does not get \(item.withheldCount) records of \(topic)-\(item.run.partition.index) that cannot be masked, the first at offset \(first)",
             limitedBy: "withheld records")
+        guard item.mask?.scope.hasForeignIDs == true else { return }
+        shard.logger.warning(
+            "masked readers get no records of \(topic) that have a schema id, because its link has not copied the source's schemas",
+            limitedBy: "foreign schema ids")
     }
 }
 

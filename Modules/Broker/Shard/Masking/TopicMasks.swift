@@ -37,9 +37,12 @@ extension SchemaScope {
         func own(_ topic: String) -> SchemaScope {
             let setting = image.configValue(TopicKey<String>.schemaContext.name, of: .topic(topic))
             // A link with a prefix puts its source's schemas into a context of its own name.
-            let link = image.topic(named: topic).flatMap { image.mirror($0.id) }.flatMap { image.link(named: $0.link) }
+            let mirror = image.topic(named: topic).flatMap { image.mirror($0.id) }
+            let link = mirror.flatMap { image.link(named: $0.link) }
             let placed = link.flatMap { $0.prefix.isEmpty || !$0.parts.contains(.schemas) ? nil : $0.name }
-            return SchemaScope(topic: topic, contextSetting: setting ?? placed ?? "default")
+            var scope = SchemaScope(topic: topic, contextSetting: setting ?? placed ?? "default")
+            scope.hasForeignIDs = mirror?.hasForeignSchemaIDs(in: image) ?? false
+            return scope
         }
         var (names, seen, next) = ([topic], Set([topic]), 0)
         while next < names.count {
@@ -48,5 +51,16 @@ extension SchemaScope {
         }
         self = own(topic)
         origins = names.dropFirst().map(own)
+    }
+}
+
+extension Mirror {
+    /// Whether the topic holds another cluster's records, and the link has not noted that their schemas are here.
+    fileprivate func hasForeignSchemaIDs(in image: MetadataImage) -> Bool {
+        // Until its first failback, the original source has only its own records.
+        if generation <= 1, state == .superseded || state == .savingTail { return false }
+        // `SchemasDuty` notes this item.
+        return image.link(named: link)?.parts.contains(.schemas) != true
+            || !image.copiedItems(of: link, .schemas).contains(CopiedItem("schema ids"))
     }
 }
