@@ -84,7 +84,13 @@ struct ErasuresDuty: LinkDuty {
 
     private func takeOver(_ theirs: ErasureOrder, from peer: ErasurePeer, in round: inout LinkRound) async throws {
         let pair = try await peer.pair(for: round.image.mirrors(of: round.link.name), in: round.image)
-        guard round.applies, let order = pair.arriving(theirs, at: nil) else {
+        // Until the former source knows of a takeover, each cluster may count the other as its mirror. They would pass
+        // one order back and forth without end.
+        let isEcho = round.image.erasures().contains { own in
+            theirs.id.hasPrefix(own.order.id + ".") && own.progress.stage != .certified
+                && own.order.scopes.contains { round.image.mirror($0.id)?.state == .writable }
+        }
+        guard round.applies, !isEcho, let order = pair.arriving(theirs, at: nil) else {
             return round.lacks("erasure:\(theirs.id)", "erasure \(theirs.id) of the source has not begun here")
         }
         try await peer.place(order, in: &round)
