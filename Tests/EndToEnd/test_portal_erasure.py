@@ -69,7 +69,7 @@ def test_the_tool_reads_a_file_and_the_certificate_outlives_the_topic(portal, tm
     assert not shop.application("till").write(orders, [{"key": key, "value": "1"} for key in ("ann", "bob", "cy")])
     erase = "topic", "erase", orders, "--subjects-file", str(file)
     file.write_text("ann, bob\n")
-    assert "line 1 has a comma" in portal.tool(shop.account, *erase, "--yes", check=False).stderr
+    assert "line 1 has several cells" in portal.tool(shop.account, *erase, "--yes", check=False).stderr
     file.write_bytes(b"\xef\xbb\xbfann\r\n\r\n bob \r\nann\r\ndora\r\n")
     assert "would erase the records of 3 people" in portal.tool(shop.account, *erase, "--dry-run").stdout
     assert not shop.get("erasures")["items"]
@@ -99,7 +99,7 @@ def test_pages_name_the_subject_order_an_erasure_and_offer_its_certificate(porta
         browser.fill("#subjects", "ann; cy")
         browser.fill("#confirm", orders)
         browser.click("=Erase their records")
-        assert "Line 1 has a comma" in browser.text()
+        assert "Line 1 has several cells" in browser.text()
         browser.examine("erasure-form")
 
         (tmp_path / "people.txt").write_bytes(b"\xef\xbb\xbfann\r\ncy\r\n")
