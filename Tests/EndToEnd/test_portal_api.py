@@ -146,7 +146,7 @@ class World:
     def _request(self, path, actor):
         """Of the tenant, for the one who may end it; for another tenant's wish where the tenant decides."""
         asks, application, topic = self.admin, self.thing("application", path, actor), self.foreign_topic
-        if path.endswith(("approve", "reject")):
+        if path.endswith(("approve", "reject", "mask")):
             asks, application, topic = self.third, self.foreign_application, self.thing("topic", path, actor)
         answer = asks.post(f"topics/{topic}/access", {"application": application, "operation": "read", "purpose": "x"})
         assert answer.status_code == 202, answer.text
@@ -214,7 +214,7 @@ class World:
             "webhook": lambda: self.admin.post(f"tenants/{self.tenant}/webhooks", {"url": self.hook}).json()["id"],
         }[name]
         # Who decides on a request depends on who asks.
-        key = name, name == "request" and path.endswith(("approve", "reject"))
+        key = name, name == "request" and path.endswith(("approve", "reject", "mask"))
         if key not in self.known:
             self.known[key] = make()
         return self.known[key]
