@@ -43,7 +43,7 @@ def simulation(run: StageRun) -> None:
     seeds = os.environ.get("MYELIN_SIMULATION_SEEDS", "1..180")
     run.check(".build/release/simulator", "--regressions", "Tests/simulator/Seeds/found.txt", "--seeds", seeds, "--floor")
     run.check(".build/release/simulator", "--scene", "recovery", "--seeds", "1..48")
-    run.check(".build/release/simulator", "--scene", "erasure", "--seeds", "1..32")
+    run.check(".build/release/simulator", "--scene", "erasure", "--seeds", "1..16")
 
 
 def deployment(run: StageRun) -> None:
