@@ -27,7 +27,7 @@ public struct Pattern: Row, Hashable {
         public var topic: String
         /// Entries of `myelin.copy.of`, with placeholders.
         public var origins: [String]
-        /// Its `myelin.erasure.subject`, if its records name people elsewhere than those of its origins.
+        /// Its `myelin.erasure.subject` once an origin has one, if its records name people elsewhere.
         public var subject: String?
         /// The fields that can hold any value of an origin's record. They are masked as soon as any field is.
         public var opaqueFields: [String]

@@ -19,13 +19,23 @@ extension Patterns {
                 topic.tenant == project.tenant, topic.state == .ready, topic.isLeftBehind != true
             else { return nil }
             var settings: [String: String] = [:]
+            var origins: [(entry: CopyOrigin, subject: ErasureSubject)] = []
+            for entry in copy.origins.compactMap({ CopyOrigin(project.filled($0)) }) {
+                let row = try find(OwnedTopic.self, OwnedTopic.id(project.environment, entry.topic))
+                if let row, row.tenant == project.tenant { origins.append((entry, row.protection.subject)) }
+            }
             if topic.settings[CopyOrigin.settingName] == nil {
-                let origins = try copy.origins.compactMap { CopyOrigin(project.filled($0)) }.filter {
-                    try find(OwnedTopic.self, OwnedTopic.id(project.environment, $0.topic))?.tenant == project.tenant
-                }
                 guard !origins.isEmpty else { return nil }
-                settings[CopyOrigin.settingName] = CopyOrigin.text(of: origins)
-                if topic.protection.subject == .unnamed { settings[Protection.subjectName] = copy.subject }
+                settings[CopyOrigin.settingName] = CopyOrigin.text(of: origins.map(\.entry))
+            } else {
+                origins.removeAll { !topic.origins.contains($0.entry) }
+            }
+            // The pattern's subject replaces one that the copy inherits, and none that people have chosen.
+            let (inherited, own) = (origins.map(\.subject).filter { $0 != .unnamed }, topic.protection.subject)
+            if !inherited.isEmpty, own == .unnamed || inherited.contains(own), own.description != copy.subject,
+                topic.settings[Protection.subjectName, default: ""].isEmpty
+            {
+                settings[Protection.subjectName] = copy.subject
             }
             let opaque = copy.opaqueFields.filter { !topic.maskedFields.contains($0) }
             if !topic.maskedFields.isEmpty, !opaque.isEmpty {
