@@ -16,9 +16,11 @@ package struct SubjectSieve: Sendable {
         package var source: SubjectReader.Source
         /// The versions of the topic's schemas, which tell the other names of a field.
         package var versions: [ParsedSchema]
+        /// Whether `source` is only known to hold for the topic's origin, so that a record that is no hit is searched.
+        package var isInherited: Bool
 
-        package init(_ source: SubjectReader.Source, versions: [ParsedSchema] = []) {
-            (self.source, self.versions) = (source, versions)
+        package init(_ source: SubjectReader.Source, versions: [ParsedSchema] = [], isInherited: Bool = false) {
+            (self.source, self.versions, self.isInherited) = (source, versions, isInherited)
         }
     }
 
@@ -140,16 +142,19 @@ package struct SubjectSieve: Sendable {
                 if naming?.source != (namings[nil] ?? nil)?.source { progress.hasForeignLetters = true }
                 let reader = readers[origin] ?? reader(naming ?? Naming(.key))
                 readers[origin] = reader
-                let reading: (candidates: [SharedBytes], isComplete: Bool)
+                next.isComplete = true
                 if naming != nil {
-                    reading = try read(record, with: reader)
-                } else {
-                    try requireSchemas(of: record)
-                    reading = RecordWords(schemas: schemas, budget: budget).all(of: record, keys: reader)
+                    let (candidates, isComplete) = try read(record, with: reader)
+                    next = (subjects(among: candidates), true, isComplete)
                 }
-                let subjects = reading.candidates.flatMap { indexes[SubjectHash.hash(of: $0, under: key)] ?? [] }
-                next = (Set(subjects).sorted(), naming != nil, reading.isComplete && budget.refusal == nil)
-                if showsHits, next.isNamed, !subjects.isEmpty {
+                if next.subjects.isEmpty, naming?.isInherited != false {
+                    try requireSchemas(of: record)
+                    let keys = naming == nil || naming?.source == .key ? reader : self.reader(Naming(.key))
+                    let words = RecordWords(schemas: schemas, budget: budget).all(of: record, keys: keys)
+                    next = (subjects(among: words.candidates), false, next.isComplete && words.isComplete)
+                }
+                if budget.refusal != nil { next.isComplete = false }
+                if showsHits, next.isNamed, !next.subjects.isEmpty {
                     try requireSchemas(of: record)
                     document = RecordWords(schemas: schemas, budget: budget).document(of: record)
                 }
@@ -171,6 +176,10 @@ package struct SubjectSieve: Sendable {
             progress.firstPossible = progress.firstPossible ?? slices.offset
         }
         return true
+    }
+
+    private func subjects(among candidates: [SharedBytes]) -> [Int] {
+        Set(candidates.flatMap { indexes[SubjectHash.hash(of: $0, under: key)] ?? [] }).sorted()
     }
 
     /// Nil unless the record is a dead letter.

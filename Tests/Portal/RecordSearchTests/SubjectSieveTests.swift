@@ -67,6 +67,17 @@ struct SubjectSieveTests {
         #expect(progress.possible == SubjectSet([0, 1, 2]) && progress.unreadCount == 1)
     }
 
+    @Test("a record that an inherited subject does not match is searched")
+    func inherited() {
+        let sieve = SubjectSieve(
+            key: 7, hashes: [SubjectHash.hash(of: SharedBytes("ann"), under: 7)],
+            naming: SubjectSieve.Naming(.key, isInherited: true), holdsLetters: false)
+        let records = [record("ann", "1"), record("order-1", #"{"who": "ann"}"#), record("bob", "2")]
+        let progress = sift(batch(records), with: sieve)
+        #expect(progress.hits.map(\.offset.rawValue) == [0] && progress.unreadCount == 0)
+        #expect(progress.possibleCount == 1 && progress.firstPossible == Offset(1))
+    }
+
     @Test("a dead letter is read as its origin is")
     func letters() {
         let origin = "myelin.dead.letter.topic"

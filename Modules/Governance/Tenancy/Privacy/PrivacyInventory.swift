@@ -21,6 +21,8 @@ public struct PrivacyInventory: Sendable {
         public var isPersonal = false
         /// The topics of this cluster whose records it holds. They need not exist.
         public var origins: [String] = []
+        /// Whether an application makes it from an origin, and so may give the records other keys and headers.
+        public var isDerived = false
         public var holdsLetters = false
         /// Whether it may hold dead letters of topics that are not among `origins`.
         public var takesAnyLetters = false
@@ -61,6 +63,10 @@ public struct PrivacyInventory: Sendable {
             let inherited = holdsLetters ? nil : ancestors.compactMap(\.field).first
             (place.field, place.isOrderable) = (topic.field ?? topic.formerField ?? inherited, topic.field != nil)
             (place.deletedOrigins, place.schemaContext) = (holdsLetters ? deletedOrigins : nil, topic.schemaContext)
+            place.isFieldInherited = ([topic] + ancestors).contains { copy in
+                guard copy.isDerived, let field = place.field, (copy.field ?? field) == field else { return false }
+                return copy.origins.contains { byName[$0]?.field == field }
+            }
             if case .foreign(let source)? = topic.source { place.foreignSource = source }
             if request.action == .erase, place.field != nil || holdsLetters {
                 let isRoot = place.isOrderable && reason == .named && !holdsLetters

@@ -58,6 +58,8 @@ public struct PrivacyPlace: Row, Hashable {
     public var field: String?
     /// Whether that is the topic's own setting, which an order needs.
     public var isOrderable = false
+    /// Whether a derived topic merely has its origin's `field`. The records that it does not match are searched.
+    public var isFieldInherited: Bool?
     /// Nil unless the topic holds dead letters, each of which is read by the field of the topic that it names. Letters
     /// of these origins, which are deleted, are read by `field`.
     public var deletedOrigins: [String]?

@@ -115,12 +115,13 @@ struct PlaceReader {
     private static func naming(of place: PrivacyPlace, in cluster: ClusterEnvironment) async throws -> SubjectSieve
         .Naming?
     {
+        let isInherited = place.isFieldInherited == true
         switch ErasureSubject.read(place.field) ?? .unnamed {
         case .unnamed: return nil
-        case .key: return SubjectSieve.Naming(.key)
-        case .header(let name): return SubjectSieve.Naming(.header(name))
+        case .key: return SubjectSieve.Naming(.key, isInherited: isInherited)
+        case .header(let name): return SubjectSieve.Naming(.header(name), isInherited: isInherited)
         case .field(let path):
-            var naming = SubjectSieve.Naming(.field(path))
+            var naming = SubjectSieve.Naming(.field(path), isInherited: isInherited)
             guard try await cluster.schemas.hasRegistry() else { return naming }
             let registry = cluster.schemas.registry
             for part in RecordPart.allCases {

@@ -86,6 +86,7 @@ struct PrivacyPlanner: SubjectService {
         topic.field = protection.subject == .unnamed ? nil : protection.subject.description
         topic.isPersonal = protection.classification == .personal
         topic.origins = origins.filter { $0 != .anyDeadLetters }.map(\.topic)
+        topic.isDerived = origins.contains { $0.kind == .derived }
         topic.takesAnyLetters =
             origins.contains(.anyDeadLetters) || settings[queueLettersSetting]?.lowercased() == "true"
         topic.holdsLetters = topic.takesAnyLetters || origins.contains { $0.kind == .deadLetters }
