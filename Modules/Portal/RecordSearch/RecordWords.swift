@@ -10,6 +10,8 @@ internal import Text
 struct RecordWords {
     /// What stands around a name in text without a structure, such as a line of CSV or of a log.
     private static let separators = Set(" \t\r\n,;|=&\"'()<>[]{}".utf8)
+    /// What joins a name to a prefix, as in `customer:4711`. A name may contain these too.
+    private static let joints = Set(":/".utf8)
 
     let schemas: RecordSchemas
     let budget: WorkBudget
@@ -29,7 +31,7 @@ struct RecordWords {
             }
             let text = bytes.array
             guard budget.spend(text: 4 * text.count), ByteText.isText(text) else { return false }
-            words += text.split(whereSeparator: Self.separators.contains).map { SharedBytes(Array($0)) }
+            split(text, into: &words)
             return true
         }
         for header in record.headers {
@@ -43,18 +45,35 @@ struct RecordWords {
         return (words, isValueRead && (key.gap == nil || key.gap == .ambiguous))
     }
 
-    private func collect(_ value: JSONValue, into words: inout [SharedBytes]) {
-        guard budget.spend() else { return }
-        switch value {
-        case .null, .boolean: break
-        case .number(let text), .string(let text): words.append(SharedBytes(text))
-        case .array(let elements): for element in elements { collect(element, into: &words) }
-        case .object(let members):
-            // A map may have people as its keys.
-            for member in members {
-                words.append(SharedBytes(member.name))
-                collect(member.value, into: &words)
+    /// Does not recurse, because documents inside strings can nest deeper than the parser lets one document.
+    private func collect(_ document: JSONValue, into words: inout [SharedBytes]) {
+        var pending = [document]
+        while let value = pending.popLast(), budget.spend() {
+            switch value {
+            case .null, .boolean: break
+            case .number(let text): words.append(SharedBytes(text))
+            case .string(let text):
+                let bytes = SharedBytes(text)
+                words.append(bytes)
+                if let nested = JSONValue(document: bytes, budget) {
+                    pending.append(nested)
+                } else if budget.spend(text: 4 * bytes.count) {
+                    split(bytes.array, into: &words)
+                }
+            case .array(let elements): pending += elements
+            case .object(let members):
+                // A map may have people as its keys.
+                for member in members { pending += [.string(member.name), member.value] }
             }
+        }
+    }
+
+    /// Adds the words of a text and their parts. The caller has added the whole.
+    private func split(_ text: [UInt8], into words: inout [SharedBytes]) {
+        for word in text.split(whereSeparator: Self.separators.contains) {
+            if word.count < text.count { words.append(SharedBytes(Array(word))) }
+            guard word.contains(where: Self.joints.contains) else { continue }
+            words += word.split(whereSeparator: Self.joints.contains).map { SharedBytes(Array($0)) }
         }
     }
 

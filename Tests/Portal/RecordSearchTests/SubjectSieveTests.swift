@@ -67,6 +67,16 @@ struct SubjectSieveTests {
         #expect(progress.possible == SubjectSet([0, 1, 2]) && progress.unreadCount == 1)
     }
 
+    @Test(
+        "a name is possible inside a string, in a document inside a string, and behind a prefix",
+        arguments: [
+            #"{"note": "call ann today"}"#, #"{"body": "{\"who\":\"\\u0061nn\"}"}"#, "customer:4711",
+            #"{"link": "/customers/4711/orders"}"#,
+        ])
+    func nested(value: String) {
+        #expect(sift(batch([record(nil, value)]), with: sieve(nil)).possibleCount == 1)
+    }
+
     @Test("a record that an inherited subject does not match is searched")
     func inherited() {
         let sieve = SubjectSieve(
