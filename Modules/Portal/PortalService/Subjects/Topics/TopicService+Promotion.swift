@@ -60,7 +60,8 @@ extension TopicService {
             throw TenancyRefusal.conflict(
                 "tenant '\(source.tenant)' does not own the name '\(name)' in '\(target.name)'")
         }
-        let promotion = Promotion(of: source, over: present)
+        let allowsProtection = try await target.protection.isAllowed()
+        let promotion = Promotion(of: source, over: present, allowsProtection: allowsProtection)
         var preview = PromotionPreview(
             source: source, target: target.name, isNew: present == nil, changes: promotion.changes, promotion: promotion
         )
