@@ -174,6 +174,18 @@ struct ProtectionTests {
         #expect(try world.orders.missingInCluster == [classSetting: "internal"])
     }
 
+    @Test("a topic that a client has made becomes open only with a second person")
+    func openingUnclassified() throws {
+        var world = try TenancyWorld.provisioned()
+        try world.see("pay.found", id: 9)
+        let found = try #require(try world.topic("pay.found"))
+        var opened = found
+        opened.classification = .open
+        #expect(try world.rows.protections.losses(from: found, to: opened).count == 1)
+        try world.see("pay.found", id: 9, settings: [classSetting: "open"])
+        #expect(try world.topic("pay.found")?.classification == .internal)
+    }
+
     @Test(
         "settings are no way round the catalogue, and name no stranger's topic as an origin",
         arguments: [

@@ -25,6 +25,13 @@ extension OwnedTopic {
             maskedFields: maskedFields, subject: plain.subject, residency: plain.residency)
     }
 
+    /// Its protection with the class that the catalogue shows, whether or not anybody has chosen that.
+    var shownProtection: Protection {
+        var shown = protection
+        shown.classification = Protection.Classification(rawValue: classification.rawValue)
+        return shown
+    }
+
     /// The topics whose records it holds.
     public var origins: [CopyOrigin] { CopyOrigin.list(setting(CopyOrigin.settingName)) }
 
@@ -123,7 +130,8 @@ extension OwnedTopic {
     /// Raises the classification and the masks, and leaves the rest.
     mutating func raise(to other: Protection) {
         for lacking in protection.weakenings(from: other) {
-            if case .classification(let higher, _) = lacking {
+            // A topic that nobody has classified counts as internal, which is more than open.
+            if case .classification(let higher, _) = lacking, higher != .open {
                 classification = Classification(rawValue: higher.rawValue) ?? classification
             }
             if case .unmasked(let fields) = lacking { maskedFields += fields }

@@ -18,7 +18,7 @@ extension NoticeType {
 extension Protections {
     /// A sentence for each way in which `new` is protected less than `old`.
     public func losses(from old: OwnedTopic, to new: OwnedTopic) throws -> [String] {
-        let (before, after) = (old.protection, new.protection)
+        let (before, after) = (old.shownProtection, new.shownProtection)
         var losses = after.weakenings(from: before).map(\.consequence)
         if before.subject != .unnamed, after.subject != .unnamed, before.subject != after.subject {
             losses.append("Erasures look for people in \(after.subject), and no longer in \(before.subject).")
