@@ -40,14 +40,14 @@ struct ErasureGapsTests {
         #expect(gaps(own: ["a"], theirs: ["a", "b"], of: TopicID(high: 9, low: 9)) == [[], ["a"]])
     }
 
-    @Test("the successor spares what it has got since the takeover, unless the order is later or the time unknown")
+    @Test("the successor spares what it has got since the takeover, unless the order is known to be later")
     func successor() {
         let handovers = [handover(5), handover(7, at: 2_000), handover(0, at: nil)]
         #expect(
-            ErasureReach.inSuccessor(after: handovers, orderedAt: Timestamp(999)) == [Offset(5), Offset(7), Self.open])
+            ErasureReach.inSuccessor(after: handovers, orderedAt: Timestamp(999)) == [Offset(5), Offset(7), Offset(0)])
         #expect(
             ErasureReach.inSuccessor(after: handovers, orderedAt: Timestamp(1_000)) == [
-                Self.open, Offset(7), Self.open,
+                Self.open, Offset(7), Offset(0),
             ])
     }
 

@@ -63,6 +63,11 @@ struct ErasuresDuty: LinkDuty {
                 round.fails(with: error)
             }
         }
+        let local = MirroredErasures(link: round.link, image: round.image, mirrors: mirrors)
+        for order in taken.map(\.order)
+        where order.scopes.contains(where: { local.undatedHandovers(of: $0.id)?.map(\.end) == $0.ends }) {
+            ErasureExchange.Finding.undated(order.origin?.id ?? order.id).add(to: &round)
+        }
         for erasure in taken {
             guard let id = erasure.order.origin?.id, response.awaitingIDs.contains(id) else { continue }
             guard erasure.progress.stage == .certified else {

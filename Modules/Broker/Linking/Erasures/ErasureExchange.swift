@@ -28,6 +28,13 @@ struct ErasureExchange: Sendable {
         let problem: String
         var remedy = ""
 
+        static func undated(_ id: String) -> Finding {
+            Finding(
+                kind: .note, id: id,
+                problem: "erasure \(id) spares what was written after the takeover, whose time is not known",
+                remedy: "If the order is the later of the two, place it again in the cluster that has taken over.")
+        }
+
         func add(to round: inout LinkRound) {
             switch kind {
             // A promotion must not close the source for as long as a pass takes, so this is no lag.
@@ -177,6 +184,9 @@ struct ErasureExchange: Sendable {
         let whole = try await ErasureArchive(of: peer.host.cluster).restoringSubjects(of: batch.map(\.order))
         for (order, topics) in zip(whole, batch.map(\.topics)) {
             guard let leaving = pair.leaving(order, for: topics) else { continue }
+            if round.isFailback, topics.contains(where: { pair.undatedHandovers(of: $0) != nil }) {
+                findings.append(.undated(order.id))
+            }
             guard let refusal = try await send(leaving, to: peer, validateOnly: !round.applies) else {
                 findings.append(
                     Finding(kind: .pending, id: order.id, problem: "erasure \(order.id) is on its way to the source"))

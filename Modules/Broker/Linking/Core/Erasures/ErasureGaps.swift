@@ -43,9 +43,9 @@ package enum ErasureReach {
     /// For the topic that has taken over, from an order of its former source.
     ///
     /// An order from before the takeover concerns what was mirrored, and spares what producers have written since. Any
-    /// later one may concern all of it.
+    /// later one may concern all of it. If the takeover has no time, every order counts as earlier.
     package static func inSuccessor(after handovers: [Handover], orderedAt: Timestamp) -> [Offset] {
-        handovers.map { handover in handover.time.map { orderedAt < $0 } == true ? handover.end : Offset(.max) }
+        handovers.map { handover in handover.time.map { orderedAt < $0 } == false ? Offset(.max) : handover.end }
     }
 
     /// For the former source, from an order of its successor.

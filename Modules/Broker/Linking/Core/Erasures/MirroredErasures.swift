@@ -38,6 +38,15 @@ struct MirroredErasures {
         return Successor(other).handovers
     }
 
+    /// The handovers of a takeover that has left no time, whichever of the two topics has taken over.
+    func undatedHandovers(of id: TopicID) -> [Handover]? {
+        guard let mirror = mirrors.first(where: { $0.topic == id }), let topic = image.topic(id) else { return nil }
+        let handovers: [Handover]? =
+            mirror.state == .writable
+            ? Successor(Admin.Succession(of: topic, in: image)).handovers : successorHandovers(of: mirror)
+        return handovers?.contains { $0.time == nil } == true ? handovers : nil
+    }
+
     /// Whether the topic can take an order now. In the other states its ends, or those of its source, still move.
     func isSettled(_ mirror: Mirror) -> Bool {
         switch mirror.state {
