@@ -29,11 +29,13 @@ package struct TopicRestoreService {
         var inventory = TopicRestorePlan.Inventory(topic: topic, now: host.runtime.wallClock)
         inventory.defaults = metadata.configs.defaults
         let archive = ErasureArchive(of: host.cluster)
-        var returning = ReturningTopic(request.name, configs: topic.configs, in: metadata.image)
+        let own = try await archive.all()
+        let missed: [ErasureOrder]
         switch origin {
         case .deleted(let name, let retirement):
             let configs = retirement.remains?.configs ?? [:]
-            returning = ReturningTopic(name, configs: configs, in: metadata.image, deletedAt: retirement.time)
+            let returning = ReturningTopic(name, configs: configs, in: metadata.image, deletedAt: retirement.time)
+            missed = returning.missed(among: own)
             if metadata.image.allowsProtection { inventory.topic.noteFormerName(name) }
         case .lost(let cluster):
             let folder = try await SnapshotFolder(of: cluster, on: host)
@@ -42,15 +44,19 @@ package struct TopicRestoreService {
             inventory.topic.knownEnds = tier?.topic.flatMap { lost.ends[$0] } ?? []
             let there = ReturningTopic(
                 request.name, configs: topic.configs, in: lost.image, deletedAt: tier?.retirement?.time)
-            inventory.orders = try await folder.restoringSubjects(
-                of: there.missed(among: folder.erasures(of: lost)), in: lost)
-            // No order of this cluster has reached another cluster's folder.
-            returning.deletedAt = Timestamp(.min)
+            let theirs = try await folder.erasures(of: lost)
+            inventory.orders = try await folder.restoringSubjects(of: there.missed(among: theirs), in: lost)
+            let finished = Set(theirs.filter { $0.progress.finishedAt != nil }.map(\.order.rootID))
+            let links =
+                metadata.image.links().filter { $0.sourceCluster == cluster }.map(\.name)
+                + lost.image.copies().filter { $0.cluster == host.cluster.broker.clusterID }.map(\.link)
+            missed = ReturningTopic(request.name, configs: topic.configs, in: metadata.image).missed(
+                among: own, settled: finished.subtracting(inventory.orders.map(\.rootID)), links: links)
             inventory.schemas =
                 try await StateTopic(.schemas, in: metadata.image, on: host)?.schemaIDs().ids ?? SchemaIDs()
             inventory.lost = lost
         }
-        inventory.orders += try await archive.restoringSubjects(of: returning.missed(among: archive.all()))
+        inventory.orders += try await archive.restoringSubjects(of: missed)
         for place in inventory.orders.indices {
             // An older controller would drop the orders.
             if !metadata.image.allowsRecovery { inventory.orders[place].subjects = nil }

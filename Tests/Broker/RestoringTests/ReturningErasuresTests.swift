@@ -46,6 +46,14 @@ struct ReturningErasuresTests {
         #expect(missed.first?.scopes.first?.ends == [])
     }
 
+    @Test("a lost cluster's topic gets no order that it has had there, and those of its link with their ends")
+    func lost() {
+        let missed = ReturningTopic("orders", configs: [:], in: MetadataImage()).missed(
+            among: ["a.dr", "b.dr", "c"].map { erasure($0, of: "orders") }, settled: ["a"], links: ["dr"])
+        #expect(missed.map(\.id) == ["b.dr", "c"])
+        #expect(missed.map(\.scopes[0].ends) == [[Offset(9)], []])
+    }
+
     @Test("another topic's order does not come with a restore")
     func stranger() {
         let topic = ReturningTopic("refunds", configs: [:], in: MetadataImage(), deletedAt: Timestamp(100))

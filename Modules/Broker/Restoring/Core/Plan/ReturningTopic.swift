@@ -12,7 +12,9 @@ package struct ReturningTopic {
     private var origins: [String: Bool] = [:]
     private let takesAnyLetters: Bool
     /// nil for a topic that lived until its cluster was lost.
-    var deletedAt: Timestamp?
+    private var deletedAt: Timestamp?
+    /// The root ids of the orders whose ends are known to be offsets of this very topic.
+    private var exactRoots: Set<String> = []
 
     /// - Parameters:
     ///   - name: The name that it had.
@@ -43,10 +45,24 @@ package struct ReturningTopic {
         }.withoutRepetitions
     }
 
+    /// For a topic of a lost cluster: this cluster's orders that it has missed, however long ago they finished here.
+    ///
+    /// - Parameters:
+    ///   - settled: The root ids of the orders that the lost cluster has finished, and the topic has not missed there.
+    ///   - links: This cluster's links to the lost one. Their orders have the offsets of that cluster.
+    package func missed(among erasures: [Erasure], settled: Set<String>, links: [String]) -> [ErasureOrder] {
+        var topic = self
+        topic.deletedAt = Timestamp(.min)
+        // An order from the archive has no `origin`, but its id ends with the link's name.
+        let linked = erasures.map(\.order).filter { order in links.contains { order.id.hasSuffix(".\($0)") } }
+        topic.exactRoots = Set(linked.map(\.rootID))
+        return topic.missed(among: erasures.filter { !settled.contains($0.order.rootID) })
+    }
+
     private func scope(in order: ErasureOrder) -> ErasureScope? {
         if var own = order.scopes.first(where: { $0.name == name }) {
             // The ends may be those of a later topic of the name.
-            if deletedAt != nil { own.ends = [] }
+            if deletedAt != nil, !exactRoots.contains(order.rootID) { own.ends = [] }
             return own
         }
         let reached = order.scopes.filter { origins[$0.name] != nil }
