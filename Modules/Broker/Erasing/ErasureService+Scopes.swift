@@ -2,7 +2,7 @@
 
 internal import BrokerPorts
 package import Metadata
-internal import Primitives
+package import Primitives
 package import WireProtocol
 
 extension ErasureService {
@@ -18,6 +18,24 @@ extension ErasureService {
             throw RPCError(.notFound, "topic '\(given.first?.name ?? "")' was deleted a moment ago")
         }
         return scopes
+    }
+
+    /// For an order that runs again by itself. A scope that reaches no record adds no copies.
+    ///
+    /// - Parameter endsOfCopy: How far an added copy is reached, given its present ends; nil leaves it out.
+    package func scopes(
+        repeating given: [ErasureScope], endsOfCopy: (ErasureScope) -> [Offset]?
+    ) async throws(RPCError) -> [ErasureScope] {
+        let (image, own) = (await cluster.image(), Set(given.map(\.id)))
+        let reaching = given.filter { scope in scope.ends.contains { $0 > .zero } }
+        let copies = Set(reaching.withCopies(in: image).map(\.id))
+        return try await scopes(from: given).compactMap { scope -> ErasureScope? in
+            guard !own.contains(scope.id) else { return scope }
+            guard copies.contains(scope.id), let ends = endsOfCopy(scope) else { return nil }
+            var copy = scope
+            copy.ends = ends
+            return copy
+        }
     }
 
     /// Lowers the ends to those of the logs, which a restore or an election may have cut. A mirror would otherwise wait

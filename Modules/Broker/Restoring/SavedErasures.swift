@@ -108,7 +108,7 @@ struct ForgottenErasures: Sendable {
         let service = ErasureService(in: host.cluster, host.runtime)
         while let order = orders.first, await host.cluster.image().openErasures().count < OrderErasure.openCountMax / 2
         {
-            do { try await service.placeAgain(order, by: "the cluster's snapshot") } catch {
+            do { try await service.placeAgain(order, by: "the cluster's snapshot", addsCopies: true) } catch {
                 let cause = (error as? RPCError)?.message ?? "\(error)"
                 return await host.state.warn(
                     "the cluster has forgotten erasures that its snapshot names: \(order.id): \(cause)")

@@ -48,8 +48,10 @@ extension ErasureService {
     ///
     /// A topic that has been created since under one of its names keeps its records, and only its strays are erased. A
     /// tiered one may be the old topic, restored.
-    /// - Parameter earlier: With its subjects.
-    package func placeAgain(_ earlier: ErasureOrder, by cause: String) async throws {
+    /// - Parameters:
+    ///   - earlier: With its subjects.
+    ///   - addsCopies: Whether the metadata is older than the order. If not, a copy that the order lacks is newer.
+    package func placeAgain(_ earlier: ErasureOrder, by cause: String, addsCopies: Bool = false) async throws {
         let image = await cluster.image()
         let present = earlier.scopes.compactMap { given -> ErasureScope? in
             guard let topic = image.topic(named: given.name) else { return nil }
@@ -61,7 +63,7 @@ extension ErasureService {
         }
         guard !present.isEmpty else { return }
         var order = earlier.repeated(by: cause, runtime)
-        order.scopes = try await scopes(from: try await clamped(present))
+        order.scopes = try await scopes(repeating: try await clamped(present)) { addsCopies ? $0.ends : nil }
         try await place(order)
     }
 }

@@ -152,7 +152,7 @@ struct ErasureExchange: Sendable {
                 }
                 // The order has been here before, for other topics.
                 if !taken.insert(order.id).inserted { order.id = order.repetitionID(peer.host.runtime) }
-                try await peer.place(order, in: &round)
+                try await peer.place(order, besides: own, in: &round)
                 if round.isFailback {
                     findings.append(Finding(kind: .pending, id: id, problem: "erasure \(order.id) has just begun"))
                 }

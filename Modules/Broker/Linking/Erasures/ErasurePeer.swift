@@ -51,13 +51,26 @@ struct ErasurePeer {
     }
 
     /// Places an order of the source here, with the copies that this cluster has made.
-    func place(_ arriving: ErasureOrder, in round: inout LinkRound) async throws {
+    ///
+    /// - Parameter own: For an order from the source's history, all orders of this cluster.
+    func place(_ arriving: ErasureOrder, besides own: [Erasure]? = nil, in round: inout LinkRound) async throws {
         var (order, scopes) = (arriving, [ErasureScope]())
         for scope in arriving.scopes {
             // Only a mirror has yet to get the records up to the source's ends.
             scopes += round.image.mirror(scope.id)?.state == .mirroring ? [scope] : try await service.clamped([scope])
         }
-        order.scopes = try await service.scopes(from: scopes)
+        if let own {
+            let had = own.filter { $0.order.rootID == arriving.rootID }.flatMap(\.order.scopes)
+            let (image, name) = (round.image, link.name)
+            order.scopes = try await service.scopes(repeating: scopes) { copy in
+                // A mirror of this link gets the order with the source's ends, if it concerns that topic at all.
+                guard image.mirror(copy.id)?.link != name else { return nil }
+                guard let earlier = had.first(where: { $0.id == copy.id }) else { return copy.ends }
+                return zip(earlier.ends, copy.ends).map { min($0, $1) }
+            }
+        } else {
+            order.scopes = try await service.scopes(from: scopes)
+        }
         try await service.place(order)
         let change = LinkChange("topic:\(order.topic)", "order \(order.origin?.id ?? "") of the source")
         await host.record("ErasureStart", [change], in: &round)
