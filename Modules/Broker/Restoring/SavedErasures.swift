@@ -64,6 +64,8 @@ extension SnapshotFolder {
 /// The orders that a cluster's newest snapshot has and its metadata lacks, because its folders come from a backup.
 struct ForgottenErasures: Sendable {
     private(set) var orders: [ErasureOrder] = []
+    /// The topics whose folders belong to another topic in the snapshot, which only a restore brings about.
+    private var restored: Set<TopicID> = []
 
     /// Call this before the process takes a snapshot, which would replace the one that knows them.
     init(on host: RestoreHost) async throws {
@@ -87,6 +89,12 @@ struct ForgottenErasures: Sendable {
         guard !theirs.isEmpty else { return }
         // This broker's metadata may lag behind that of the last keeper, and a command brings it up to date.
         _ = try await host.cluster.command(RaiseGenerations([:]))
+        for tier in await host.cluster.image().tiers() {
+            guard let topic = tier.topic, let later = saved.image.tier(inFolder: tier.folder.id),
+                let owner = later.topic ?? later.retirement?.remains?.id, owner != topic
+            else { continue }
+            restored.insert(topic)
+        }
         let known = Dictionary(grouping: try await ErasureArchive(of: host.cluster).all().map(\.order), by: \.rootID)
         let forgotten = theirs.map(\.order).filter { order in
             // An earlier process may have placed it, and taken no snapshot since.
@@ -108,7 +116,9 @@ struct ForgottenErasures: Sendable {
         let service = ErasureService(in: host.cluster, host.runtime)
         while let order = orders.first, await host.cluster.image().openErasures().count < OrderErasure.openCountMax / 2
         {
-            do { try await service.placeAgain(order, by: "the cluster's snapshot", addsCopies: true) } catch {
+            do {
+                try await service.placeAgain(order, by: "the cluster's snapshot", addsCopies: true, restored: restored)
+            } catch {
                 let cause = (error as? RPCError)?.message ?? "\(error)"
                 return await host.state.warn(
                     "the cluster has forgotten erasures that its snapshot names: \(order.id): \(cause)")

@@ -2,7 +2,7 @@
 
 package import BrokerPorts
 package import Metadata
-internal import Primitives
+package import Primitives
 
 extension ErasureOrder {
     /// A new id with the same `rootID`.
@@ -46,19 +46,22 @@ extension [ErasureOrder] {
 extension ErasureService {
     /// Places an earlier order of this cluster again, after a data folder has come back from a backup.
     ///
-    /// A topic that has been created since under one of its names keeps its records, and only its strays are erased. A
-    /// tiered one may be the old topic, restored.
+    /// A topic that has been created since under one of its names keeps its records, and only its strays are erased,
+    /// unless a restore has passed its folder from one topic to another.
     /// - Parameters:
     ///   - earlier: With its subjects.
     ///   - addsCopies: Whether the metadata is older than the order. If not, a copy that the order lacks is newer.
-    package func placeAgain(_ earlier: ErasureOrder, by cause: String, addsCopies: Bool = false) async throws {
+    ///   - restored: The topics whose folders a restore is known to have adopted after the backup.
+    package func placeAgain(
+        _ earlier: ErasureOrder, by cause: String, addsCopies: Bool = false, restored: Set<TopicID> = []
+    ) async throws {
         let image = await cluster.image()
         let present = earlier.scopes.compactMap { given -> ErasureScope? in
             guard let topic = image.topic(named: given.name) else { return nil }
             var scope = given
-            (scope.id, scope.ends) = (
-                topic.id, topic.id == given.id || image.tier(of: topic.id) != nil ? given.ends : [.zero]
-            )
+            let isAdopted = image.tier(of: topic.id)?.pointers().contains { $0.pointer.isAdopted } == true
+            if topic.id != given.id, !isAdopted, !restored.contains(topic.id) { scope.ends = [.zero] }
+            scope.id = topic.id
             return scope
         }
         guard !present.isEmpty else { return }
