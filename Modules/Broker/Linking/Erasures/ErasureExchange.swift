@@ -44,7 +44,7 @@ struct ErasureExchange: Sendable {
         }
     }
 
-    /// The history takes only this many of the places for open orders.
+    /// The history takes no further order while this many run.
     private static let openCountMax = OrderErasure.openCountMax / 4
     /// As many as the source sends at once.
     private static let batchCount = 4
@@ -127,7 +127,12 @@ struct ErasureExchange: Sendable {
     ) async throws -> [Finding] {
         var (findings, taken) = ([Finding](), Set(own.map(\.order.id)))
         for batch in Self.byOrder(gaps).batches(of: Self.batchCount) {
-            let hasRoom = await peer.host.cluster.image().openErasures().count < Self.openCountMax
+            let open = await peer.host.cluster.image().openErasures()
+            let hasRoom = open.count { $0.progress.stage == .running } < Self.openCountMax
+            if hasRoom, open.count + batch.count > OrderErasure.openCountMax {
+                findings += batch.map { Self.lack(of: $0.id, openCount: open.count) }
+                continue
+            }
             let texts =
                 hasRoom ? try await peer.ask { ($0.readsArchive, $0.wantedIDs) = (true, batch.map(\.id)) }.orders : []
             let orders = try texts.map(ErasureDocument.order(in:))
@@ -159,6 +164,14 @@ struct ErasureExchange: Sendable {
             }
         }
         return findings
+    }
+
+    private static func lack(of id: String, openCount: Int) -> Finding {
+        Finding(
+            kind: .lack, id: id,
+            problem: "erasure \(id) of the source cannot begin here: \(openCount) orders are open, "
+                + "and \(OrderErasure.openCountMax) is the limit",
+            remedy: "'myelin erase status' shows what they wait for, such as a mirror that does not answer.")
     }
 
     // MARK: To the source
