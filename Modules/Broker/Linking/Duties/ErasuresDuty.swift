@@ -35,6 +35,7 @@ struct ErasuresDuty: LinkDuty {
     mutating func run(_ round: inout LinkRound, on host: LinkHost) async throws {
         let mirrors = round.image.mirrors(of: round.link.name)
         roundCount += 1
+        Self.noteNamesakes(in: &round)
         defer { for finding in compared?.findings ?? [] { finding.add(to: &round) } }
         guard round.link.state == .idle else { return try await work(on: mirrors, &round, host) }
         defer {
@@ -47,6 +48,18 @@ struct ErasuresDuty: LinkDuty {
             if !ErasureGaps(own: round.image.erasures(), theirs: [], mirrors: mirrors).isEmpty {
                 silence = fault.message
             }
+        }
+    }
+
+    /// Goes on naming the orders that a new mirror has started without.
+    private static func noteNamesakes(in round: inout LinkRound) {
+        let byRoot = Dictionary(grouping: round.image.erasures().map(\.order), by: \.rootID)
+        for order in round.image.erasures().map(\.order) where order.id == order.rootID {
+            guard let topic = round.image.topic(named: order.topic), let mirror = round.image.mirror(topic.id),
+                mirror.link == round.link.name, mirror.state == .mirroring,
+                !byRoot[order.id, default: []].contains(where: { $0.scopes.contains { $0.id == topic.id } })
+            else { continue }
+            ErasureExchange.Finding.namesake(order, as: .note).add(to: &round)
         }
     }
 

@@ -179,7 +179,7 @@ struct TopicsDuty: LinkDuty {
             command.mirrors[place].generation = known[new.sourceTopic]?.generation
         }
         let orders = try await ErasurePeer.orders(
-            forNew: command.mirrors.map { ($0.topic.name, $0.sourceTopic) }, of: round.link, at: source, on: host)
+            forNew: command.mirrors.map { ($0.topic.name, $0.sourceTopic) }, at: source, on: host, in: &round)
         for (place, new) in command.mirrors.enumerated() { command.mirrors[place].erasures = orders[new.topic.name] }
         var started: [LinkChange] = []
         for (topic, result) in zip(ready.map(\.topic), try await host.cluster.command(command)) {

@@ -35,6 +35,13 @@ struct ErasureExchange: Sendable {
                 remedy: "If the order is the later of the two, place it again in the cluster that has taken over.")
         }
 
+        static func namesake(_ order: ErasureOrder, as kind: Kind) -> Finding {
+            Finding(
+                kind: kind, id: order.id,
+                problem: "erasure \(order.id) of an earlier topic '\(order.topic)' has not run on the mirror",
+                remedy: "If the source has that topic's records, run: myelin erase repeat \(order.id)")
+        }
+
         func add(to round: inout LinkRound) {
             switch kind {
             // A promotion must not close the source for as long as a pass takes, so this is no lag.

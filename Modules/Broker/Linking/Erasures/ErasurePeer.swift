@@ -77,30 +77,43 @@ struct ErasurePeer {
     }
 
     /// The orders that an earlier topic of a new mirror's name has had, and the source has not. Without them the mirror
-    /// would copy those people back.
+    /// would copy those people back. An order is only reported unless that topic is known to have had the same source.
     ///
     /// - Returns: By the name of the mirror, each with one scope.
     static func orders(
-        forNew mirrors: [(name: String, source: String)], of link: Link, at source: any SourceCluster, on host: LinkHost
+        forNew mirrors: [(name: String, source: String)], at source: any SourceCluster, on host: LinkHost,
+        in round: inout LinkRound
     ) async throws -> [String: [ErasureOrder]] {
+        let link = round.link
         let (archive, names) = (
             ErasureArchive(of: host.cluster), Dictionary(mirrors.map { ($0.name, $0.source) }) { $1 }
         )
-        var orders = try await archive.all().map(\.order).filter { $0.origin?.link != link.name }.flatMap { order in
+        let all = try await archive.all()
+        var orders = all.map(\.order).filter { $0.origin?.link != link.name }.flatMap { order in
             order.scopes.filter { names[$0.name] != nil && $0.lettersOf.isEmpty }.map { scope in
                 var single = order
                 single.scopes = [scope]
                 return single
             }
-        }.withoutRepetitions
+        }
         guard !orders.isEmpty else { return [:] }
         if try await source.isMyelin() {
             let had = Set(
                 try await Self(source, of: link, on: host).history().history.map { ErasureOrder.rootID(of: $0.id) })
             orders.removeAll { had.contains($0.rootID) }
         }
+        let (gaps, isAllowed) = (
+            Dictionary(all.map { ($0.order.id, $0.progress.gaps) }) { $1 }, round.image.allowsRecovery
+        )
+        let known = orders.filter { order in
+            isAllowed && gaps[order.id, default: []].contains { $0.names(names[order.topic] ?? "", atSourceOf: link) }
+        }.withoutRepetitions
+        let repeated = Set(known.map { [$0.rootID, $0.topic] })
+        for order in orders.withoutRepetitions where !repeated.contains([order.rootID, order.topic]) {
+            ErasureExchange.Finding.namesake(order, as: .lack).add(to: &round)
+        }
         var placed: [String: [ErasureOrder]] = [:]
-        for earlier in try await archive.restoringSubjects(of: orders) where earlier.subjects != nil {
+        for earlier in try await archive.restoringSubjects(of: known) where earlier.subjects != nil {
             var order = earlier.repeated(by: "a new mirror", host.runtime)
             let partitions = order.scopes[0].ends.indices.map {
                 TopicPartition(topic: names[order.topic] ?? "", partition: PartitionIndex(Int32($0)))
@@ -111,5 +124,14 @@ struct ErasurePeer {
             placed[order.topic, default: []].append(order)
         }
         return placed
+    }
+}
+
+extension ErasureGap {
+    /// Whether this is the gap that an order on a mirror of that topic leaves. Nothing else outlives a deleted mirror.
+    fileprivate func names(_ topic: String, atSourceOf link: Link) -> Bool {
+        guard !link.sourceCluster.isEmpty else { return name == "source:\(link.name)/\(topic)" }
+        return name.hasPrefix("source:") && name.hasSuffix("/\(topic)")
+            && problem.contains("(cluster \(link.sourceCluster))")
     }
 }
