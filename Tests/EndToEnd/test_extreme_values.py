@@ -182,6 +182,8 @@ def test_every_field_of_every_rpc_method(subject: Subject) -> None:
 
 def test_every_field_of_every_admin_api_of_kafka(subject: Subject) -> None:
     for api in kafka_admin_apis():
+        # The node closes an RPC connection that leaves its pings unanswered, and the later tests need this one.
+        subject.rpc.call("Health", {})
         generated = Requests(api, subject.known, 32_767)
         for changes in generated.all_changes():
             with subject.surviving(api.name, api.version, changes), wire.Connection(subject.node.kafka_port) as connection:
