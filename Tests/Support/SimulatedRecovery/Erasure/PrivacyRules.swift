@@ -74,8 +74,10 @@ final class PrivacyRules {
 
     private func isNamed(_ holder: Holder, of site: Site, by canary: Canary) -> Bool {
         guard holder.kind == .object || holder.kind == .version else { return false }
+        // An order that was placed again has its gaps before it has a certificate.
+        let ownGaps = site.image.erasures().filter { $0.order.rootID == canary.orderID }.flatMap(\.progress.gaps)
         if holder.kind == .version, site.identity.store.locksVersions,
-            canary.gaps.contains(where: { $0.name.hasPrefix("versions:") })
+            (canary.gaps + ownGaps).contains(where: { $0.name.hasPrefix("versions:") })
         {
             return true
         }
