@@ -37,9 +37,16 @@ package struct FailbackPlan {
         successors = pairs.filter { Self.isSucceeded($0.here, by: $0.there, in: image) }.map { Successor($0.there) }
         predecessors = pairs.filter { !localOnly && Self.succeeds($0.here, $0.there, in: image) }.map(\.there.name)
         leftOut = pairs.compactMap { here, there in
-            guard let own = image.mirror(here.id), own.state == .writable, own.sourceID != there.id,
-                there.predecessor != here.id
-            else { return nil }
+            guard there.predecessor != here.id else { return nil }
+            guard let own = image.mirror(here.id) else {
+                guard there.state == Mirror.State.writable.rawValue, there.generation > 0 else { return nil }
+                return Admin.Flaw(
+                    "topic:\(here.name)",
+                    "topic '\(here.name)' is left out, because the other cluster's '\(there.name)' has taken over from "
+                        + "an earlier topic of that name. Both may take writes",
+                    remedy: "In this cluster, save the records that you need, and delete the topic.")
+            }
+            guard own.state == .writable, own.sourceID != there.id else { return nil }
             return Admin.Flaw(
                 "topic:\(here.name)",
                 "topic '\(here.name)' is left out, because the other cluster has recreated '\(there.name)'. "
