@@ -48,7 +48,7 @@ package struct PartitionRead: Sendable {
     /// The records that masking has taken out of `records`, ascending.
     package var withheld: [Range<Offset>] = []
 
-    /// The offsets that a reader gets who has asked from `start`. The last range may be empty.
+    /// The offsets that a consumer gets if it fetches from `start`. The last range may be empty.
     package func offsets(from start: Offset) -> [Range<Offset>] {
         var (ranges, next) = ([Range<Offset>](), start)
         for gap in withheld where gap.upperBound > next {

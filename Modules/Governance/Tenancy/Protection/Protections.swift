@@ -3,7 +3,7 @@
 internal import Primitives
 public import Settings
 
-/// The protection of topics: what a change would take away from it, and who has to agree to that.
+/// The protection of topics: what a change would take away from it, and which administrator has to agree.
 ///
 /// - SeeAlso: docs/portal/protection.md
 public struct Protections<Base: Rows>: TenancySubject {

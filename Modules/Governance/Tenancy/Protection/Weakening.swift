@@ -67,7 +67,7 @@ extension Protections {
             .filter { $0.weakening?.environment == topic.environment }
     }
 
-    /// An administrator of the team decides, or one of the platform, but never the person who has asked.
+    /// An administrator of the team decides, or one of the platform, but never the requester.
     func decides(weakening request: ApprovalRequest, _ account: Account) throws -> Bool {
         guard !account.isMeant(by: request.createdBy, at: request.createdAt) else { return false }
         guard request.state == .open else {

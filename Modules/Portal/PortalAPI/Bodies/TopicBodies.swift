@@ -223,7 +223,7 @@ package struct TopicActivityView: APIBody {
 package struct TopicDetails: APIBody {
     package var name, tenant, owner, contact, description: String
     package var classification: OwnedTopic.Classification
-    /// Empty for a caller who may not see the topic's schemas.
+    /// Empty if the caller may not see the topic's schemas.
     package var maskedFields: [String]
     package var environment: String
     package var state: ProvisioningState

@@ -12,7 +12,7 @@ internal import Transport
 extension SchemaReview {
     static let incompleteWarning = "it has too many fields to be compared with the topic's masks and erasure subject"
 
-    /// Compares a schema with the version before it, on a `WorkLane`. It does not check who may read their references.
+    /// Compares a schema with the version before it, on a `WorkLane`. It ignores the caller's rights to references.
     static func of(
         _ new: SchemaDefinition, after old: SchemaVersion?, under protection: Protection,
         in environment: ClusterEnvironment, context: ContextName = .default
