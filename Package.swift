@@ -233,7 +233,7 @@ let broker: [Target] = [
     module(
         "Linking", .off,
         [
-            "Primitives", "Cryptography", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol",
+            "Primitives", "Text", "Cryptography", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol",
             "ClusterSecurity", "Governance", "Settings", "Metadata", "ClusterControl", "Groups", "ShareGroups",
             "SchemaRegistry", "RegistryClient", "KafkaClient", "BrokerPorts", "Erasing", "Losses",
         ]),

@@ -5,6 +5,7 @@ internal import Metadata
 internal import Primitives
 internal import RegistryClient
 internal import SchemaRegistry
+internal import Text
 internal import WireProtocol
 
 /// Copies the source's schemas with their ids and versions, and the configs and modes of their subjects.
@@ -19,10 +20,8 @@ struct SchemasDuty: LinkDuty {
 
     private static let notes = [LinkedSchemaIDs.same, LinkedSchemaIDs.doubt, LinkedSchemaIDs.question]
 
-    /// Registries give their ids in order, so the lowest ones show whether two overlap.
-    private static let probeCountMax = 20
-
     private var source = SourceRegistry()
+    private var search = HiddenIDSearch()
     /// The generation of this cluster's registry when a round last found nothing to do or to report.
     private var settledGeneration: Int?
 
@@ -81,35 +80,25 @@ struct SchemasDuty: LinkDuty {
     /// a subject would be decoded by this registry's own schema.
     ///
     /// - Returns: Whether the source hides a schema under an id that this registry has.
-    private func reportHiddenClash(at client: RegistryClient, in round: inout LinkRound, on host: LinkHost) async throws
-        -> Bool
+    private mutating func reportHiddenClash(at client: RegistryClient, in round: inout LinkRound, on host: LinkHost)
+        async throws -> Bool
     {
         guard round.link.prefix.isEmpty, round.image.topic(named: InternalTopic.schemas.name) != nil else {
             return false
         }
         let here = RegistryDump(try await Self.registry(of: host).latestImage(), including: [])
-        var seen = Set(source.dump.versions.map(\.confirmation))
-        let own = here.versions.filter { seen.insert($0.confirmation).inserted }
-            .sorted { ($0.subject.context, $0.id) < ($1.subject.context, $1.id) }
-        for version in own.prefix(Self.probeCountMax) {
-            let context = version.subject.context
-            do {
-                _ = try await client.call(
-                    "GET", ["schemas", "ids", "\(version.id)"],
-                    query: context == .default ? [] : [("subject", "\(context.scope)")])
-            } catch let refusal as RegistryRefusal where refusal.status == 403 {
-                round.lacks(
-                    "schema:\(version.id)",
-                    "the source has a schema \(version.id) that the link may not read, and that id is taken here",
-                    remedy:
-                        "Allow the link's user to describe all subjects at the source, or mirror in a link with --prefix."
-                )
-                return true
-            } catch let refusal as RegistryRefusal where refusal.status < 500 && refusal.status != 429 {
-                continue
-            }
+        let hidden = try await search.firstClash(
+            of: here.versions, beside: source.dump.versions, isThorough: round.isOnDemand
+        ) { id, context in
+            let query = context == .default ? [] : [("subject", "\(context.scope)")]
+            return try await client.call("GET", ["schemas", "ids", "\(id)"], query: query)["schema"]?.stringValue
         }
-        return false
+        guard let hidden else { return false }
+        round.lacks(
+            "schema:\(hidden)",
+            "the source has a schema \(hidden) that the link may not read, and that id is taken here",
+            remedy: "Allow the link's user to describe all subjects at the source, or mirror in a link with --prefix.")
+        return true
     }
 
     /// Masks and erasures decode a mirror's record only by an id that is confirmed, because the source can give an id
