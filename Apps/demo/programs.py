@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator
 from threading import Event
 from typing import Any
 
-from confluent_kafka import Consumer, KafkaError, KafkaException, Message, Producer
+from confluent_kafka import Consumer, KafkaException, Message, Producer
 from confluent_kafka.schema_registry import SchemaRegistryClient
 from confluent_kafka.schema_registry.avro import AvroDeserializer, AvroSerializer
 from confluent_kafka.serialization import MessageField, SerializationContext
@@ -20,11 +20,6 @@ FULL_SHELF = 400
 DOUBTFUL_REFUND_CENTS = 2500
 
 Value = dict[str, Any]
-
-
-def is_false_alarm(error: KafkaError | None) -> bool:
-    """librdkafka takes repeated fetches of only empty batches for a record that is too large, and then reads on."""
-    return error is not None and error.code() == KafkaError.MSG_SIZE_TOO_LARGE
 
 
 class Client:
@@ -54,7 +49,7 @@ class Client:
     def batches(self, consumer: Consumer) -> Iterator[list[tuple[str, Value]]]:
         """The topic and value of each record, up to half a second's worth at a time."""
         while not self.stopping.is_set():
-            if messages := [each for each in consumer.consume(1_000, 0.5) if not is_false_alarm(each.error())]:
+            if messages := consumer.consume(1_000, 0.5):
                 yield [self.decoded(message) for message in messages]
         consumer.close()
 

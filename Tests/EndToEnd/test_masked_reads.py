@@ -9,6 +9,7 @@ import urllib.request
 from collections.abc import Callable, Iterator
 from contextlib import closing
 from typing import Any
+from unittest.mock import Mock
 
 import key_wire
 import links
@@ -201,6 +202,30 @@ def test_transactions_hold_and_consumers_pass_withheld_records(shop: Shop, topic
             python.poll(briefly(20))
     assert shop.metric(f'myelin_masked_withheld_records_total{{topic="{topic}"') >= 12
     shop.says("that cannot be masked")
+
+
+@pytest.mark.parametrize("cause", ["withheld", "dead letters"])
+def test_librdkafka_passes_many_fetches_of_empty_batches_without_an_error(shop: Shop, topic: str, cause: str) -> None:
+    if cause == "withheld":
+        shop.offer(topic)
+        client, batch_count, fetch_bytes = shop.crm, 15, 1
+    else:
+        links.create(shop, f"{topic}.dead", 1)
+        links.create(shop, topic, 1, {"myelin.schema.validation": "id", "myelin.schema.dead.letter.topic": f"{topic}.dead"})
+        # So many empty batches are a range of a file.
+        client, batch_count, fetch_bytes = shop.client, 600, 20_000
+    links.produce(shop, topic, [UNDECODABLE] * batch_count, settings={"batch.num.messages": 1})
+    links.produce(shop, topic, avro_sales(shop, topic, range(1)))
+    sizes = []
+    with closing(Consumer({
+            **client, "group.id": topic, "check.crcs": True, "max.partition.fetch.bytes": fetch_bytes, "debug": "fetch",
+            "logger": Mock(log=lambda *line: sizes.extend(text for text in map(str, line) if "Increasing max fetch" in text)),
+    })) as consumer:
+        consumer.assign([TopicPartition(topic, 0, 0)])
+        message = until(lambda: consumer.consume(1, briefly(0.05)))[0]
+        assert (message.error(), message.offset()) == (None, batch_count)
+    # The error comes only after the fetch size has been doubled to 1 GiB.
+    assert sizes == []
 
 
 def test_tiered_records_and_the_rpc_port_are_masked(shop: Shop, topic: str) -> None:

@@ -66,7 +66,10 @@ package final class KafkaConnection: FrameHandler {
     /// The cached quotas of the most recent client id, valid for one quota generation.
     private var rates: (clientID: String, generation: UInt64, rates: ClientRates?)?
     /// The client's software name and version (KIP-511), for metrics and listings.
-    package internal(set) var software = (name: "", version: "")
+    package internal(set) var software = (name: "", version: "") {
+        didSet { mistakesEmptyBatches = EmptyBatches.areMistaken(by: software) }
+    }
+    private(set) var mistakesEmptyBatches = false
 
     /// The listener that accepted the connection, or nil if it came over the framed RPC.
     let listener: KafkaListener?

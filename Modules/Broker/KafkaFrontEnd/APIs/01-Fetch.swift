@@ -271,7 +271,8 @@ final class LongPoll {
         var state = FetchedState()
         var aborted: [FetchResponse.AbortedTransaction] = []
         switch outcome {
-        case .success(let read):
+        case .success(var read):
+            if context.connection.mistakesEmptyBatches { EmptyBatches.replace(in: &read) }
             state = FetchedState(
                 highWatermark: read.highWatermark, lastStableOffset: read.lastStableOffset,
                 logStartOffset: read.logStartOffset)
