@@ -52,7 +52,7 @@ struct MaskedRecord {
         guard inspection.budget.refusal == nil else { throw .undecodable }
     }
 
-    /// Whether the schema of the key or the value tags fields as sensitive.
+    /// Whether the schema of the key or the value may tag fields as sensitive.
     private func namesTaggedSchema(isLatest: Bool) throws(SubjectReader.Gap) -> Bool {
         for part in RecordPart.allCases {
             guard let content = part == .key ? record.key : record.value else { continue }
@@ -61,7 +61,7 @@ struct MaskedRecord {
             do throws(SubjectReader.Gap) { _ = try inspection.plans.plan(for: tag, of: part) } catch {
                 if case .missingSchema = error, !isLatest, !Inspection.isImplausible(tag) { throw error }
             }
-            if inspection.plans.hasTags(tag, of: part) { return true }
+            if inspection.plans.mayHaveTags(tag, of: part) { return true }
         }
         return false
     }

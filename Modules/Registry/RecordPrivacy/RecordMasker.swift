@@ -135,7 +135,7 @@ package final class RecordMasker {
         guard !header.isEmpty else {
             return Piece(bytes: batch.payload.isEmpty ? batch.bytes : Batch.withoutRecords(header).bytes)
         }
-        guard var records = try? Records(batch, using: decompressor) else { return unreadable(batch, terms) }
+        guard var records = try? Records(batch, using: decompressor) else { return unreadable(batch) }
         records.headerCountMax = Self.headerCountMax
         var (piece, rewriter, isChanged) = (Piece(bytes: batch.bytes), BatchRewriter(header), false)
         let (stepCountMax, byteCountMax) = (
@@ -143,7 +143,7 @@ package final class RecordMasker {
         )
         while true {
             let next: Record?
-            do { next = try records.next() } catch { return unreadable(batch, terms) }
+            do { next = try records.next() } catch { return unreadable(batch) }
             guard let record = next else { break }
             stepCount += ((record.key?.count ?? 0) + (record.value?.count ?? 0)) / 16
             let isAffordable = stepCount < stepCountMax && rewriter.uncompressedByteCount < byteCountMax
@@ -182,11 +182,10 @@ package final class RecordMasker {
         }
     }
 
-    private func unreadable(_ batch: Batch, _ terms: MaskedRecord.Terms) -> Piece {
+    private func unreadable(_ batch: Batch) -> Piece {
         // It may have been decompressed up to the limit, so the call ends after it.
         stepCount += Self.callStepCountMax
         let header = batch.header
-        guard !terms.needsTags else { return Piece(bytes: batch.bytes, recordCount: Int(header.recordCount)) }
         return Piece(
             bytes: Batch.withoutRecords(header).bytes, withheldCount: max(Int(header.recordCount), 0),
             withheldOffsets: [header.baseOffset..<max(header.baseOffset, header.nextOffset)])

@@ -15,6 +15,9 @@ package struct SchemaScope: Hashable, Sendable {
     package var linkedIDs: LinkedIDs?
     /// Whether `context` is known to be the producers'. If not, they may have chosen another by the registry's URL.
     package var isContextCertain = false
+    /// Whether the producers may also have chosen a context whose name extends that of `context`, such as `.west.eu`.
+    /// A link with a prefix puts its source's other contexts there.
+    private var includesInnerContexts = false
     /// The links that keep another cluster's subjects in contexts of their names. Those describe its topics.
     package var prefixedLinks: [String] = []
 
@@ -25,7 +28,7 @@ package struct SchemaScope: Hashable, Sendable {
     /// - Parameter setting: The topic's `confluent.schema.validation.context.name`.
     package init(topic: String, contextSetting setting: String, origins: [SchemaScope] = []) {
         self.init(topic: topic, context: setting == "default" ? .default : ContextName(setting), origins: origins)
-        isContextCertain = true
+        (isContextCertain, includesInnerContexts) = (true, setting.hasPrefix("."))
     }
 }
 
@@ -83,28 +86,52 @@ extension SchemaScope {
             versions(under: scope.subjects(of: part, in: image).filter { $0.context == scope.context })
         }
         var found = scopes.flatMap(own)
+        let isOwn = !found.isEmpty
+        if found.isEmpty { found = Set(scopes.map(\.context)).sorted().flatMap(versions(in:)) }
         if found.isEmpty {
             // A client can choose a context by the registry's URL, without the topic knowing.
             let elsewhere = image.contexts.flatMap { context in scopes.map { $0.subject(of: part, in: context) } }
-            found =
-                Set(scopes.map(\.context)).sorted().flatMap(versions(in:))
-                + versions(under: elsewhere + scopes.flatMap { $0.subjects(of: part, in: image) })
-        } else if case .id = tag {
-            // A producer may register under the topic's subject, and must not choose how others' records are read.
-            found += versions(under: scopes.flatMap { $0.rivalSubjects(of: part, in: image) })
+            found = versions(under: elsewhere + scopes.flatMap { $0.subjects(of: part, in: image) })
         }
         if found.isEmpty, case .guid(let guid) = tag { found = image.versions(withGUID: guid) }
-        guard let first = found.first else { throw .missingSchema(tag, part) }
+        guard !found.isEmpty else { throw .missingSchema(tag, part) }
         if case .id(let id) = tag, case let linked = scopes.compactMap(\.linkedIDs), !linked.isEmpty {
             let isConfirmed = linked.contains { ids in found.contains { ids.contains(id, $0.subject.context) } }
             // A copy can also hold records that were written in this cluster.
             let isLocal = linkedIDs == nil && scopes.contains { $0.linkedIDs == nil && !own($0).isEmpty }
             guard isConfirmed || isLocal else { throw .missingSchema(tag, part) }
         }
-        guard found.allSatisfy({ $0.guid == first.guid && $0.definition == first.definition }) else {
-            throw .undecodable
+        // A producer may register under the topic's subject, and must not choose how others' records are read.
+        if case .id(let id) = tag {
+            found += scopes.flatMap { scope in
+                scope.rivalContexts(in: image).flatMap { image.versions(withID: id, in: $0) }
+                    .filter { !isOwn || scope.mayDescribe(part, under: $0.subject) }
+            }
         }
+        guard Self.areOneSchema(found, in: image) else { throw .undecodable }
         return found
+    }
+
+    /// The same text is another schema in a context where its references lead to other texts.
+    private static func areOneSchema(_ versions: [SchemaVersion], in image: RegistryImage) -> Bool {
+        var (pending, seen) = (versions.map { (versions[0], $0) }, Set<[VersionKey]>())
+        while let (one, other) = pending.popLast() {
+            guard one !== other, seen.insert([one.key, other.key]).inserted else { continue }
+            guard one.guid == other.guid, one.definition == other.definition else { return false }
+            for (left, right) in zip(one.referencedKeys, other.referencedKeys) where left != right {
+                guard let left = image.version(left, includingDeleted: true),
+                    let right = image.version(right, includingDeleted: true)
+                else { return false }
+                pending.append((left, right))
+            }
+        }
+        return true
+    }
+
+    /// Whether an id for which `versions` finds nothing may yet stand for a schema, which the broker cannot choose.
+    func mayHaveSchema(tagged tag: SchemaTag, in image: RegistryImage) -> Bool {
+        guard case .id(let id) = tag, !Inspection.isImplausible(tag) else { return false }
+        return distrustsIDs || image.contexts.contains { !image.versions(withID: id, in: $0).isEmpty }
     }
 
     /// Whether the registry has a subject for this part of the topic's records.
@@ -122,12 +149,17 @@ extension SchemaScope {
         return (associated + [subject(of: part, in: context)]).map(image.resolvingAlias)
     }
 
-    /// The topic's subjects in the other contexts that its producers may use.
-    private func rivalSubjects(of part: RecordPart, in image: RegistryImage) -> [SubjectName] {
-        guard !isContextCertain else { return [] }
-        return image.contexts.filter { other in
-            other != context && !prefixedLinks.contains { "\(other.rawValue).".hasPrefix(".\($0).") }
-        }.map { subject(of: part, in: $0) }
+    /// The contexts that the topic's producers may use without the topic knowing.
+    private func rivalContexts(in image: RegistryImage) -> [ContextName] {
+        image.contexts.filter { other in
+            includesInnerContexts && other.rawValue.hasPrefix("\(context.rawValue).")
+                || !isContextCertain && !prefixedLinks.contains { "\(other.rawValue).".hasPrefix(".\($0).") }
+        }
+    }
+
+    /// The record-name strategies choose any name, so only a subject for another topic or part is ruled out.
+    private func mayDescribe(_ part: RecordPart, under subject: SubjectName) -> Bool {
+        subject.topic() == subject.name || subject == self.subject(of: part, in: subject.context)
     }
 
     private func subject(of part: RecordPart, in context: ContextName) -> SubjectName {

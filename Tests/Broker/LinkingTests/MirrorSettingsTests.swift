@@ -106,6 +106,14 @@ struct MirrorSettingsTests {
         let mirror = MirrorSettings(
             of: "dr.t", .forward, source: [:], in: .init(of: link, defaults: defaults, hasSchemas: hasSchemas))
         #expect(mirror.wanted[TopicKey<String>.schemaContext.name] == (hasSchemas ? ".west" : nil))
+        // Only the source topic's own `default` rules out the source's other contexts.
+        let name = TopicKey<String>.schemaContext.name
+        for (isOwn, context) in [(true, "west"), (false, ".west")] where hasSchemas {
+            let mirror = MirrorSettings(
+                of: "dr.t", .forward, source: [name: .init(text: "default", isOwn: isOwn)],
+                in: .init(of: link, defaults: defaults, hasSchemas: true))
+            #expect(mirror.wanted[name] == context)
+        }
     }
 
     @Test("an inherited value follows where this cluster's is another")

@@ -209,6 +209,11 @@ struct JSONMaskTests {
             (#"{"a":"{\"card\":1}"}"#, #"{"a":"{\"card\":null}"}"#), (#"{"a":"\u00a0{\"card\":1}"}"#, #"{"a":null}"#),
             (#"{"a":"[1,{\"card\":1}]"}"#, #"{"a":"[1,{\"card\":null}]"}"#), (#"{"a":"[x] {y}"}"#, #"{"a":"[x] {y}"}"#),
             (#"{"a":"eyJjYXJkIjoxfQ=="}"#, #"{"a":"eyJjYXJkIjpudWxsfQ=="}"#), (#""S""#, "null"),
+            // In Base64: `{ "card":1}`, `[{"card":1}]`, and an object that is cut off.
+            (#"{"a":"eyAiY2FyZCI6MX0="}"#, #"{"a":"eyJjYXJkIjpudWxsfQ=="}"#),
+            (#"{"a":"W3siY2FyZCI6MX1d"}"#, #"{"a":"W3siY2FyZCI6bnVsbH1d"}"#),
+            (#"{"a":"eyJjYXJkIjox"}"#, #"{"a":null}"#),
+            (#"{"a":"eyes","b":"Wyoming"}"#, #"{"a":"eyes","b":"Wyoming"}"#),
             ("[7,true]", "[null,true]"),
             (#"{"card":1,"card":2}"#, nil), (#"{"n":1} S"#, nil), ("S", nil),
         ] as [(String, String?)])

@@ -52,17 +52,71 @@ struct SchemaTrustTests {
         #expect(context() == ContextName("eu"))
     }
 
-    @Test("a field that takes the place of a masked one is masked, and one that comes later is not")
-    func renaming() throws {
-        let text = #""string""#
-        topic.register(.avro, avroRecord("Sale", ["card": text, "shop": text]))
-        let refund = topic.register(.avro, avroRecord("Refund", ["why": text]))
-        topic.register(.avro, avroRecord("Sale", ["pan": text, "shop": text]))
-        let last = topic.register(.avro, avroRecord("Sale", ["pan": text, "shop": text, "till": text]))
-        #expect(
-            try topic.masked(#"{"pan":"4111","shop":"x","till":"y"}"#, last, "card")
-                == #"{"pan":"","shop":"x","till":"y"}"#)
-        #expect(try topic.masked(#"{"why":"torn"}"#, refund, "card") == #"{"why":"torn"}"#)
+    @Test(
+        "an id that a record-name subject has in another context needs the topic's word",
+        arguments: ["com.Sale", "sales-com.Sale"], ["sales-value", "com.Note", "notes-value"])
+    func recordNames(theirs: String, other: String) throws {
+        let real = topic.register(
+            .avro, avroRecord("Sale", ["card": #""string""#]), under: SubjectName(":.eu:\(theirs)"))
+        topic.register(.avro, avroRecord("Note", ["note": #""string""#]), under: SubjectName(other))
+        let json = #"{"card":"4111"}"#
+        let record = Record(value: try topic.encode(json, real))
+        #expect(try topic.mask(record, "card") == nil && topic.subjects(.field("card"), of: record) == nil)
+        topic.scope = SchemaScope(topic: "sales", contextSetting: "eu")
+        #expect(try topic.masked(json, real, "card") == #"{"card":""}"#)
+    }
+
+    @Test("another topic's subject in another context casts no doubt on the topic's own")
+    func otherTopics() throws {
+        let real = topic.register(.avro, avroRecord("Sale", ["card": #""string""#]))
+        topic.register(.avro, avroRecord("Note", ["note": #""string""#]), under: ":.eu:notes-value")
+        #expect(try topic.masked(#"{"card":"4111"}"#, real, "card") == #"{"card":""}"#)
+    }
+
+    @Test("the other contexts of a prefixed link's source cast the same doubt on its mirror")
+    func innerContexts() throws {
+        let real = topic.register(.avro, avroRecord("Sale", ["card": #""string""#]), under: ":.west.eu:com.Sale")
+        topic.register(.avro, avroRecord("Note", ["note": #""string""#]), under: ":.west:com.Note")
+        for (setting, context) in [(".west", nil), ("west", ".west"), (".west.eu", ".west.eu")] {
+            let scope = SchemaScope(topic: "sales", contextSetting: setting)
+            #expect(scope.context(of: real.id, in: .value, topic.image)?.rawValue == context)
+        }
+    }
+
+    @Test("one text is two schemas in contexts where its reference differs", arguments: ["card", "note"])
+    func references(name: String) throws {
+        let reference = SchemaReference(name: "P", subject: "p-value", version: 1)
+        for (prefix, field) in [("", name), (":.eu:", "card")] {
+            let person = #"{"type":"record","name":"P","fields":[{"name":"\#(field)","type":"string"}]}"#
+            topic.register(.avro, person, under: SubjectName(prefix + "p-value"))
+            topic.register(
+                .avro, avroRecord("Sale", ["to": #""P""#]), under: SubjectName(prefix + "sales-value"),
+                references: [reference])
+        }
+        #expect((topic.scope.context(of: SchemaID(2), in: .value, topic.image) != nil) == (name == "card"))
+    }
+
+    @Test("a topic without masks withholds a record whose schema may have tags that the broker cannot see")
+    func unseenTags() throws {
+        let text = avroRecord("Sale", ["mail": #""string","confluent:tags":["PII"]"#])
+        let real = topic.register(.avro, text, under: ":.eu:com.Sale")
+        var record = Record(value: try topic.encode(#"{"mail":"lee"}"#, real))
+        #expect(try topic.mask(record, "") == nil)
+        topic.scope = SchemaScope(topic: "sales", contextSetting: "eu")
+        record.headers = Array(repeating: RecordHeader(key: .empty, value: nil), count: 70_000)
+        #expect(try topic.mask(record, "") == nil)
+        topic.scope.hasForeignIDs = true
+        #expect(try topic.mask(Record(value: [0, 0, 0, 0, 9, 1]), "") == nil)
+    }
+
+    @Test("bytes that name a schema of another context are blanked")
+    func embeddedRecord() throws {
+        let outer = topic.register(.avro, avroRecord("Event", ["body": #""bytes""#]))
+        topic.register(.avro, #""string""#, under: ":.eu:notes-value")
+        let inner = topic.register(.avro, avroRecord("Sale", ["card": #""string""#]), under: ":.eu:com.Sale")
+        let body = try topic.encode(#"{"card":"4111"}"#, inner).array
+        let record = Record(value: topic.tagged([UInt8(2 * body.count)] + body, outer))
+        #expect(try topic.mask(record, "card")?.value == topic.tagged([0], outer))
     }
 
     @Test("a tagged field is masked before the topic has a mask for it", arguments: ["card", ""])

@@ -46,7 +46,9 @@ package struct SchemaPlacement {
     /// The context here of a topic whose `confluent.schema.validation.context.name` at the source is `setting`.
     func context(forSetting setting: String?) -> String {
         let theirs = setting.flatMap { $0 == "default" ? nil : ContextName($0) } ?? .default
-        return subject(SubjectName("value", in: theirs)).context.rawValue
+        let here = subject(SubjectName("value", in: theirs)).context.rawValue
+        // A name with a leading dot includes the source's other contexts, which `default` rules out.
+        return setting == "default" && link.name != "default" ? String(here.dropFirst()) : here
     }
 
     /// Whether a subject of the standby may describe mirrored records. One that is named after another topic does not.

@@ -73,7 +73,7 @@ extension SchemaScope {
         // A link with a prefix puts its source's schemas into a context of its own name.
         let mirror = image.topic(named: topic).flatMap { image.mirror($0.id) }
         let link = mirror.flatMap { image.link(named: $0.link) }
-        let placed = link.flatMap { $0.prefix.isEmpty || !$0.parts.contains(.schemas) ? nil : $0.name }
+        let placed = link.flatMap { $0.prefix.isEmpty || !$0.parts.contains(.schemas) ? nil : ".\($0.name)" }
         self.init(topic: topic, contextSetting: setting ?? placed ?? "default")
         // After a takeover, this cluster's producers write to the topic too.
         isContextCertain = placed == nil ? setting != nil : mirror?.state != .writable

@@ -138,9 +138,8 @@ struct FieldHistory {
             message.fields.map { field in
                 let target: String? =
                     if case .message(let index) = field.type { types.messages[index].name } else { nil }
-                return Field(
-                    type: message.name, keys: ["\(field.number)", field.name], names: [field.name, field.jsonName],
-                    target: target)
+                let names = [field.name, field.jsonName] + (field.oneof.map { [message.oneofs[$0]] } ?? [])
+                return Field(type: message.name, keys: ["\(field.number)", field.name], names: names, target: target)
             }
         }
         return (types.ownMessages.map { types.messages[$0].name }, fields)

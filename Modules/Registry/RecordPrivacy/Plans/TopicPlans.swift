@@ -46,8 +46,8 @@ final class TopicPlans {
         /// What the plan was made of. It stays in use for as long as a newer image has the very same.
         var source: (version: SchemaVersion, latest: SchemaVersion?, family: Family)?
         var generation: Int
-        /// Whether the schema tags fields as sensitive.
-        var hasTags = false
+        /// Whether the schema tags fields as sensitive, or exists and cannot be looked at.
+        var mayHaveTags = false
     }
 
     /// Above this estimate, everything is compiled again. It is room for a few of the largest schemas.
@@ -115,8 +115,10 @@ final class TopicPlans {
         matcher = Self.matcher(for: purpose, adding: tagMasks.sorted())
     }
 
-    /// Whether a schema that `plan(for:of:)` has found tags fields as sensitive.
-    func hasTags(_ tag: SchemaTag, of part: RecordPart) -> Bool { entries[Key(tag: tag, part: part)]?.hasTags == true }
+    /// Whether a schema that `plan(for:of:)` was asked for tags fields as sensitive, or exists and cannot be looked at.
+    func mayHaveTags(_ tag: SchemaTag, of part: RecordPart) -> Bool {
+        entries[Key(tag: tag, part: part)]?.mayHaveTags == true
+    }
 
     private func note(tagMasks masks: [String]) {
         guard !tagMasks.isSuperset(of: masks), !tagMasks.contains("*") else { return }
@@ -125,14 +127,15 @@ final class TopicPlans {
         hasNewTagMasks = true
     }
 
-    private func noteRenamings(in subject: SubjectName, of image: RegistryImage) {
+    private func noteRenamings(in subject: SubjectName, of image: RegistryImage, _ history: FieldHistory) {
         guard case .masking(let fields) = purpose, !fields.isEmpty,
             case let versions = image.versions(of: subject, includingDeleted: true), versions.count > 1,
             reviewed[subject] !== versions.last
         else { return }
         reviewed[subject] = versions.last
         let budget = WorkBudget()
-        note(tagMasks: SuspectedRenamings.masks(among: versions, under: fields, in: image, budget))
+        let renamings = SuspectedRenamings(among: versions, in: image, history, budget)
+        note(tagMasks: renamings?.masks(under: fields, budget) ?? ["*"])
         stepCount += budget.stepCount
     }
 
@@ -167,11 +170,14 @@ final class TopicPlans {
         do { holders = try scope.versions(tagged: key.tag, of: key.part, in: image) } catch {
             // Of two schemas with one id, either may have tags.
             let isAmbiguous = if case .undecodable = error { true } else { false }
-            return Entry(plan: .failure(error), generation: generation, hasTags: isAmbiguous)
+            let mayHaveTags = isAmbiguous || scope.mayHaveSchema(tagged: key.tag, in: image)
+            return Entry(plan: .failure(error), generation: generation, mayHaveTags: mayHaveTags)
         }
-        for holder in holders { noteRenamings(in: holder.subject, of: image) }
         let version = holders[0]
         let family = family(of: holders, in: image, budget)
+        if let history = family.history {
+            for holder in holders { noteRenamings(in: holder.subject, of: image, history) }
+        }
         // Only JSON Schema can refuse a blank that an earlier version accepts.
         let latest = image.version(VersionKey(version.subject, SchemaVersion.latest)).flatMap {
             purpose.isMasking && $0.definition.format == .json && $0.number > version.number ? $0 : nil
@@ -190,7 +196,8 @@ final class TopicPlans {
             plan = compile(schema, latest: latest.flatMap { try? image.parse($0, budget: budget) }, history, budget)
             planByteCount += budget.byteCount
         }
-        return Entry(plan: plan, source: (version, latest, family), generation: generation, hasTags: !masks.isEmpty)
+        let mayHaveTags = schema == nil || !masks.isEmpty
+        return Entry(plan: plan, source: (version, latest, family), generation: generation, mayHaveTags: mayHaveTags)
     }
 
     private func compile(

@@ -222,7 +222,7 @@ final class Inspection {
             } catch {
                 if case .missingSchema = error {
                     embeddedGap = error
-                    if !plans.distrustsIDs { return nil }
+                    if !plans.mayHaveTags(tag, of: .value) { return nil }
                 }
             }
         }

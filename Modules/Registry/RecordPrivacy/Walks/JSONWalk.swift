@@ -33,11 +33,14 @@ struct JSONWalk {
         case object
         /// Like an array or a quoted document. If it cannot be read, it is prose.
         case maybeDocument
-        /// Like an object in Base64, which is how Kafka Connect writes bytes into JSON.
+        /// Like an object or array in Base64, which is how Kafka Connect writes bytes into JSON.
         case base64
     }
 
     private static let byteOrderMark: [UInt8] = [0xef, 0xbb, 0xbf]
+
+    /// In Base64: `{` before a quote or white space, and `[` before `{` or white space.
+    private static let base64Openings = ["ey", "ew", "W3", "Wy", "Ww"].map { Array($0.utf8) }
 
     private let inspection: Inspection
 
@@ -113,7 +116,8 @@ struct JSONWalk {
         guard opening != .prose else { return nil }
         let bytes = opening == .base64 ? Base64.decode(text.text.string).map { SharedBytes($0) } : text.text
         let value = bytes.flatMap { try? document(in: $0) }
-        guard value != nil || opening == .object else { return nil }
+        var isObject: Bool { (opening == .base64 ? bytes.map { Self.opening(of: $0.array) } : opening) == .object }
+        guard value != nil || isObject else { return nil }
         if let value, inspection.embeddingCount < Inspection.embeddingCountMax {
             inspection.embeddingCount += 1
             defer { inspection.embeddingCount -= 1 }
@@ -131,12 +135,14 @@ struct JSONWalk {
 
     private static func mayOpenDocument(_ byte: UInt8) -> Bool {
         byte <= UInt8(ascii: "\"") || byte == UInt8(ascii: "[") || byte == UInt8(ascii: "e")
-            || byte >= UInt8(ascii: "{")
+            || byte == UInt8(ascii: "W") || byte >= UInt8(ascii: "{")
     }
 
     private static func opening(of text: some Collection<UInt8>) -> Opening {
         guard let first = text.first, mayOpenDocument(first) else { return .prose }
-        if first == UInt8(ascii: "e") { return text.starts(with: "eyJ".utf8) ? .base64 : .prose }
+        if first == UInt8(ascii: "e") || first == UInt8(ascii: "W") {
+            return base64Openings.contains { text.starts(with: $0) } ? .base64 : .prose
+        }
         var (decoder, bytes, isInArray, isInObject) = (UTF8(), text.makeIterator(), false, false)
         while case .scalarValue(let character) = decoder.decode(&bytes) {
             switch character {

@@ -185,7 +185,8 @@ package struct MirrorSettings: Sendable {
                     wanted[$0]?.isEmpty == false
                 })
         else { return }
-        give(name, SchemaPlacement(link: link).context(forSetting: source[name]?.text))
+        let theirs = source[name].flatMap { $0.isOwn || $0.text != "default" ? $0.text : nil }
+        give(name, SchemaPlacement(link: link).context(forSetting: theirs))
     }
 
     /// - Returns: False if the controller has refused that.
