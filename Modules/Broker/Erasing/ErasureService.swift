@@ -46,7 +46,8 @@ package struct ErasureService: Sendable {
         let unrecorded = order.scopes.filter {
             $0.lettersOf.isEmpty && !graph.entries(of: $0.name).contains { names.contains($0.topic) }
         }
-        try caller.require(.delete, topics: unrecorded.map(\.name) + order.scopes[0].formerNames(in: image))
+        let formerNames = order.scopes[0].formerNames(in: image).map(CopyOrigin.name(behind:))
+        try caller.require(.delete, topics: unrecorded.map(\.name) + formerNames)
         order.reference = request.reference
         order.orderedBy =
             "\(caller.client.principal)" + (request.orderedFor.isEmpty ? "" : " for \(request.orderedFor)")

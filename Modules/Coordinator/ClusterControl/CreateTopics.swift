@@ -191,14 +191,19 @@ struct TopicPlan {
         let violations = check?.violations(
             topic.name, partitionCount: replicas.count, replicationFactor: replicas[0].count, overrides)
         if let violations, !violations.isEmpty { throw .policies(violations) }
+        // The restore of a cluster brings the topics with their ids and edges, in any order.
+        let takesName = id == nil
         let id = id ?? state.image.freshTopicID(using: &entropy)
         let own = Dictionary(uniqueKeysWithValues: overrides)
         if let problem = ResidencyCheck(state.image, topic: topic.name, own: own).problem {
             throw .config(.residency(problem))
         }
         let created = named.applying(Self.records(naming: topic.name, id, overrides))
-        let inherited: [MetadataRecord]
-        do { inherited = try Inheritance.records(after: topic.name, changedFrom: named, to: created) } catch {
+        var inherited: [MetadataRecord] = []
+        do throws(SettingError) {
+            if takesName { inherited = try NameTakeover.records(taking: topic.name, restoredFrom: folder, in: named) }
+            inherited += try Inheritance.records(after: topic.name, changedFrom: named, to: created.applying(inherited))
+        } catch {
             throw .config(error)
         }
         let tier = TierSwitch(state, topic: topic.name, own: own)

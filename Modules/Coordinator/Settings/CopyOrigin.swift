@@ -18,7 +18,7 @@ public struct CopyOrigin: Hashable, Sendable, CustomStringConvertible {
     public static let settingByteCountMax = 16_000
 
     public var kind: Kind
-    /// The name of the origin, which need not exist.
+    /// The name of the origin, which need not exist, or an `alias`.
     public var topic: String
 
     public init(_ kind: Kind, of topic: String) { (self.kind, self.topic) = (kind, topic) }
@@ -28,8 +28,16 @@ public struct CopyOrigin: Hashable, Sendable, CustomStringConvertible {
         let parts = entry.split(separator: ":", maxSplits: 1)
         guard parts.count == 2, let kind = Kind(rawValue: String(parts[0])) else { return nil }
         self.init(kind, of: String(parts[1]))
-        guard self == Self.anyDeadLetters || TopicName.problem(of: topic) == nil else { return nil }
+        guard self == Self.anyDeadLetters || TopicName.problem(of: Self.name(behind: topic)) == nil else { return nil }
     }
+
+    /// Stands for the topics that had a name before another topic took it. No topic can be called so.
+    public static func alias(of name: String) -> String { name + "~" }
+
+    public static func isAlias(_ origin: String) -> Bool { origin.hasSuffix("~") }
+
+    /// The topic name that an origin is, or is the alias of.
+    public static func name(behind origin: String) -> String { isAlias(origin) ? String(origin.dropLast()) : origin }
 
     /// The entries of a value of the setting.
     public static func list(_ text: String?) -> [CopyOrigin] { [String].split(text ?? "").compactMap(CopyOrigin.init) }

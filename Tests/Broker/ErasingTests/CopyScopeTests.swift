@@ -71,14 +71,18 @@ struct CopyScopeTests {
         #expect(gaps(of: order(in: store), in: store) == ["letters:dead/joined"])
     }
 
-    @Test("a topic that was restored under another name stands in for its former name, until another topic has that")
+    @Test(
+        "a topic that was restored under another name reaches its older copies, and names letters that may be another topic's"
+    )
     func formerName() throws {
         let store = try Store([edges: "archive:old"])
         try store.create("dead", [edges: "dead-letters:old,dead-letters:other"])
         try store.create("joined", [edges: "derived:old", subject: "field:card"])
         #expect(readings(in: store) == ["orders key", "dead key old orders", "joined field:card"])
         try store.create("old")
-        #expect(readings(in: store) == ["orders key"] && gaps(of: order(in: store), in: store) == ["former:old"])
+        try store.create("theirs", [edges: "derived:old", subject: "key"])
+        #expect(readings(in: store) == ["orders key", "dead key orders", "joined field:card"])
+        #expect(gaps(of: order(in: store), in: store) == ["former:old"])
     }
 
     @Test("an order that has spared a topic's letters is found although the metadata has dropped it")

@@ -83,7 +83,7 @@ struct InheritanceTests {
         #expect(try world.set("sums", [subject: ""]) == nil)
     }
 
-    @Test("the copies of a former name inherit from the restored topic, until another topic has that name")
+    @Test("the copies of a former name inherit from the restored topic, also once another topic has that name")
     func formerName() throws {
         var world = try Deciding(topics: [
             "dead": [edges: "dead-letters:old"], "sums": [edges: "derived:old"], "below": [edges: "derived:sums"],
@@ -97,9 +97,44 @@ struct InheritanceTests {
         #expect(map.places.map(\.name) == ["new", "old", "dead", "late", "sums", "below"])
         #expect(try world.set("new", [masks: "phone"], mayWeaken: true) == nil)
         #expect(world["dead", masks] == "card,phone")
-        _ = try world.run(CreateTopics([Deciding.topic("old", [:])]))
+        _ = try world.run(CreateTopics([Deciding.topic("old", [:]), Deciding.topic("theirs", [edges: "derived:old"])]))
         try world.set("new", [masks: "phone,name"])
-        #expect(world["dead", masks] == "card,phone")
+        #expect(["dead", "sums", "below", "late"].allSatisfy { world[$0, masks] == "card,name,phone" })
+        #expect(world["old", masks] == nil && world["theirs", masks] == nil)
+        #expect(try world.set("sums", [masks: "card"], mayWeaken: true) != nil)
+    }
+
+    @Test("a topic that is restored after another has taken its name finds its copies, also a deleted one")
+    func nameTakenBeforeRestore() throws {
+        let tiered = ["remote.storage.enable": "true"]
+        var world = try Deciding(topics: [
+            "t": tiered, "sums": [edges: "derived:t"], "gone": tiered.merging([edges: "derived:t"]) { $1 },
+        ])
+        func restore(_ name: String, as new: String) throws {
+            let (folder, retirement) = try #require(world.image.retiredTiers().first { $0.folder.name == name })
+            let command = RestoreTopic(
+                folder, isDeleted: true, as: new, replicationFactor: 1, configs: retirement.remains?.configs ?? [:],
+                pointers: [nil], lastEpoch: .zero)
+            _ = try world.run(command).get()
+        }
+        _ = try world.run(DeleteTopics([.name("t")]))
+        try restore("t", as: "t")
+        #expect(world["sums", edges] == "derived:t" && world.image.tiers().allSatisfy { $0.topic != nil })
+
+        _ = try world.run(DeleteTopics([.name("t"), .name("gone")]))
+        _ = try world.run(CreateTopics([Deciding.topic("t", [:]), Deciding.topic("theirs", [edges: "derived:t"])]))
+        try restore("t", as: "back")
+        try world.set("back", [masks: "card"])
+        try restore("gone", as: "gone")
+        #expect(["sums", "gone", "t", "theirs"].map { world[$0, masks] } == ["card", "card", nil, nil])
+    }
+
+    @Test("a name that is used again leaves no alias if its former topic cannot come back")
+    func nameOfNothing() throws {
+        var world = try Deciding(topics: ["t": [:], "sums": [edges: "derived:t"], "dead": [edges: "dead-letters:t"]])
+        _ = try world.run(DeleteTopics([.name("t")]))
+        _ = try world.run(CreateTopics([Deciding.topic("t", [:])]))
+        #expect(world["sums", edges] == "derived:t")
     }
 
     @Test("the graph names a mirror that has not confirmed the residency")

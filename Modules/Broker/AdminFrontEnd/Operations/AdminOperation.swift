@@ -256,7 +256,8 @@ extension AccessNeed {
             return [need]
         }
         return (name == CopyOrigin.settingName ? CopyOrigin.list(value) : []).map {
-            $0 == .anyDeadLetters ? .cluster(.alter) : AccessNeed(.describeConfigs, .topic, $0.topic)
+            $0 == .anyDeadLetters
+                ? .cluster(.alter) : AccessNeed(.describeConfigs, .topic, CopyOrigin.name(behind: $0.topic))
         }
     }
 }

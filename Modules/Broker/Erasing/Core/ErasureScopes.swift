@@ -20,7 +20,7 @@ extension [ErasureScope] {
         var origins: [String?: Set<String>] = [:]
         for (name, reading) in reached.readings {
             let names = reading.isWhole ? [name] : given[name]?.lettersOf ?? []
-            origins[field(of: reading), default: []].formUnion(names)
+            origins[field(of: reading), default: []].formUnion(names.filter { !CopyOrigin.isAlias($0) })
         }
         return reached.names.compactMap { name in
             // An order that is repeated, or comes from a link's source, can name any topic.
@@ -141,7 +141,8 @@ private struct Reach {
     /// people alike.
     private func isDedicated(_ copy: String) -> Bool {
         let graph = CopyGraph(of: image)
-        let edges = takesAnyLetters(copy) ? nil : graph.edges(into: copy)
+        // An alias only repeats the edge from its name.
+        let edges = takesAnyLetters(copy) ? nil : graph.edges(into: copy).filter { !CopyOrigin.isAlias($0.origin) }
         guard let edges, Set(edges.compactMap { subject(of: $0.origin) }).count <= 1 else { return false }
         return edges.allSatisfy { readings[$0.origin]?.isWhole == true && !graph.isImplied($0.entry, in: copy) }
     }

@@ -42,7 +42,7 @@ package struct ReturningTopic {
                 ($0.origin, isLetters || $0.kind == .deadLetters, isDerived || $0.kind == .derived)
             }
             for successor in graph.successors(of: origin) {
-                formerNames[successor, default: []].append(origin)
+                if !CopyOrigin.isAlias(origin) { formerNames[successor, default: []].append(origin) }
                 open.append((successor, isLetters, isDerived))
             }
         }
