@@ -247,6 +247,44 @@ def test_an_exported_order_runs_again_after_a_restore(own_site, topic, canary, t
     assert set(dump(site, topic)) == {*before, (0, offset)}
 
 
+@pytest.mark.long
+def test_without_the_store_only_brokers_that_all_start_withhold_personal_data(own_cluster, topic, canary, tmp_path):
+    store = tmp_path / "store"
+    cluster = own_cluster(brokers=2, settings={"myelin.store.url": f"file://{store}", "myelin.store.lease.ms": 1000})
+    for name, settings in ((topic, BY_KEY), (f"{topic}-plain", {})):
+        cluster.create(name, 2, 2, **settings)
+        for partition in range(2):
+            fill(cluster, name, canary, partition, ["none"])
+    before = dump(cluster, topic)
+    cluster.myelin("cluster", "snapshot")
+    store.rename(tmp_path / "away")
+    store.write_text("not a folder")
+
+    def findings():
+        report = cluster.myelin("doctor", "forgotten-erasures", "--output", "json", check=False)
+        return [finding["summary"] for finding in json.loads(report.stdout or '{"findings": []}')["findings"]]
+
+    for broker in (1, 2):
+        cluster.stop("broker", broker)
+        cluster.begin("broker", broker)
+        cluster.until_in_sync(topic, 2)
+        assert dump(cluster, topic) == before
+
+    for broker in (1, 2):
+        cluster.kill("broker", broker)
+    for broker in (1, 2):
+        cluster.begin("broker", broker)
+    until(lambda: sum(f"withholds {topic}," in one for one in findings()) == 2, "both brokers say what they withhold")
+    assert len(dump(cluster, f"{topic}-plain")) == len(before)
+    cluster.myelin("config", "alter", "--broker", "all", "--set", "myelin.erasure.serve.unchecked=true", "--yes")
+    assert dump(cluster, topic) == before
+    cluster.myelin("config", "alter", "--broker", "all", "--unset", "myelin.erasure.serve.unchecked", "--yes")
+    store.unlink()
+    (tmp_path / "away").rename(store)
+    until(lambda: findings() == [], "the brokers have their answer")
+    assert dump(cluster, topic) == before
+
+
 def test_no_certificate_while_a_replica_is_away_and_it_never_serves_the_canary(own_cluster, topic, canary):
     cluster = own_cluster(controllers=1)
     cluster.create(topic, 3, **BY_KEY)

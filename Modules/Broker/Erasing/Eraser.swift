@@ -15,9 +15,11 @@ package final class Eraser: Sendable {
 
     private let task = Mutex<Task<Void, Never>?>(nil)
     private let erasedRecordCount = Atomic<Int64>(0)
-    private let isCheckOverdue = Atomic(false)
+    private let check = Mutex(BackupCheck.Status.asking)
 
     package init() {}
+
+    package var backupStatus: BackupCheck.Status { check.withLock { $0 } }
 
     package func start(
         on host: any ErasureHost, _ runtime: any TaskRuntime, checking folder: OldFolderCheck? = nil,
@@ -25,7 +27,7 @@ package final class Eraser: Sendable {
     ) {
         let started = runtime.spawn {
             async let checking: Void? = folder?.run()
-            async let asking: Void? = backup?.run { self.isCheckOverdue.store($0, ordering: .relaxed) }
+            async let asking: Void? = backup?.run { status in self.check.withLock { $0 = status } }
             await self.run(on: host, runtime)
             _ = await (checking, asking)
         }
@@ -69,7 +71,7 @@ package final class Eraser: Sendable {
         let open = image.openErasures()
         let age = open.first.map { max(0, now.rawValue - $0.order.orderedAt.rawValue) } ?? 0
         set.add(Int64(open.count), to: MetricCatalogue.openErasures)
-        let overdueCount = isCheckOverdue.load(ordering: .relaxed) ? 1 : 0
+        let overdueCount = if case .overdue = backupStatus { 1 } else { 0 }
         set.add(Int64(open.count { $0.isHeldUp(in: image) } + overdueCount), to: MetricCatalogue.heldUpErasures)
         set.add(age * 1_000_000, to: MetricCatalogue.oldestErasureAge)
         set.add(erasedRecordCount.load(ordering: .relaxed), to: MetricCatalogue.erasedRecords)

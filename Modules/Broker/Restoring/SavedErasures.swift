@@ -3,8 +3,8 @@
 internal import AdminProtocol
 internal import BrokerPorts
 internal import ClusterControl
-internal import Erasing
-package import Metadata
+package import Erasing
+internal import Metadata
 internal import ObjectStorage
 package import Primitives
 internal import WireProtocol
@@ -19,13 +19,17 @@ extension RestoreHost {
 
     /// A `BackupCheck.Witness`: reads the newest snapshot, which needs no lease. A store that the cluster has never
     /// used gets no request.
-    package func placeForgottenErasures() async throws -> [ErasureOrder] {
+    package func placeForgottenErasures() async throws -> [BackupCheck.Doubt] {
         let image = await cluster.image()
         guard image.hasTiers || image.storeOwnership != nil, !image.isRestoring, await store.storeRole() != .unshared
         else { return [] }
         let left = try await keeper.placeForgottenErasures(on: self)
         let repeated = Set(await cluster.image().erasures().map(\.order.rootID))
-        return left.orders + left.locked.filter { !repeated.contains($0.rootID) }
+        let missing = left.orders + left.locked.filter { !repeated.contains($0.rootID) }
+        guard !missing.isEmpty else { return [] }
+        let topics = StartHold.topics(missing.flatMap(\.scopes).map(\.name), withCopiesIn: await cluster.image())
+        let ids = missing.prefix(20).map(\.id).joined(separator: ", ")
+        return [BackupCheck.Doubt(about: topics, ids, isCertain: true)]
     }
 
     /// Returns when a snapshot that has begun after this call is in the store. A cluster that has never used its store,
@@ -101,9 +105,11 @@ struct ForgottenErasures: Sendable {
     private mutating func find(in folder: SnapshotFolder, on host: RestoreHost) async throws {
         let saved = try await folder.lostCluster([.metadata, .credentials])
         let theirs = try await folder.erasures(of: saved)
-        guard !theirs.isEmpty else { return }
+        guard !theirs.isEmpty || !(saved.image.copies() + saved.image.formerCopies()).isEmpty else { return }
         // This broker's metadata may lag behind that of the last keeper, and a command brings it up to date.
         _ = try await host.cluster.command(RaiseGenerations([:]))
+        try await host.recallCopies(from: saved.image)
+        guard !theirs.isEmpty else { return }
         for tier in await host.cluster.image().tiers() {
             guard let topic = tier.topic, let later = saved.image.tier(inFolder: tier.folder.id),
                 let owner = later.topic ?? later.retirement?.remains?.id, owner != topic

@@ -64,6 +64,7 @@ package final class SnapshotKeeper: Sendable {
     private static let restFactor: Int64 = 20
 
     private let state = Mutex(State())
+    let copies = SavedCopies()
 
     package init() {}
 
@@ -82,6 +83,7 @@ package final class SnapshotKeeper: Sendable {
         supervisor?.cancel()
         for attempt in attempts { attempt.cancel() }
         await supervisor?.value
+        await copies.stop()
         for attempt in attempts { _ = await attempt.value }
     }
 
@@ -240,6 +242,8 @@ package final class SnapshotKeeper: Sendable {
         }
         guard !request.validateOnly else { return state.withLock { $0.last }.map(Self.response) ?? .init() }
         try await host.store.useStore()
+        // The broker that asks counts on what its own metadata has, and a command brings this one up to date.
+        if request.localOnly { _ = try await host.cluster.command(RaiseGenerations([:])) }
         return Self.response(try await take(on: host))
     }
 

@@ -10,7 +10,15 @@ let snapshotSettings: [SettingDefinition] = [
         "myelin.snapshot.key.file", .string, default: nil, .nonEmpty,
         meaning: "File with at least 32 random characters, the same on every broker, that encrypts the secrets in "
             + "snapshots. Not set: passwords, the portal's rows and the keys of erasures are left out."),
+    SettingDefinition(
+        "myelin.erasure.serve.unchecked", .boolean, default: "false", scope: .clusterWide,
+        meaning: "Serve topics with personal data although the broker cannot tell whether the cluster has started from "
+            + "a backup that lacks later erasures. If it has, consumers get erased records."),
 ]
+
+extension BrokerKey where Value == Bool {
+    public static var servesUncheckedTopics: Self { Self("myelin.erasure.serve.unchecked") }
+}
 
 extension BrokerKey where Value == Int {
     public static var snapshotIntervalMilliseconds: Self { Self("myelin.snapshot.interval.ms") }

@@ -166,6 +166,8 @@ public enum Admin {
     public static let erasureOrders = UnaryMethod<ErasureOrdersRequest, ErasureOrdersResponse>(0x01d4, "ErasureOrders")
     public static let erasureConfirm =
         UnaryMethod<ErasureConfirmRequest, ErasureConfirmResponse>(0x01d5, "ErasureConfirm", isMutating: true)
+    /// What a broker that starts asks the others.
+    public static let erasureVouch = UnaryMethod<ErasureVouchRequest, ErasureVouchResponse>(0x01d6, "ErasureVouch")
 
     public static let clusterSnapshot =
         UnaryMethod<ClusterSnapshotRequest, ClusterSnapshotResponse>(0x01e0, "ClusterSnapshot", isMutating: true)
@@ -199,7 +201,7 @@ public enum Admin {
         linkStatus, linkCreate, linkAlter, linkDelete, linkForget, mirrorProgress,
         linkTakeOver, linkFailback, successionList, linkSupersede,
         linkDuties, linkDrill, linkOffsets, userExport, copyAnnounce, portalReport, shareExport,
-        erasureStart, erasureRepeat, erasureList, erasureCertificate, erasureOrders, erasureConfirm,
+        erasureStart, erasureRepeat, erasureList, erasureCertificate, erasureOrders, erasureConfirm, erasureVouch,
         clusterSnapshot, clusterRestore, stateRead, stateAppend, groupsRead, groupsPlace,
     ]
     public static let methods = catalogue.map(\.descriptor)

@@ -211,6 +211,19 @@ extension Admin {
     public struct ErasureConfirmResponse: Message {
         public init() {}
     }
+
+    /// A broker that starts asks another whether the cluster is known to have forgotten no order.
+    public struct ErasureVouchRequest: Message {
+        /// The asking broker's registration. If the other's metadata lacks it, the two may follow different logs.
+        public var broker = NodeID.none  // field 1
+        public var incarnation = ""  // field 2
+        public init() {}
+    }
+
+    public struct ErasureVouchResponse: Message {
+        public var vouches = false  // field 1
+        public init() {}
+    }
 }
 
 extension Admin.ErasureFinding {

@@ -58,6 +58,9 @@ extension Admin {
         public var topicID = TopicID.zero  // field 1
         /// How the topic's residency forbids the copy. Empty if the caller may not read the topic, or it is gone.
         public var residencyProblem = ""  // field 2
+        /// Whether the copy is recorded, and may start once the source has a snapshot of that. `residencyProblem` then
+        /// says so, for a target of an earlier release.
+        public var awaitsSnapshot = false  // field 3
         public init() {}
     }
 

@@ -11,7 +11,7 @@ import Testing
 
 @Suite("the orders of erasure that returning records have missed")
 struct ReturningErasuresTests {
-    private func erasure(_ id: String, of topic: String, _ topicID: TopicID = .zero, finishedAt time: Int64 = 200)
+    func erasure(_ id: String, of topic: String, _ topicID: TopicID = .zero, finishedAt time: Int64 = 200)
         -> Erasure
     {
         let scope = ErasureScope(name: topic, id: topicID, ends: [Offset(9)])
@@ -22,7 +22,7 @@ struct ReturningErasuresTests {
     }
 
     /// Stores a certified order as a cluster does.
-    private func certify(_ erasure: Erasure, at site: Site, staysInMetadata: Bool = true) throws {
+    func certify(_ erasure: Erasure, at site: Site, staysInMetadata: Bool = true) throws {
         try site.write(erasure.order.id, try #require(ErasureDocument(erasure.order)).text, to: .erasures)
         guard staysInMetadata else { return }
         var order = erasure.order
@@ -104,45 +104,6 @@ struct ReturningErasuresTests {
         let all = try await archive.all().map(\.order)
         #expect(all.count == ReportErasure.certifiedCountMax + 1 && all[0].id == "first")
         #expect(try await archive.restoringSubjects(of: [all[0]])[0].subjects?.hashes == [2])
-    }
-
-    /// Notes what the shards of a broker are told to withhold.
-    private final class Shards: FolderHost {
-        let image: MetadataImage
-        let holds = Mutex<[(topics: Set<TopicID>, isChecked: Bool)]>([])
-
-        init(_ image: MetadataImage) { self.image = image }
-
-        func passedErasures() -> PassedErasures? { PassedErasures("", of: NodeID(1), holding: [], in: image) }
-        func noteDroppedOrdersPlaced() {}
-        func warn(_ message: String, limitedBy key: String) {}
-
-        func withhold(forgotten topics: Set<TopicID>, isChecked: Bool) throws {
-            holds.withLock { $0.append((topics, isChecked)) }
-            if isChecked { throw CancellationError() }
-        }
-    }
-
-    @Test(
-        "a broker from a backup serves personal data only once the forgotten order runs", .timeLimit(.minutes(5)),
-        arguments: [Site.key, nil])
-    func hold(key: [UInt8]?) async throws {
-        let bucket = Bucket()
-        let (later, backup) = (try Site("here", in: bucket, key: key), try Site("here", in: bucket, key: key))
-        let settings = ["remote.storage.enable": "true", "myelin.erasure.subject": "key"]
-        try certify(erasure("a", of: "orders", try later.create("orders", settings)), at: later)
-        try await later.snapshot()
-        let topic = try backup.create("orders", settings)
-        try backup.create("metrics")
-        #expect(StartHold.topics(in: backup.now) == [topic])
-
-        let (shards, host) = (Shards(backup.now), backup.host)
-        let check = BackupCheck(
-            of: shards, ErasureService(in: backup, backup.memory), asking: [{ try await host.placeForgottenErasures() }]
-        )
-        await check.run { _ in }
-        #expect(backup.now.openErasures().map(\.order.scopes[0].knownEnds) == (key == nil ? [] : [[]]))
-        #expect(shards.holds.withLock { $0.map(\.topics) } == [key == nil ? [topic] : []])
     }
 
     @Test(

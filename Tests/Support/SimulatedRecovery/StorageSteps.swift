@@ -88,6 +88,13 @@ final class StorageSteps {
         store.isAway = true
         defer { store.isAway = false }
         try await op.restart(op.primary.site)
+        // Brokers that all start together cannot tell that from a backup, and withhold topics with a subject.
+        await op.privacy?.serveUnchecked(true)
+        try await workOnNewestJobs(of: topic)
+        await op.privacy?.serveUnchecked(false)
+    }
+
+    private func workOnNewestJobs(of topic: Applications.Topic) async throws {
         let entries = apps.newEntries(for: topic)
         guard try await Writer(op.primary, model).write(entries) else { return }
         model.apply(topic.terms, to: topic.name)
@@ -308,6 +315,7 @@ final class StorageSteps {
         backup.site.replaceFolders(with: backup.disks)
         (op.promisedUntil, op.era) = (0, op.era + 1)
         try await op.calm()
+        await op.privacy?.didStartOldFolders(of: backup.site)
         world.tally.reach(.oldFoldersStarted)
         guard backup.site === op.primary.site else { return try await mendStandby() }
         model.suspect = "old folders"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminProtocol
 internal import BrokerPorts
 internal import ClusterControl
 internal import ClusterSecurity
@@ -12,12 +13,14 @@ internal import Restoring
 internal import Shard
 internal import StorageEngine
 internal import Transport
+internal import WireProtocol
 
 /// The shards of a broker, as its `Eraser` sees them.
 struct ShardErasure: ErasureHost {
     let shards: ShardSet
     let broker: LocalBroker
     let restores: RestoreHost
+    let peers: PeerBrokers
 
     func saveOrders() async -> String? { await restores.saveErasures() }
 
@@ -101,12 +104,23 @@ struct ShardErasure: ErasureHost {
 extension ShardErasure: FolderHost {
     func passedErasures() async throws -> PassedErasures? { try await ask { $1($0.erasureHold.passed) } }
 
-    func withhold(forgotten topics: Set<TopicID>, isChecked: Bool) async throws {
+    func withhold(forgotten: Set<TopicID>, unchecked: Set<TopicID>) async throws {
         try await ask { shard, reply in
-            shard.askAll({ $1($0.erasureHold.withhold(forgotten: topics, isChecked: isChecked)) }) { (_: [Void]) in
+            shard.askAll({ $1($0.erasureHold.withhold(forgotten: forgotten, unchecked: unchecked)) }) { (_: [Void]) in
                 reply(())
             }
         }
+    }
+
+    func isVouchedFor() async throws -> Bool {
+        let image = try await currentImage()
+        guard broker.isRegistered(in: image), let own = image.broker(broker.id) else { return false }
+        let others = image.brokers().filter { $0.id != broker.id && !$0.isFenced }.map(\.id)
+        let request = Admin.ErasureVouchRequest.with {
+            ($0.broker, $0.incarnation) = (broker.id, "\(own.incarnation)")
+        }
+        let answers = await peers.askEach(others, in: image, Admin.erasureVouch) { _ in request }
+        return answers.values.contains { (try? $0.get().vouches) == true }
     }
 
     func noteDroppedOrdersPlaced() async throws {

@@ -6,6 +6,7 @@ internal import Erasing
 internal import KafkaFrontEnd
 internal import Linking
 internal import Metadata
+internal import Primitives
 internal import Restoring
 internal import Shard
 internal import WireProtocol
@@ -21,12 +22,13 @@ struct LinkRoutes: RPCSubject {
     private var runtime: SystemRuntime { adapter.node.runtime }
 
     func start() {
-        let host = ShardErasure(shards: adapter.node.shards, broker: adapter.broker, restores: adapter.restores)
+        let host = ShardErasure(
+            shards: adapter.node.shards, broker: adapter.broker, restores: adapter.restores, peers: observer.peers)
         let backup = BackupCheck(
             of: host, erasures,
             asking: [
                 { try await host.restores.placeForgottenErasures() },
-                { [links] in try await links.awaitMissedErasures() },
+                { [links] in try await links.missedErasures() },
             ])
         observer.eraser.start(on: host, runtime, checking: OldFolderCheck(of: host, erasures), backup)
         observer.linkKeeper.start(on: links)
@@ -87,7 +89,9 @@ struct LinkRoutes: RPCSubject {
             access.keepDescribable(&response.topics, .topic, \.name)
             return response
         }
-        methods.on(Admin.copyAnnounce, .nothing) { try await standby.copyAnnounce($0, by: $1) }
+        methods.on(Admin.copyAnnounce, .nothing) { request, access in
+            try await adapter.restores.savingCopies(of: request) { try await standby.copyAnnounce(request, by: access) }
+        }
         // A caller with this right could set any user's password anyway.
         methods.on(Admin.userExport, .cluster(.alter)) { await standby.userExport($0, to: $1.client) }
         methods.on(Admin.shareExport, .nothing) { request, access in
@@ -96,6 +100,11 @@ struct LinkRoutes: RPCSubject {
         }
 
         // What the other brokers call.
+        methods.on(Admin.erasureVouch, .cluster(.clusterAction)) { request, _ in
+            guard case .settled = observer.eraser.backupStatus else { return Admin.ErasureVouchResponse() }
+            let asker = await adapter.node.image().broker(request.broker)
+            return .with { $0.vouches = asker?.incarnation.description == request.incarnation }
+        }
         methods.on(Admin.mirrorProgress, .cluster(.clusterAction)) { request, _ in
             await adapter.ownMirrorProgress(request)
         }

@@ -56,6 +56,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
     case storeSetup = "store-setup"
     case tierUploads = "tier-uploads"
     case snapshots
+    case forgottenErasures = "forgotten-erasures"
     case stoppedMirrors = "stopped-mirrors"
     case standby
 
@@ -71,7 +72,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
             .groupCoordinators, .transactionCoordinators, .openTransactions, .diskSpace, .syncLatency, .diskMechanism,
             .strayFolders, .groupLag, .blockedGroups, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl,
             .loginSettings, .registryLogin, .objectStore, .tierUploads, .snapshots, .failedReads, .readBack,
-            .strandedGroups:
+            .strandedGroups, .forgottenErasures:
             false
         }
     }
@@ -97,7 +98,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
             .groupLag, .blockedGroups, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl, .singleCopies,
             .unevenReplication, .losses, .clockSkew, .leaderBalance, .loginSettings, .registryLogin, .caseTwins,
             .deadLetterTopics, .objectStore, .storeSetup, .tierUploads, .snapshots, .stoppedMirrors, .standby,
-            .failedReads,
+            .failedReads, .forgottenErasures,
             .readBack, .strandedGroups:
             false
         }
@@ -173,6 +174,7 @@ struct Doctor {
         case .storeSetup: storeSetup()
         case .tierUploads: tierUploads()
         case .snapshots: snapshots()
+        case .forgottenErasures: forgottenErasures()
         case .stoppedMirrors: stoppedMirrors()
         case .standby: standby()
         }

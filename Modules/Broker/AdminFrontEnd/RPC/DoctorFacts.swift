@@ -2,6 +2,7 @@
 
 internal import AdminProtocol
 internal import ControllerNode
+internal import Erasing
 internal import Groups
 internal import Metadata
 internal import Primitives
@@ -94,6 +95,8 @@ struct DoctorFacts: Sendable {
     /// nil unless this broker takes the cluster's snapshots.
     var snapshots: SnapshotKeeper.Status?
     var snapshotConcern: SnapshotKeeper.Concern?
+    /// Empty unless the check for forgotten erasures is overdue.
+    var erasureDoubts: [BackupCheck.Doubt] = []
     /// Empty if no check needs them.
     var links: [Admin.LinkStatus] = []
     /// One for each shard. Empty if the check was not asked for.

@@ -2,6 +2,7 @@
 
 internal import AdminProtocol
 internal import ClusterSecurity
+internal import Erasing
 internal import Linking
 internal import Metadata
 internal import Primitives
@@ -54,6 +55,7 @@ struct DoctorService: RPCSubject {
         if checks.contains(.blockedGroups) { facts.obstacles = await GroupService(node: node).obstaclesHere() }
         (facts.tier, facts.links, facts.readBacks) = await (tier, links, readBacks)
         (facts.snapshots, facts.snapshotConcern) = (observer.snapshotKeeper.status, observer.snapshotKeeper.concern)
+        if case .overdue(let doubts) = observer.eraser.backupStatus { facts.erasureDoubts = doubts }
         let doctor = Doctor(facts: facts, countsByBroker: countsByBroker)
         let wanted = checks.filter { !($0.isOfCluster && localOnly) }
         return Diagnosis(doctor: doctor, checks: wanted, others: await others)
@@ -172,6 +174,7 @@ extension DoctorCheck {
         case .storeSetup: "The brokers share one object store, which keeps what they write."
         case .tierUploads: "Uploads keep up."
         case .snapshots: "Snapshots in the object store, once begun, are recent, and all brokers have their key."
+        case .forgottenErasures: "No broker is held up by its check for erasures that a backup lacks."
         case .stoppedMirrors: "No mirror has stopped."
         case .standby: "No link lacks anything of its source."
         }

@@ -14,10 +14,15 @@ package protocol FolderHost: Sendable {
     /// The orders that `PassedErasures.droppedSince` asks for are running or done.
     func noteDroppedOrdersPlaced() async throws
 
+    /// Replaces the topics of the last call, or those of the `StartHold`.
+    ///
     /// - Parameters:
-    ///   - topics: Those of orders that the cluster has forgotten. They replace the ones of the last call.
-    ///   - isChecked: Ends the `StartHold`.
-    func withhold(forgotten topics: Set<TopicID>, isChecked: Bool) async throws
+    ///   - forgotten: The topics of orders that the cluster is known to have forgotten.
+    ///   - unchecked: Those that an operator may have served at their own risk.
+    func withhold(forgotten: Set<TopicID>, unchecked: Set<TopicID>) async throws
+
+    /// Whether another broker follows the same metadata as this one, and has settled its own `BackupCheck`.
+    func isVouchedFor() async throws -> Bool
 
     func warn(_ message: String, limitedBy key: String) async throws
 }

@@ -5,6 +5,7 @@ internal import ControllerNode
 internal import Metadata
 internal import NodeRuntime
 package import Primitives
+internal import Settings
 internal import StorageEngine
 
 /// Keeps a broker that was started from a backup from serving the records of orders that have finished since.
@@ -23,15 +24,16 @@ package final class ErasureHold {
     private var unchecked: Set<TopicID>?
     /// The topics of orders that the cluster is known to have forgotten, and that do not run again yet.
     private var forgotten: Set<TopicID> = []
+    /// Whether the operator accepts the risk of `unchecked`.
+    private var servesUnchecked = false
 
     func withholds(_ topic: TopicID) -> Bool {
-        passed?.withheld.contains(topic) == true || unchecked?.contains(topic) == true || forgotten.contains(topic)
+        passed?.withheld.contains(topic) == true || forgotten.contains(topic)
+            || unchecked?.contains(topic) == true && !servesUnchecked
     }
 
-    /// - Parameter isChecked: Whether the store and the links' sources have been asked for forgotten orders.
-    package func withhold(forgotten topics: Set<TopicID>, isChecked: Bool) {
-        forgotten = topics
-        if isChecked { unchecked = [] }
+    package func withhold(forgotten: Set<TopicID>, unchecked: Set<TopicID>) {
+        (self.forgotten, self.unchecked) = (forgotten, unchecked)
     }
 
     /// Runs on the shard that owns the data folder, before the broker registers.
@@ -53,12 +55,8 @@ package final class ErasureHold {
             passed = PassedErasures(found.text, of: shard.node.id, holding: found.topics, in: shard.image)
             found = ("", [])
         }
-        if unchecked == nil {
-            unchecked = StartHold.topics(in: shard.image)
-            if unchecked != [] {
-                _ = shard.schedule(afterMilliseconds: StartHold.milliseconds) { [weak self] in self?.unchecked = [] }
-            }
-        }
+        if unchecked == nil { unchecked = StartHold.topics(in: shard.image) }
+        servesUnchecked = shard.configs.settings[.servesUncheckedTopics]
         if passed?.follow(shard.image) == true { store(on: shard) }
     }
 

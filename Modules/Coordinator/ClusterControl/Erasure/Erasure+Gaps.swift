@@ -26,8 +26,8 @@ extension Erasure {
         "Blocks that a file system has freed, and memory that has not been used again.",
         "Other buckets to which the object store replicates.",
         "Copies that consumers have made, also in other topics, unless myelin.copy.of names them.",
-        "Mirrors that this cluster has never heard of. After a restore it knows mirrors only as of the time of the "
-            + "snapshot or backup, until their links call.",
+        "Mirrors that this cluster has never heard of. After a restore it knows those of its backup and of the "
+            + "newest snapshot in its object store, and others only when their links call.",
         "Records that were written after the order, or that name a person only in another field.",
     ]
 
@@ -88,7 +88,11 @@ extension Erasure {
 
     private func mirrorGaps(in image: MetadataImage) -> [ErasureGap] {
         let awaited = awaitedCopies(in: image)
-        return progress.copies.filter { copy in
+        // A cluster from a backup may have learned of these only after the order, from its snapshot.
+        let recalled = order.scopes.flatMap { order.id == order.rootID ? image.formerCopies(of: $0.id) : [] }.filter {
+            !image.hasTakenOver($0) && !progress.copies.contains(where: $0.isSameTopic)
+        }
+        return (progress.copies + recalled).filter { copy in
             !awaited.contains { $0.topic == copy.topic && $0.isSameTopic(as: copy) }
                 && !progress.places.contains { $0.cluster == copy.cluster && $0.topic == copy.name }
                 && !isEmptyAndConfirmed(copy)
@@ -154,7 +158,7 @@ extension Erasure {
             }
     }
 
-    /// Once another topic has the former name of a restored one, the copies under that name may be of either.
+    /// Once another topic has the former name of a restored one, a dead letter with that name may be of either.
     private func formerNameGaps(in image: MetadataImage) -> [ErasureGap] {
         let (graph, names) = (CopyGraph(of: image), Set(order.scopes.map(\.name)))
         // The others are repetitions, some of which are for this topic alone.
@@ -222,7 +226,8 @@ extension Erasure {
     /// What is particular to this order, and no place that it should have reached.
     private func remarks(in image: MetadataImage) -> [String] {
         let names = Set(order.scopes.map(\.name))
-        let origins = Set(CopyGraph(of: image).edges(into: order.topic).map(\.origin)).subtracting(names).sorted()
+        let origins = Set(CopyGraph(of: image).edges(into: order.topic).map { CopyOrigin.name(behind: $0.origin) })
+            .subtracting(names).sorted()
         let compacted = order.scopes.filter { scope in
             order.subjectFields(of: scope).contains { $0 != "key" } && !progress.found(in: scope.name).isEmpty
                 && image.configValue("cleanup.policy", of: .topic(scope.name))?.contains("compact") == true

@@ -4,12 +4,9 @@ package import Metadata
 package import Primitives
 internal import Settings
 
-/// What a broker does not serve after its start, until it has asked whether the whole cluster comes from a backup that
-/// has forgotten orders of erasure. Producers never wait.
+/// What a broker does not serve after its start, until it knows that the cluster has forgotten no order of erasure, as
+/// one from a backup has. Producers never wait.
 package enum StartHold {
-    /// After this time the broker serves the topics anyway, so that an outage of the store does not stop consumers.
-    package static let milliseconds: Int64 = 10_000
-
     /// The topics that an order can reach; none if there is neither a store nor a link's source to ask.
     package static func topics(in image: MetadataImage) -> Set<TopicID> {
         let canAsk = image.hasTiers || image.storeOwnership != nil || image.links().contains { $0.state == .active }
@@ -20,7 +17,12 @@ package enum StartHold {
         let letters = topics.filter {
             image.configValue(TopicKey<Bool>.takesDeadLetters.name, of: .topic($0.name))?.lowercased() == "true"
         }
-        let copies = CopyGraph(of: image).edges(below: personal.map(\.name)).compactMap { image.topic(named: $0.copy) }
-        return Set((personal + letters + copies).map(\.id))
+        return Self.topics(personal.map(\.name), withCopiesIn: image).union(letters.map(\.id))
+    }
+
+    package static func topics(_ names: [String], withCopiesIn image: MetadataImage) -> Set<TopicID> {
+        let graph = CopyGraph(of: image)
+        let copies = graph.edges(below: names + names.flatMap(graph.formerNames)).map(\.copy)
+        return Set((names + copies).compactMap { image.topic(named: $0)?.id })
     }
 }

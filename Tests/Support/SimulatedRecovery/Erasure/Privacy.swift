@@ -223,6 +223,25 @@ final class Privacy {
         if site.image.storeOwnership == nil { try await export(forgotten, at: site) }
         for canary in forgotten { canary.cleanSites.remove(site.key) }
         restored.append((site, forgotten))
+        site.identity.store.isAway = !forgotten.isEmpty && rules.canaries.count.isMultiple(of: 2)
+    }
+
+    /// However long the store is away, a site that knows of it serves no canary whose order it has forgotten.
+    func didStartOldFolders(of site: Site) async {
+        guard site.identity.store.isAway else { return }
+        defer { site.identity.store.isAway = false }
+        guard site.image.storeOwnership != nil, let tool = tools.first(where: { $0.site === site }),
+            let forgotten = restored.last?.canaries
+        else { return }
+        world.tell("\(site.name) has started without its store")
+        await op.wait(milliseconds: 11_000)
+        for canary in forgotten { canary.cleanSites.insert(site.key) }
+        rules.checkErasures(in: await search.answers(by: tool), of: site)
+        for canary in forgotten { canary.cleanSites.remove(site.key) }
+    }
+
+    func serveUnchecked(_ isOn: Bool) async {
+        await op.alter(.broker, "", ["myelin.erasure.serve.unchecked": "\(isOn)"], at: op.primary)
     }
 
     private func export(_ canaries: [Canary], at site: Site) async throws(Stall) {

@@ -52,12 +52,12 @@ final class PrivacyRules {
         }
     }
 
-    /// Whether a certificate need not name the other site's topic. A cluster knows all mirrors of its own earlier
-    /// topics, but those of a lost cluster only as of the snapshot, which every certificate says.
+    /// Whether a certificate need not name the other site's topic. A cluster knows every topic that mirrors an
+    /// earlier one of its own.
     static func mayBeUnknown(_ name: String, _ site: Site, _ other: Site) -> Bool {
         guard areStrangers(name, site, other) else { return false }
         guard let mirror = other.image.topic(named: name).flatMap({ other.image.mirror($0.id) }) else { return true }
-        return mirror.state != .mirroring || other.image.link(named: mirror.link)?.sourceCluster != site.name
+        return mirror.state != .mirroring
     }
 
     /// Whether the sites' topics of this name are not each other's source and mirror.

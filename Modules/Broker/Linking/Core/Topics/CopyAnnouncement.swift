@@ -49,13 +49,16 @@ struct CopyAnnouncement {
 
     func allowed(by response: Admin.CopyAnnounceResponse, in round: inout LinkRound) -> [SourceTopic] {
         let problems = Dictionary(response.refused.map { ($0.topicID, $0.residencyProblem) }) { first, _ in first }
+        let unsaved = Set(response.refused.filter(\.awaitsSnapshot).map(\.topicID))
         // An existing mirror that may not read, or whose topic is gone, has a trouble of its own.
         for (id, name) in planned + present.filter({ problems[$0.id] != "" }) {
             guard let problem = problems[id] else { continue }
             guard problem.isEmpty else {
                 round.lacks(
                     "topic:\(name)", "the source refuses the mirror: \(problem)",
-                    remedy: "Take the topic out of the link, or widen its \(Residency.settingName) at the source.")
+                    remedy: unsaved.contains(id)
+                        ? "If this lasts, run at the source: myelin cluster snapshot"
+                        : "Take the topic out of the link, or widen its \(Residency.settingName) at the source.")
                 continue
             }
             round.fails(
