@@ -169,7 +169,9 @@ extension MetadataImage {
 
     /// The folders that have lost their topics, sorted.
     public func retiredTiers() -> [(folder: TierFolder, retirement: TierRetirement)] {
-        tierCatalog.byFolder.values.compactMap { tier in tier.retirement.map { (tier.folder, $0) } }
+        // Each erasure order asks at each of its steps, and mostly there is none.
+        guard hasRetiredTiers else { return [] }
+        return tierCatalog.byFolder.values.compactMap { tier in tier.retirement.map { (tier.folder, $0) } }
             .sorted { $0.folder < $1.folder }
     }
 
