@@ -138,7 +138,9 @@ package struct LinkService: Sendable {
         let image = await host.cluster.image()
         let (target, copies) = try request.copies(in: image)
         if !request.validateOnly {
-            var command = AnnounceCopies(cluster: target, link: request.name, region: nil, [])
+            let all = (image.copies() + image.formerCopies()).filter { ($0.cluster, $0.link) == (target, request.name) }
+            let kept = Set(all.map(\.topic)).subtracting(copies.map(\.topic)).sorted()
+            var command = AnnounceCopies(cluster: target, link: request.name, region: nil, [], keeping: kept)
             command.areDeleted = request.areDeleted ? true : nil
             try await host.linkCommand(command)
         }

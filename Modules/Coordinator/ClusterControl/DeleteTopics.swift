@@ -58,13 +58,22 @@ public struct DeleteTopics: ControllerCommand {
             if let tier = image.tier(of: topic.id) {
                 records.append(state.retirement(of: tier, from: topic, leaving: image.remains(of: topic)))
             }
-            records += image.copies(of: topic.id).records(asFormerOf: topic.name, in: image)
+            records += Self.copies(outliving: topic, in: image).records(asFormerOf: topic.name, in: image)
             records.append(.topicRemoved(topic.id))
             decision.records += records
             image = image.applying(records)
             decision.outcome.append(.success(DeletedTopic(name: topic.name, id: topic.id)))
         }
         return decision
+    }
+
+    /// A mirror need not have its topic's subject, so the copies keep the protection that privacy requests ask for.
+    private static func copies(outliving topic: TopicImage, in image: MetadataImage) -> [TopicCopy] {
+        (image.copies(of: topic.id) + image.formerCopies(of: topic.id)).map {
+            var copy = $0
+            copy.protection = copy.protection?.joined(with: image.protection(of: topic.name))
+            return copy
+        }
     }
 }
 

@@ -87,6 +87,9 @@ public struct Protection: Hashable, Sendable {
 
     public var isEmpty: Bool { self == Protection() }
 
+    /// Whether it marks a topic as one that privacy requests read.
+    public var isAboutPeople: Bool { classification == .personal || subject != .unnamed }
+
     /// What a mirror must have before it gets records. The two lower classes restrict no reader, and an
     /// erasure order brings its subject along, which an earlier release misreads only if it is a field.
     public var binding: Protection {

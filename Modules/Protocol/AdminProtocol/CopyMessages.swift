@@ -36,6 +36,8 @@ extension Admin {
         public var protection = TopicProtection()  // field 9
         /// Why a mirror gets no records; empty if nothing is in the way.
         public var problem = ""  // field 10
+        /// Whether it is a mirror that no link feeds any more, or lies behind one.
+        public var isFormer = false  // field 11
         public init() {}
     }
 

@@ -99,6 +99,8 @@ extension Admin {
         public var validateOnly = false  // field 3
         /// Whether the mirrors no longer exist. If they may, certificates of erasure go on naming them.
         public var areDeleted = false  // field 4
+        /// Only the copies of the topics that have or had these names here. Empty means all.
+        public var topics: [String] = []  // field 5
         public init() {}
     }
 

@@ -25,6 +25,10 @@ extension Admin {
         public var links: [LinkStatus] = []  // field 3
         /// Ascending by topic, cluster and link.
         public var copies: [TopicCopyInfo] = []  // field 4
+        /// The mirrors that no link feeds any more, also those of deleted topics. Ascending by topic, cluster and name.
+        public var formerCopies: [FormerCopy] = []  // field 5
+        /// False if there may be others: the broker is of an earlier build, or its metadata level keeps none.
+        public var knowsFormerCopies = false  // field 6
         public init() {}
     }
 
@@ -162,6 +166,18 @@ extension Admin {
         public var mirrorName = ""  // field 5
         /// Why the mirror gets no records; empty if nothing is in the way.
         public var problem = ""  // field 6
+        public init() {}
+    }
+
+    /// A mirror that may still have its records, and that no erasure of this cluster reaches.
+    public struct FormerCopy: Message {
+        /// Its topic may be deleted, or a later one of the name.
+        public var copy = TopicCopyInfo()  // field 1
+        /// False only if neither the mirror nor its topic is known to have had a subject or the class `personal`, and
+        /// the mirror has reported its protection.
+        public var mayBePersonal = false  // field 2
+        /// The mirrors that its cluster has last reported of it and of its copies, each with only its cluster and name.
+        public var furtherMirrors: [TopicCopyInfo] = []  // field 3
         public init() {}
     }
 

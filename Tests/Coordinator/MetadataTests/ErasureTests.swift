@@ -3,6 +3,7 @@
 import ClusterControl
 import Metadata
 import Primitives
+import Settings
 import Testing
 
 /// Three brokers, a partition on the first two, and an order for it.
@@ -139,6 +140,21 @@ struct ErasureTests {
         _ = try erasing.world.run(OrderErasure(order)).get()
         let gaps = try #require(erasing.world.image.erasure("later")).gaps(in: erasing.world.image)
         #expect(gaps.map(\.name) == (areDeleted ? [] : ["mirror:there/m"]))
+    }
+
+    @Test("the mirror of a deleted topic keeps the subject that only the topic had", arguments: [false, true])
+    func subjectOfDeleted(wasWithdrawn: Bool) throws {
+        var erasing = try Erasing()
+        var copy = AnnounceCopies.Copy(of: erasing.partition.topic, named: "m")
+        copy.protection = Protection()
+        try erasing.announce([copy], by: "dr")
+        if wasWithdrawn { try erasing.announce([], by: "dr") }
+        try erasing.world.image.replay(.configSet(.topic("t"), name: Protection.subjectName, value: "key"))
+        for _ in 0..<2 {
+            _ = try erasing.world.run(DeleteTopics([.name("t")]))
+            #expect(erasing.world.image.formerCopies().map(\.protection?.isAboutPeople) == [true])
+            _ = try erasing.world.partition([1, 2], topic: "t")
+        }
     }
 
     @Test("an order waits for its mirror, and names one that has left without erasing", arguments: [true, false])

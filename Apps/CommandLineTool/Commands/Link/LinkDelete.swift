@@ -75,12 +75,14 @@ struct LinkForget: ParsableCommand, NodeCommand {
         commandName: "forget", abstract: "On a source: forgets the copies of a target that is permanently gone.",
         discussion: """
             A source remembers where its topics are mirrored, and an erasure waits for each of those copies. A target \
-            whose link still runs announces its copies again. Certificates of erasure name a forgotten copy, and one \
-            whose link was deleted, until you pass --deleted. Asks for confirmation; without a terminal it needs --yes.
+            whose link still runs announces its copies again. Certificates of erasure and privacy requests name a \
+            forgotten copy, and one whose link or topic was deleted, until you pass --deleted. Asks for confirmation; \
+            without a terminal it needs --yes.
 
             EXAMPLES:
               myelin link forget east --dry-run
               myelin link forget east --target 3vQ1XKyeTjWcE0yC7Hq2lA --yes
+              myelin link forget east --deleted --topics orders
             """)
 
     @Argument(help: "The name of the link on that target, as 'myelin link list' shows it here.")
@@ -94,15 +96,21 @@ struct LinkForget: ParsableCommand, NodeCommand {
     @Flag(help: "The mirrors no longer exist, so certificates of erasure need not name them.")
     var deleted = false
 
+    @Option(help: ArgumentHelp("Only the copies of these topics, which may be deleted.", valueName: "a,b"))
+    var topics: [CommaList] = []
+
     @OptionGroup var confirmation: ConfirmationOptions
     @OptionGroup var common: CommonOptions
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         var request = Admin.LinkForgetRequest.with {
             ($0.name, $0.clusterID, $0.validateOnly) = (name, target ?? "", true)
-            $0.areDeleted = deleted
+            ($0.areDeleted, $0.topics) = (deleted, topics.items)
         }
         var copies = try await node.client.forgetCopies(request)
+        guard topics.isEmpty || Set(request.topics).isSuperset(of: copies.map(\.topic)) else {
+            throw Failure("the broker is too old for --topics, and would forget other copies too")
+        }
         if !confirmation.validateOnly {
             try context.confirm(
                 ["This forgets \(phrase(copies)). Erasures will neither reach them nor wait for them."],

@@ -36,6 +36,7 @@ extension Admin.LinkStatusResponse {
         [
             "clusterId": .string(clusterID), "region": .unlessEmpty(region), "links": .array(links.map(\.document)),
             "copies": .array(copies.map(\.document)),
+            "formerCopies": knowsFormerCopies ? .array(formerCopies.map(\.copy.document)) : .null,
         ]
     }
 }

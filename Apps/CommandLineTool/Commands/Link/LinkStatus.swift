@@ -197,26 +197,29 @@ private struct MirrorRow {
 
 extension Admin.LinkStatusResponse {
     fileprivate func mentions(_ topic: String) -> Bool {
-        copies.contains { $0.topic == topic } || links.contains { $0.mirrors.contains { $0.topic == topic } }
+        (copies + formerCopies.map(\.copy)).contains { $0.topic == topic }
+            || links.contains { $0.mirrors.contains { $0.topic == topic } }
     }
 
-    /// The blocks about links, then the table of copies, with a blank line between them.
+    /// The blocks about links, then the tables of copies, with a blank line between them.
     fileprivate func joining(_ blocks: [[String]], on terminal: Terminal) -> [String] {
-        let blocks = (blocks + [copyLines(on: terminal)]).filter { !$0.isEmpty }
+        let fed = Self.table("COPIES", copies, on: terminal) + copies.map(\.problem).filter { !$0.isEmpty }.asWarnings
+        let former = Self.table("FORMER COPIES", formerCopies.map(\.copy), on: terminal)
+        let blocks = (blocks + [fed, former]).filter { !$0.isEmpty }
         guard !blocks.isEmpty else {
             return ["There is no link. To make one: myelin link create NAME --source HOST:PORT --topics A,B"]
         }
         return Array(blocks.joined(separator: [""]))
     }
 
-    private func copyLines(on terminal: Terminal) -> [String] {
+    private static func table(_ title: String, _ copies: [Admin.TopicCopyInfo], on terminal: Terminal) -> [String] {
         guard !copies.isEmpty else { return [] }
-        var table = Table([.text("COPIES IN CLUSTER"), .text("REGION"), .text("ITS LINK"), .text("TOPICS")])
+        var table = Table([.text("\(title) IN CLUSTER"), .text("REGION"), .text("ITS LINK"), .text("TOPICS")])
         let targets = Dictionary(grouping: copies) { [$0.clusterID, $0.region, $0.link] }
         for (target, copies) in targets.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
             table.add(target.map { Cell($0.isEmpty ? "-" : $0) } + [Cell(copies.map(\.topic).abridged)])
         }
-        return table.lines(on: terminal) + copies.map(\.problem).filter { !$0.isEmpty }.asWarnings
+        return table.lines(on: terminal)
     }
 }
 

@@ -37,8 +37,9 @@ struct CopyGraphReport: Report {
         while let (position, depth, how) = open.popLast() {
             guard seen.insert(position).inserted else { continue }
             add(position, depth: depth, how: how)
-            open += (below[position] ?? []).reversed().map {
-                ($0.to, depth + 1, $0.isPossible ? "\($0.kind), possibly" : $0.kind)
+            open += (below[position] ?? []).reversed().map { edge in
+                let doubt = edge.isPossible ? ", possibly" : graph.nodes[Int(edge.to)].isFormer ? ", formerly" : ""
+                return (edge.to, depth + 1, edge.kind + doubt)
             }
         }
         return .sections(table.lines(on: terminal), graph.nodes.map(\.problem).filter { !$0.isEmpty }.asWarnings)
@@ -69,7 +70,7 @@ extension Admin.CopyNode {
             "kind": .string(kind), "name": .unlessEmpty(name), "isRemote": .boolean(isRemote),
             "clusterId": .unlessEmpty(cluster), "link": .unlessEmpty(link), "region": .unlessEmpty(region),
             "isOrigin": .boolean(isOrigin), "protection": hasProtection ? protection.document : .null,
-            "problem": .unlessEmpty(problem),
+            "problem": .unlessEmpty(problem), "isFormer": .boolean(isFormer),
         ]
     }
 }

@@ -157,7 +157,7 @@ extension Admin.LinkDeleteRequest: AuditedCall {
 
 extension Admin.LinkForgetRequest: AuditedCall {
     var auditedParts: [AuditedPart] {
-        .link(name, [("cluster", [clusterID])] + (areDeleted ? [("mirrors", ["deleted"])] : []))
+        .link(name, [("cluster", [clusterID]), ("topics", topics)] + (areDeleted ? [("mirrors", ["deleted"])] : []))
     }
 }
 

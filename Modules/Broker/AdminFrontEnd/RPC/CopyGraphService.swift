@@ -19,7 +19,8 @@ struct CopyGraphService: RPCSubject {
             guard image.topic(named: request.topic) != nil else {
                 throw RPCError.unknownTopic(request.topic, in: image)
             }
-            let map = CopyMap(of: request.topic, downTo: .possible, in: CopyMap.Surroundings(CopyGraph(of: image)))
+            let all = CopyMap.Surroundings(CopyGraph(of: image))
+            let map = CopyMap(of: request.topic, downTo: .possible, withFormerMirrors: true, in: all)
             return Admin.CopyGraphResponse(map, shownTo: access)
         }
     }
@@ -34,7 +35,7 @@ extension Admin.CopyGraphResponse {
         nodes = zip(map.places, owners).map { place, owner in
             var node = Admin.CopyNode()
             (node.kind, node.isOrigin, node.region) = (place.kind.rawValue, place.isOrigin, place.region ?? "")
-            node.isRemote = place.cluster != nil
+            (node.isRemote, node.isFormer) = (place.cluster != nil, place.isFormer)
             guard access.allows(AccessNeed(.describe, .topic, owner)) else { return node }
             (node.name, node.cluster, node.link) = (place.name, place.cluster ?? "", place.link ?? "")
             node.problem = place.problem ?? ""

@@ -162,14 +162,17 @@ extension Admin.LinkDeleteResponse {
 extension Admin.LinkForgetRequest {
     /// The copies that are to be forgotten, and the one cluster that has them.
     func copies(in image: MetadataImage) throws(RPCError) -> (cluster: String, copies: [TopicCopy]) {
+        let wanted = Set(topics)
         let copies = (image.copies() + (areDeleted ? image.formerCopies() : [])).filter {
             $0.link == name && (clusterID.isEmpty || $0.cluster == clusterID)
+                && (wanted.isEmpty || wanted.contains(image.topic($0.topic)?.name ?? $0.topicName ?? ""))
         }
         let clusters = Set(copies.map(\.cluster)).sorted()
         guard let cluster = clusters.first else {
             let owner = clusterID.isEmpty ? "" : " of cluster \(clusterID)"
+            let what = topics.isEmpty ? "this cluster's topics" : "those topics"
             throw RPCError(
-                .notFound, "no link '\(name)'\(owner) has copies of this cluster's topics",
+                .notFound, "no link '\(name)'\(owner) has copies of \(what)",
                 remedy: "'myelin link list' shows the clusters that mirror this one.")
         }
         guard clusters.count == 1 else {

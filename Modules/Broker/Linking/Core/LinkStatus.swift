@@ -2,6 +2,7 @@
 
 package import AdminProtocol
 package import BrokerPorts
+internal import ClusterControl
 package import Metadata
 package import Primitives
 internal import Settings
@@ -24,9 +25,12 @@ extension Admin.LinkStatusResponse {
             return status
         }
         // Those of the link's name are kept, because a pair of clusters uses one name in both directions.
-        copies = Admin.TopicCopyInfo.list(image.copies(), in: image).filter {
-            isWanted($0.topic) && (names.isEmpty || names.contains($0.link))
+        func isListed(_ copy: Admin.TopicCopyInfo) -> Bool {
+            isWanted(copy.topic) && (names.isEmpty || names.contains(copy.link))
         }
+        copies = Admin.TopicCopyInfo.list(image.copies(), in: image).filter(isListed)
+        formerCopies = image.formerCopies().compactMap { Admin.FormerCopy($0, in: image) }.filter { isListed($0.copy) }
+        knowsFormerCopies = image.allowsProtection || !image.allowsLinks
     }
 
     /// Gives each link that copies its verdict, from the keeper's reports and these partitions.
@@ -130,6 +134,18 @@ extension Admin.TopicCopyInfo {
                 }
             }
         }.sorted { ($0.topic, $0.clusterID, $0.link) < ($1.topic, $1.clusterID, $1.link) }
+    }
+}
+
+extension Admin.FormerCopy {
+    fileprivate init?(_ former: TopicCopy, in image: MetadataImage) {
+        guard let listed = Admin.TopicCopyInfo.list([former], in: image).first else { return nil }
+        self.init()
+        copy = listed
+        mayBePersonal = former.protection?.isAboutPeople != false || image.protection(of: listed.topic).isAboutPeople
+        furtherMirrors = (former.places ?? []).filter { $0.route == .mirror }.map { place in
+            .with { ($0.clusterID, $0.mirrorName) = (place.cluster, place.name) }
+        }
     }
 }
 

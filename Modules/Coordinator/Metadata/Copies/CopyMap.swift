@@ -54,6 +54,8 @@ public struct CopyMap: Sendable {
         public var isOrigin = false
         /// Why a mirror gets no records, or is not known to obey the residency.
         public var problem: String?
+        /// Whether it is a mirror that no link feeds any more, or lies behind one.
+        public var isFormer = false
     }
 
     /// How records get from one place to another.
@@ -109,7 +111,10 @@ public struct CopyMap: Sendable {
         }
     }
 
-    public init(of topic: String, downTo worst: CopyGraph.Evidence = .implied, in all: Surroundings) {
+    public init(
+        of topic: String, downTo worst: CopyGraph.Evidence = .implied, withFormerMirrors: Bool = false,
+        in all: Surroundings
+    ) {
         _ = position(of: topic, in: all)
         let former = Set(all.graph.formerEdges(of: topic).map(\.origin)).sorted()
         for name in former {
@@ -128,6 +133,9 @@ public struct CopyMap: Sendable {
                 let kept = Place(
                     kind: .deleted, name: remains.name, region: all.storeRegions[0], protection: protection)
                 add(kept, from: position, by: .deleted)
+            }
+            for copy in withFormerMirrors ? all.graph.image.formerCopies(ofTopicNamed: place.name) : [] {
+                add(copy, of: position, in: all.graph.image)
             }
             guard let id = all.graph.image.topic(named: place.name)?.id else { continue }
             for region in all.graph.image.tier(of: id) == nil ? [] : all.storeRegions {
@@ -176,7 +184,9 @@ public struct CopyMap: Sendable {
     private mutating func add(_ copy: TopicCopy, of origin: Int, in image: MetadataImage) {
         let position = places.count
         var mirror = Place(kind: .topic, cluster: copy.cluster, name: copy.name, region: copy.region, link: copy.link)
-        (mirror.protection, mirror.problem) = (copy.protection, image.problem(of: copy) ?? image.doubt(of: copy))
+        // Nothing tells what protects a former mirror today.
+        mirror.protection = copy.isFormer == true ? nil : copy.protection
+        mirror.problem = image.problem(of: copy) ?? image.doubt(of: copy)
         add(mirror, from: origin, by: .mirror)
         for (index, further) in (copy.places ?? []).enumerated() {
             let place = Place(
@@ -192,5 +202,6 @@ public struct CopyMap: Sendable {
                 link: copy.link)
             add(store, from: position, by: .tier)
         }
+        for added in position..<places.count { places[added].isFormer = copy.isFormer == true }
     }
 }

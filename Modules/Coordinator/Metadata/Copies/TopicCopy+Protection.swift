@@ -20,6 +20,10 @@ extension MetadataImage {
     ///
     /// It names no value, because any client that may describe the topic can see it.
     public func problem(of copy: TopicCopy) -> String? {
+        guard copy.isFormer != true else {
+            return "no link feeds '\(copy.name)' in cluster \(copy.cluster) any more. It may still have its records, "
+                + "and no erasure here reaches it"
+        }
         guard let name = topic(copy.topic)?.name else { return nil }
         // A former mirror that has taken over asks for no records.
         if let own = mirror(copy.topic), own.state != .writable, link(named: own.link)?.sourceCluster == copy.cluster {

@@ -106,7 +106,8 @@ public struct TopicCopy: Hashable, Sendable, Codable {
     /// The regions of the other cluster's object store if the mirror is tiered, where "" stands for none that is set.
     /// Never empty, and nil below metadata level 12.
     public var storeRegions: [String]?
-    /// What protects the mirror. nil if its cluster is of an earlier release, and below metadata level 12.
+    /// What protects the mirror. nil if its cluster is of an earlier release, and below metadata level 12. A former
+    /// copy also has what protected the deleted topics of its name.
     public var protection: Protection?
     /// Where the mirror's records go from there. Never empty, and nil below metadata level 12.
     public var places: [ReportedPlace]?
