@@ -3,7 +3,7 @@
 /// One place that has records of a topic, or may have them.
 package struct PlaceItem: APIBody {
     /// How the records get there: `topic` for the topic itself, `tier`, `mirror`, `dead-letters`, `unmirrored`,
-    /// `archive`, `derived`, `deleted`, or `inferred` from lineage.
+    /// `archive`, `derived`, `deleted`, `former-mirror`, or `inferred` from lineage.
     package var kind: String
     /// The position in the list of the earlier place that it hangs on; absent for the topic itself.
     package var parent: Int?
@@ -81,6 +81,9 @@ package struct PlacesView: APIBody {
 }
 
 extension PlaceItem {
+    /// The kind of a mirror that no link feeds any more.
+    package static let formerMirror = "former-mirror"
+
     /// Whether clients can read it, unlike the objects of a tiered or a deleted topic.
     package var isTopic: Bool { exists && kind != "tier" && kind != "deleted" }
 
@@ -91,6 +94,7 @@ extension PlaceItem {
             switch kind {
             case "topic": replicas.map { "\($0) \($0 == 1 ? "replica" : "replicas")" } ?? "replicas"
             case "tier": "tiered storage"
+            case Self.formerMirror: "former mirror"
             case "dead-letters": "dead letters"
             case "unmirrored": "unmirrored records"
             case "deleted": "deleted, restorable"

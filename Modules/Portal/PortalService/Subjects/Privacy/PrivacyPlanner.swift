@@ -22,8 +22,10 @@ struct PrivacyPlanner: SubjectService {
 
     func plan(_ request: PrivacyRequest) async throws {
         let status = try await linkStatus()
-        let (own, skippedCount) = try await inventory(for: request, status).places(of: request, in: cluster.name)
-        let places = own + (try await outsideCopies(of: own, for: request, status))
+        let inventory = try await inventory(for: request, status)
+        let (own, skippedCount) = inventory.places(of: request, in: cluster.name)
+        let outside = OutsideMirrors(request: request, cluster: cluster, status: status, covered: clusters(of: request))
+        let places = own + (try await outside.places(besides: own, in: inventory))
         for start in stride(from: 0, to: places.count, by: PortalWorker.batchCount) {
             try await store.changeIfNeeded {
                 try $0.privacy.add(places.dropFirst(start).prefix(PortalWorker.batchCount))
@@ -100,41 +102,15 @@ struct PrivacyPlanner: SubjectService {
     private func linkStatus() async throws -> Admin.LinkStatusResponse {
         do throws(RPCError) { return try await cluster.admin.linkStatus() } catch {
             guard error.code == .notSupported else { throw error }
-            return Admin.LinkStatusResponse()
+            // No link has ever told such a cluster of a mirror.
+            return .with { $0.knowsFormerCopies = true }
         }
     }
 
-    private func clusterIDs(of request: PrivacyRequest) -> [String] {
-        environments.filter { request.environments.contains($0.name) }.map(\.health.info.clusterID)
-    }
-
-    /// The mirrors of these places, and the mirrors of those, in clusters that the request does not cover.
-    private func outsideCopies(
-        of places: [PrivacyPlace], for request: PrivacyRequest, _ status: Admin.LinkStatusResponse
-    ) async throws -> [PrivacyPlace] {
-        let (copies, known) = (LinkSighting(status).copies, clusterIDs(of: request))
-        var outside: [PrivacyPlace] = []
-        func add(_ topic: String, inCluster id: String, link: String) {
-            guard id.isEmpty || !known.contains(id) else { return }
-            let name = id.isEmpty ? "the cluster of link \(link)" : "cluster \(id)"
-            outside.append(PrivacyPlace(outside: topic, in: name, of: request))
-        }
-        for place in places where !place.isDeleted {
-            // The planner of another environment lists what lies behind a mirror there.
-            let foreign = copies[place.topic, default: []].filter { !known.contains($0.clusterID) }
-            guard !foreign.isEmpty else { continue }
-            let graph: Admin.CopyGraphResponse
-            do throws(RPCError) { graph = try await cluster.admin.copyGraph(of: place.topic) } catch {
-                guard error.code == .notSupported else { throw error }
-                for copy in foreign { add(place.topic, inCluster: copy.clusterID, link: copy.link) }
-                continue
-            }
-            let mirrors = Set(graph.edges.filter { $0.kind == "mirror" }.map { Int($0.to) })
-            for (position, node) in graph.nodes.enumerated() where node.isRemote && mirrors.contains(position) {
-                add(node.name, inCluster: node.cluster, link: node.link)
-            }
-        }
-        return outside
+    /// The request's environments, by the ids of their clusters. One that has never answered has no id.
+    private func clusters(of request: PrivacyRequest) -> [String: ClusterEnvironment] {
+        let all = environments.filter { request.environments.contains($0.name) }.map { ($0.health.info.clusterID, $0) }
+        return Dictionary(all.filter { !$0.0.isEmpty }) { $1 }
     }
 
     /// The sources of the cluster's mirrors, by the mirror's name.
@@ -142,10 +118,9 @@ struct PrivacyPlanner: SubjectService {
         for request: PrivacyRequest, _ status: Admin.LinkStatusResponse
     ) -> [String: PrivacyInventory.Topic.Source] {
         let clusters = Dictionary(status.links.map { ($0.name, $0.sourceClusterID) }) { $1 }
-        let known = clusterIDs(of: request)
+        let known = self.clusters(of: request)
         return LinkSighting(status).mirrors.mapValues { mirror in
-            let id = clusters[mirror.link] ?? ""
-            return !id.isEmpty && known.contains(id)
+            known[clusters[mirror.link] ?? ""] != nil
                 ? .reachable : .foreign("'\(mirror.sourceTopic)' at the source of link '\(mirror.link)'")
         }
     }

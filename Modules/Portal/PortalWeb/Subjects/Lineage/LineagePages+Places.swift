@@ -42,7 +42,8 @@ extension LineagePages {
     }
 
     private func node(_ place: PlaceItem) -> LineagePicture.Node {
-        let trouble = place.warnings.isEmpty ? nil : place.application == nil ? "gets no records" : "less protected"
+        let stop = place.kind == PlaceItem.formerMirror ? "erasures do not reach it" : "gets no records"
+        let trouble = place.warnings.isEmpty ? nil : place.application == nil ? stop : "less protected"
         let protection = [place.protection?.words, trouble].compactMap(\.self)
         // A cluster's id is wider than other text of its length. The table has all of it.
         let isCluster = place.location.hasPrefix("cluster ") && place.location.count > Self.clusterCountMax

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// A mirror in another cluster that no link feeds any more, because its topic or its link was deleted or forgotten.
+///
+/// It may still have its records, and no order of its source reaches it.
+public struct FormerMirror: Sendable {
+    public struct Location: Hashable, Sendable {
+        /// The cluster's id, and the topic's name there.
+        public var cluster, topic: String
+
+        public init(_ topic: String, inCluster cluster: String) { (self.cluster, self.topic) = (cluster, topic) }
+    }
+
+    public var location: Location
+    /// The name of the topic that it has mirrored, which may be gone or another topic's by now.
+    public var origin: String
+    public var link: String
+    /// False only if the source knows that nothing has marked the records as personal.
+    public var mayBePersonal = true
+    /// The mirrors that were last reported of the mirror and of its copies.
+    public var further: [Location] = []
+
+    public init(_ location: Location, of origin: String, link: String) {
+        (self.location, self.origin, self.link) = (location, origin, link)
+    }
+
+    /// The mirror and those behind it, as far as the request does not read them.
+    ///
+    /// - Parameters:
+    ///   - environment: That of the source.
+    ///   - covered: The ids of the request's clusters. Each of them lists its own mirrors.
+    ///   - skipped: The topics there that nothing marks as personal.
+    public func unreadPlaces(
+        of request: PrivacyRequest, from environment: String, covered: Set<String>, skipped: Set<Location>
+    ) -> [PrivacyPlace] {
+        ([location] + (covered.contains(location.cluster) ? [] : further)).compactMap { each in
+            let isCovered = covered.contains(each.cluster)
+            guard !isCovered || skipped.contains(each) else { return nil }
+            let kind = each == location ? "a former mirror" : "a mirror of a former mirror"
+            let what = "it is \(kind) of \(origin) in \(environment)"
+            var place = PrivacyPlace(outside: each.topic, in: "cluster \(each.cluster)", of: request)
+            place.obstacle =
+                isCovered
+                ? .init(
+                    "\(what), and nothing in its own cluster marks it as personal",
+                    remedy: "set myelin.erasure.subject on it or delete it, and repeat the request")
+                : .init(
+                    "\(what), in a cluster that the portal cannot read",
+                    remedy: "have the request carried out there, and then close this one; or, once it is deleted, run "
+                        + "'myelin link forget \(link) --deleted --topics \(origin)' in \(environment), and repeat "
+                        + "the request")
+            return place
+        }
+    }
+
+    /// Stands for the former mirrors of a cluster that cannot list them.
+    public static func unknownPlace(of request: PrivacyRequest, from environment: String) -> PrivacyPlace {
+        var place = PrivacyPlace(outside: "(unknown)", in: "any cluster that has mirrored \(environment)", of: request)
+        place.obstacle = .init(
+            "the cluster of \(environment) cannot list the mirrors of its deleted topics and links",
+            remedy: "finish that cluster's upgrade, and repeat the request")
+        return place
+    }
+}
+
+extension PrivacyInventory {
+    /// Those of the cluster's former mirrors that a request has to account for.
+    ///
+    /// - Parameter places: The request's places in this cluster.
+    public func relevant(
+        _ mirrors: [FormerMirror], to request: PrivacyRequest, besides places: [PrivacyPlace]
+    ) -> [FormerMirror] {
+        // A later topic of the name can add a reason, but says nothing against one.
+        let read = derived.union(places.map(\.topic))
+        return mirrors.filter { $0.mayBePersonal || request.isEverywhere || read.contains($0.origin) }
+    }
+}

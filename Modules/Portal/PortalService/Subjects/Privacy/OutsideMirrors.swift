@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+internal import Settings
+internal import Tenancy
+internal import WireProtocol
+
+/// Lists the mirrors of one environment's topics that a request does not read.
+struct OutsideMirrors {
+    let request: PrivacyRequest
+    let cluster: ClusterEnvironment
+    let status: Admin.LinkStatusResponse
+    /// The request's environments, by the ids of their clusters.
+    let covered: [String: ClusterEnvironment]
+
+    /// - Parameter own: The request's places in the environment.
+    func places(besides own: [PrivacyPlace], in inventory: PrivacyInventory) async throws -> [PrivacyPlace] {
+        let former = inventory.relevant(status.formerCopies.map(FormerMirror.init), to: request, besides: own)
+        let (ids, skipped) = (Set(covered.keys), try await skipped(among: former))
+        var places = former.flatMap { $0.unreadPlaces(of: request, from: cluster.name, covered: ids, skipped: skipped) }
+        if !status.knowsFormerCopies { places.append(FormerMirror.unknownPlace(of: request, from: cluster.name)) }
+        return places + (try await fedMirrors(of: own))
+    }
+
+    /// The topics that the planners of these mirrors' environments have no reason to read.
+    private func skipped(among mirrors: [FormerMirror]) async throws -> Set<FormerMirror.Location> {
+        guard !request.isEverywhere else { return [] }
+        var skipped: Set<FormerMirror.Location> = []
+        for id in Set(mirrors.flatMap { [$0.location] + $0.further }.map(\.cluster)) {
+            for topic in try await covered[id]?.admin.topicsWithoutSizes(includingInternal: true) ?? [] {
+                let settings = Dictionary(topic.protection.map { ($0.name, $0.value) }) { $1 }
+                if !Protection(settings: settings).isAboutPeople { skipped.insert(.init(topic.name, inCluster: id)) }
+            }
+        }
+        return skipped
+    }
+
+    /// The mirrors that links feed from these places, and the mirrors of those.
+    private func fedMirrors(of places: [PrivacyPlace]) async throws -> [PrivacyPlace] {
+        let copies = Dictionary(grouping: status.copies, by: \.topic)
+        var outside: [PrivacyPlace] = []
+        func add(_ topic: String, inCluster id: String, link: String) {
+            guard covered[id] == nil else { return }
+            let name = id.isEmpty ? "the cluster of link \(link)" : "cluster \(id)"
+            outside.append(PrivacyPlace(outside: topic, in: name, of: request))
+        }
+        for place in places where !place.isDeleted {
+            // The planner of another environment lists what lies behind a mirror there.
+            let foreign = copies[place.topic, default: []].filter { covered[$0.clusterID] == nil }
+            guard !foreign.isEmpty else { continue }
+            let graph: Admin.CopyGraphResponse
+            do throws(RPCError) { graph = try await cluster.admin.copyGraph(of: place.topic) } catch {
+                guard error.code == .notSupported else { throw error }
+                for copy in foreign { add(place.topic, inCluster: copy.clusterID, link: copy.link) }
+                continue
+            }
+            let mirrors = Set(graph.edges.filter { $0.kind == "mirror" }.map { Int($0.to) })
+            for (position, node) in graph.nodes.enumerated()
+            where node.isRemote && !node.isFormer && mirrors.contains(position) {
+                add(node.name, inCluster: node.cluster, link: node.link)
+            }
+        }
+        return outside
+    }
+}
+
+extension FormerMirror {
+    fileprivate init(_ former: Admin.FormerCopy) {
+        let copy = former.copy
+        self.init(Location(copy.mirrorName, inCluster: copy.clusterID), of: copy.topic, link: copy.link)
+        mayBePersonal = former.mayBePersonal
+        further = former.furtherMirrors.map { Location($0.mirrorName, inCluster: $0.clusterID) }
+    }
+}
