@@ -392,12 +392,14 @@ final class LinkSteps {
         (request.validateOnly, request.accepted) = (false, consider(plan))
         var result = try await op.run(Admin.linkFailback, request, at: tool)
         // The passes of an erasure can outlast the command, or leave it too little time for the cut. And a broker that
-        // has just started withholds personal data for up to ten seconds.
+        // has just started withholds personal data for up to ten seconds. One that has crashed while the sites were cut
+        // off has left dead connections.
+        let advice =
+            op.privacy != nil
+            ? ["myelin erase status", "continues in the background", "has just started"]
+            : world.has(.kill) ? ["has just started"] : []
         for _ in 0..<6 {
-            guard case .failure(let error) = result, op.privacy != nil,
-                ["myelin erase status", "continues in the background", "has just started"]
-                    .contains(where: error.remedy.contains)
-            else { break }
+            guard case .failure(let error) = result, advice.contains(where: error.remedy.contains) else { break }
             if error.remedy.contains("has just started") { await op.scene.tasks.sleep(.seconds(2)) }
             result = await tool.call(Admin.linkFailback, request)
         }
