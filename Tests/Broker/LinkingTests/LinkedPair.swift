@@ -29,6 +29,8 @@ final class LinkedPair: Sendable {
         /// Whether the source refuses to list its ACLs, given the topics that it has fenced.
         var withholdsRules: @Sendable (Set<String>) -> Bool = { _ in false }
         var fenceCount = 0
+        /// Whether the leader has said that it takes writes. The metadata learns that a moment later.
+        var isSealed = false
         /// Whether somebody else removes the fences while the link lists the ACLs.
         var losesFences = false
         /// What somebody else does right after the link has added or removed fences, and after each look at them.
@@ -115,7 +117,12 @@ private struct Ports: LinkPeers, LocalMirrors, LinkGroups, LinkProcess, SourceCl
 
     func progress(of topics: [String]) -> [Admin.MirrorPartition] {
         var row = LinkedPair.progress(end: pair.cluster.state.withLock { $0.end.rawValue })
-        row.isWritable = pair.image.mirrors(of: "west").first?.state != .mirroring
+        let mirror = pair.image.mirror(pair.image.topic(named: "orders")?.id ?? .zero)
+        row.isWritable = mirror?.state != .mirroring
+        if var mirror, mirror.state == .takingOver, pair.state.withLock({ exchange(&$0.isSealed, with: true) }) {
+            mirror.state = .writable
+            pair.cluster.state.withLock { try? $0.image.replay(.link(.mirrorSet(mirror))) }
+        }
         return [row]
     }
 

@@ -144,6 +144,23 @@ struct PlanTests {
         #expect(try plan().predecessors.isEmpty && plan().leftOut.map(\.name) == ["topic:orders"])
     }
 
+    @Test("a failback at either end refuses while a topic is still taking over")
+    func unfinishedTakeover() throws {
+        let id = try pair.cluster.run(CreateTopics([NewTopic(name: "old", partitionCount: 1)]))[0].get().id
+        _ = try pair.cluster.run(TakeOver(link: "west", topics: nil)).get()
+        let known: [String: Admin.Succession] = [
+            "orders": .with { ($0.name, $0.id) = ("orders", sourceID) },
+            "old": .with { ($0.name, $0.predecessor, $0.generation, $0.state) = ("old", id, 1, "takingOver") },
+        ]
+        for name in known.keys {
+            let ends = [(try #require(pair.image.topic(named: name)), name)]
+            let error = #expect(throws: RPCError.self) {
+                try FailbackPlan(ends, of: pair.link, known, localOnly: false, in: pair.image)
+            }
+            #expect(error?.message == "the takeover of topic '\(name)' has not finished")
+        }
+    }
+
     @Test("a failback at the former source names a topic that was recreated there after the takeover")
     func recreatedAtFormerSource() throws {
         let id = try pair.cluster.run(CreateTopics([NewTopic(name: "old", partitionCount: 1)]))[0].get().id

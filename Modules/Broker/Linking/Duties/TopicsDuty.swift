@@ -20,6 +20,7 @@ struct TopicsDuty: LinkDuty {
     private var startable: [SourceTopic] = []
 
     mutating func run(_ round: inout LinkRound, on host: LinkHost) async throws {
+        TopicsPlan.reportUnfollowed(in: &round)
         try await work(&round, on: host)
         for topic in startable {
             round.lags(topic.resource(in: round.link), "topic '\(topic.name)' has no mirror yet")

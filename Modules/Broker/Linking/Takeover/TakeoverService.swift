@@ -53,14 +53,18 @@ package struct TakeoverService: Sendable {
         return await losses(of: plan, named: [], after: look).verdict
     }
 
-    /// Submits the takeover, and waits until every leader takes writes.
+    /// Submits the takeover, and waits until every leader takes writes and this broker's metadata says so.
     func takeOver(_ command: TakeOver, _ topics: [LinkedTopic], _ patience: Patience) async throws {
         try await host.linkCommand(command)
         try await patience.wait(
             remedy: "The takeover continues in the background. 'myelin link status \(command.link)' shows it."
         ) {
-            await host.mirrors.progress(of: topics.map(\.name)).first { !$0.isWritable }?.obstacle(
-                "takes no writes yet")
+            if let row = await host.mirrors.progress(of: topics.map(\.name)).first(where: { !$0.isWritable }) {
+                return row.obstacle("takes no writes yet")
+            }
+            let image = await host.cluster.image()
+            let late = topics.first { image.mirror($0.topic.id)?.state == .takingOver }
+            return late.map { "topic '\($0.name)' is still taking over" }
         }
     }
 

@@ -21,7 +21,7 @@ package struct FailbackPlan {
     /// - Parameters:
     ///   - known: What the other cluster says of the topics of `ends`.
     ///   - localOnly: Whether the other cluster has passed the request on.
-    /// - Throws: If a superseded topic has no successor to follow.
+    /// - Throws: If a superseded topic has no successor to follow, or a takeover has not finished.
     package init(
         _ ends: [End], of link: Link, _ known: [String: Admin.Succession], localOnly: Bool, in image: MetadataImage
     ) throws(RPCError) {
@@ -29,6 +29,11 @@ package struct FailbackPlan {
             guard Self.isSucceeded(topic, by: known[name], in: image) else { throw .noSuccessor(of: topic, in: link) }
         }
         let pairs = ends.compactMap { end in known[end.sourceTopic].map { (here: end.topic, there: $0) } }
+        if let late = pairs.first(where: { Self.isTakingOver($0.here, $0.there, in: image) }) {
+            throw RPCError(
+                .refused, "the takeover of topic '\(late.here.name)' has not finished",
+                remedy: "Try again when 'myelin link status' in the cluster that takes over shows it as writable.")
+        }
         if let tie = pairs.first(where: { Self.isTied($0.here, with: $0.there, in: image) }) {
             throw RPCError(
                 .refused, "topic '\(tie.here.name)' has taken over in both clusters, and each copy takes writes",
@@ -78,6 +83,12 @@ package struct FailbackPlan {
         let own = image.mirror(topic.id)
         return other.generation > own?.generation ?? 0
             || other.generation == own?.generation && own?.hasTakenOver == false
+    }
+
+    /// Whether either is taking over from the other.
+    private static func isTakingOver(_ topic: TopicImage, _ other: Admin.Succession, in image: MetadataImage) -> Bool {
+        other.predecessor == topic.id && other.state == Mirror.State.takingOver.rawValue
+            || image.mirror(topic.id).map { $0.sourceID == other.id && $0.state == .takingOver } == true
     }
 
     /// Whether one has taken over from the other without knowing of the other's own takeover.

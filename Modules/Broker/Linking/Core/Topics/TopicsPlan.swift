@@ -123,6 +123,19 @@ package struct TopicsPlan {
             .sorted { $0.name < $1.name }
     }
 
+    /// Reports the link's topics that are written at the source and have not become its mirrors yet.
+    package static func reportUnfollowed(in round: inout LinkRound) {
+        for tie in round.image.mirrors(of: round.link.name) where tie.state == .superseded || tie.state == .savingTail {
+            guard let name = round.image.topic(tie.topic)?.name else { continue }
+            let problem = "topic '\(name)' \(tie.state.predicate), and copies none of the source's records"
+            if tie.state == .savingTail {
+                round.lags("topic:\(name)", problem)
+            } else {
+                round.lacks("topic:\(name)", problem, remedy: "Run 'myelin link failback \(round.link.name)'.")
+            }
+        }
+    }
+
     private static func reportMissing(from found: SourceTopics, in round: inout LinkRound) {
         let mirrored = Set(round.image.mirrors(of: round.link.name).map(\.sourceTopic))
         for (name, fault) in found.faults.sorted(by: { $0.key < $1.key })
