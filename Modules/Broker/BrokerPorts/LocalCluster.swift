@@ -28,6 +28,13 @@ package protocol LocalCluster: Sendable {
 
 extension LocalCluster {
     package func image() async -> MetadataImage { await metadata().image }
+
+    /// The metadata with all that the controller had decided before this call, which `image` may lack.
+    package func currentImage() async throws(RPCError) -> MetadataImage {
+        // This command writes nothing, and returns when this broker has caught up.
+        _ = try await command(RaiseGenerations([:]))
+        return await image()
+    }
 }
 
 /// What does not change while a broker's process runs.

@@ -20,18 +20,19 @@ package struct FailoverReservation: Sendable {
     /// Runs a command that may end the copying of the link's mirrors, and then reserves the ids if it has. So no
     /// failover waits for the registry.
     ///
-    /// - Returns: The command's response, and a warning if the ids are not reserved.
-    package func reservingIDs<Response>(of link: String, after command: () async throws -> Response) async throws -> (
-        Response, warnings: [String]
-    ) {
-        let mirrors = Self.mirrorsAtRisk(of: link, in: await host.cluster.image())
+    /// - Parameter warnings: Where the response says so if the ids are not reserved.
+    package func reservingIDs<Response>(
+        of link: String, _ warnings: WritableKeyPath<Response, [String]>, after command: () async throws -> Response
+    ) async throws -> Response {
+        let mirrors = Self.mirrorsAtRisk(of: link, in: try await host.cluster.currentImage())
         func reserve() async -> [String] {
             let image = await host.cluster.image()
             return mirrors.allSatisfy { image.mirror($0.topic)?.state == $0.state } ? [] : await reserveIDs()
         }
         do {
-            let response = try await command()
-            return (response, await reserve())
+            var response = try await command()
+            response[keyPath: warnings] += await reserve()
+            return response
         } catch {
             // Some mirrors may have taken over.
             _ = await reserve()

@@ -106,8 +106,8 @@ struct ForgottenErasures: Sendable {
         let saved = try await folder.lostCluster([.metadata, .credentials])
         let theirs = try await folder.erasures(of: saved)
         guard !theirs.isEmpty || !(saved.image.copies() + saved.image.formerCopies()).isEmpty else { return }
-        // This broker's metadata may lag behind that of the last keeper, and a command brings it up to date.
-        _ = try await host.cluster.command(RaiseGenerations([:]))
+        // This broker's metadata may lag behind that of the last keeper.
+        _ = try await host.cluster.currentImage()
         try await host.recallCopies(from: saved.image)
         guard !theirs.isEmpty else { return }
         for tier in await host.cluster.image().tiers() {

@@ -92,15 +92,18 @@ struct KeeperTests {
         #expect(pair.image.mirrors(of: "west").map(\.state) == [.writable], "a failback may follow at once")
     }
 
-    @Test("a superseded topic that has had no failback fails the drill, and is a loss of a promotion")
+    @Test("a superseded topic that has had no failback is a loss in a drill and a promotion, also on a broker that lags")
     func unfollowedTopic() async throws {
         let pair = try LinkedPair()
         pair.cluster.state.withLock { $0.end = Offset(10) }
         let id = try pair.cluster.run(CreateTopics([NewTopic(name: "old", partitionCount: 1)]))[0].get().id
+        let stale = pair.cluster.snapshot
         let successor = Successor(of: id, name: "old", id: TopicID(high: 9, low: 9), generation: 1)
         _ = try pair.cluster.run(Supersede(.stopWrites, link: pair.link, [successor])).get()
+        pair.cluster.state.withLock { $0.staleMetadata = stale }
         let drill = try await DrillService(pair.host).drill(.with { $0.name = "west" })
         #expect(!drill.hasPassed && drill.verdict.checks.flatMap(\.flaws).contains { $0.name == "topic:old" })
+        pair.cluster.state.withLock { $0.staleMetadata = stale }
         let plan = try await TakeoverService(pair.host).takeOver(
             .with { ($0.link, $0.isPlanned, $0.validateOnly) = ("west", true, true) })
         #expect(plan.unaccepted.contains("topic:old"))

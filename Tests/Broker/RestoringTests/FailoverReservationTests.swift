@@ -29,9 +29,11 @@ struct FailoverReservationTests {
 
     @Test("the registry is written after the takeover, and only if there was one", arguments: [true, false])
     func order(takesOver: Bool) async throws {
-        let (countBefore, warnings) = try await FailoverReservation(site.host).reservingIDs(of: "west") {
+        var countBefore = 0
+        let warnings = try await FailoverReservation(site.host).reservingIDs(of: "west", \[String].self) {
             if takesOver { try tie(.writable) }
-            return site.values(in: .schemas).count
+            countBefore = site.values(in: .schemas).count
+            return []
         }
         #expect(countBefore == 1 && warnings.isEmpty)
         #expect(Array(site.values(in: .schemas).dropFirst()) == (takesOver ? [#"{"id":10007}"#] : []))
@@ -39,8 +41,11 @@ struct FailoverReservationTests {
 
     @Test("a registry that fails gives a warning, and the takeover stands")
     func fault() async throws {
-        site.state.withLock { $0.writesUntilFault = 1 }
-        let (_, warnings) = try await FailoverReservation(site.host).reservingIDs(of: "west") { try tie(.writable) }
+        let warnings = try await FailoverReservation(site.host).reservingIDs(of: "west", \[String].self) {
+            try tie(.writable)
+            site.state.withLock { $0.writesUntilFault = 1 }
+            return []
+        }
         #expect(warnings.count == 1)
     }
 }

@@ -14,6 +14,8 @@ package import WireProtocol
 package final class MemoryCluster: LocalCluster, TaskRuntime {
     package struct State: Sendable {
         package var image = MetadataImage()
+        /// What the broker has until its next command, if it lags behind the controller.
+        package var staleMetadata: LocalMetadata?
         /// Where every partition ends.
         package var end = Offset.zero
         package var audit: [AuditEvent] = []
@@ -63,6 +65,7 @@ package final class MemoryCluster: LocalCluster, TaskRuntime {
                 preconditionFailure("\(Command.name) does not replay: \(error)")
             }
             state.nextOffset = state.nextOffset + Int64(decision.records.count)
+            state.staleMetadata = nil
             state.published(state.image)
             return decision.outcome
         }
@@ -75,7 +78,7 @@ package final class MemoryCluster: LocalCluster, TaskRuntime {
 
     // MARK: Ports
 
-    package func metadata() -> LocalMetadata { snapshot }
+    package func metadata() -> LocalMetadata { state.withLock { $0.staleMetadata } ?? snapshot }
 
     package func command<Command: ControllerCommand>(_ command: Command) -> Command.Outcome { run(command) }
 

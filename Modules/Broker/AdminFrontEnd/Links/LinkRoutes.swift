@@ -57,28 +57,15 @@ struct LinkRoutes: RPCSubject {
         methods.on(Admin.linkAlter, .cluster(.alter)) { request, _ in try await links.alter(request) }
         let reservation = FailoverReservation(adapter.restores)
         methods.on(Admin.linkDelete, .cluster(.alter)) { request, _ in
-            var (response, warnings) = try await reservation.reservingIDs(of: request.name) {
-                try await links.delete(request)
-            }
-            response.warnings += warnings
-            return response
+            try await reservation.reservingIDs(of: request.name, \.warnings) { try await links.delete(request) }
         }
         methods.on(Admin.linkForget, .cluster(.alter)) { request, _ in try await links.forget(request) }
-        methods.on(Admin.linkDrill, .cluster(.alter)) { request, _ in
-            try await adapter.node.requireCurrentMetadata()
-            return try await DrillService(host).drill(request)
-        }
+        methods.on(Admin.linkDrill, .cluster(.alter)) { request, _ in try await DrillService(host).drill(request) }
         methods.on(Admin.linkTakeOver, .cluster(.alter)) { request, _ in
-            try await adapter.node.requireCurrentMetadata()
-            var (response, warnings) = try await reservation.reservingIDs(of: request.link) {
-                try await takeovers.takeOver(request)
-            }
-            response.warnings += warnings
-            return response
+            try await reservation.reservingIDs(of: request.link, \.warnings) { try await takeovers.takeOver(request) }
         }
         methods.on(Admin.linkFailback, .cluster(.alter)) { request, _ in
-            try await adapter.node.requireCurrentMetadata()
-            return try await FailbackService(host).failBack(request)
+            try await FailbackService(host).failBack(request)
         }
         methods.on(Admin.portalReport, .cluster(.alter)) { try await standby.portalReport($0, from: $1.client) }
 

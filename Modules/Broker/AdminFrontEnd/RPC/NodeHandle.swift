@@ -65,14 +65,6 @@ final class NodeHandle: Sendable {
         }
     }
 
-    /// Refuses while the metadata lacks this process's registration. It may then lack earlier changes too, and a plan
-    /// that is made from it can find nothing to do.
-    func requireCurrentMetadata() async throws(RPCError) {
-        guard await image().broker(identity.id)?.incarnation == identity.incarnation else {
-            throw RPCError(.unavailable, "broker \(identity.id) is starting, and has not joined its cluster yet")
-        }
-    }
-
     /// The metadata alone.
     func image() async -> MetadataImage { await ask { $1($0.image) } }
 }

@@ -15,7 +15,7 @@ package struct DrillService: Sendable {
 
     /// It only reads, in both clusters.
     package func drill(_ request: Admin.LinkDrillRequest) async throws -> Admin.LinkDrillResponse {
-        let (image, start) = (await host.cluster.image(), host.runtime.wallClock)
+        let (image, start) = (try await host.cluster.currentImage(), host.runtime.wallClock)
         let link = try Link.known(request.name, in: image)
         let milliseconds = try request.milliseconds(for: link)
         let began = host.runtime.now

@@ -16,7 +16,7 @@ package struct FailbackService: Sendable {
 
     /// Makes mirrors of the topics that have been superseded, whichever end of the link they are at.
     package func failBack(_ request: Admin.LinkFailbackRequest) async throws -> Admin.LinkSwitchResponse {
-        let image = await host.cluster.image()
+        let image = try await host.cluster.currentImage()
         let stored = try Link.known(request.link, in: image)
         let isFormerSource = request.localOnly || image.mirrors(of: stored.name).contains { $0.state == .superseded }
         let link = isFormerSource ? stored.taking(request.wayBack) : stored

@@ -183,8 +183,8 @@ struct Promotion {
         do { try await gate.reopen() } catch {
             state = "the source may still refuse writes: \(error)"
         }
-        // An empty command brings this broker's metadata up to date. A later takeover checks the source itself.
-        _ = try? await host.cluster.command(RaiseGenerations([:]))
+        // A takeover that comes later checks the source itself.
+        _ = try? await host.cluster.currentImage()
         guard let topic = plan.overtaken(in: await host.cluster.image()) else { return state }
         let overtaken = "another command has made '\(topic)' writable here"
         do { try await gate.close(Patience(milliseconds: request.timeoutMilliseconds, host.runtime)) } catch {

@@ -22,7 +22,7 @@ package struct TakeoverService: Sendable {
     package init(_ host: LinkHost) { self.host = host }
 
     package func takeOver(_ request: Admin.LinkTakeOverRequest) async throws -> Admin.LinkSwitchResponse {
-        let link = try Link.known(request.link, in: await host.cluster.image())
+        let link = try Link.known(request.link, in: await host.cluster.currentImage())
         guard request.isPlanned || !request.reverse else {
             throw RPCError(
                 .invalidRequest, "only a promotion can be reversed at once", remedy: "Use 'myelin link failback' later."
