@@ -92,7 +92,8 @@ struct KeeperTests {
         #expect(pair.image.mirrors(of: "west").map(\.state) == [.writable], "a failback may follow at once")
     }
 
-    @Test("a superseded topic that has had no failback is a loss in a drill and a promotion, also on a broker that lags")
+    @Test(
+        "a superseded topic that has had no failback is a loss in a drill and a promotion, also on a broker that lags")
     func unfollowedTopic() async throws {
         let pair = try LinkedPair()
         pair.cluster.state.withLock { $0.end = Offset(10) }

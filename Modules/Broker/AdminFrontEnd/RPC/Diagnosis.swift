@@ -55,11 +55,10 @@ struct Diagnosis {
             }
         }
         let stale = checks.filter { !doctor.isKnown($0) }.map(\.rawValue)
-        if !stale.isEmpty, !checks.contains(.quorum) {
-            gaps.append(
-                .notChecked(
-                    stale, of: "cluster", because: "no controller is active",
-                    remedy: "'myelin doctor quorum' tells why."))
+        let lacksController = doctor.facts.lacksController
+        if let reason = doctor.facts.staleness, !stale.isEmpty, !(lacksController && checks.contains(.quorum)) {
+            let remedy = lacksController ? "'myelin doctor quorum' tells why." : "Ask another broker, or read its log."
+            gaps.append(.notChecked(stale, of: "cluster", because: reason, remedy: remedy))
         }
         return gaps
     }
@@ -76,9 +75,7 @@ struct Diagnosis {
             Admin.Flaw(
                 $0.subject.split(separator: " ", maxSplits: 1).joined(separator: ":"), $0.summary, remedy: $0.remedy)
         }
-        guard doctor.isKnown(check) else {
-            return Admin.Check(check.rawValue, unknownBecause: "no controller is active")
-        }
+        if let reason = doctor.obstacle(to: check) { return Admin.Check(check.rawValue, unknownBecause: reason) }
         if let gap = findings.first(where: \.isUnknown) {
             return Admin.Check(
                 check.rawValue, unknownBecause: "\(gap.subject): \(gap.summary)", remedy: gap.remedy, flaws: flaws)

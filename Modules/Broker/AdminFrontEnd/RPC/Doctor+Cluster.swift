@@ -157,7 +157,7 @@ extension Doctor {
             finding(
                 .unreachableBrokers, .error, "broker \(failure.nodeID)",
                 "Broker \(failure.nodeID) did not answer broker \(facts.view.node.id)"
-                    + "\(facts.isMetadataStale ? "" : ", though the controllers see it as alive"): \(failure.error.message).",
+                    + "\(facts.staleness != nil ? "" : ", though the controllers see it as alive"): \(failure.error.message).",
                 "Check its myelin.rpc.advertised.host and the network between the two.",
                 command: "myelin cluster brokers")
         }

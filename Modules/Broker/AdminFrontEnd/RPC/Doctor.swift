@@ -129,7 +129,10 @@ struct Doctor {
     /// Whether partitions with a replica on a fenced broker are reported only in that broker's finding.
     var countsByBroker = false
 
-    func isKnown(_ check: DoctorCheck) -> Bool { !(check.needsController && facts.isMetadataStale) }
+    func isKnown(_ check: DoctorCheck) -> Bool { obstacle(to: check) == nil }
+
+    /// Why a check cannot be made on this broker's metadata.
+    func obstacle(to check: DoctorCheck) -> String? { check.needsController ? facts.staleness : nil }
 
     func findings(of check: DoctorCheck) -> [Admin.Finding] {
         switch check {

@@ -102,8 +102,16 @@ struct DoctorFacts: Sendable {
     /// One for each shard. Empty if the check was not asked for.
     var readBacks: [ReadBackOutcome] = []
 
-    /// Whether no controller is active. Leaders and in-sync sets are then known only as of `acknowledgedAt`.
-    var isMetadataStale: Bool { if case .failure? = quorum { true } else { false } }
+    /// Without a controller, leaders and in-sync sets are known only as of `acknowledgedAt`.
+    var lacksController: Bool { if case .failure? = quorum { true } else { false } }
+
+    /// Why this broker's metadata may be old; nil if it is current, or if only the broker itself is examined.
+    var staleness: String? {
+        guard quorum != nil else { return nil }
+        guard !lacksController else { return "no controller is active" }
+        return view.image.broker(view.node.id)?.incarnation == view.node.incarnation
+            ? nil : "broker \(view.node.id) has not joined its cluster yet"
+    }
 }
 
 extension DoctorService {

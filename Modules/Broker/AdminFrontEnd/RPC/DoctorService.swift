@@ -93,9 +93,8 @@ struct DoctorService: RPCSubject {
             withinMilliseconds: PeerBrokers.promptMilliseconds)
         let findings = diagnosis.findings
         let checks = decisive.map { check in
-            diagnosis.doctor.isKnown(check)
-                ? Admin.HealthCheck(check, findings.filter { $0.check == check.rawValue })
-                : .unknown(check, diagnosis.doctor.memoryAge)
+            diagnosis.doctor.obstacle(to: check).map { .unknown(check, diagnosis.doctor.memoryAge, because: $0) }
+                ?? Admin.HealthCheck(check, findings.filter { $0.check == check.rawValue })
         }
         return .with {
             $0.checks = checks
@@ -105,11 +104,10 @@ struct DoctorService: RPCSubject {
 }
 
 extension Admin.HealthCheck {
-    /// A check whose result is unknown because no controller is active.
-    fileprivate static func unknown(_ check: DoctorCheck, _ age: String) -> Self {
+    fileprivate static func unknown(_ check: DoctorCheck, _ age: String, because reason: String) -> Self {
         .with {
             $0.name = check.rawValue
-            $0.summary = "Not known\(age): no controller is active."
+            $0.summary = "Not known\(age): \(reason)."
         }
     }
 
