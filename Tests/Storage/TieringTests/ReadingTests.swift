@@ -12,7 +12,7 @@ private struct SamplePiece {
     let footer: PieceFooter
     var bytes: [UInt8]
 
-    init() throws {
+    init(sequence: Int64 = 1) throws {
         var piece = PieceBuilder()
         let value = SharedBytes([UInt8](repeating: 7, count: 100_000))
         for number in Int64(0)..<32 {
@@ -22,7 +22,7 @@ private struct SamplePiece {
         }
         let aborted = AbortedTransaction(
             producerID: ProducerID(9), firstOffset: Offset(4), lastOffset: Offset(6), lastStableOffset: Offset(7))
-        let name = ObjectName(.piece, epoch: LeaderEpoch(1), sequence: 1, offset: .zero, nonce: 1)
+        let name = ObjectName(.piece, epoch: LeaderEpoch(1), sequence: sequence, offset: .zero, nonce: 1)
         let made = piece.finish(as: name, aborted: [aborted], at: Timestamp(0))
         (entry, bytes) = (made.entry, made.object.parts.flatMap(\.array))
         footer = try PieceFooter(decoding: SharedBytes(Array(bytes[entry.footerPositions])), of: entry)
@@ -171,6 +171,18 @@ struct ReadingTests {
         cache.forget([id.topic])
         cache.loaded(loads[1], try piece.get(loads[1].range), at: now)
         #expect(!cache.isLoaded(Offset(0), of: id) && !cache.isLoaded(Offset(8), of: id) && cache.byteCount == 0)
+    }
+
+    @Test("a range is dropped when compaction has replaced its piece, and only then")
+    func replacing() throws {
+        let (piece, id, now) = (try SamplePiece(), partition(0), time(0))
+        var cache = RangeCache(capacity: 64 << 20)
+        cache.demand(piece.range(from: .zero), in: folder, for: .zero, of: id, at: now)
+        while let load = cache.nextLoad(at: now) { cache.loaded(load, try piece.get(load.range), at: now) }
+        cache.dropReplaced(at: .zero, of: id, by: piece.entry)
+        #expect(cache.isLoaded(.zero, of: id))
+        cache.dropReplaced(at: .zero, of: id, by: try SamplePiece(sequence: 2).entry)
+        #expect(!cache.isLoaded(.zero, of: id) && cache.byteCount == 0)
     }
 
     @Test("more consumers than the memory has room for all get through, at about the same time")
