@@ -141,9 +141,10 @@ package struct TakeoverService: Sendable {
             TakeoverChecks.checkCutTransactions(switched, look.progress, in: &$0)
         }
         var inventory = LinkInventory(of: plan.link, [records, transactions])
-        if plan.link.parts.contains(.groups), !copying.isEmpty {
+        if plan.link.parts.contains(.groups) {
             let offsets = await InventoryService(of: plan.link, on: host).report(TakeoverChecks.offsets) { round in
-                let groups = try await host.groups.positions(in: copying)
+                // The operator may repeat a failover whose answer was lost.
+                let groups = try await host.groups.positions(in: copying.isEmpty ? plan.topics.map(\.name) : copying)
                 TakeoverChecks.checkCopiedOffsets(of: groups, in: &round)
             }
             inventory.reports.append(offsets)
