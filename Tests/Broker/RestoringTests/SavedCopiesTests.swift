@@ -33,6 +33,7 @@ struct SavedCopiesTests {
         let bucket = Bucket()
         let site = try Site("lost", in: bucket)
         try site.create("orders", personal)
+        try site.upload("orders", to: 9)
         try site.create("metrics")
         try await site.snapshot()
         site.state.withLock { $0.role = .waiting }

@@ -99,7 +99,7 @@ struct InheritanceTests {
         #expect(world["dead", masks] == "card,phone")
         _ = try world.run(CreateTopics([Deciding.topic("old", [:]), Deciding.topic("theirs", [edges: "derived:old"])]))
         try world.set("new", [masks: "phone,name"])
-        #expect(["dead", "sums", "below", "late"].allSatisfy { world[$0, masks] == "card,name,phone" })
+        #expect(["dead", "sums", "below", "late"].allSatisfy { world[$0, masks] == "card,phone,name" })
         #expect(world["old", masks] == nil && world["theirs", masks] == nil)
         #expect(try world.set("sums", [masks: "card"], mayWeaken: true) != nil)
     }

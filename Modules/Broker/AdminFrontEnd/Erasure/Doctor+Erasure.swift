@@ -23,7 +23,7 @@ extension Doctor {
             return finding(
                 .forgottenErasures, isAccepted ? .warning : .error, broker,
                 "It \(isAccepted ? "serves" : "withholds") \(topics), and cannot tell whether the cluster has started "
-                    + "from a backup that lacks later erasures: \(doubt.cause).",
+                    + "from a backup that lacks later erasures (\(doubt.cause)).",
                 "Fix the cause. If no data folder comes from a backup, or you have repeated the exported orders, "
                     + "\(setting.name)=true serves the topics meanwhile.")
         }
