@@ -6,7 +6,7 @@ internal import Settings
 
 /// Keeps copies connected to their origin when another topic takes the name by which they know it.
 ///
-/// The origin lives on as a restored topic or an archive, or can still be restored. It gets the name's alias as a former
+/// The origin lives on as a restored topic or an archive, or can be restored. It gets the name's alias as a former
 /// name, and the copies that exist at this moment get edges from that alias. Later copies of the name get none.
 /// - SeeAlso: docs/decisions/0047-graph-of-copies.md
 enum NameTakeover {
