@@ -32,7 +32,9 @@ extension LineagePages {
             title: Self.placesTitle, text: notes.isEmpty ? nil : notes.joined(separator: " "),
             picture: LineagePicture(tree: places.map { (node($0), $0.parent) }, alternative: alternative),
             table: table(of: places), isFolded: true)
-        if !weak.isEmpty { panel.inside = [Callout(warning, .warning).html] }
+        // These sentences are too long for the table, whose other columns they would squeeze.
+        let troubles = places.filter { $0.application == nil }.flatMap(\.warnings).prefix(Self.nameCountMax)
+        panel.inside = ((weak.isEmpty ? [] : [warning]) + troubles).map { Callout($0, .warning).html }
         return panel
     }
 
@@ -41,9 +43,14 @@ extension LineagePages {
             + (all.count > nameCountMax ? " and \(all.count - nameCountMax) more" : "")
     }
 
-    private func node(_ place: PlaceItem) -> LineagePicture.Node {
+    /// A place's warnings in a few words.
+    private static func trouble(of place: PlaceItem) -> String? {
         let stop = place.kind == PlaceItem.formerMirror ? "erasures do not reach it" : "gets no records"
-        let trouble = place.warnings.isEmpty ? nil : place.application == nil ? stop : "less protected"
+        return place.warnings.isEmpty ? nil : place.application == nil ? stop : "less protected"
+    }
+
+    private func node(_ place: PlaceItem) -> LineagePicture.Node {
+        let trouble = Self.trouble(of: place)
         let protection = [place.protection?.words, trouble].compactMap(\.self)
         // A cluster's id is wider than other text of its length. The table has all of it.
         let isCluster = place.location.hasPrefix("cluster ") && place.location.count > Self.clusterCountMax
@@ -69,10 +76,11 @@ extension LineagePages {
             let fields = place.protection?.maskedFields.flatMap {
                 $0.isEmpty ? nil : "masks \($0.joined(separator: ", "))"
             }
+            let warning = place.application == nil ? Self.trouble(of: place) : place.warnings.first
             return [
                 .init(place.topic, href: page(of: place)), .init(place.role, note: way), .init(place.location),
                 .init(
-                    place.protection?.words ?? "not known", note: place.warnings.first ?? fields,
+                    place.protection?.words ?? "not known", note: warning ?? fields,
                     isWarning: !place.warnings.isEmpty),
             ]
         }

@@ -74,7 +74,8 @@ extension PrivacyPages {
                     tags: isOurs ? environmentTags(place.environment) : [Tag(place.environment)]),
                 .init(Words.capitalized(place.method)),
                 .init(
-                    Words.capitalized(place.summary), isWarning: !place.possible.isEmpty || place.undecodedRecords > 0),
+                    Words.capitalized(place.summary),
+                    isWarning: !place.possible.isEmpty || place.summary.contains("not looked at")),
                 .init(order == nil ? "" : "Order", href: order),
             ]
         }
