@@ -102,7 +102,8 @@ extension Erasure {
                 .notLookedAt, "mirror:\(copy.cluster)/\(copy.name)",
                 "the topic \(copy.name) in cluster \(copy.cluster), which link \(copy.link) mirrored and has not erased"
                     + (further.isEmpty ? "" : ", with its copies \(further.joined(separator: ", "))"),
-                remedy: "Erase there too. If it no longer exists, run: myelin link forget \(copy.link) --deleted")
+                remedy: "Erase there too. If it no longer exists, run: myelin link forget \(copy.link) --deleted"
+                    + (order.scopes.first { $0.id == copy.topic }.map { " --topics \($0.name)" } ?? ""))
         }
     }
 
