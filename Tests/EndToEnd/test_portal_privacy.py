@@ -130,6 +130,18 @@ def test_the_tool_names_the_lines_that_were_not_found_and_saves_an_export(portal
     assert "/export" in portal.tool(officer, "privacy", "audit", "--resource", f"privacy*:{request}").stdout
 
 
+@pytest.mark.long
+def test_a_former_mirror_in_an_environment_is_erased_there_and_certified() -> None:
+    with closing(LinkedPortal()) as portal:
+        shop, officer = Team(portal.link(), "shop"), portal.privacy_officer()
+        orders = shop.topic("everywhere", settings=BY_KEY)
+        assert not shop.application("till").write(orders, [{"key": "gina", "value": "paid"}])
+        until_copied(shop, orders)
+        portal.overseas.myelin("link", "delete", "home", "--yes")
+        erased = finished(officer, make(officer, "erase", "gina"))
+        assert erased["isCertified"] and erased["places"]["overseas", orders]["erased"] == [1], erased
+
+
 def test_the_search_leads_to_the_pages_and_their_form_makes_a_request(portal: LinkedPortal, officer: Account) -> None:
     for word in ("privacy", "erasure", "GDPR"):
         for account, paths in ((officer, {"/privacy-requests", "/erasures"}), (portal.account(), {"/erasures"})):

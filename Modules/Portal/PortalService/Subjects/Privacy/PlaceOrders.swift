@@ -81,7 +81,8 @@ struct PlaceOrders: SubjectService {
         let names = Dictionary(environments.map { ($0.health.info.clusterID, $0.name) }) { $1 }
         try await store.changeIfNeeded { draft in
             let erasure = try draft.find(Erasure.self, id)
-            if let certificate = try draft.find(ErasureCertificate.self, id) {
+            if var certificate = try draft.find(ErasureCertificate.self, id) {
+                certificate.verdict = try certificate.verdict.map { try leavingMirrors(in: $0, to: draft, names) }
                 try draft.privacy.take(certificate, hash: erasure?.certificateHash ?? "", for: old) {
                     names[$0] ?? "cluster \($0)"
                 }
@@ -91,5 +92,23 @@ struct PlaceOrders: SubjectService {
                 try draft.privacy.advance(old, to: place)
             }
         }
+    }
+
+    /// An order's verdict without its doubts about the former mirrors that the request erases and judges itself.
+    ///
+    /// - Parameter names: Those of the environments, by the ids of their clusters.
+    private func leavingMirrors(in stored: String, to rows: Draft, _ names: [String: String]) throws -> String {
+        var verdict = try VerdictView(stored: stored).verdict
+        for (position, check) in verdict.checks.enumerated() where check.result == .unknown {
+            let parts = check.name.split { $0 == ":" || $0 == "/" }.map(String.init)
+            guard parts.count == 3, parts[0] == "mirror", let environment = names[parts[1]],
+                let place = try rows.find(PrivacyPlace.self, PrivacyPlace.id(request.id, environment, parts[2])),
+                place.attempt == request.attempt, place.isOrderable
+            else { continue }
+            verdict.checks[position] = .with {
+                ($0.name, $0.result, $0.evidence) = (check.name, .passed, "the request erases \(place.name) itself")
+            }
+        }
+        return try VerdictView(verdict).stored()
     }
 }
