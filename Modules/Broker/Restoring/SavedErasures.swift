@@ -92,8 +92,10 @@ struct ForgottenErasures: Sendable {
         // Only a new snapshot replaces one that is damaged, or that a later release has written.
         let cause: String
         do {
-            try await find(in: folder, on: host)
-            return
+            let saved = try await folder.lostCluster([.metadata, .credentials])
+            try await find(in: saved, of: folder, on: host)
+            guard let damage = saved.damage else { return }
+            cause = damage
         } catch let damage as SnapshotDamage {
             cause = damage.description
         } catch let error as RPCError where error.code == .refused {
@@ -102,8 +104,7 @@ struct ForgottenErasures: Sendable {
         await host.state.warn("the newest snapshot cannot be searched for forgotten erasures: \(cause)")
     }
 
-    private mutating func find(in folder: SnapshotFolder, on host: RestoreHost) async throws {
-        let saved = try await folder.lostCluster([.metadata, .credentials])
+    private mutating func find(in saved: LostCluster, of folder: SnapshotFolder, on host: RestoreHost) async throws {
         let theirs = try await folder.erasures(of: saved)
         guard !theirs.isEmpty || !(saved.image.copies() + saved.image.formerCopies()).isEmpty else { return }
         // This broker's metadata may lag behind that of the last keeper.
