@@ -7,6 +7,7 @@ import os
 import random
 import re
 import sys
+from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import closing, suppress
 from dataclasses import dataclass, field
@@ -89,7 +90,7 @@ def avro_case(chance: random.Random, client: SchemaRegistryClient, settings: dic
         second = first.replace('"name": "f1"', '"name": "card", "aliases": ["f1"]')
         third = json.dumps(generator.evolved(json.loads(second)))
         # A version that both drops and adds fields may be a renaming, for which more is masked.
-        before, after = (set(re.findall(r'"name": "([^"]+)"', text)) for text in (second, third))
+        before, after = (Counter(re.findall(r'"name": "([^"]+)"', text)) for text in (second, third))
         if before - after and after - before:
             continue
         # The generator can leave a name without its definition.

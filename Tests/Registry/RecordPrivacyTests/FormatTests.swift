@@ -214,7 +214,7 @@ struct JSONMaskTests {
             (#"{"a":"W3siY2FyZCI6MX1d"}"#, #"{"a":"W3siY2FyZCI6bnVsbH1d"}"#),
             (#"{"a":"eyJjYXJkIjox"}"#, #"{"a":null}"#),
             (#"{"a":"eyes","b":"Wyoming"}"#, #"{"a":"eyes","b":"Wyoming"}"#),
-            ("[7,true]", "[null,true]"),
+            (#"{"id":"eyJxSQEnoh"}"#, #"{"id":"eyJxSQEnoh"}"#), ("[7,true]", "[null,true]"),
             (#"{"card":1,"card":2}"#, nil), (#"{"n":1} S"#, nil), ("S", nil),
         ] as [(String, String?)])
     func plain(value: String, masked: String?) throws {

@@ -40,6 +40,17 @@ struct RenamingTests {
         #expect(try topic.masked(#"{"pan":"4111","shop":"x"}"#, versions[1], mask) == #"{"shop":"x"}"#)
     }
 
+    @Test("a masked field that gains inner fields is not taken for a dropped one")
+    func innerFields() throws {
+        let old = topic.register(.avro, avroRecord("Sale", ["card": text, "shop": text]))
+        let new = topic.register(
+            .avro, avroRecord("Sale", ["card": avroRecord("Card", ["no": text]), "shop": text, "till": text]))
+        #expect(try topic.masked(#"{"card":"4111","shop":"x"}"#, old, "card") == #"{"card":"","shop":"x"}"#)
+        #expect(
+            try topic.masked(#"{"card":{"no":"4111"},"shop":"x","till":"y"}"#, new, "card")
+                == #"{"card":{"no":""},"shop":"x","till":"y"}"#)
+    }
+
     @Test("a masked oneof stays masked under a new name")
     func oneof() throws {
         let versions = ["payment", "means"].map {

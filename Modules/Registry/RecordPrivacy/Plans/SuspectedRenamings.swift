@@ -13,6 +13,8 @@ struct SuspectedRenamings {
         let path: [String]
         /// For each step of the path, all names that it has had.
         let names: [[String]]
+        /// Whether it holds other fields, which then stand for it.
+        var isOuter = false
 
         var ownNames: [String] { names.last ?? [] }
     }
@@ -20,8 +22,8 @@ struct SuspectedRenamings {
     private struct Outline {
         /// By their type and name. This also shows a change in one of two Protobuf messages that have the same paths.
         var members: [[String]: Field] = [:]
-        /// The fields that hold no others, by path; nil if they are too many.
-        var leaves: [[String]: Field]?
+        /// By path; nil if they are too many.
+        var places: [[String]: Field]?
     }
 
     private typealias Change = (gone: [Field], added: [Field])
@@ -41,7 +43,7 @@ struct SuspectedRenamings {
             defer { previous[kinds[0]] = after }
             guard let before = kinds.compactMap({ previous[$0] }).first else { continue }
             let hasChangedMembers = maybeNoteChange(from: before.members, to: after.members, budget)
-            if let old = before.leaves, let new = after.leaves {
+            if let old = before.places, let new = after.places {
                 _ = maybeNoteChange(from: old, to: new, budget)
             } else if hasChangedMembers || after.members.isEmpty {
                 return nil
@@ -53,9 +55,8 @@ struct SuspectedRenamings {
     private mutating func maybeNoteChange(from old: [[String]: Field], to new: [[String]: Field], _ budget: WorkBudget)
         -> Bool
     {
-        var (gone, added) = (
-            old.filter { new[$0.key] == nil }.map(\.value), new.filter { old[$0.key] == nil }.map(\.value)
-        )
+        var gone = old.filter { !$0.value.isOuter && new[$0.key] == nil }.map(\.value)
+        var added = new.filter { !$0.value.isOuter && old[$0.key] == nil }.map(\.value)
         // Only the type of these has another name.
         let same = Set(gone.map(\.path)).intersection(added.map(\.path))
         gone.removeAll { same.contains($0.path) }
@@ -117,12 +118,12 @@ struct SuspectedRenamings {
         }
         guard let places = SchemaOutline(of: schema).places else { return outline }
         let names = synonyms.mapValues { $0.sorted() }
-        var leaves: [[String]: Field] = [:]
+        var fields: [[String]: Field] = [:]
         for place in places where budget.spend(steps: 16 + place.names.count) {
-            leaves[place.path] = Field(path: place.path, names: place.path.map { names[$0] ?? [$0] })
+            fields[place.path] = Field(path: place.path, names: place.path.map { names[$0] ?? [$0] })
         }
-        for place in places { leaves[place.path.dropLast()] = nil }
-        outline.leaves = leaves
+        for place in places { fields[place.path.dropLast()]?.isOuter = true }
+        outline.places = fields
         return outline
     }
 

@@ -116,8 +116,9 @@ struct JSONWalk {
         guard opening != .prose else { return nil }
         let bytes = opening == .base64 ? Base64.decode(text.text.string).map { SharedBytes($0) } : text.text
         let value = bytes.flatMap { try? document(in: $0) }
-        var isObject: Bool { (opening == .base64 ? bytes.map { Self.opening(of: $0.array) } : opening) == .object }
-        guard value != nil || isObject else { return nil }
+        guard value != nil || opening == .object || opening == .base64 && bytes.map(Self.hasMembers) == true else {
+            return nil
+        }
         if let value, inspection.embeddingCount < Inspection.embeddingCountMax {
             inspection.embeddingCount += 1
             defer { inspection.embeddingCount -= 1 }
@@ -126,6 +127,11 @@ struct JSONWalk {
             return .changed(SharedBytes(opening == .base64 ? Base64.encode(masked.utf8) : masked))
         }
         return try inspection.giveUp(on: text)
+    }
+
+    /// Whether decoded Base64 is like an object with a member. Some random identifiers begin like an object too.
+    private static func hasMembers(_ bytes: SharedBytes) -> Bool {
+        bytes.isText && opening(of: bytes.array) == .object && bytes.array.contains(#"":"#.utf8)
     }
 
     /// False for nearly all texts that are neither documents nor begin with a tag, by their first byte.
