@@ -15,7 +15,7 @@ package struct HiddenIDSearch: Sendable {
         init(_ version: SchemaVersion) { (context, id) = (version.subject.context, version.id) }
     }
 
-    /// Registries give their ids in order, so each search repeats the first ones after the source's last in each context.
+    /// Registries give ids in order, so each search repeats the first ones after the last that a context lists.
     private static let nextCount = 20
     /// It also repeats so many of the oldest questions, since the source may have skipped ids.
     private static let oldestCount = 50
