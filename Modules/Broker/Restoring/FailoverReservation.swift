@@ -20,14 +20,21 @@ package struct FailoverReservation: Sendable {
     /// Runs a command that may end the copying of the link's mirrors, and then reserves the ids if it has. So no
     /// failover waits for the registry.
     ///
-    /// - Parameter warnings: Where the response says so if the ids are not reserved.
+    /// - Parameters:
+    ///   - isPlanned: Whether the command compares the registries behind a closed source.
+    ///   - warnings: Where the response names the ids that cannot be trusted.
     package func reservingIDs<Response>(
-        of link: String, _ warnings: WritableKeyPath<Response, [String]>, after command: () async throws -> Response
+        of link: String, isPlanned: Bool = false, _ warnings: WritableKeyPath<Response, [String]>,
+        after command: () async throws -> Response
     ) async throws -> Response {
-        let mirrors = Self.mirrorsAtRisk(of: link, in: try await host.cluster.currentImage())
+        let before = try await host.cluster.currentImage()
+        let mirrors = Self.mirrorsAtRisk(of: link, in: before)
+        // A link with a prefix keeps its source's ids in contexts of their own.
+        let mayClash = !isPlanned && before.link(named: link)?.prefix.isEmpty == true
         func reserve() async -> [String] {
             let image = await host.cluster.image()
-            return mirrors.allSatisfy { image.mirror($0.topic)?.state == $0.state } ? [] : await reserveIDs()
+            guard mirrors.contains(where: { image.mirror($0.topic)?.state != $0.state }) else { return [] }
+            return await reserveIDs(comparedBy: mayClash ? LinkedSchemaIDs(of: link, in: before) : nil)
         }
         do {
             var response = try await command()
@@ -52,7 +59,10 @@ package struct FailoverReservation: Sendable {
         }
     }
 
-    private func reserveIDs() async -> [String] {
+    private func reserveIDs(comparedBy link: LinkedSchemaIDs?) async -> [String] {
+        let remedy =
+            "If the source has registered any schema in its last seconds, set "
+            + "\(TopicKey<Bool>.hasForeignSchemaIDs.name)=true on its topic, or masks may use the wrong one"
         do {
             let topic = try await StateTopic(creating: .schemas, on: host)
             let (ids, end) = try await topic.schemaIDs()
@@ -60,12 +70,16 @@ package struct FailoverReservation: Sendable {
             let id = ids.reservation(margin: Self.margin)
             try await appender.add(SchemaIDs.record(reserving: id, at: host.runtime.wallClock))
             try await appender.flush()
-            return []
+            guard let link, let own = ids.following({ link.confirms($0.rawValue, in: $1.rawValue) }).first else {
+                return []
+            }
+            return [
+                "this registry has a schema of its own under id \(own), which the source may have given since. \(remedy)"
+            ]
         } catch {
             return [
-                "the registry could not reserve the ids of schemas that the link may have missed (\(error)), so a new schema can take "
-                    + "one. If the source has registered any in its last seconds, set "
-                    + "\(TopicKey<Bool>.hasForeignSchemaIDs.name)=true on their topics"
+                "the registry could not reserve the ids of schemas that the link may have missed (\(error)), so a new "
+                    + "schema can take one. \(remedy)"
             ]
         }
     }

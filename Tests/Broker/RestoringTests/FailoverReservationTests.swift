@@ -15,9 +15,10 @@ struct FailoverReservationTests {
         site = try Site("standby", in: Bucket())
         topic = try site.create("orders")
         try site.register("int", id: 7, under: "orders-value")
+        let notes = [LinkedSchemaIDs.same, LinkedSchemaIDs.confirmation(of: 7, in: ".")]
         try site.replay(
             .link(.linkSet(Link(name: "west", source: ["kafka:9092"], topics: ["orders"]))),
-            .link(.itemsCopied(CopiedItemsChange(link: "west", .schemas, added: [LinkedSchemaIDs.same]))))
+            .link(.itemsCopied(CopiedItemsChange(link: "west", .schemas, added: notes))))
         try tie(.mirroring)
     }
 
@@ -37,6 +38,18 @@ struct FailoverReservationTests {
         }
         #expect(countBefore == 1 && warnings.isEmpty)
         #expect(Array(site.values(in: .schemas).dropFirst()) == (takesOver ? [#"{"id":10007}"#] : []))
+    }
+
+    @Test(
+        "a failover names an id of the standby's own that the source would give next", arguments: [3, 8], [true, false])
+    func ownID(id: Int, isPlanned: Bool) async throws {
+        try site.register("long", id: id, under: "local-value")
+        let reservation = FailoverReservation(site.host)
+        let warnings = try await reservation.reservingIDs(of: "west", isPlanned: isPlanned, \[String].self) {
+            try tie(.writable)
+            return []
+        }
+        #expect(warnings.map { $0.contains("under id 8") } == (id == 8 && !isPlanned ? [true] : []))
     }
 
     @Test("a registry that fails gives a warning, and the takeover stands")

@@ -62,7 +62,9 @@ struct LinkRoutes: RPCSubject {
         methods.on(Admin.linkForget, .cluster(.alter)) { request, _ in try await links.forget(request) }
         methods.on(Admin.linkDrill, .cluster(.alter)) { request, _ in try await DrillService(host).drill(request) }
         methods.on(Admin.linkTakeOver, .cluster(.alter)) { request, _ in
-            try await reservation.reservingIDs(of: request.link, \.warnings) { try await takeovers.takeOver(request) }
+            try await reservation.reservingIDs(of: request.link, isPlanned: request.isPlanned, \.warnings) {
+                try await takeovers.takeOver(request)
+            }
         }
         methods.on(Admin.linkFailback, .cluster(.alter)) { request, _ in
             try await FailbackService(host).failBack(request)

@@ -56,6 +56,14 @@ struct SchemaIDs: Sendable {
         }.map(\.key.id).sorted()
     }
 
+    /// The ids that follow the last one that is shared with another registry, which may thus give them next.
+    func following(_ isShared: (SchemaID, ContextName) -> Bool) -> [SchemaID] {
+        Dictionary(grouping: meanings.keys, by: \.context).values.flatMap { keys in
+            let last = keys.filter { isShared($0.id, $0.context) }.map(\.id).max() ?? SchemaID(0)
+            return keys.map(\.id).filter { $0 > last }
+        }.sorted()
+    }
+
     /// How many ids of `other` have no meaning here, or another one.
     func lackedCount(of other: SchemaIDs) -> Int { other.meanings.count { meanings[$0.key] != $0.value } }
 
