@@ -25,9 +25,11 @@ package struct AdvertisedHost {
     }
 
     /// A sentence if the node's certificate lacks the host. Files that cannot be read are reported where they are used.
+    ///
+    /// From this call on, the process refuses a renewal that loses the host.
     package func fault(_ settings: BrokerSettings) -> String? {
         guard let path = settings[.tlsCertificatePath], let tls = try? TLSContext(TLSSettings(settings)),
-            !tls.names(host)
+            !tls.expect(host: host)
         else { return nil }
         return "the certificate in \(path) does not name \(host), at which this node is reached: "
             + "issue one for that host, or change \(setting)"

@@ -1,21 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import COpenSSL
-import Primitives
 import Transport
 
 /// What a peer will say of this end's certificate. OpenSSL judges, with the flags of a real handshake.
 extension TLSContext {
-    /// Whether a peer that connects to `host`, a DNS name or a numeric address, finds it in the certificate.
-    func names(_ host: String) -> Bool {
-        defer { ERR_clear_error() }
-        return withExtendedLifetime(files) { files in
-            guard let own = SSL_CTX_get0_certificate(files.context) else { return false }
-            guard NumericAddress.canonical(host) == nil else { return X509_check_ip_asc(own, host, 0) == 1 }
-            return X509_check_host(own, host, 0, UInt32(X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS), nil) == 1
-        }
-    }
-
     /// Why a peer with the same authorities and revocation lists would refuse the certificate; nil if it would not.
     func refusal(asServer: Bool) -> String? {
         let check = X509_STORE_CTX_new()

@@ -67,7 +67,7 @@ public import Primitives
         }
     }
 
-    private static func time(_ text: UnsafePointer<ASN1_TIME>?) -> Timestamp {
+    static func time(_ text: UnsafePointer<ASN1_TIME>?) -> Timestamp {
         var parts = unsafe tm()
         guard unsafe ASN1_TIME_to_tm(text, &parts) == 1 else { return Timestamp(0) }
         return unsafe Timestamp(Int64(timegm(&parts)) * 1_000)

@@ -9,7 +9,7 @@ internal import Synchronization
 /// The certificate and the trusted authorities for one end of TLS connections.
 ///
 /// It checks its files for changes about once a second. New connections use the new files. Open connections continue,
-/// unless the peer's certificate has been revoked.
+/// unless the peer's certificate has been revoked. What it has loaded is listed in the process's `TLSInventory`.
 public final class TLSContext: Sendable {
     /// An event that an operator should know about.
     public enum Event: Sendable {
@@ -45,6 +45,7 @@ public final class TLSContext: Sendable {
     /// Reports an event synchronously, on the calling thread. Callable from anywhere.
     let report: @Sendable (Event) -> Void
     private let state: Mutex<State>
+    private let ticket = TLSInventory.shared.ticket()
 
     public init(_ settings: TLSSettings, report: @escaping @Sendable (Event) -> Void = { _ in }) throws(TLSFault) {
         self.settings = settings
@@ -55,15 +56,29 @@ public final class TLSContext: Sendable {
             while (try? await Task.sleep(for: Self.lookInterval)) != nil { self?.look() }
         }
         state.withLock { $0.watcher = watcher }
+        list()
     }
 
-    deinit { state.withLock { $0.watcher?.cancel() } }
+    deinit {
+        state.withLock { $0.watcher?.cancel() }
+        TLSInventory.shared.release(ticket)
+    }
 
     /// This end's certificate; nil if it has none.
     public var certificate: PeerCertificate? { files.certificate }
 
     /// The latest usable contents of the files.
     package var files: TLSFiles { state.withLock { $0.files } }
+
+    /// Declares that peers reach the process at `host`, and look for it in this certificate. From then on, no context
+    /// of the process exchanges a certificate in that file that names the host for one that does not.
+    ///
+    /// - Returns: Whether the certificate names the host.
+    package func expect(host: String) -> Bool {
+        if let path = settings.certificatePath { TLSInventory.shared.expect(host, in: path) }
+        list()
+        return files.names(host)
+    }
 
     func makeSession(_ role: TLSRole) -> TLSSession {
         TLSSession(files, role: role, settings: settings)
@@ -74,15 +89,33 @@ public final class TLSContext: Sendable {
     package func look() {
         // Take the stamps first, so that a file that changes while it is read is read again next time.
         let stamps = settings.stamps
-        guard state.withLock({ $0.stamps != stamps }) else { return }
+        guard state.withLock({ $0.stamps != stamps || $0.refusal != nil }) else { return }
+        defer { list() }
         do throws(TLSFault) {
             let files = try TLSFiles(reading: settings)
+            if let lost = hosts.first(where: { self.files.names($0) && !files.names($0) }) {
+                throw TLSFault.lacksHost(path: settings.certificatePath ?? "", host: lost)
+            }
             state.withLock { ($0.files, $0.stamps, $0.refusal) = (files, stamps, nil) }
             report(.renewed(files.certificate))
             tell(.renewed)
         } catch {
             let reported = state.withLock { exchange(&$0.refusal, with: (stamps, error)) }
             if reported?.stamps != stamps || reported?.fault != error { report(.notRenewed(error)) }
+        }
+    }
+
+    private var hosts: [String] { TLSInventory.shared.hosts(of: settings.certificatePath) }
+
+    private func list() {
+        let hosts = hosts
+        state.withLock { state in
+            var material = state.files.material
+            if !material.isEmpty {
+                material[0].refusal = state.refusal?.fault.description
+                material[0].missingHosts = hosts.filter { !state.files.names($0) }
+            }
+            TLSInventory.shared.enter(material, as: ticket)
         }
     }
 

@@ -9,6 +9,8 @@ public enum TLSFault: Error, Hashable, Sendable {
     case noKey(path: String)
     case keyOfAnother(keyPath: String, certificatePath: String)
     case notValidNow(path: String, from: String, to: String)
+    /// A renewed certificate lacks an advertised host that the one in use names.
+    case lacksHost(path: String, host: String)
     case unsoundCipherSuite(String)
     case noCipherSuite(versions: [String])
     case noRevocationList(path: String)
@@ -31,6 +33,8 @@ extension TLSFault: CustomStringConvertible {
             "the private key in \(keyPath) does not belong to the first certificate in \(certificatePath)"
         case .notValidNow(let path, let start, let end):
             "the certificate in \(path) is valid from \(start) to \(end), not now"
+        case .lacksHost(let path, let host):
+            "the certificate in \(path) does not name \(host), at which this node is reached"
         case .unsoundCipherSuite(let name): "cipher suite \(name) is unknown or not sound"
         case .noCipherSuite(let versions): "no cipher suite is left for \(versions.joined(separator: ", "))"
         case .noRevocationList(let path): "\(path) has no revocation list in PEM form"

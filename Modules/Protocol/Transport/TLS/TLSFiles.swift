@@ -2,6 +2,7 @@
 
 internal import COpenSSL
 internal import Certificates
+internal import Primitives
 
 /// What `TLSSettings` names, read and checked. Myelin's own connections use `context`, and libcurl gets the same
 /// contents as text, so no setting is interpreted twice.
@@ -15,6 +16,8 @@ internal import Certificates
     package private(set) var chain, key, authorities: String?
     /// This end's certificate.
     private(set) var certificate: PeerCertificate?
+    /// What was loaded, with this end's certificate first.
+    private(set) var material: [TLSMaterial] = []
 
     init(reading settings: TLSSettings) throws(TLSFault) {
         suites = try TLSCipherSuites(settings)
@@ -31,6 +34,7 @@ internal import Certificates
         }
         try trust(settings)
         if let path = settings.revocationPath { try revoke(path) }
+        material = unsafe TLSMaterial.all(in: context, chain: self.chain, settings)
     }
 
     deinit { unsafe SSL_CTX_free(context) }
@@ -80,6 +84,14 @@ internal import Certificates
             throw .noRevocationList(path: path)
         }
         unsafe myelin_tls_check_revocation(store)
+    }
+
+    /// Whether a peer that connects to `host`, a DNS name or a numeric address, finds it in this end's certificate.
+    func names(_ host: String) -> Bool {
+        defer { ERR_clear_error() }
+        guard let own = unsafe SSL_CTX_get0_certificate(context) else { return false }
+        guard NumericAddress.canonical(host) == nil else { return unsafe X509_check_ip_asc(own, host, 0) == 1 }
+        return unsafe X509_check_host(own, host, 0, UInt32(X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS), nil) == 1
     }
 
     /// Whether a revocation list contains `certificate`, an `X509`. This must be fast, because thousands of connections
