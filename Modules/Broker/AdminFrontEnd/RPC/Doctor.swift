@@ -355,8 +355,11 @@ extension Doctor {
     private func settingsOfControllers() -> [Admin.Finding] {
         let configs = facts.view.configs
         guard configs.settings[.quorumBootstrapServers] != nil else { return [] }
+        // A starting broker waits for its previous session by its own value of this one.
+        let alsoOfBrokers = BrokerKey.brokerSessionTimeoutMilliseconds.name
         let entries = configs.brokerEntries().filter { entry in
             entry.definition.effect == .onControllers && (entry.origin.isStatic || entry.origin == .dynamicBroker)
+                && entry.name != alsoOfBrokers
         }
         return entries.map { entry in
             let isReadOnly = entry.definition.scope == .readOnly
