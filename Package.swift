@@ -172,7 +172,10 @@ let coordinator: [Target] = [
         ]),
     module(
         "NodeRuntime", .off,
-        ["Primitives", "Text", "StorageEngine", "ClusterSecurity", "Settings", "Metadata", "Transport"]),
+        [
+            "Primitives", "Text", "WireProtocol", "AdminProtocol", "StorageEngine", "ClusterSecurity", "Settings",
+            "Metadata", "Transport", "Telemetry",
+        ]),
     module(
         "AdminPort", .off,
         ["Text", "ClusterSecurity", "Settings", "Transport", "HTTPRouting", "Telemetry", "NodeRuntime"]),

@@ -62,7 +62,7 @@ struct ClusterLogins: Sendable {
     private func askAsPortal<Answer>(
         _ question: (AdminClient) async throws(RPCError) -> Answer
     ) async throws(LoginFault) -> Answer {
-        try await ask(as: .node(.none, role: .portal, clusterID: "", wants: .broker), own, question)
+        try await ask(as: .portal, own, question)
     }
 
     private func ask<Answer>(

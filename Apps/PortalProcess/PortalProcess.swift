@@ -14,6 +14,8 @@ package struct PortalProcess: Server {
     private let server: PortalServer
     /// The admin endpoint; nil if the broker's endpoint serves both.
     private var endpoint: AdminEndpoint?
+    /// Nil in a standalone node, whose broker reports for the process.
+    private var announcer: PortalAnnouncer?
 
     /// Serves until the process is asked to stop.
     package static func run(settings: BrokerSettings, log: ProcessLog) async throws {
@@ -24,7 +26,7 @@ package struct PortalProcess: Server {
             settings, cluster: cluster, credentials: security.credentials, dataDirectory: folder)
         let logins = try ClusterLogins(cluster: cluster, credentials: security.credentials, log: log.events)
         let process = ServerProcess(log: log, threadCount: 1, credentials: security.credentials)
-        try await process.run { _, _ in
+        try await process.run { group, _ in
             var running = try await start(portal, log: log)
             let address = running.server.address
             if !settings[.adminEncrypted], !address.isLoopback {
@@ -37,6 +39,8 @@ package struct PortalProcess: Server {
                 await running.stop()
                 throw error
             }
+            running.announcer = PortalAnnouncer(of: running.server, cluster: cluster, settings, on: group.loops[0])
+            await running.announcer?.start()
             return running
         }
     }
@@ -74,6 +78,7 @@ package struct PortalProcess: Server {
     }
 
     package func stop() async {
+        await announcer?.stop()
         await endpoint?.shutDown()
         await server.stop()
     }

@@ -19,7 +19,8 @@ struct ControllerProcess: Server {
         log: ProcessLog
     ) async throws -> ControllerProcess {
         let controller = try await ControllerServer.start(
-            settings: settings, dataDirectory: dataDirectory, on: group, security: security, log: log.events)
+            settings: settings, dataDirectory: dataDirectory, on: group, build: (Version.build, Version.commit),
+            security: security, log: log.events)
         do {
             let endpoint = try await AdminEndpoint(
                 for: ObservedController(server: controller, policy: settings.accessPolicy),

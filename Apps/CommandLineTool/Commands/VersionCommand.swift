@@ -10,10 +10,10 @@ import WireProtocol
 
 struct VersionCommand: ParsableCommand, ToolCommand {
     static let configuration = CommandConfiguration(
-        commandName: "version", abstract: "Shows the versions of the tool and of the reachable brokers.",
+        commandName: "version", abstract: "Shows the versions of the tool and of every node.",
         discussion: """
-            A version ends with the commit of its build. Controllers and portals do not tell theirs to the cluster: \
-            see the first line of their log, or their metric myelin_build_info.
+            Lists brokers, controllers and portals. A version ends with the commit of its build. A node that does not \
+            answer, or is too old to report, is listed as unknown with the reason.
 
             EXAMPLES:
               myelin version
@@ -24,15 +24,16 @@ struct VersionCommand: ParsableCommand, ToolCommand {
 
     func run(in context: CommandEnvironment) async throws {
         let address = try common.connection.address(in: context)
-        let result: Result<Admin.ClusterInfoResponse, RPCError>
-        do throws(RPCError) { result = .success(try await info(address)) } catch { result = .failure(error) }
-        try context.show(VersionReport(address: address.text, info: result), as: common.output)
+        let result: Result<[Admin.NodeReport], RPCError>
+        do throws(RPCError) { result = .success(try await reports(address)) } catch { result = .failure(error) }
+        try context.show(VersionReport(address: address.text, nodes: result), as: common.output)
     }
 
-    private func info(_ address: NodeAddress) async throws(RPCError) -> Admin.ClusterInfoResponse {
-        let client = try await address.open(deadlineMilliseconds: 3000)
-        let result: Result<Admin.ClusterInfoResponse, RPCError>
-        do throws(RPCError) { result = .success(try await client.clusterInfo()) } catch { result = .failure(error) }
+    private func reports(_ address: NodeAddress) async throws(RPCError) -> [Admin.NodeReport] {
+        // The broker waits for the quorum, and then for each node that hangs.
+        let client = try await address.open(deadlineMilliseconds: 10_000)
+        let result: Result<[Admin.NodeReport], RPCError>
+        do throws(RPCError) { result = .success(try await client.nodeReports()) } catch { result = .failure(error) }
         await client.close()
         return try result.get()
     }
@@ -40,33 +41,38 @@ struct VersionCommand: ParsableCommand, ToolCommand {
 
 private struct VersionReport: Report {
     let address: String
-    let info: Result<Admin.ClusterInfoResponse, RPCError>
-
-    private var brokers: [Admin.BrokerInfo] { (try? info.get().brokers) ?? [] }
-
-    /// Those with a process of their own. They are listed, so that the brokers are not taken for the whole cluster.
-    private var controllers: [NodeID] {
-        ((try? info.get()).map(UpgradePlan.nodes) ?? []).filter { $0.role == .controller }.map(\.id).sorted()
-    }
+    let nodes: Result<[Admin.NodeReport], RPCError>
 
     var document: JSONValue {
-        let failure: RPCError? = if case .failure(let error) = info { error } else { nil }
+        let failure: RPCError? = if case .failure(let error) = nodes { error } else { nil }
         return [
-            "tool": .string(Build.version), "cluster": .string(address),
-            "brokers": .array(
-                brokers.map { ["nodeId": .integer($0.nodeID.rawValue), "version": .string($0.version)] }),
-            "controllers": .array(controllers.map { ["nodeId": .integer($0.rawValue), "version": .null] }),
-            "error": .error(failure),
+            "tool": .string(Build.version), "cluster": .string(address), "brokers": documents(of: .broker),
+            "controllers": documents(of: .controller), "portals": documents(of: .portal), "error": .error(failure),
         ]
+    }
+
+    private func documents(of role: NodeRole) -> JSONValue {
+        .array(
+            ((try? nodes.get()) ?? []).filter { $0.role == role }.map { node in
+                [
+                    "nodeId": .integer(node.nodeID.rawValue), "name": .string(node.name),
+                    "version": node.version.isEmpty && role != .broker ? .null : .string(node.version),
+                    "commit": node.commit.isEmpty ? .null : .string(node.commit), "startedAt": .time(node.startedAt),
+                    "error": .error(node.error),
+                ]
+            })
     }
 
     func lines(on terminal: Terminal) -> [String] {
         let first = "myelin \(Build.version)"
-        switch info {
-        case .success:
-            return [first] + brokers.map { "broker \($0.nodeID): \($0.version)".printable }
-                + controllers.map { "controller \($0): not reported; see its log or its metric myelin_build_info" }
+        switch nodes {
+        case .success(let nodes): return [first] + nodes.map { "\($0.name): \(build(of: $0))".printable }
         case .failure(let error): return [first, "no broker asked: \(error.message)".printable]
         }
+    }
+
+    private func build(of node: Admin.NodeReport) -> String {
+        guard let error = node.error else { return node.version }
+        return "unknown: \(error.message)" + (node.version.isEmpty ? "" : " (last seen: \(node.version))")
     }
 }

@@ -20,11 +20,28 @@ extension AdminClient {
     ///   - checks: Names of checks to run; empty runs all.
     ///   - mayWrite: Whether "all" includes writing records to each broker's disk and reading them back.
     public func doctor(checks: [String] = [], mayWrite: Bool = false) async throws(RPCError) -> Admin.DoctorResponse {
-        var response = try await call(Admin.doctor, .with { ($0.checks, $0.mayWrite) = (checks, mayWrite) })
+        let ofNodes = Admin.NodeReport.checkNames.filter { checks.isEmpty || checks.contains($0) }
+        let ofBroker = checks.filter { !ofNodes.contains($0) }
+        let asksBroker = checks.isEmpty || !ofBroker.isEmpty
+        var response = Admin.DoctorResponse()
+        if asksBroker {
+            response = try await call(Admin.doctor, .with { ($0.checks, $0.mayWrite) = (ofBroker, mayWrite) })
+        }
         let readBack = Admin.Finding.readBackCheck
         if mayWrite, checks.isEmpty, !response.checksRun.contains(readBack) {
             let place = response.findings.firstIndex { $0.severity == .info } ?? response.findings.endIndex
             response.findings.insert(.unknownToOlderVersion([readBack], of: "cluster"), at: place)
+        }
+        guard !ofNodes.isEmpty else { return response }
+        do throws(RPCError) {
+            NodeChecks(try await nodeReports()).add(ofNodes, to: &response)
+        } catch {
+            guard asksBroker else { throw error }
+            // What the broker has found still counts.
+            let place = response.findings.firstIndex { $0.severity == .info } ?? response.findings.endIndex
+            let gap = Admin.Finding.notChecked(ofNodes, of: "cluster", because: error.message, remedy: error.remedy)
+            response.findings.insert(gap, at: place)
+            response.verdict.checks += ofNodes.map { Admin.Check($0, unknownBecause: error.message) }
         }
         return response
     }

@@ -22,7 +22,8 @@ private let membershipSettings: [SettingDefinition] = [
     SettingDefinition(
         "myelin.rpc.advertised.host", .string, default: nil, .nonEmpty,
         meaning:
-            "Host at which other nodes and the myelin tool reach this node by RPC. Not set: the machine's host name."),
+            "Host at which other nodes and the myelin tool reach this node by RPC, and by which a portal is listed. Not set: the machine's host name."
+    ),
     SettingDefinition(
         "myelin.rpc.host", .string, default: nil, .nonEmpty,
         meaning: "Address on which a controller listens for RPC; :: means all addresses. Not set: its advertised host."),

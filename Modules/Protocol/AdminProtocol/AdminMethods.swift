@@ -22,6 +22,11 @@ public enum Admin {
         UnaryMethod<BrokerUnregisterRequest, BrokerUnregisterResponse>(0x0109, "BrokerUnregister", isMutating: true)
     public static let voterChange =
         UnaryMethod<VoterChangeRequest, VoterChangeResponse>(0x010a, "VoterChange", isMutating: true)
+    /// A controller answers it too, for itself and only to nodes.
+    public static let nodeList = UnaryMethod<NodeListRequest, NodeListResponse>(0x010e, "NodeList")
+    /// What a portal tells every broker every two seconds.
+    public static let portalAnnounce =
+        UnaryMethod<PortalAnnounceRequest, PortalAnnounceResponse>(0x010f, "PortalAnnounce")
 
     public static let topicList = UnaryMethod<TopicListRequest, TopicListResponse>(0x0110, "TopicList")
     public static let topicDescribe = UnaryMethod<TopicDescribeRequest, TopicDescribeResponse>(0x0111, "TopicDescribe")
@@ -185,6 +190,7 @@ public enum Admin {
         clusterInfo, health, doctor, metrics,
         balance, featureUpdate, brokerDrain, brokerStop,
         brokerUnregister, voterChange,
+        nodeList, portalAnnounce,
         topicList, topicDescribe, topicCreate, topicAlter,
         topicDelete, topicTrim, copyGraph, partitionList,
         partitionMove, partitionMoveList, leaderElect,

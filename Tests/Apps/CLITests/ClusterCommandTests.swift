@@ -355,6 +355,24 @@ struct ClusterCommandTests {
             #expect(done.status == .success, "\(done.errors)")
             #expect(node.read(\.stopped) == [NodeID(1), NodeID(2), NodeID(3)])
             #expect(done.errors.contains("broker 3 is back and in sync after"))
+            #expect(done.output.contains("6 of 6 nodes compared") && done.output.contains("upgrade --finalize"))
+        }
+    }
+
+    @Test("a controller that is too old to report holds no upgrade up, but is named in place of --finalize")
+    func olderController() async throws {
+        try await ScriptedNode.with { node in
+            node.change {
+                $0.cluster.controllers.removeLast(2)
+                $0.controllerReport.error = .olderNode
+            }
+            let run = await tool([
+                "cluster", "upgrade", "--only", "controllers", "--yes", "--restart-command", "true", "--cluster",
+                node.address,
+            ])
+            #expect(run.status == .success, "\(run.errors)")
+            #expect(run.output.contains("unknown whether the command has restarted controller 1: it runs an older"))
+            #expect(run.output.contains("builds unknown: controller 1") && !run.output.contains("--finalize"))
         }
     }
 
@@ -518,6 +536,26 @@ struct UpgradePlanTests {
         #expect(UpgradePlan.absence(of: observer, since: Timestamp(0), in: info) == nil)
         info.controllers[3].lastContactMilliseconds = 60_000
         #expect(UpgradePlan.absence(of: observer, since: Timestamp(0), in: info) == "controller 4 does not keep up")
+        #expect(!UpgradePlan.nodes(of: info).contains(observer), "it was removed and stopped")
+    }
+
+    @Test("only a new start time shows a restart, and a portal must be ready again")
+    func evidence() {
+        let before = Admin.NodeReport.with { ($0.role, $0.host, $0.port) = (.portal, "p1", 8080) }
+        let portal = UpgradePlan.portals(in: [before])[0]
+        func evidence(_ after: Admin.NodeReport...) -> RestartEvidence {
+            UpgradePlan.evidence(of: portal, before: [before], after: after)
+        }
+        #expect(evidence() == .pending("portal p1:8080 has not started again"))
+        #expect(evidence(before) == evidence())
+        var after = before
+        after.startedAt = Timestamp(1)
+        #expect(evidence(after) == .restarted)
+        after.obstacle = "no rows"
+        #expect(evidence(after) == .pending("portal p1:8080 is not ready: no rows"))
+        let older = Admin.NodeReport(missing: .portal, .none, because: .olderNode)
+        #expect(evidence(older) == .unknown(RPCError.olderNode.message))
+        #expect(UpgradePlan.portals(in: [older]).isEmpty)
     }
 
     @Test("whatever is not well is in the way")

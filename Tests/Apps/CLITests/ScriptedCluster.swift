@@ -41,6 +41,7 @@ extension Admin.ClusterInfoResponse {
 extension SharedState {
     func registerCluster(in service: inout RPCService) {
         service.on(Admin.clusterInfo) { [self] _, _ in try clusterInfo() }
+        service.on(Admin.nodeList) { [self] _, _ in .with { $0.nodes = nodeReports() } }
         service.on(Admin.partitionMove) { [self] request, _ in move(request) }
         service.on(Admin.partitionMoveList) { [self] _, _ in partitionMoves() }
         service.on(Admin.leaderElect) { [self] request, _ in elect(request) }
@@ -66,6 +67,22 @@ extension SharedState {
                 cluster.controllers[1].lastContactMilliseconds = Int64(silence)
             }
             return cluster
+        }
+    }
+
+    /// The controllers have started again when one has become silent.
+    private func nodeReports() -> [Admin.NodeReport] {
+        mutex.withLock { state in
+            let brokers = state.cluster.brokers.map { broker in
+                Admin.NodeReport.with { ($0.role, $0.nodeID, $0.version) = (.broker, broker.nodeID, broker.version) }
+            }
+            return brokers
+                + state.cluster.controllers.map { controller in
+                    var report = state.controllerReport
+                    (report.role, report.nodeID) = (.controller, controller.nodeID)
+                    report.startedAt = Timestamp(state.silentSince == nil ? 1_000 : 2_000)
+                    return report
+                }
         }
     }
 

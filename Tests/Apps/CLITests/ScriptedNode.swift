@@ -31,6 +31,8 @@ final class ScriptedNode: Sendable {
         var drains: [Admin.BrokerDrainRequest] = []
         /// Since when controller 2 answers nobody; nil while it does.
         var silentSince: ContinuousClock.Instant?
+        /// Stands for the report of each controller; with an `error`, they give none.
+        var controllerReport = Admin.NodeReport.with { $0.version = "0.1.0" }
         var stopped: [NodeID] = []
         /// A stopped broker has started again when it is asked for next.
         var startsStopped = true

@@ -262,7 +262,9 @@ class Cluster:
 
     def portal_settings(self, node):
         settings = {
+            "node.id": node.id,
             "log.dirs": self.data(node),
+            "myelin.rpc.advertised.host": node.host,
             "myelin.portal.cluster": ",".join(one.rpc for one in self.of("broker")),
             "myelin.portal.host": node.host,
             "myelin.portal.port": node.portal_port,

@@ -76,10 +76,10 @@ struct Deployment {
             "ssl.keystore.location": certificate, "ssl.truststore.location": "\(Self.installed)/ca.pem",
             "myelin.ssl.crl.location": "\(Self.installed)/ca.crl", "myelin.rpc.tls": "required",
             "myelin.admin.tls": "true", "myelin.admin.port": "\(node.adminAddress.port)",
+            "myelin.rpc.advertised.host": node.member.host,
         ]
         if node.entry.role != .portal {
             settings["node.id"] = "\(node.member.id)"
-            settings["myelin.rpc.advertised.host"] = node.member.host
             settings["controller.quorum.bootstrap.servers"] = addresses(.controller)
             settings["authorizer.class.name"] = "StandardAuthorizer"
         }

@@ -11,7 +11,7 @@ struct DoctorCommand: ParsableCommand, ToolCommand {
     static let configuration = CommandConfiguration(
         commandName: "doctor", abstract: "Diagnoses problems and suggests fixes.",
         discussion: """
-            Asks the node to examine itself and the cluster. Where no node answers, looks at the address from here: is \
+            Asks a broker to examine the cluster, and compares the builds and certificates of all nodes. Where no node answers, looks at the address from here: is \
             the name known, the port open, and who speaks there? Exits with 1 when something is wrong or was not \
             checked; infos alone are not. Every broker writes a few records to a scratch log, reads them back and \
             removes it.

@@ -343,6 +343,11 @@ public enum MetricCatalogue {
         "process_start_time_seconds", .greatestGauge, .seconds, mayBeUnknown: true,
         help: "As myelin_process_start_time_seconds.")
 
+    public static let tlsTimeLeft = Metric(
+        "myelin_tls_certificate_left_seconds", .gauge, .seconds, ["kind", "file", "subject"],
+        help:
+            "Time until a certificate or an authority that the process has loaded expires, or until the next update of a revocation list (kind revocations) is due."
+    )
     public static let buildInfo = Metric(
         "myelin_build_info", .greatestGauge, .one, ["version", "commit", "disk"],
         help: "Always 1: what this node was built of, and the disk mechanism it runs on.")
@@ -385,6 +390,6 @@ public enum MetricCatalogue {
     /// What every node exports about its process.
     public static let process = [
         residentBytes, processorTime, openDescriptors, descriptorsMax, startTime, commonResidentBytes,
-        commonProcessorTime, commonOpenDescriptors, commonDescriptorsMax, commonStartTime, buildInfo,
+        commonProcessorTime, commonOpenDescriptors, commonDescriptorsMax, commonStartTime, tlsTimeLeft, buildInfo,
     ]
 }

@@ -3,6 +3,7 @@
 package import Erasing
 package import KafkaFrontEnd
 package import Linking
+internal import NodeRuntime
 internal import Primitives
 package import Restoring
 internal import Settings
@@ -83,6 +84,7 @@ package final class NodeObserver: Sendable {
             set.add(age.clampedTimes(1_000_000), to: MetricCatalogue.snapshotAge)
         }
         addCertificates(to: &set, at: shards.loops[0].wallClock)
+        set.addTLSMaterial(at: shards.loops[0].wallClock)
         let unanswered = lag.unansweredShards.union(fresh.indices.filter { fresh[$0] == nil })
         set.add(Int64(unanswered.count), to: MetricCatalogue.unansweredShards)
         set.add(process.suppressedLogLineCount(), to: MetricCatalogue.suppressedLogLines)
@@ -112,7 +114,7 @@ package final class NodeObserver: Sendable {
         for (address, listener) in zip(settings[.listeners].addresses, listeners) {
             guard let certificate = listener.certificate else { continue }
             let milliseconds = certificate.endsAt.rawValue - now.rawValue
-            set.add(milliseconds * 1_000_000, to: MetricCatalogue.certificateTimeLeft, address.name)
+            set.add(milliseconds.clampedTimes(1_000_000), to: MetricCatalogue.certificateTimeLeft, address.name)
         }
     }
 

@@ -33,7 +33,7 @@ package struct AdminService: Sendable {
         links = LinkRoutes(adapter: BrokerAdapter(node, snapshotKeeper: observer.snapshotKeeper), observer: observer)
         restores = RestoreRoutes(links.adapter, keeper: observer.snapshotKeeper)
         subjects = [
-            ClusterService(node: node, process: process),
+            ClusterService(node: node, process: process), NodeListService(node: node, process: process),
             BrokerService(node: node, process: process, onStopRequest: onStopRequest),
             DoctorService(node: node, observer: observer, links: links.links),
             MetricsService(node: node, observer: observer, process: process),

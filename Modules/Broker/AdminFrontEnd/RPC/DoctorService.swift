@@ -76,7 +76,7 @@ struct DoctorService: RPCSubject {
 
     private func checks(named names: [String], mayWrite: Bool) throws(RPCError) -> [DoctorCheck] {
         for name in names where DoctorCheck(rawValue: name) == nil {
-            let known = DoctorCheck.allCases.map(\.rawValue)
+            let known = DoctorCheck.allCases.map(\.rawValue) + Admin.NodeReport.checkNames
             let nearest = Spelling.nearest(to: name, among: known)
             throw RPCError(
                 .invalidRequest, "there is no check '\(name)'",

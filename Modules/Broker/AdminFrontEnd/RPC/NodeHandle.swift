@@ -17,6 +17,7 @@ final class NodeHandle: Sendable {
     let peers: PeerBrokers
     /// Where the RPC server answers, known once it listens.
     let address = Mutex<NetworkAddress?>(nil)
+    let portals = Mutex(PortalBoard())
 
     init(shards: ShardSet, identity: BrokerIdentity, peers: PeerBrokers) {
         (self.shards, self.identity, self.peers) = (shards, identity, peers)

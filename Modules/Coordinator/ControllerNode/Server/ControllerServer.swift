@@ -85,9 +85,11 @@ public final class ControllerServer: Sendable {
     ///   - settings: `node.id`, `myelin.rpc.port` and the quorum's.
     ///   - group: Its first loop runs the controller.
     ///   - security: How other nodes prove who they are.
+    ///   - build: What the controller reports to a broker that asks.
     /// - Throws: `ControllerStartFailure`.
     public static func start(
         settings: BrokerSettings, dataDirectory path: String, on group: ShardLoopGroup,
+        build: (version: String, commit: String) = ("unknown", "unknown"),
         security: RPCServerSecurity = RPCServerSecurity(), log: EventLog
     ) async throws -> ControllerServer {
         let disk = try disk(path, settings[.diskMechanism].preference)
@@ -104,7 +106,8 @@ public final class ControllerServer: Sendable {
             clockSkewMillisecondsMax: Int64(settings[.clockSkewMillisecondsMax]), incarnation: .random(using: &entropy),
             loop: loop, log: log)
         // Listen before opening the folder, so that nothing is changed if the port is in use.
-        let server = try await listen(settings, own, member, folder, on: group, security)
+        let service = Self.service(of: member, node, build)
+        let server = try await listen(settings, own, service, folder, on: group, security)
         do {
             try await open(disk, member, settings, path, entropy: entropy.split())
             try await refuseCopy(member, path)
@@ -232,15 +235,33 @@ public final class ControllerServer: Sendable {
         } catch { throw ControllerStartFailure.folderRefused(path: path, error) }
     }
 
+    /// The methods of the quorum, and the controller's report of itself.
+    private static func service(
+        of member: ControllerLoop, _ node: NodeID, _ build: (version: String, commit: String)
+    ) -> RPCService {
+        var service = member.service
+        service.on(Admin.nodeList) { [loop = member.loop, startedAt = member.loop.wallClock] _, context in
+            // Brokers check the ACLs of operators.
+            guard context.client.node != nil else {
+                throw RPCError(.unauthorized, "a controller reports only to nodes", remedy: "Ask a broker.")
+            }
+            let report = Admin.NodeReport(
+                .controller, node, version: build.version, commit: build.commit, startedAt: startedAt,
+                now: loop.wallClock)
+            return .with { $0.nodes = [report] }
+        }
+        return service
+    }
+
     private static func listen(
-        _ settings: BrokerSettings, _ own: Controller.ControllerEndpoint, _ member: ControllerLoop,
+        _ settings: BrokerSettings, _ own: Controller.ControllerEndpoint, _ service: RPCService,
         _ folder: DataFolderIdentity, on group: ShardLoopGroup, _ security: RPCServerSecurity
     ) async throws -> RPCServer {
         do {
             return try await RPCServer.bind(
                 host: settings[.rpcHost] ?? own.host, port: settings[.rpcPort], group: group,
                 hello: .node(folder.node, role: .controller, clusterID: folder.clusterID.text),
-                service: member.service, catalogue: Admin.methods + Controller.methods, security: security,
+                service: service, catalogue: Admin.methods + Controller.methods, security: security,
                 limits: .betweenControllers)
         } catch { throw ControllerStartFailure.listener(error) }
     }

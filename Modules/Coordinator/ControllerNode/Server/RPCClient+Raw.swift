@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
-internal import Transport
-internal import WireProtocol
+package import Transport
+package import WireProtocol
 
 extension RPCClient {
     /// One request, one response, on the loop and without a task.
@@ -26,7 +26,7 @@ extension RPCClient {
 
 extension ShardLoop {
     /// Asks several nodes at once, each over a connection of its own. The answers are in the order of the addresses.
-    func askEach<Request, Response>(
+    package func askEach<Request, Response>(
         _ addresses: [NetworkAddress], as hello: Hello, _ method: UnaryMethod<Request, Response>, _ request: Request,
         withinMilliseconds milliseconds: Int64
     ) async -> [(address: NetworkAddress, answer: Result<Response, RPCError>)] {

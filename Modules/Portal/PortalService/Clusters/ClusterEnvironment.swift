@@ -50,7 +50,7 @@ package final class ClusterEnvironment: Sendable {
         clientTrust = settings.clientTrust
         rpcAddresses = settings.bootstrap
         rpcUsesTLS = settings.credentials.tls != nil
-        let hello = Hello.node(.none, role: .portal, clusterID: "", wants: .broker)
+        let hello = Hello.portal
         admin = try AdminClient(
             address: settings.bootstrap, hello: hello, deadlineMilliseconds: clock.milliseconds(of: .call),
             credentials: settings.credentials)

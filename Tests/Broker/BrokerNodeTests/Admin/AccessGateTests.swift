@@ -44,7 +44,7 @@ private enum Caller: String, CaseIterable {
         switch self {
         case .anonymous, .stranger, .denied: everybody.contains(method.name)
         case .literal, .prefixed: everybody.contains(method.name) || aboutResources.contains(method.name)
-        case .wildcard: method != Admin.auditAppend.descriptor
+        case .wildcard: ![Admin.auditAppend.descriptor, Admin.portalAnnounce.descriptor].contains(method)
         }
     }
 }

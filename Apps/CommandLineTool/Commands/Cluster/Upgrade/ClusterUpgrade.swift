@@ -4,7 +4,6 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import Primitives
-import Text
 import WireProtocol
 
 struct ClusterUpgrade: ParsableCommand, NodeCommand {
@@ -12,16 +11,16 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
         commandName: "upgrade", abstract: "Performs a rolling restart or upgrade without downtime.",
         discussion: """
             Install the new version on every machine first. Controllers come first, the active one last of them, then \
-            brokers. Before each node, no partition must have been under-replicated and the quorum complete for 3 s; \
-            after it, waits until it is back and in sync. Stops at the first node that does not come back; run the \
+            brokers, then portals. Before each node, no partition must have been under-replicated and the quorum complete for 3 s; \
+            after it, waits until it has started again and is in sync. Stops at the first node that does not come back; run the \
             same command again to continue. After Ctrl-C the node that is being restarted still comes back, and no \
             other is touched.
 
             --restart-command is run by /bin/sh with {role}, {id} and {host} replaced, without a terminal: it cannot ask for a \
-            password. Without it, brokers are asked to stop and their supervisor must start them again; controllers cannot be \
-            asked, so it takes --only brokers.
+            password. Without it, brokers are asked to stop and their supervisor must start them again; controllers and portals \
+            cannot be asked, so it takes --only brokers.
 
-            When all nodes run the new version, --finalize raises the features. Until then, going back is installing the old \
+            At the end it compares the builds of all nodes. When they run the new one, --finalize raises the features. Until then, going back is installing the old \
             version and running the command again; --rollback lowers features as far as nothing that is stored is lost.
 
             EXAMPLES:
@@ -30,6 +29,8 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
                 --restart-command 'systemctl -H root@{host} restart myelin-controller'
               myelin cluster upgrade --only brokers --yes \\
                 --restart-command 'systemctl -H root@{host} restart myelin-broker@{id}'
+              myelin cluster upgrade --only portals --yes \\
+                --restart-command 'systemctl -H root@{host} restart myelin-portal'
               myelin cluster upgrade --finalize
             """)
 
@@ -61,31 +62,38 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let info = try await node.client.clusterInfo()
         if finalize || rollback { return try await changeLevels(info, node, context) }
-        let nodes = UpgradePlan.nodes(of: info).filter { only?.includes($0.role) ?? true }
+        var nodes = UpgradePlan.nodes(of: info).filter { only?.includes($0.role) ?? true }
+        // Without a command the brokers can still be restarted, and the verdict names the portals that stay behind.
+        if only == .portals || only == nil && (restartCommand != nil || confirmation.validateOnly) {
+            nodes += UpgradePlan.portals(in: try await node.client.nodeReports())
+        }
         if confirmation.validateOnly {
-            let report = UpgradeReport(nodes: nodes, steps: [], connection: common.connection)
+            let report = UpgradeReport(nodes: nodes, steps: [], outcome: nil, connection: common.connection)
             return try context.show(report, as: common.output)
         }
-        if restartCommand == nil, let controller = nodes.first(where: { $0.role == .controller }) {
+        if restartCommand == nil, let other = nodes.first(where: { $0.role != .broker }) {
             throw Failure.usage(
-                "\(controller) cannot be asked to restart",
+                "\(other) cannot be asked to restart",
                 advice: [
-                    "Say how with --restart-command, or restart the controllers by hand and add --only brokers."
+                    "Say how with --restart-command, or restart the \(other.role)s by hand and add --only brokers."
                 ])
         }
         try context.confirm(
             [
                 "This restarts \(nodes.map(\.description).joined(separator: ", ")) of \(node.address.text), one after "
                     + "the other."
-            ], "Restart them?", unless: confirmation.yes)
+            ], "Restart them?", unless: confirmation.yes || nodes.isEmpty)
         let roster = try Roster(node.client, info, at: node.address)
         let restart = RollingRestart(
             roster: roster, context: context, connection: common.connection, restartCommand: restartCommand,
             timeout: .milliseconds(timeout.milliseconds))
         let result: Result<[RollingRestart.Step], any Error>
         do { result = .success(try await restart.run(nodes)) } catch { result = .failure(error) }
+        var outcome: UpgradeOutcome?
+        if case .success = result { outcome = await UpgradeOutcome(asking: roster) }
         await roster.close()
-        let report = UpgradeReport(nodes: nodes, steps: try result.get(), connection: common.connection)
+        let report = UpgradeReport(
+            nodes: nodes, steps: try result.get(), outcome: outcome, connection: common.connection)
         try context.show(report, as: common.output)
     }
 
@@ -152,39 +160,13 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
 
 /// Which nodes an upgrade restarts.
 enum UpgradeScope: String, CaseIterable, ExpressibleByArgument, Sendable {
-    case brokers, controllers
+    case brokers, controllers, portals
 
-    func includes(_ role: UpgradeNode.Role) -> Bool { (self == .brokers) == (role == .broker) }
-}
-
-struct UpgradeReport: Report {
-    let nodes: [UpgradeNode]
-    /// Empty for a plan.
-    let steps: [RollingRestart.Step]
-    let connection: ConnectionOptions
-
-    var document: JSONValue {
-        [
-            "nodes": .array(
-                nodes.map { node in
-                    let step = steps.first { $0.node == node }
-                    return [
-                        "role": .string(node.role.rawValue), "nodeId": .integer(node.id.rawValue),
-                        "host": .string(node.host), "restarted": .boolean(step != nil),
-                        "elapsedMilliseconds": .optional(step.map { $0.elapsed.nanoseconds / 1_000_000 }),
-                    ]
-                })
-        ]
-    }
-
-    func lines(on terminal: Terminal) -> [String] {
-        guard !steps.isEmpty else { return nodes.map { "would restart \($0) on \($0.host)".printable } }
-        let longest = steps.map { $0.elapsed.nanoseconds }.max() ?? 0
-        return [
-            "restarted \(Units.count(Int64(steps.count), "node")); the slowest took "
-                + Units.duration(milliseconds: longest / 1_000_000),
-            "When the new version is healthy: "
-                + connection.repeated(in: "myelin cluster upgrade --finalize"),
-        ]
+    func includes(_ role: UpgradeNode.Role) -> Bool {
+        switch self {
+        case .brokers: role == .broker
+        case .controllers: role == .controller
+        case .portals: role == .portal
+        }
     }
 }

@@ -11,6 +11,8 @@ struct RollingRestart {
     struct Step: Sendable {
         let node: UpgradeNode
         let elapsed: Duration
+        /// Why it is not known whether the process was replaced; nil if its start time shows that.
+        let doubt: String?
     }
 
     private static let interval = Duration.milliseconds(500)
@@ -39,13 +41,23 @@ struct RollingRestart {
             // Later nodes need no wait here, because the previous restart ended by waiting for a healthy cluster.
             if index == 0 { try await untilWell(before: node) { progress.update(share, "before \(node): \($0)") } }
             let start = ContinuousClock.now
-            let startedAt = try await startTime(of: node)
-            progress.update(share, "restarting \(node)")
-            try await finishing(node, progress) {
-                try await restart(node)
-                try await untilBack(node, startedAt) { progress.update(share, "\(node): \($0)") }
+            let info = try await roster.ask(until: .now + timeout) { try await $0.clusterInfo() }
+            guard
+                node.role == .portal
+                    || UpgradePlan.nodes(of: info).contains(where: { ($0.role, $0.id) == (node.role, node.id) })
+            else {
+                progress.finish()
+                context.console.tell("\(node) has left the cluster, and is not restarted")
+                continue
             }
-            steps.append(Step(node: node, elapsed: .now - start))
+            let startedAt = info.brokers.first { $0.nodeID == node.id }?.startedAt ?? Timestamp(0)
+            let before = try await reports(for: node)
+            progress.update(share, "restarting \(node)")
+            let doubt = try await finishing(node, progress) {
+                try await restart(node)
+                return try await untilBack(node, startedAt, before) { progress.update(share, "\(node): \($0)") }
+            }
+            steps.append(Step(node: node, elapsed: .now - start, doubt: doubt))
             progress.finish()
             let took = Units.duration(milliseconds: (ContinuousClock.now - start).nanoseconds / 1_000_000)
             context.console.note("\(node) is back and in sync after \(took)")
@@ -77,12 +89,23 @@ struct RollingRestart {
         }
     }
 
-    private func untilBack(_ node: UpgradeNode, _ startedAt: Timestamp, _ tell: (String) -> Void) async throws {
+    /// - Returns: The step's `doubt`.
+    private func untilBack(
+        _ node: UpgradeNode, _ startedAt: Timestamp, _ before: [Admin.NodeReport], _ tell: (String) -> Void
+    ) async throws -> String? {
+        var doubt: String?
         let deed = restartCommand == nil ? "stopped" : "restarted"
         do {
             try await untilCalm(tell) { info in
-                UpgradePlan.absence(of: node, since: startedAt, in: info).map { [$0] }
-                    ?? UpgradePlan.obstacles(in: info)
+                if let absence = UpgradePlan.absence(of: node, since: startedAt, in: info) { return [absence] }
+                if node.role != .broker {
+                    switch UpgradePlan.evidence(of: node, before: before, after: try await reports(for: node)) {
+                    case .pending(let absence): return [absence]
+                    case .unknown(let reason): doubt = reason
+                    case .restarted: doubt = nil
+                    }
+                }
+                return UpgradePlan.obstacles(in: info)
             } refusal: { obstacles in
                 Failure(
                     "\(node) was \(deed), and \(obstacles.joined(separator: ", "))",
@@ -93,19 +116,20 @@ struct RollingRestart {
             throw Failure(
                 "\(node) was \(deed), and nothing has started it again: \(error.message)", advice: remedies(for: node))
         }
+        return doubt
     }
 
     /// Returns once there has been no obstacle for `calm`. Throws `refusal` if there still is one after `timeout`.
     @discardableResult
     private func untilCalm(
-        _ tell: (String) -> Void, _ obstacles: (Admin.ClusterInfoResponse) -> [String],
+        _ tell: (String) -> Void, _ obstacles: (Admin.ClusterInfoResponse) async throws -> [String],
         refusal: ([String]) -> Failure
     ) async throws -> Admin.ClusterInfoResponse {
         let deadline = ContinuousClock.now + timeout
         var calmSince: ContinuousClock.Instant?
         while true {
             let info = try await roster.ask(until: deadline) { try await $0.clusterInfo() }
-            let found = obstacles(info)
+            let found = try await obstacles(info)
             let now = ContinuousClock.now
             if found.isEmpty {
                 let start = calmSince ?? now
@@ -120,18 +144,18 @@ struct RollingRestart {
         }
     }
 
-    private func startTime(of node: UpgradeNode) async throws -> Timestamp {
-        guard node.role == .broker else { return Timestamp(0) }
-        let info = try await roster.ask(until: .now + timeout) { try await $0.clusterInfo() }
-        return info.brokers.first { $0.nodeID == node.id }?.startedAt ?? Timestamp(0)
+    /// None for a broker, whose start time every version tells with the cluster's state.
+    private func reports(for node: UpgradeNode) async throws -> [Admin.NodeReport] {
+        guard node.role != .broker else { return [] }
+        return try await roster.ask(until: .now + timeout) { try await $0.nodeReports() }
     }
 
     // MARK: Restarting
 
     /// Runs `work` to its end even if the command is interrupted, because a node that is down must come back.
-    private func finishing(
-        _ node: UpgradeNode, _ progress: Progress, _ work: @escaping @Sendable () async throws -> Void
-    ) async throws {
+    private func finishing<Value: Sendable>(
+        _ node: UpgradeNode, _ progress: Progress, _ work: @escaping @Sendable () async throws -> Value
+    ) async throws -> Value {
         context.lastWords.prepare {
             progress.finish()
             context.console.tell(
@@ -139,7 +163,7 @@ struct RollingRestart {
         }
         defer { context.lastWords.prepare(nil) }
         let task = Task { try await work() }
-        try await withTaskCancellationHandler {
+        return try await withTaskCancellationHandler {
             try await task.value
         } onCancel: {
             progress.finish()
@@ -149,8 +173,9 @@ struct RollingRestart {
 
     private func remedies(for node: UpgradeNode) -> [String] {
         let command = restartCommand.flatMap { UpgradePlan.command($0, for: node) }
+        let list = node.role == .portal ? "myelin version" : "myelin cluster \(node.role)s"
         return [
-            "See whether it is back: " + connection.repeated(in: "myelin cluster \(node.role)s"),
+            "See whether it is back: " + connection.repeated(in: list),
             command.map { "If not: \($0)" } ?? "If not, no supervisor started it: do so on \(node.host).",
         ]
     }

@@ -1,25 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import AdminClient
 package import AdminProtocol
 package import Primitives
 import WireProtocol
 
 /// A process that an upgrade restarts.
 package struct UpgradeNode: Hashable, Sendable, CustomStringConvertible {
-    package enum Role: String, Sendable { case controller, broker }
+    package enum Role: String, Sendable { case controller, broker, portal }
 
     package let role: Role
     package let id: NodeID
     /// The host that the node registered with.
     package let host: String
+    /// As in the node's report.
+    package let description: String
 
-    package init(role: Role, id: NodeID, host: String) {
+    /// - Parameter name: For a portal, which its id does not identify.
+    package init(role: Role, id: NodeID, host: String, name: String? = nil) {
         self.role = role
         self.id = id
         self.host = host
+        description = name ?? "\(role.rawValue) \(id)"
     }
+}
 
-    package var description: String { "\(role.rawValue) \(id)" }
+/// What the reports of the nodes say about the restart of one.
+package enum RestartEvidence: Equatable, Sendable {
+    case restarted
+    /// With a clause that names the node.
+    case pending(String)
+    /// Waiting would not tell more. An upgrade goes on, or none could begin at a version without reports.
+    case unknown(String)
 }
 
 /// Which nodes are restarted, in which order, and when the next one may be.
@@ -31,15 +43,19 @@ package enum UpgradePlan {
     /// controller is the last of them, so that leadership changes only once.
     package static func nodes(of info: Admin.ClusterInfoResponse) -> [UpgradeNode] {
         let brokers = info.brokers.map { UpgradeNode(role: .broker, id: $0.nodeID, host: $0.rpcHost) }
-        let brokerAddresses = Set(
-            info.brokers.flatMap { $0.endpoints.filter { $0.listenerName == "RPC" }.map(\.shown) })
-        // A controller inside a broker's process is restarted with it.
-        let controllers = info.controllers.filter { controller in
-            !controller.endpoints.contains { brokerAddresses.contains($0.shown) }
-        }.sorted { ($0.isActive ? 1 : 0, $0.nodeID) < ($1.isActive ? 1 : 0, $1.nodeID) }
+        // A controller that was removed and stopped stays an observer for a while, and must not be started again.
+        let controllers = info.separateControllers.filter { $0.isVoter || $0.isActive || $0.isHeard }
+            .sorted { ($0.isActive ? 1 : 0, $0.nodeID) < ($1.isActive ? 1 : 0, $1.nodeID) }
         return controllers.map {
             UpgradeNode(role: .controller, id: $0.nodeID, host: $0.endpoints.first?.host ?? "")
         } + brokers
+    }
+
+    /// The portals that run and have told where. They come last, because a new portal may need new brokers.
+    package static func portals(in reports: [Admin.NodeReport]) -> [UpgradeNode] {
+        reports.filter { $0.role == .portal && $0.error == nil }.map {
+            UpgradeNode(role: .portal, id: $0.nodeID, host: $0.host, name: $0.name)
+        }
     }
 
     /// The problems that must clear before a node may be stopped; empty if there are none.
@@ -79,7 +95,28 @@ package enum UpgradePlan {
         case .controller:
             let isBack = info.controllers.contains { $0.nodeID == node.id && ($0.isActive || $0.keepsUp) }
             return isBack ? nil : "\(node) does not keep up"
+        case .portal: return nil
         }
+    }
+
+    /// Compares the report of a controller or a portal with the one from before its restart.
+    package static func evidence(
+        of node: UpgradeNode, before: [Admin.NodeReport], after: [Admin.NodeReport]
+    ) -> RestartEvidence {
+        let old = before.first { $0.name == node.description }
+        // A portal that was rolled back to a version without reports comes back under another name.
+        let older = after.first { node.role == .portal && $0.role == .portal && $0.isOfOlderVersion }
+        let isNewlyOlder = older != nil && !before.contains { $0.name == older?.name }
+        guard let new = after.first(where: { $0.name == node.description }) ?? (isNewlyOlder ? older : nil) else {
+            return .pending("\(node) has not started again")
+        }
+        if let error = new.error {
+            return new.isOfOlderVersion ? .unknown(error.message) : .pending("\(node): \(error.message)")
+        }
+        guard let old, old.error == nil else { return .unknown("it gave no report before the restart") }
+        guard new.startedAt != old.startedAt else { return .pending("\(node) has not started again") }
+        return new.obstacle.isEmpty || !old.obstacle.isEmpty
+            ? .restarted : .pending("\(node) is not ready: \(new.obstacle)")
     }
 
     /// The command that restarts `node`.
@@ -125,9 +162,8 @@ extension Admin.BrokerInfo {
 }
 
 extension Admin.ControllerInfo {
+    fileprivate var isHeard: Bool { (0..<UpgradePlan.silenceMillisecondsMax).contains(lastContactMilliseconds) }
+
     /// Whether the controller was heard from recently and is fewer than 1,000 records behind.
-    fileprivate var keepsUp: Bool {
-        (0..<UpgradePlan.silenceMillisecondsMax).contains(lastContactMilliseconds)
-            && (0..<1_000).contains(lagRecordCount)
-    }
+    fileprivate var keepsUp: Bool { isHeard && (0..<1_000).contains(lagRecordCount) }
 }

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import ClusterSecurity
+internal import ControllerNode
+internal import Metadata
+internal import NodeRuntime
+internal import Primitives
+internal import Settings
+internal import Shard
+internal import Synchronization
+internal import Transport
+internal import WireProtocol
+
+/// Gathers the reports of all processes of the cluster, and receives those of portals.
+struct NodeListService: RPCSubject {
+    let node: NodeHandle
+    let process: ProcessFacts
+
+    private var loop: ShardLoop { node.shards.loops[BrokerShard.controllerShard] }
+
+    func register(in methods: inout GuardedMethods) {
+        methods.on(Admin.nodeList, .cluster(.describe)) { request, _ in await nodeList(request) }
+        methods.on(Admin.portalAnnounce, .nothing) { try await portalAnnounce($0, from: $1.client) }
+    }
+
+    func nodeList(_ request: Admin.NodeListRequest) async -> Admin.NodeListResponse {
+        let own = Admin.NodeReport(
+            .broker, node.identity.id, version: process.version, commit: process.commit,
+            startedAt: node.identity.startedAt, now: loop.wallClock)
+        var reports = [own] + node.portals.withLock { $0.reports(at: .now) }
+        guard !request.localOnly else { return .with { $0.nodes = reports } }
+        async let controllers = self.controllers()
+        reports += await otherBrokers()
+        let brokers = reports.filter { $0.role == .broker }.sorted { $0.nodeID < $1.nodeID }
+        let nodes = brokers + (await controllers) + PortalBoard.merge(reports.filter { $0.role == .portal })
+        return .with { $0.nodes = nodes }
+    }
+
+    func portalAnnounce(
+        _ request: Admin.PortalAnnounceRequest, from client: ClientIdentity
+    ) async throws -> Admin.PortalAnnounceResponse {
+        guard client.node == .portal else {
+            let refusal = RPCError(.unauthorized, "only a portal of this cluster may report as one")
+            await AuditService(node: node).auditRefusal(of: Admin.portalAnnounce.descriptor, client, refusal)
+            throw refusal
+        }
+        guard let report = request.report, report.role == .portal, !report.host.isEmpty, report.port > 0 else {
+            throw RPCError(.invalidRequest, "the request has no report of a portal with host and port")
+        }
+        node.portals.withLock { $0.note(report, from: client.host, at: .now) }
+        let endpoints = await node.image().brokers().compactMap(\.rpc)
+        return .with {
+            $0.brokers = endpoints.map { endpoint in
+                .with { ($0.host, $0.port) = (endpoint.host, Int32(endpoint.port)) }
+            }
+        }
+    }
+
+    /// Fenced brokers are asked too, because they may run.
+    private func otherBrokers() async -> [Admin.NodeReport] {
+        var places: [(id: NodeID, address: NetworkAddress)] = []
+        var unplaced: [Admin.NodeReport] = []
+        for broker in await node.image().brokers() where broker.id != node.identity.id {
+            if let rpc = broker.rpc {
+                places.append((broker.id, NetworkAddress(host: rpc.host, port: Int(rpc.port))))
+            } else {
+                let error = RPCError(.unavailable, "it has registered no RPC endpoint")
+                unplaced.append(Admin.NodeReport(missing: .broker, broker.id, because: error))
+            }
+        }
+        return await ask(.broker, at: places).flatMap(\.self) + unplaced
+    }
+
+    private func controllers() async -> [Admin.NodeReport] {
+        let quorum = await QuorumService(node: node).lastKnownQuorum()
+        // The controller of a standalone node has no address.
+        let voters = quorum.voters.map(\.endpoint).filter { !$0.host.isEmpty }
+        let observers = quorum.observers.map(\.endpoint).filter { observer in
+            !observer.host.isEmpty && !voters.contains { $0.nodeID == observer.nodeID }
+        }
+        let places = (voters + observers).map {
+            (id: $0.nodeID, address: NetworkAddress(host: $0.host, port: Int($0.port)))
+        }
+        var reports = await ask(.controller, at: places).flatMap(\.self)
+        // A controller that was removed and stopped stays an observer for a while, but is no part of the cluster.
+        reports.removeAll { report in
+            report.error != nil && !report.isOfOlderVersion && !voters.contains { $0.nodeID == report.nodeID }
+        }
+        if quorum.voters.isEmpty, node.identity.settings[.quorumBootstrapServers] != nil {
+            let error = RPCError(.unavailable, "broker \(node.identity.id) has not reached the controllers yet")
+            reports.append(Admin.NodeReport(missing: .controller, .none, because: error))
+        }
+        return reports.sorted { $0.nodeID < $1.nodeID }
+    }
+
+    /// Each question has a connection of its own, because an older node ends a connection at an unknown method.
+    private func ask(
+        _ role: NodeRole, at places: [(id: NodeID, address: NetworkAddress)]
+    ) async -> [[Admin.NodeReport]] {
+        let answers = await loop.askEach(
+            places.map(\.address),
+            as: .node(node.identity.id, role: .broker, clusterID: node.identity.clusterID, wants: role),
+            Admin.nodeList, .with { $0.localOnly = true }, withinMilliseconds: PeerBrokers.promptMilliseconds)
+        return zip(places, answers).map { place, result in
+            let error: RPCError
+            switch result.answer {
+            case .success(let response):
+                if response.nodes.first?.nodeID == place.id { return response.nodes }
+                error = RPCError(.unavailable, "another node answers at \(place.address)")
+            case .failure(let failure):
+                error = RPCError(failure.code, "it does not answer: \(failure.message)", remedy: "Start it.")
+            }
+            return [Admin.NodeReport(missing: role, place.id, because: error)]
+        }
+    }
+}

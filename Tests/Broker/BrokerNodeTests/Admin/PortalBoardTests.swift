@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import AdminFrontEnd
+import AdminProtocol
+import Primitives
+import Testing
+import WireProtocol
+
+@Suite("Admin: the portals that brokers have heard from")
+struct PortalBoardTests {
+    private let start = ContinuousClock.now
+
+    private func report(startedAt: Int64 = 1, isLeaving: Bool = false) -> Admin.NodeReport {
+        .with {
+            ($0.role, $0.host, $0.port) = (.portal, "p1", 8080)
+            ($0.startedAt, $0.isLeaving) = (Timestamp(startedAt), isLeaving)
+        }
+    }
+
+    private func portals(_ boards: PortalBoard..., after seconds: Int) -> [Admin.NodeReport] {
+        PortalBoard.merge(boards.flatMap { $0.reports(at: start + .seconds(seconds)) })
+    }
+
+    @Test("a silent portal is unknown unless another broker hears it, and is forgotten after an hour")
+    func silence() {
+        var (one, other) = (PortalBoard(), PortalBoard())
+        one.note(report(), from: "10.0.0.1", at: start)
+        other.note(report(), from: "10.0.0.1", at: start + .seconds(19))
+        #expect(portals(one, after: 2).map(\.error) == [nil])
+        #expect(portals(one, after: 20).map(\.error?.message) == ["it has not reported for 20 s"])
+        #expect(portals(one, other, after: 20).map(\.error) == [nil])
+        #expect(portals(one, after: 3_600).isEmpty)
+    }
+
+    @Test("a portal that has left is not listed, whichever broker has missed that, until it starts again")
+    func leaving() {
+        var (one, other) = (PortalBoard(), PortalBoard())
+        one.note(report(isLeaving: true), from: "10.0.0.1", at: start)
+        one.note(report(), from: "10.0.0.1", at: start + .seconds(1))
+        other.note(report(), from: "10.0.0.1", at: start + .seconds(1))
+        #expect(portals(one, other, after: 2).isEmpty)
+        other.note(report(startedAt: 2), from: "10.0.0.1", at: start + .seconds(3))
+        #expect(portals(one, other, after: 4).map(\.startedAt) == [Timestamp(2)])
+    }
+
+    @Test("a portal that calls without reporting is of an older version, until it reports or is silent")
+    func older() {
+        var board = PortalBoard()
+        board.noteOlder(at: "10.0.0.1", at: start)
+        #expect(portals(board, after: 1).map { [$0.name: $0.isOfOlderVersion] } == [["portal 10.0.0.1": true]])
+        #expect(portals(board, after: 20).isEmpty)
+        board.note(report(), from: "10.0.0.1", at: start + .seconds(2))
+        #expect(portals(board, after: 3).map(\.name) == ["portal p1:8080"])
+    }
+}

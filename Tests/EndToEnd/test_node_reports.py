@@ -1,0 +1,70 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`version`, the doctor and an upgrade treat the broker, the controller and the portal of a secure cluster alike."""
+
+import json
+import subprocess
+import sys
+from contextlib import closing
+
+import pytest
+from cluster import TOOL, Cluster
+from node import BINARIES, clean_environment
+from waiting import PATIENCE, until
+
+ROLES = ("broker", "controller", "portal")
+
+
+@pytest.fixture(scope="module")
+def secure():
+    with closing(Cluster(brokers=1, controllers=1, portals=1, secure=True)) as cluster:
+        cluster.start()
+        until(lambda: told(cluster, "version")["portals"], "the portal has reported")
+        yield cluster
+
+
+def told(cluster, *words):
+    return json.loads(cluster.myelin(*words, "--output", "json", check=False).stdout)
+
+
+def certs(cluster, *words):
+    subprocess.run(
+        [BINARIES / "myelin", "certs", *words, "--dir", cluster.directory / "certs"], check=True, capture_output=True,
+        timeout=PATIENCE, env=clean_environment())
+
+
+def roles_with(cluster, text):
+    findings = told(cluster, "doctor", "certificates")["findings"]
+    return tuple(sorted(one["subject"].split()[0] for one in findings if text in one["summary"]))
+
+
+def test_every_role_reports_its_build(secure):
+    versions = told(secure, "version")
+    for role in ROLES:
+        (node,) = versions[f"{role}s"]
+        assert (node["version"], node["error"]) == (versions["tool"], None) and node["startedAt"], node
+    assert told(secure, "doctor", "builds", "certificates")["verdict"]["result"] == "passed"
+
+
+def test_an_upgrade_restarts_a_portal(secure):
+    (before,) = told(secure, "version")["portals"]
+    tool = f"{sys.executable} {TOOL} --dir {secure.directory} --binaries {BINARIES}"
+    done = told(
+        secure, "cluster", "upgrade", "--only", "portals", "--yes",
+        "--restart-command", f"{tool} stop {{role}} {{id}} && {tool} start {{role}} {{id}}")
+    assert [(one["role"], one["isVerified"]) for one in done["nodes"]] == [("portal", True)]
+    assert done["verdict"]["result"] == "passed"
+    assert told(secure, "version")["portals"][0]["startedAt"] > before["startedAt"]
+
+
+def test_an_upgrade_notices_a_controller_that_was_not_restarted(secure):
+    done = secure.myelin(
+        "cluster", "upgrade", "--only", "controllers", "--yes", "--timeout", "1s", "--restart-command", "true", check=False)
+    assert done.returncode == 1 and "controller 1 has not started again" in done.stderr, done.stderr
+
+
+def test_the_doctor_finds_ending_certificates_and_refused_renewals(secure):
+    certs(secure, "renew", *(f"{role}-1" for role in ROLES), "--days", "2")
+    until(lambda: roles_with(secure, "expires in") == ROLES, "all three certificates are found to end")
+    for role in ("broker", "controller"):
+        certs(secure, "issue", f"{role}-1", "--force", "--node", role, "--cluster", "local", "--host", "elsewhere.example.org")
+    until(lambda: roles_with(secure, "refuses its changed TLS files") == ROLES[:2], "both renewals are refused")
