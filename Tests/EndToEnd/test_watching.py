@@ -22,8 +22,10 @@ from waiting import PATIENCE, briefly, until
 DASHBOARD = ROOT / "infra" / "grafana" / "myelin-overview.json"
 CONFIGURATION = ROOT / "infra" / "prometheus" / "prometheus.yml"
 ALERTS = ROOT / "infra" / "prometheus" / "alerts.yml"
-# Nothing is refused, cut, failed, tiered or mirrored while these tests run.
-QUIET = ("rejected", "_cut_", "myelin_store_", "myelin_tier_", "myelin_mirror_", "myelin_link_", 'error!="NONE"')
+# Nothing is refused, cut, failed, tiered or mirrored while these tests run, and the cluster has neither a portal nor TLS.
+QUIET = (
+    "rejected", "_cut_", "myelin_store_", "myelin_tier_", "myelin_mirror_", "myelin_link_", 'error!="NONE"', "myelin_portal_",
+    "myelin_tls_")
 
 
 class Prometheus:
@@ -86,7 +88,7 @@ def queries():
     found = {}
     for panel in json.loads(DASHBOARD.read_text())["panels"]:
         for target in panel.get("targets", []):
-            expression = target["expr"].replace("$instance", ".*").replace("$__rate_interval", "10s")
+            expression = target["expr"].replace("$cluster", ".*").replace("$instance", ".*").replace("$__rate_interval", "10s")
             found.setdefault(panel["title"], []).append(expression)
     return found
 
@@ -101,7 +103,7 @@ def test_alerts_ask_for_metrics_that_there_are(cluster):
     there = set(re.findall(r"^# TYPE (\S+)", text, re.MULTILINE))
     rules = [rule for group in yaml.safe_load(ALERTS.read_text())["groups"] for rule in group["rules"]]
     asked = {name for rule in rules for name in re.findall(r"myelin_\w+", rule["expr"])}
-    assert {name.removesuffix("_bucket") for name in asked} <= there
+    assert {name.removesuffix("_bucket") for name in asked} <= there | {"myelin_portal_ready"}
 
 
 def test_the_active_controller_tells_of_the_quorum(cluster):

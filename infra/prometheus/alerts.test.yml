@@ -291,18 +291,22 @@ tests:
               summary: >-
                 Group g is 30m 0s behind in t. Tell its owner; 'myelin group lag g' shows whether one partition stands still or
                 all are slow.
-  - name: a certificate that ends in a day, and one that has a month
+  - name: certificates that end in a day or a month, on an older broker, a broker and a controller
     interval: 1m
     input_series:
       - {series: 'myelin_certificate_left_seconds{instance="b1",listener="SASL_SSL"}', values: '86400x20'}
       - {series: 'myelin_certificate_left_seconds{instance="b2",listener="SASL_SSL"}', values: '2592000x20'}
+      - {series: 'myelin_certificate_left_seconds{instance="b3",listener="SASL_SSL"}', values: '86400x20'}
+      - {series: 'myelin_tls_certificate_left_seconds{instance="b3",kind="certificate",file="b.pem"}', values: '86400x20'}
+      - {series: 'myelin_tls_certificate_left_seconds{instance="c1",kind="authority",file="ca.pem"}', values: '86400x20'}
+      - {series: 'myelin_tls_certificate_left_seconds{instance="c1",kind="certificate",file="c.pem"}', values: '2592000x20'}
+      - {series: 'myelin_tls_certificate_left_seconds{instance="c1",kind="revocations",file="ca.crl"}', values: '86400x20'}
     promql_expr_test:
       - {eval_time: 9m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
       - eval_time: 11m
-        expr: ALERTS{alertstate="firing"}
+        expr: count by (alertname) (ALERTS{alertstate="firing"})
         exp_samples:
-          - labels: ALERTS{alertname="MyelinCertificateEnds",alertstate="firing",instance="b1",listener="SASL_SSL",severity="warning"}
-            value: 1
+          - {labels: '{alertname="MyelinCertificateEnds"}', value: 3}
     alert_rule_test:
       - eval_time: 11m
         alertname: MyelinCertificateEnds
@@ -310,8 +314,45 @@ tests:
           - exp_labels: {instance: b1, listener: SASL_SSL, severity: warning}
             exp_annotations:
               summary: >-
-                The certificate of b1 ends in 1d 0h 0m 0s; then SASL_SSL lets nobody in. Put a new one in its place ('myelin certs renew'):
-                the node takes it up without a restart.
+                A certificate in SASL_SSL of b1 expires in 1d 0h 0m 0s, and connections then fail. 'myelin doctor certificates'
+                names it. Replace the file: the node loads it without a restart.
+          - exp_labels: {instance: b3, kind: certificate, file: b.pem, severity: warning}
+            exp_annotations:
+              summary: >-
+                A certificate in b.pem of b3 expires in 1d 0h 0m 0s, and connections then fail. 'myelin doctor certificates'
+                names it. Replace the file: the node loads it without a restart.
+          - exp_labels: {instance: c1, kind: authority, file: ca.pem, severity: warning}
+            exp_annotations:
+              summary: >-
+                A certificate in ca.pem of c1 expires in 1d 0h 0m 0s, and connections then fail. 'myelin doctor certificates'
+                names it. Replace the file: the node loads it without a restart.
+  - name: a late revocation list, and one of two portals that is not ready
+    interval: 1m
+    input_series:
+      - {series: 'myelin_tls_certificate_left_seconds{instance="p1",kind="revocations",file="ca.crl"}', values: '-60x20'}
+      - {series: 'myelin_portal_ready{instance="p1"}', values: '1x20'}
+      - {series: 'myelin_portal_ready{instance="p2"}', values: '0x20'}
+    promql_expr_test:
+      - {eval_time: 4m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+      - eval_time: 11m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - labels: ALERTS{alertname="MyelinRevocationListOld",alertstate="firing",instance="p1",file="ca.crl",severity="warning"}
+            value: 1
+          - labels: ALERTS{alertname="MyelinPortalNotReady",alertstate="firing",instance="p2",severity="warning"}
+            value: 1
+  - name: a portal that an upgrade has left behind, beside a cluster with a build of its own
+    interval: 4m
+    input_series:
+      - {series: 'myelin_build_info{cluster="a",instance="b1",version="2"}', values: '1x100'}
+      - {series: 'myelin_build_info{cluster="a",instance="p1",version="1"}', values: '1x100'}
+      - {series: 'myelin_build_info{cluster="b",instance="b2",version="3"}', values: '1x100'}
+    promql_expr_test:
+      - {eval_time: 5h, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+      - eval_time: 6h5m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - {labels: 'ALERTS{alertname="MyelinBuildsMixed",alertstate="firing",cluster="a",severity="warning"}', value: 1}
   - name: a full store that still answers reads, beside one that asks a few times to slow down
     interval: 1m
     input_series:

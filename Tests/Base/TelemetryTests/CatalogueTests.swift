@@ -71,6 +71,7 @@ struct CatalogueTests {
         for expression in expressions {
             let names = expression.matches(of: /myelin_[a-z_]+/).map { String($0.output) }
             #expect(!names.isEmpty)
+            #expect(expression.matches(of: /\{cluster=~"\$cluster"/).count == names.count, "\(expression)")
             for name in names { #expect(known.contains(name), "\(name) in \(expression)") }
             let labels = Set(MetricCatalogue.all.filter { expression.contains($0.name) }.flatMap(\.labels))
             for match in expression.matches(of: /by \(([a-z, ]+)\)/) {

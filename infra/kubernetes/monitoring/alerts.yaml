@@ -42,6 +42,21 @@ spec:
             summary: >-
               {{ $labels.instance }} ({{ $labels.job }}) does not answer. The cluster continues with one replica fewer.
               Look at its process and the end of its log, and start it; if it is lost, replace it.
+        - alert: MyelinPortalNotReady
+          expr: myelin_portal_ready == 0
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: >-
+              The portal {{ $labels.instance }} cannot read its rows or store changes. Its /readyz says why; 'myelin doctor' examines
+              its cluster.
+        - alert: MyelinBuildsMixed
+          expr: count by (cluster) (count by (cluster, version) (myelin_build_info)) > 1
+          for: 6h
+          labels: {severity: warning}
+          annotations:
+            summary: >-
+              Brokers, controllers and portals run {{ $value }} different builds. 'myelin version' lists them: finish the upgrade.
         - alert: MyelinNodeRestarts
           expr: changes(myelin_process_start_time_seconds[30m]) > 2
           labels: {severity: warning}
@@ -308,11 +323,23 @@ spec:
               {{ $labels.instance }} refuses connections ({{ $labels.reason }}). Find the client that opens so many, or raise
               max.connections or max.connections.per.ip; with the reason accept, the process needs more file descriptors.
         - alert: MyelinCertificateEnds
-          # Who lets certificates live for days only takes a shorter time.
-          expr: min by (cluster, instance, listener) (myelin_certificate_left_seconds) < 7 * 86400
+          # Choose a shorter time if your certificates live for days only. A broker of an older version has only the second metric.
+          expr: >-
+            min by (cluster, instance, kind, file) (myelin_tls_certificate_left_seconds{kind!="revocations"}) < 7 * 86400
+            or (min by (cluster, instance, listener) (myelin_certificate_left_seconds) < 7 * 86400
+            unless on (cluster, instance) myelin_tls_certificate_left_seconds)
           for: 10m
           labels: {severity: warning}
           annotations:
             summary: >-
-              The certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}; then {{ $labels.listener }} lets nobody
-              in. Put a new one in its place ('myelin certs renew'): the node takes it up without a restart.
+              A certificate in {{ or $labels.file $labels.listener }} of {{ $labels.instance }} expires in
+              {{ $value | humanizeDuration }}, and connections then fail. 'myelin doctor certificates' names it. Replace the file:
+              the node loads it without a restart.
+        - alert: MyelinRevocationListOld
+          expr: min by (cluster, instance, file) (myelin_tls_certificate_left_seconds{kind="revocations"}) < 0
+          for: 10m
+          labels: {severity: warning}
+          annotations:
+            summary: >-
+              The revocation list {{ $labels.file }} of {{ $labels.instance }} is past its next update, and may lack revocations.
+              Put the authority's current list in its place.
