@@ -30,11 +30,14 @@ package struct BrokerServer: Server {
     ) async throws {
         let security = try NodeSecurity(settings, role: .broker, log: log.events)
         try settings.checkAdvertisedHosts(log: log)
+        let limits = ProcessLimits.current()
+        let fitted = settings.fitted(processorCount: limits.processorCount, memoryByteCount: limits.memoryByteCount)
         // One thread for each shard.
-        let threadCount = settings[.numNetworkThreads] ?? ShardLoopGroup.processorCount
+        let threadCount = fitted[.numNetworkThreads] ?? 1
         let process = ServerProcess(log: log, threadCount: threadCount, credentials: security.credentials)
         try await process.run { group, failed in
-            var server = try await start(settings, dataDirectory, on: group, security, log: log, failed: failed)
+            var server = try await start(fitted, dataDirectory, on: group, security, log: log, failed: failed)
+            announce(fitted, within: limits, to: log)
             if let policy = settings.accessPolicy, !policy.superUsers.contains(.anonymous),
                 settings[.rpcEncryption] != .required, !server.rpc.address.isLoopback
             {
@@ -86,6 +89,16 @@ package struct BrokerServer: Server {
             await node.stop()
             throw error
         }
+    }
+
+    /// Tells the operator what the process may use, and which sizes the broker has taken.
+    private static func announce(_ settings: BrokerSettings, within limits: ProcessLimits, to log: ProcessLog) {
+        var sizes: Logger.Metadata = [
+            "processors": "\(limits.processorCount)", "memory": "\(limits.memoryByteCount)",
+            "shards": "\(settings[.numNetworkThreads] ?? 1)",
+        ]
+        for key in BrokerSettings.buffers { sizes[key.name] = "\(settings[key])" }
+        log.logger.info("shards and buffers are chosen", metadata: sizes)
     }
 
     /// The limits of the RPC port. A per-address override for Kafka clients may raise them but never lowers them, so

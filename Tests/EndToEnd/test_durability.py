@@ -109,9 +109,10 @@ def test_the_end_of_a_partition_does_not_go_back_with_a_crash(own_node, topic):
         assert (answer.int16(), answer.int64(), answer.int64()) == (0, -1, 300)
 
 
-@pytest.mark.parametrize("mechanism", ["auto", "threads"])
-def test_the_journal_restores_what_a_power_cut_took_from_the_segments(own_node, topic, mechanism):
-    node = own_node(settings={"myelin.disk.mechanism": mechanism})
+@pytest.mark.parametrize("mechanism, shards, later_shards", [("auto", 3, 1), ("threads", 1, 3)])
+def test_the_journal_restores_what_a_power_cut_took_from_the_segments(own_node, topic, mechanism, shards, later_shards):
+    """The node comes back with another number of shards, as after a change of its CPU limit."""
+    node = own_node(settings={"myelin.disk.mechanism": mechanism, "num.network.threads": shards})
     create(node, topic, 3)
     producer = Producer({"bootstrap.servers": node.bootstrap, "acks": "all", "linger.ms": 0})
     # One record at a time: the first of each partition goes to its own file, and the others to the journal.
@@ -122,6 +123,7 @@ def test_the_journal_restores_what_a_power_cut_took_from_the_segments(own_node, 
     for segment in node.data.glob(f"{topic}-*/*.log"):
         length = int.from_bytes(segment.read_bytes()[8:12])
         os.truncate(segment, 12 + length)
+    node.settings["num.network.threads"] = later_shards
     node.start()
     node.says("bytes were restored from the journal")
     for partition in range(3):

@@ -348,6 +348,13 @@ def test_logs_can_be_json(own_node):
     assert lines and all(isinstance(line, dict) for line in lines)
 
 
+def test_shards_follow_the_processors_that_the_process_may_use(own_node):
+    node = own_node(wrapper=["taskset", "-c", str(min(os.sched_getaffinity(0)))], settings={"log.format": "json"})
+    line = json.loads(node.says("shards and buffers are chosen"))
+    assert (line["processors"], line["shards"]) == ("1", "1")
+    assert json.loads(node.myelin("config", "explain", "num.network.threads", "--broker", "1", "-o", "json").stdout)["value"] == "1"
+
+
 def test_the_log_and_the_metrics_name_the_build(own_node):
     text = run("--version").stdout.strip()
     version = text.removeprefix("myelin ")

@@ -47,7 +47,7 @@ public struct SettingLayers: Sendable {
 /// environment, file, defaults.
 public struct BrokerSettings: Sendable, Equatable {
     /// The values of each explicitly given setting, in order of precedence.
-    private var sources: [String: [SettingSource]] = [:]
+    var sources: [String: [SettingSource]] = [:]
     /// Variables that begin with `MYELIN_` but name no setting, sorted. They are logged rather than refused, because
     /// Kubernetes creates such variables for every service called myelin.
     public private(set) var unknownVariables: [String] = []

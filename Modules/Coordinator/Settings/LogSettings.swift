@@ -143,7 +143,7 @@ let cleanerSettings: [SettingDefinition] = [
     SettingDefinition(
         "log.cleaner.dedupe.buffer.size", .long, default: "134217728", .between(1_048_576, 4_294_967_296), .bytes,
         meaning: "Maximum memory for the keys of one compaction pass, at 24 bytes per key. A pass allocates only what "
-            + "it needs."),
+            + "it needs. \(smallMemoryNote)"),
     SettingDefinition(
         "log.cleaner.io.buffer.load.factor", .double, default: "0.9", .fraction,
         meaning:

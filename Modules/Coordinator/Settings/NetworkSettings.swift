@@ -17,15 +17,15 @@ let networkSettings: [SettingDefinition] = [
             + "the address of the listener that it connected to."),
     SettingDefinition(
         "num.network.threads", .int, default: nil, .between(1, 1024), .count,
-        meaning: "Number of shards, the threads that own connections and partitions. Not set: one per core."),
+        meaning: "Number of shards, the threads that own connections and partitions. Not set: one for each "
+            + "processor that the process may use, and at most one for each 256 MiB of its memory."),
     SettingDefinition(
         "socket.request.max.bytes", .int, default: "104857600", .atLeast(1), .bytes,
         meaning: "Largest request that is accepted. A connection that sends a larger one is closed."),
     SettingDefinition(
         "queued.max.request.bytes", .long, default: "134217728", .betweenOr(1_048_576, .max, special: -1), .bytes,
-        meaning:
-            "Bytes of requests held in memory at once, divided evenly among the shards. Past that each shard reads large requests one at a time. -1: no limit."
-    ),
+        meaning: "Bytes of requests held in memory at once, divided evenly among the shards. Past that each shard "
+            + "reads large requests one at a time. -1: no limit. \(smallMemoryNote)"),
     SettingDefinition(
         "max.connections", .int, default: "2147483647", .atLeast(0), .count,
         meaning: "Maximum number of open Kafka connections. A further one is closed as soon as it is accepted."),

@@ -41,7 +41,11 @@ private let tierWorkSettings: [SettingDefinition] = [
         scope: .clusterWide, meaning: "Bytes per second that a broker uploads at most."),
     SettingDefinition(
         "myelin.tier.read.buffer.bytes", .long, default: "268435456", .atLeast(1_048_576), .bytes,
-        meaning: "Memory in which a broker reads ahead from the object store."),
+        meaning: "Memory in which a broker reads ahead from the object store. \(smallMemoryNote)"),
+    SettingDefinition(
+        "myelin.tier.upload.buffer.bytes", .long, default: "268435456", .atLeast(1_048_576), .bytes,
+        meaning: "Memory for the pieces that a broker is uploading. Each shard may always have one. "
+            + smallMemoryNote),
     SettingDefinition(
         "myelin.tier.deleted.retention.ms", .long, default: "86400000", .atLeast(0), .milliseconds,
         scope: .clusterWide,
@@ -112,6 +116,7 @@ extension BrokerKey where Value == Int {
     /// The largest number means without limit.
     public static var tierCopyBytesPerSecondMax: Self { Self("remote.log.manager.copy.max.bytes.per.second") }
     public static var tierReadBufferBytes: Self { Self("myelin.tier.read.buffer.bytes") }
+    public static var tierUploadBufferBytes: Self { Self("myelin.tier.upload.buffer.bytes") }
     public static var tierDeletedRetentionMilliseconds: Self { Self("myelin.tier.deleted.retention.ms") }
 }
 

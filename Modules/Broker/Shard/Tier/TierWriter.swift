@@ -15,8 +15,6 @@ internal import Tiering
 /// under way have a limit in number and in memory. A shard that leads no tiered partition sets no timer.
 /// - SeeAlso: docs/internals/tier.md
 package final class TierWriter {
-    /// The memory for pieces under way, shared out among the shards. A shard may always have one piece.
-    private static let brokerByteCountMax = 256 << 20
     private static let turnCountMax = 32
     /// Far below the size limit of a command.
     private static let commitCountMax = 1_000
@@ -32,6 +30,8 @@ package final class TierWriter {
     private var uploads = Deque<TierLeader>()
     private var chores = Deque<TierLeader>()
     private var turnCount = 0
+    /// The shard's share of the memory for pieces under way. It may always have one piece.
+    private lazy var byteCountMax: Int = shard.node.settings[.tierUploadBufferBytes] / shard.node.shardCount
     private var reservedByteCount = 0
     /// Whether the store has failed the latest turn. Until a turn succeeds, only one begins in each interval.
     private var isStoreFailing = false
@@ -180,8 +180,6 @@ extension TierWriter {
         }
         return false
     }
-
-    private var byteCountMax: Int { Self.brokerByteCountMax / shard.node.shardCount }
 
     /// What one upload may take, or one piece if that is more.
     private var uploadByteCountMax: Int { isStoreFailing || rate != nil ? 0 : byteCountMax }

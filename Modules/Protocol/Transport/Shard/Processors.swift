@@ -27,29 +27,6 @@ package enum Processors {
         return call("sched_setaffinity", &mask)
     }
 
-    /// The lowest CPU limit of the process's cgroup (v2) and its ancestors, rounded up to whole processors. SwiftNIO
-    /// reads only the root's, which is a container's limit but not systemd's `CPUQuota`.
-    package static func cgroupLimit(reading read: (_ path: String) -> String? = firstPage) -> Int? {
-        guard let line = read("/proc/self/cgroup")?.split(separator: "\n").first(where: { $0.hasPrefix("0::") })
-        else { return nil }
-        let steps = line.dropFirst(3).split(separator: "/")
-        return (0...steps.count).compactMap { depth in
-            // The quota and the period in microseconds, or `max` and the period.
-            let path = (["/sys/fs/cgroup"] + steps.prefix(depth) + ["cpu.max"]).joined(separator: "/")
-            let numbers = read(path)?.split(whereSeparator: \.isWhitespace).compactMap { Int($0) } ?? []
-            return numbers.count == 2 && numbers.allSatisfy { $0 > 0 } ? (numbers[0] - 1) / numbers[1] + 1 : nil
-        }.min()
-    }
-
-    package static func firstPage(ofFile path: String) -> String? {
-        let file = unsafe open(path, O_RDONLY | O_CLOEXEC)
-        guard file >= 0 else { return nil }
-        defer { close(file) }
-        var bytes = [UInt8](repeating: 0, count: 4_096)
-        let count = unsafe read(file, &bytes, bytes.count)
-        return count < 0 ? nil : String(decoding: bytes[..<count], as: UTF8.self)
-    }
-
     private static func call(_ name: String, _ mask: inout [UInt8]) -> Bool {
         guard let library = unsafe dlopen(nil, RTLD_NOW), let symbol = unsafe dlsym(library, name) else { return false }
         let function = unsafe unsafeBitCast(symbol, to: AffinityCall.self)

@@ -9,9 +9,6 @@ public final class ShardLoopGroup: Sendable {
     public let loops: [ShardLoop]
     let eventLoops: MultiThreadedEventLoopGroup
 
-    /// Processors that the process may use, by its affinity and by the CPU limits of its cgroups.
-    public static var processorCount: Int { min(System.coreCount, Processors.cgroupLimit() ?? .max) }
-
     /// Starts `count` threads.
     ///
     /// - Parameter pinned: Binds thread n to the n-th processor that the process may use, wrapping around. This helps
