@@ -32,7 +32,7 @@ struct MyelinCommand: ParsableCommand {
     private static let groups: KeyValuePairs<String, [any ParsableCommand.Type]> = [
         "Cluster operations": [
             ClusterCommand.self, PartitionCommand.self, ConfigCommand.self, DoctorCommand.self, BenchCommand.self,
-            DeployCommand.self,
+            DeployCommand.self, SupportBundleCommand.self,
         ],
         "Topics and consumer groups": [
             TopicCommand.self, GroupCommand.self, TransactionCommand.self, DeadLetterCommand.self,

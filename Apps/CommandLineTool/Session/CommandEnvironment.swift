@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Foundation
+import Text
 
 /// The console, terminal and variables of one run of the tool, which a test can replace.
 package struct CommandEnvironment: Sendable {
@@ -12,6 +13,10 @@ package struct CommandEnvironment: Sendable {
     /// How long shell completion waits for names. It is short, because the shell blocks meanwhile.
     package var completionMilliseconds: Int64 = 1_000
     let lastWords = LastWords()
+    /// For a command that another one runs: the nodes and the login that the other has found.
+    var address: NodeAddress?
+    /// For such a command too: takes its result in place of the console.
+    var takeDocument: (@Sendable (JSONValue) -> Void)?
 
     package init(
         console: Console, terminal: Terminal, environment: [String: String],
@@ -32,6 +37,7 @@ package struct CommandEnvironment: Sendable {
     var profilePath: String { ProfileFile.path(environment: environment) }
 
     func show(_ report: some Report, as format: OutputFormat) throws {
+        if let takeDocument { return takeDocument(report.document) }
         switch format {
         case .table: for line in report.lines(on: terminal) { try console.print(line) }
         case .json: try console.print(report.document.json)

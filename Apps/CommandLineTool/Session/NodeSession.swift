@@ -78,6 +78,7 @@ extension ConnectionOptions {
     /// The nodes to connect to. A flag overrides a variable, which overrides the current profile, which overrides the
     /// default. May prompt for a password.
     func address(in context: CommandEnvironment) throws -> NodeAddress {
+        if let address = context.address { return address }
         let login = loginOptions.given.completed(by: Login(environment: context.environment))
         func address(_ list: String, _ origin: NodeAddress.Origin, _ login: Login) throws -> NodeAddress {
             NodeAddress(

@@ -6,6 +6,10 @@ import Foundation
 enum WholeFile {
     /// - Parameter mode: The permissions, which apply from the first byte. By default only the owner can read the file.
     static func write(_ text: String, to path: String, mode: mode_t = 0o600) throws {
+        try write(Array(text.utf8), to: path, mode: mode)
+    }
+
+    static func write(_ bytes: [UInt8], to path: String, mode: mode_t = 0o600) throws {
         let temporary = "\(path).\(getpid())"
         do {
             let folder = (path as NSString).deletingLastPathComponent
@@ -16,7 +20,7 @@ enum WholeFile {
             let descriptor = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode)
             guard descriptor >= 0 else { throw Failure(systemText(errno)) }
             let file = FileHandle(fileDescriptor: descriptor, closeOnDealloc: true)
-            try file.write(contentsOf: Data(text.utf8))
+            try file.write(contentsOf: Data(bytes))
             try file.synchronize()
             try file.close()
             guard rename(temporary, path) == 0 else { throw Failure(systemText(errno)) }

@@ -12,7 +12,13 @@ extension AdminClient {
     public func groups(
         states: [String] = [], types: [String] = []
     ) async throws(RPCError) -> [Admin.GroupSummary] {
-        try await call(Admin.groupList, .with { ($0.states, $0.types) = (states, types) }).groups
+        try await groupList(states: states, types: types).groups
+    }
+
+    /// Like `groups`, with the brokers whose groups are missing.
+    public func groupList(states: [String] = [], types: [String] = []) async throws(RPCError) -> Admin.GroupListResponse
+    {
+        try await call(Admin.groupList, .with { ($0.states, $0.types) = (states, types) })
     }
 
     /// The details of groups, without their offsets, in the order requested.

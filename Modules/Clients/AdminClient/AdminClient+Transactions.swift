@@ -12,9 +12,15 @@ extension AdminClient {
     public func transactions(
         states: [String] = [], olderThanMilliseconds: Int64? = nil
     ) async throws(RPCError) -> [Admin.TransactionDescription] {
+        try await transactionList(states: states, olderThanMilliseconds: olderThanMilliseconds).transactions
+    }
+
+    /// Like `transactions`, with the brokers whose ids are missing.
+    public func transactionList(
+        states: [String] = [], olderThanMilliseconds: Int64? = nil
+    ) async throws(RPCError) -> Admin.TransactionListResponse {
         try await call(
-            Admin.transactionList, .with { ($0.states, $0.olderThanMilliseconds) = (states, olderThanMilliseconds) }
-        ).transactions
+            Admin.transactionList, .with { ($0.states, $0.olderThanMilliseconds) = (states, olderThanMilliseconds) })
     }
 
     /// The details of transactional ids, in the order requested.

@@ -113,7 +113,7 @@ struct UsageTests {
         ["retire", "advance"], ["retire", "keep"], ["retire", "restore"], ["retire", "purge"],
         ["tier", "status"], ["tier", "flush"], ["tier", "check"], ["tier", "verify"], ["tier", "list"],
         ["tier", "purge"], ["topic", "restore"], ["cluster", "snapshot"], ["cluster", "restore"],
-        ["cluster", "wait"], ["deploy", "init"],
+        ["cluster", "wait"], ["deploy", "init"], ["support-bundle"],
     ]
 
     // One after the other: all at once they would keep nodes and portals of other tests from answering in time.

@@ -5,6 +5,7 @@ import AdminProtocol
 import ArgumentParser
 import Primitives
 import Text
+import WireProtocol
 
 struct GroupList: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -31,10 +32,12 @@ struct GroupList: ParsableCommand, NodeCommand {
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let wanted = patterns.map { NamePattern($0) }
-        let groups = try await node.client.groups(states: state, types: type).filter { group in
+        let answer = try await node.client.groupList(states: state, types: type)
+        let groups = answer.groups.filter { group in
             wanted.isEmpty || wanted.contains { $0.matches(group.groupID) }
         }
         try context.show(GroupListReport(groups: groups), as: common.output)
+        for broker in answer.unreachable { context.console.tell(broker.error.message) }
     }
 }
 

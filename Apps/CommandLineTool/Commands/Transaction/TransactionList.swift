@@ -5,6 +5,7 @@ import AdminProtocol
 import ArgumentParser
 import Primitives
 import Text
+import WireProtocol
 
 struct TransactionList: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -31,12 +32,13 @@ struct TransactionList: ParsableCommand, NodeCommand {
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let wanted = patterns.map { NamePattern($0) }
-        let found = try await node.client.transactions(
-            states: state, olderThanMilliseconds: olderThan?.milliseconds
-        ).filter { transaction in
+        let answer = try await node.client.transactionList(
+            states: state, olderThanMilliseconds: olderThan?.milliseconds)
+        let found = answer.transactions.filter { transaction in
             wanted.isEmpty || wanted.contains { $0.matches(transaction.transactionalID) }
         }
         try context.show(TransactionListReport(transactions: found), as: common.output)
+        for broker in answer.unreachable { context.console.tell(broker.error.message) }
     }
 }
 
