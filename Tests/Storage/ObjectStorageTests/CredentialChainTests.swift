@@ -76,6 +76,54 @@ struct CredentialChainTests {
         await listener.shutDown()
     }
 
+    @Test("a container's agent is asked with the newest token, and old credentials serve while it refuses")
+    func container() async throws {
+        let token = file.appendingPathExtension("token")
+        defer { try? FileManager.default.removeItem(at: token) }
+        let listener = try await HTTPListener.bind(host: "127.0.0.1", port: 0) { request in
+            guard request.path == "/v1/private", let hour = request.headers["authorization"].flatMap({ Int($0) }) else {
+                return HTTPResponse(status: 400, text: "no such token")
+            }
+            let keys = #""AccessKeyId": "id\#(hour)", "SecretAccessKey": "key", "Token": "t""#
+            return HTTPResponse(status: 200, text: #"{\#(keys), "Expiration": "2030-01-01T0\#(hour):00:00Z"}"#)
+        }
+        var variables = [
+            "AWS_CONTAINER_CREDENTIALS_FULL_URI": "http://\(listener.address)/v1/private",
+            "AWS_CONTAINER_AUTHORIZATION_TOKEN": "9",
+        ]
+        #expect(try await self.chain(variables).current(at: start).keyID == "id9")
+        variables["AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"] = token.path
+        let chain = self.chain(variables)
+        try Data("1\n".utf8).write(to: token)
+        #expect(try await chain.current(at: start).sessionToken == "t")
+        try Data("2".utf8).write(to: token)
+        #expect(try await chain.renewed(at: start + 3_000).keyID == "id1")
+        #expect(try await chain.renewed(at: start + 3_500).keyID == "id2")
+        try Data("stale".utf8).write(to: token)
+        #expect(try await chain.renewed(at: start + 7_100).keyID == "id2")
+        let fault = await #expect(throws: ObjectStoreFault.self) { try await chain.renewed(at: start + 7_200) }
+        #expect(fault?.reason.contains("400") == true && fault?.reason.contains("private") == false)
+        await listener.shutDown()
+    }
+
+    // Only the rule is called here: no request is made.
+    @Test("a container's endpoint needs TLS, unless it is loopback or one of Amazon's agents")
+    func containerHosts() throws {
+        func server(_ text: String, in name: String = "FULL") -> String? {
+            let variables = ["AWS_CONTAINER_CREDENTIALS_\(name)_URI": text]
+            return (try? ContainerEndpoint.location(in: variables)).map { "\($0.server)" }
+        }
+        for host in ["127.0.0.9", "[::1]", "LocalHost", "169.254.170.2", "169.254.170.23", "[fd00:ec2:0::23]"] {
+            #expect(server("http://\(host)/v1") == "\(host):80")
+        }
+        for host in ["192.0.2.1", "169.254.170.24", "[fd00:ec2::24]", "127.example.org", "example.org"] {
+            #expect(server("http://\(host)/v1") == nil && server("https://\(host)/v1") == "\(host):443")
+        }
+        #expect(server("/v2/a", in: "RELATIVE") == "169.254.170.2:80")
+        #expect(server(".example.org/", in: "RELATIVE") == nil && server("@example.org/", in: "RELATIVE") == nil)
+        #expect(try ContainerEndpoint.location(in: [:]) == nil)
+    }
+
     @Test("instance metadata is asked with a session token")
     func instanceMetadata() async throws {
         let listener = try await HTTPListener.bind(host: "127.0.0.1", port: 0) { request in

@@ -7,13 +7,13 @@ import TestServer
 import Testing
 
 struct S3FaultTests {
-    private func store(at server: ScriptedServer) throws -> S3Store {
+    private func store(at server: ScriptedServer, encryption: ServerSideEncryption? = nil) throws -> S3Store {
         let credentials = CredentialChain(
             variables: ["AWS_ACCESS_KEY_ID": "dummy", "AWS_SECRET_ACCESS_KEY": "dummy"], region: "us-east-1",
             instanceMetadata: nil, client: HTTPClient())
         return S3Store(
             bucket: "b", prefix: "", region: "us-east-1", endpoint: try server.location(), credentials: credentials,
-            client: HTTPClient())
+            client: HTTPClient(), encryption: encryption)
     }
 
     @Test(
@@ -52,6 +52,31 @@ struct S3FaultTests {
         guard let words else { return try await store.put("a", []) }
         let fault = await #expect(throws: ObjectStoreFault.self) { try await store.put("a", []) }
         #expect(fault?.kind == .away && fault?.reason.contains(words) == true)
+    }
+
+    @Test(
+        "every upload, and nothing else, asks for the encryption, and a store that ignores it gets no record",
+        arguments: [true, false])
+    func encryption(isConfirmed: Bool) async throws {
+        let header = "x-amz-server-side-encryption"
+        // This store ignores the wrong checksum of the first probe, and its ETag is no MD5.
+        let server = ScriptedServer(
+            answer: ScriptedServer.response(200, headers: ["etag: \"a\""] + (isConfirmed ? ["\(header): aws:kms"] : []))
+        )
+        defer { server.stop() }
+        let store = try store(at: server, encryption: ServerSideEncryption(algorithm: "aws:kms", keyID: "alias/k"))
+        if isConfirmed {
+            try await store.put("piece", [])
+        } else {
+            let fault = await #expect(throws: ObjectStoreFault.self) { try await store.put("piece", []) }
+            #expect(fault?.kind == .refused && fault?.reason.contains("without a confirmation") == true)
+        }
+        _ = try await store.get("piece", nil)
+        #expect(server.heads.contains { $0.hasPrefix("PUT /b/piece") } == isConfirmed)
+        let marks = ["\(header): aws:kms", "\(header)-aws-kms-key-id: alias/k", ";\(header);\(header)-aws-kms-key-id"]
+        for head in server.heads {
+            #expect(marks.allSatisfy { head.contains($0) == head.hasPrefix("PUT") }, "\(head)")
+        }
     }
 
     @Test("an error under status 200 fails a deletion, and is only bytes in an object")

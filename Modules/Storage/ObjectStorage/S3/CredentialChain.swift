@@ -77,11 +77,13 @@ public struct CredentialChain: Sendable {
             let entries = Self.entries(of: profile, in: try Self.text(of: file))
             if let found = Self.credentials(in: { entries[$0] }) { return found }
         }
+        if let agent = try ContainerEndpoint.location(in: variables) { return try await ask(agent: agent) }
         if let instanceMetadata { return try await ask(instanceMetadata) }
         throw ObjectStoreFault(
             .refused,
             "there are no credentials for the store: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or "
-                + "AWS_WEB_IDENTITY_TOKEN_FILE and AWS_ROLE_ARN, or put the profile '\(profile)' into \(file)")
+                + "AWS_WEB_IDENTITY_TOKEN_FILE and AWS_ROLE_ARN, or put the profile '\(profile)' into \(file). "
+                + "With EKS Pod Identity, restart the pod once its service account has a role")
     }
 
     // MARK: Variables and files
@@ -123,6 +125,23 @@ public struct CredentialChain: Sendable {
         return try Self.credentials(from: service, tokenName: "SessionToken") { answer[$0] }
     }
 
+    /// The container credentials provider. The kubelet replaces the token's file, so it is read for each request.
+    private func ask(agent: HTTPLocation) async throws(ObjectStoreFault) -> S3Credentials {
+        var headers = ["accept": "application/json"]
+        headers["authorization"] = variables["AWS_CONTAINER_AUTHORIZATION_TOKEN"]
+        if let file = variables["AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"] {
+            headers["authorization"] = try Self.text(of: file)
+        }
+        var client = client
+        // This rules out a proxy, and a `localhost` that resolves to another machine.
+        if ContainerEndpoint.isLocal(agent.server.host) { client.allows = { ContainerEndpoint.isLocal($0) } }
+        // Messages leave the path out, because on ECS it is all that a caller needs to get the keys.
+        let name = "the container's credentials endpoint \(agent.server)"
+        let body = try await send("GET", agent, headers, by: client, named: "GET of \(name)")
+        let answer = try? JSONValue(parsing: body)
+        return try Self.credentials(from: name, tokenName: "Token") { answer?[$0]?.stringValue }
+    }
+
     /// Version 2 of the instance metadata service.
     private func ask(_ service: HTTPLocation) async throws(ObjectStoreFault) -> S3Credentials {
         let root = "\(service.usesTLS ? "https" : "http")://\(service.server)/latest"
@@ -149,10 +168,16 @@ public struct CredentialChain: Sendable {
         _ method: String, _ url: String, _ headers: [String: String], body: String = ""
     ) async throws(ObjectStoreFault) -> [UInt8] {
         guard let location = HTTPLocation(url) else { throw ObjectStoreFault(.refused, "'\(url)' is not a valid URL") }
-        let request = "\(method) \(url)"
         var client = client
         // A client with a rule uses no proxy, which would ask the service of its own machine.
         if location.server == instanceMetadata?.server { client.allows = { _ in true } }
+        return try await send(method, location, headers, body: body, by: client, named: "\(method) \(url)")
+    }
+
+    private func send(
+        _ method: String, _ location: HTTPLocation, _ headers: [String: String], body: String = "",
+        by client: HTTPClient, named request: String
+    ) async throws(ObjectStoreFault) -> [UInt8] {
         let response: HTTPResponse
         do {
             // A repeat only makes further credentials.

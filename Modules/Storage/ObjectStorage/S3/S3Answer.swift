@@ -36,7 +36,8 @@ struct S3Answer {
         throw ObjectStoreFault(kind, "\(request) was answered with \(cause)\(advice.map { " (\($0))" } ?? "")")
     }
 
-    /// A proxy's page also has status 200, so an upload counts only with the store's receipt.
+    /// A proxy's page also has status 200, so an upload counts only with the store's receipt. The value of the ETag
+    /// proves nothing: with SSE-KMS it is not the object's MD5.
     ///
     /// - Parameter sent: The header with the upload's checksum.
     func requireReceipt(for sent: [String: String]) throws(ObjectStoreFault) {
@@ -72,6 +73,8 @@ struct S3Answer {
         return switch code {
         case "RequestTimeTooSkewed": "set this machine's clock"
         case _ where Self.wrongRegionCodes.contains(code): "check myelin.store.region"
+        case "KMS.DisabledException", "KMS.KMSInvalidStateException", "KMS.NotFoundException":
+            "check the state of the KMS key, and myelin.store.kms.key.id"
         case "NoSuchBucket": "create the bucket, or check myelin.store.url"
         default: nil
         }

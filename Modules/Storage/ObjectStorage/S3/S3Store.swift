@@ -23,15 +23,18 @@ public actor S3Store: ObjectStore {
     private let origin, host, bucketPath, prefix, region: String
     private let credentials: CredentialChain
     private let client: HTTPClient
+    private let encryption: ServerSideEncryption?
     /// The cheapest one that the server is known to check; nil before the first upload.
     private var checksum: UploadChecksum?
 
     /// - Parameter endpoint: nil for Amazon. The bucket is in the path of any other server.
     /// - Parameter client: Sets the deadline of each request, and the trusted authorities.
+    /// - Parameter encryption: nil leaves it to the bucket.
     public init(
         bucket: String, prefix: String, region: String, endpoint: HTTPLocation?, credentials: CredentialChain,
-        client: HTTPClient
+        client: HTTPClient, encryption: ServerSideEncryption? = nil
     ) {
+        self.encryption = encryption
         // Amazon's certificate does not cover a bucket with a dot in its name.
         let isInHost = endpoint == nil && !bucket.contains(".")
         host = endpoint.map(Self.host) ?? "\(isInHost ? "\(bucket)." : "")s3.\(Self.domain(of: region))"
@@ -58,8 +61,17 @@ public actor S3Store: ObjectStore {
     }
 
     public nonisolated func put(_ name: String, _ object: ChecksummedBytes) async throws(ObjectStoreFault) {
-        let header = try await checkedChecksum().header(for: object)
-        try await send("PUT", name, headers: header, body: object.parts).requireReceipt(for: header)
+        let answer = try await upload(name, object, with: try await checkedChecksum())
+        try encryption?.requireConfirmation(in: answer)
+    }
+
+    private nonisolated func upload(
+        _ name: String, _ object: ChecksummedBytes, with checksum: UploadChecksum
+    ) async throws(ObjectStoreFault) -> S3Answer {
+        let header = checksum.header(for: object)
+        let answer = try await send("PUT", name, headers: header, body: object.parts)
+        try answer.requireReceipt(for: header)
+        return answer
     }
 
     public nonisolated func get(_ name: String, _ range: Range<Int>?) async throws(ObjectStoreFault) -> SharedBytes {
@@ -179,6 +191,12 @@ public actor S3Store: ObjectStore {
     private func checkedChecksum() async throws(ObjectStoreFault) -> UploadChecksum {
         if let checksum { return checksum }
         let found = try await findChecksum()
+        // A server that ignores the request for encryption must not get any record.
+        if let encryption {
+            let answer = try await upload(Self.probeName, [[0]], with: found)
+            try await delete(Self.probeName)
+            try encryption.requireConfirmation(in: answer)
+        }
         checksum = found
         return found
     }
@@ -201,9 +219,10 @@ public actor S3Store: ObjectStore {
     ) async throws(ObjectStoreFault) -> S3Answer {
         let path = name.map { "\(bucketPath)/\(prefix)\($0)" } ?? (bucketPath.isEmpty ? "/" : bucketPath)
         let signature = SignatureV4(method, path: path, query: query)
+        var headers = headers.merging(["host": host]) { $1 }
+        if method == "PUT", let encryption { headers.merge(encryption.headers) { $1 } }
         let signed = signature.sign(
-            headers.merging(["host": host]) { $1 }, with: try await credentials.current(), region: region,
-            atSecondsSince1970: Int64(time(nil)))
+            headers, with: try await credentials.current(), region: region, atSecondsSince1970: Int64(time(nil)))
         guard let location = HTTPLocation(origin + signature.target) else {
             throw ObjectStoreFault(.refused, "'\(origin)' is not a valid address")
         }
