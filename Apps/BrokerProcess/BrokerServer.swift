@@ -28,6 +28,7 @@ package struct BrokerServer: Server {
     package static func run(
         settings: BrokerSettings, dataDirectory: String, log: ProcessLog, beside companion: CompanionStart? = nil
     ) async throws {
+        if let fault = settings.contradictions.first { throw UsageError(fault) }
         let security = try NodeSecurity(settings, role: .broker, log: log.events)
         try settings.checkAdvertisedHosts(log: log)
         let limits = ProcessLimits.current()

@@ -13,6 +13,7 @@ extension Preflight {
     package init(ofBroker settings: BrokerSettings) {
         self.init(settings, role: .broker)
         checkListeners(settings)
+        for fault in settings.contradictions { refuse(fault) }
         for host in [settings.rpcHost].compactMap(\.self) + settings.encryptedKafkaHosts {
             if let fault = host.fault(settings) { refuse(fault) }
         }
@@ -39,7 +40,11 @@ extension Preflight {
                 refuse("the listener \(name) has no protocol in listener.security.protocol.map")
                 continue
             }
-            if [.ssl, .saslSSL].contains(security) { checkServer(appliesClientAuth: security == .ssl) }
+            guard [.ssl, .saslSSL].contains(security) else { continue }
+            checkServer(.kafka(name), appliesClientAuth: security == .ssl)
+            if settings[.registryServesHTTP], name == settings.registryListenerName {
+                checkServer(.registry(beside: name), appliesClientAuth: security == .ssl)
+            }
         }
         // A sole listener may be advertised under any name.
         for advertised in settings[.advertisedListeners]?.addresses ?? [] where names.count > 1 {
@@ -77,7 +82,8 @@ extension BrokerSettings {
             guard let listener = served.first(where: { $0.name == address.name || served.count == 1 }),
                 [.ssl, .saslSSL].contains(self[.listenerProtocols][listener.name])
             else { return nil }
-            return AdvertisedHost(address.host.isEmpty ? listener.host : address.host, in: "advertised.listeners")
+            let host = address.host.isEmpty ? listener.host : address.host
+            return AdvertisedHost(host, in: "advertised.listeners", of: .kafka(listener.name))
         }
     }
 }

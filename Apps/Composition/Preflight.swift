@@ -19,7 +19,7 @@ package struct Preflight {
     package init(_ settings: BrokerSettings, role: ClientIdentity.NodeRole) {
         self.settings = settings
         if settings[.rpcEncryption].isServed, attempt({ try NodeSecurity(settings, role: role, log: .silent) }) != nil,
-            let tls = attempt({ try TLSContext(TLSSettings(settings)) })
+            let tls = attempt({ try TLSContext(TLSSettings(settings.asSeen(by: .rpc))) })
         {
             note(tls)
             // A portal only connects to other nodes.
@@ -30,7 +30,7 @@ package struct Preflight {
                         + "\(tls.settings.certificatePath ?? ""): \(refusal)")
             }
         }
-        if settings[.adminEncrypted] { checkServer(appliesClientAuth: false) }
+        if settings[.adminEncrypted] { checkServer(.admin, appliesClientAuth: false) }
     }
 
     package mutating func refuse(_ fault: String) {
@@ -46,11 +46,11 @@ package struct Preflight {
         }
     }
 
-    /// Checks that the node's TLS files can serve a port.
+    /// Checks that a listener's TLS files can serve its port.
     ///
     /// - Parameter appliesClientAuth: Whether the port asks for certificates as `ssl.client.auth` says.
-    package mutating func checkServer(appliesClientAuth: Bool) {
-        var files = TLSSettings(settings)
+    package mutating func checkServer(_ listener: TLSListener, appliesClientAuth: Bool) {
+        var files = TLSSettings(settings.asSeen(by: listener))
         guard files.certificatePath != nil else { return refuse("\(TLSFault.noOwnCertificate)") }
         if !appliesClientAuth { files.clientCertificates = .none }
         note(attempt { try TLSContext(files) })
@@ -81,7 +81,8 @@ package struct Preflight {
             let end = Date(timeIntervalSince1970: Double(certificate.endsAt.rawValue) / 1_000)
             print("\(path): \(certificate.name), valid until \(end.formatted(.iso8601))")
         }
-        if !certificates.isEmpty, !settings[.rpcEncryption].isServed {
+        let judged = settings[.rpcEncryption].isServed ? settings.asSeen(by: .rpc)[.tlsCertificatePath] : nil
+        if certificates.keys.contains(where: { $0 != judged }) {
             print("not checked: whether clients trust the certificate's authority")
         }
         print("the settings are valid")

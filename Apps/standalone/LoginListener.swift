@@ -31,7 +31,17 @@ enum LoginListener {
         }
         try configuration.append(
             "\(name):\(protocols.contains(.ssl) ? "SASL_SSL" : "SASL_PLAINTEXT")", to: "listener.security.protocol.map")
-        guard !accessSettings.contains(where: configuration.isGiven) else { return }
+        // A node without a common certificate lends that of its first TLS listener.
+        if settings[.tlsCertificatePath] == nil, let place = protocols.firstIndex(of: .ssl) {
+            let lender = settings.asSeen(by: .kafka(listeners[place].name))
+            for key: BrokerKey<String?> in [.tlsCertificatePath, .tlsKeyPath, .tlsKeyPassword] {
+                guard let value = lender[key] else { continue }
+                configuration.setDefault("listener.name.\(name.lowercased()).\(key.name)", value)
+            }
+        }
+        guard !accessSettings.contains(where: configuration.isGiven), !settings.asksForClientCertificates else {
+            return
+        }
         configuration.setDefault("authorizer.class.name", "StandardAuthorizer")
         configuration.setDefault("super.users", "User:ANONYMOUS")
         configuration.setDefault("myelin.audit.enable", "false")

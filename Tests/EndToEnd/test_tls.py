@@ -310,3 +310,42 @@ def test_files_that_are_of_no_use_keep_the_node_from_starting(certificates, tmp_
     flags = [part for one in settings for part in ("--set", one.replace("=client.key", f"={certificates}/client.key"))]
     result = run("--data", str(tmp_path / "data"), "--rpc-port", "0", "--admin-port", "0", *flags)
     assert_refused(result, words)
+
+
+def test_each_listener_has_its_own_certificate_and_authorities(own_node, certificates, tmp_path):
+    inside, outside = free_ports(2)
+    shutil.copy(certificates / "stranger.pem", tmp_path / "outside.pem")
+    node = own_node(settings={
+        "listeners": f"SSL://127.0.0.1:{inside},OUTSIDE://127.0.0.1:{outside}",
+        "listener.security.protocol.map": "SSL:SSL,OUTSIDE:SSL", "myelin.rpc.tls": "accepted", "myelin.admin.tls": "true",
+        "ssl.keystore.location": certificates / "server.crt", "myelin.ssl.key.location": certificates / "server.key",
+        "ssl.truststore.location": certificates / "ca.pem", "ssl.client.auth": "requested",
+        "listener.name.outside.ssl.keystore.location": tmp_path / "outside.pem",
+        "listener.name.outside.ssl.truststore.location": certificates / "other-ca.pem",
+        "listener.name.outside.ssl.client.auth": "required",
+        "myelin.rpc.ssl.keystore.location": certificates / "node.pem",
+        "myelin.admin.ssl.keystore.location": certificates / "renewed.pem",
+        "myelin.registry.ssl.keystore.location": certificates / "server-only.pem",
+        "myelin.portal.ssl.keystore.location": certificates / "client.crt",
+        "myelin.portal.ssl.key.location": certificates / "client-locked.key", "myelin.portal.ssl.key.password": "secret"})
+    names = {ssl.PEM_cert_to_DER_cert(file.read_text()): file.stem for file in certificates.glob("*.crt")}
+
+    def served(port, own=None):
+        """With TLS 1.2 a refusal of the client's certificate ends the handshake."""
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        context.check_hostname, context.verify_mode, context.maximum_version = False, ssl.CERT_NONE, ssl.TLSVersion.TLSv1_2
+        if own:
+            context.load_cert_chain(certificates / own)
+        with socket.create_connection(("127.0.0.1", port), PATIENCE) as plain, context.wrap_socket(plain) as connection:
+            return names[connection.getpeercert(binary_form=True)]
+
+    ports = [inside, node.rpc_port, node.admin_port, node.registry_port, node.portal_port]
+    assert [served(port) for port in ports] == ["server", "node", "renewed", "server-only", "client"]
+    assert served(outside, "stranger.pem") == "stranger"
+    for port, own in [(outside, None), (outside, "client.pem"), (inside, "stranger.pem"), (node.rpc_port, "stranger.pem")]:
+        with pytest.raises(OSError):
+            served(port, own)
+
+    os.replace(shutil.copy(certificates / "renewed.pem", tmp_path / "new.pem"), tmp_path / "outside.pem")
+    until(lambda: served(outside, "stranger.pem") == "renewed", "the listener reloads its own certificate")
+    assert served(inside) == "server"

@@ -25,8 +25,13 @@ networkPolicy:
 tls:
   certManager: {enabled: true}
 monitoring: {enabled: true, labels: {release: prometheus}}
-objectStore: {enabled: true, url: s3://example-bucket/production, roleArn: "arn:aws:iam::111122223333:role/myelin-broker"}
-external: {enabled: true, domain: kafka.example.org, sourceRanges: [192.0.2.0/24]}
+objectStore:
+  enabled: true
+  url: s3://example-bucket/production
+  roleArn: arn:aws:iam::111122223333:role/myelin-broker
+  encryption: aws:kms
+  kmsKeyId: alias/myelin
+external: {enabled: true, domain: kafka.example.org, tlsSecret: kafka-public, sourceRanges: [192.0.2.0/24]}
 oidc:
   enabled: true
   issuer: https://login.example.org

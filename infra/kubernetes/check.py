@@ -115,7 +115,7 @@ class Check:
             self.expect(not key or key["key"] in maps.get(key["name"], {}), f"{where}: {variable['name']} has no value")
         for variable in sorted(given - self.settings - TOOL_VARIABLES):
             self.expect(not variable.startswith("MYELIN_"), f"{where}: {variable} names no setting")
-        for name in flags(container).keys() - self.settings:
+        for name in {re.sub(r"^listener\.name\.[^.]+\.", "", name) for name in flags(container)} - self.settings:
             self.problems.append(f"{where}: --set={name} names no setting")
 
     def probes(self, where, container):

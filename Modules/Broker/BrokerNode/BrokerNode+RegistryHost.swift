@@ -57,7 +57,8 @@ extension BrokerNode {
         }
         return HTTPTerms(
             host: address.host, advertisedHost: reachableHost((advertised ?? address).host),
-            tls: try listener.tls(settings, log: log), demandsLogin: listener.securityProtocol.demandsLogin,
+            tls: try listener.tls(settings.asSeen(by: .registry(beside: address.name)), log: log),
+            demandsLogin: listener.securityProtocol.demandsLogin,
             takesSecretsInPlaintext: settings[.servesSecretsInPlaintext] || !settings.hasLogins)
     }
 

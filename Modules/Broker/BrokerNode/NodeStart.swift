@@ -184,7 +184,7 @@ struct NodeStart: Sendable {
         }
         let served = try addresses.map { address in
             let listener = KafkaListener(name: address.name, securityProtocol: securityProtocol(of: address.name))
-            return (address, listener, try listener.tls(settings, log: log))
+            return (address, listener, try listener.tls(settings.asSeen(by: .kafka(address.name)), log: log))
         }
         var listeners: [FrameListener] = []
         do {

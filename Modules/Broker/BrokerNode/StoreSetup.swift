@@ -66,7 +66,10 @@ struct StoreSetup {
         return S3Store(
             bucket: bucket, prefix: prefix, region: region,
             endpoint: try server(settings[.storeEndpoint], in: "myelin.store.endpoint"), credentials: credentials,
-            client: client)
+            client: client,
+            encryption: settings.storeEncryption.map {
+                ServerSideEncryption(algorithm: $0, keyID: settings[.storeKMSKeyID])
+            })
     }
 
     /// The message leaves the URL out, because it may have a password in it.

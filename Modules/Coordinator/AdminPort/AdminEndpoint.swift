@@ -31,7 +31,7 @@ public struct AdminEndpoint: Sendable {
     public func shutDown() async { await listener.shutDown() }
 
     private static func tls(_ settings: BrokerSettings) throws(TLSFault) -> TLSContext {
-        var files = TLSSettings(settings)
+        var files = TLSSettings(settings.asSeen(by: .admin))
         guard files.certificatePath != nil else { throw .noOwnCertificate }
         // Health checks show no certificate.
         files.clientCertificates = files.trustPath == nil ? .none : .requested

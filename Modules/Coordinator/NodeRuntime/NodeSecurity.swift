@@ -23,7 +23,7 @@ public struct NodeSecurity: Sendable {
             (credentials, server) = (RPCCredentials(), RPCServerSecurity())
             return
         }
-        var files = TLSSettings(settings)
+        var files = TLSSettings(settings.asSeen(by: .rpc))
         // The command line tool may log in with a password instead of a certificate.
         files.clientCertificates = .requested
         let tls = try TLSContext(files) { $0.write(to: log, of: "RPC") }

@@ -76,6 +76,9 @@ public struct BrokerSettings: Sendable, Equatable {
     /// The folder of all data: `log.dirs`, else `log.dir`; nil when neither is set.
     public var dataDirectory: String? { text(of: "log.dirs") ?? text(of: "log.dir") }
 
+    /// A sentence for each setting of a broker that promises a protection which the other settings rule out.
+    public var contradictions: [String] { listenerContradictions + storeContradictions }
+
     /// The value in effect; nil if there is none. Traps if the setting is not in the table.
     package func text(of name: String) -> String? {
         precondition(SettingsTable.broker[name] != nil, "no broker setting \(name)")
@@ -105,14 +108,16 @@ public struct BrokerSettings: Sendable, Equatable {
     private mutating func add(_ entries: [String: String], from origin: SettingOrigin) throws(SettingError) {
         for (name, value) in entries.sorted(by: { $0.key < $1.key }) {
             let definition = try SettingsTable.broker.definition(of: name)
-            sources[name, default: []].append(SettingSource(origin: origin, value: try definition.checked(value)))
+            let source = SettingSource(origin: origin, value: try definition.checked(value))
+            sources[definition.name, default: []].append(source)
         }
     }
 
     private mutating func addEnvironment(_ environment: [String: String]) throws(SettingError) {
         var entries: [String: String] = [:]
         for (variable, value) in environment.sorted(by: { $0.key < $1.key }) where variable.hasPrefix("MYELIN_") {
-            if let name = Self.namesByVariable[variable] {
+            let ofListener = ListenerSetting(parsing: variable.dropFirst("MYELIN_".count), spelling: Self.spelled)
+            if let name = Self.namesByVariable[variable] ?? ofListener?.name {
                 entries[name] = value
             } else {
                 unknownVariables.append(variable)
@@ -125,8 +130,10 @@ public struct BrokerSettings: Sendable, Equatable {
     /// for `myelin.rpc.port`, whose prefix is not repeated.
     public static func variable(of name: String) -> String {
         let bare = name.hasPrefix("myelin.") ? name.dropFirst("myelin.".count) : Substring(name)
-        return "MYELIN_" + String(bare.map { $0 == "." ? "_" : $0 }).uppercased()
+        return "MYELIN_" + spelled(String(bare))
     }
+
+    private static func spelled(_ name: String) -> String { String(name.map { $0 == "." ? "_" : $0 }).uppercased() }
 
     private static let namesByVariable = Dictionary(
         uniqueKeysWithValues: SettingsTable.broker.definitions.map { (variable(of: $0.name), $0.name) })

@@ -21,7 +21,8 @@ public struct SettingsTable: Sendable {
     public static let broker = SettingsTable(
         nodeSettings + networkSettings + clusterSettings + logSettings + cleanerSettings + topicDefaultSettings
             + groupSettings + transactionSettings + securitySettings + registrySettings + portalSettings
-            + portalMailSettings + usageSettings + groupProtocolSettings + tierSettings + regionSettings)
+            + portalMailSettings + usageSettings + groupProtocolSettings + tierSettings + regionSettings
+            + listenerSettings)
 
     /// Settings of topics.
     public static let topic = SettingsTable(topicSettings)
@@ -32,7 +33,11 @@ public struct SettingsTable: Sendable {
     /// Settings of subscriptions to metrics of clients.
     public static let clientMetrics = SettingsTable(clientMetricsSettings)
 
-    public subscript(name: String) -> SettingDefinition? { indexByName[name].map { definitions[$0] } }
+    /// Also finds `listener.name.NAME.SETTING`, which `definitions` cannot list.
+    public subscript(name: String) -> SettingDefinition? {
+        if let index = indexByName[name] { return definitions[index] }
+        return ListenerSetting(parsing: name).flatMap { own in self[own.commonName].map(own.definition) }
+    }
 
     /// The definition, or an error that names the setting that was probably meant.
     package func definition(of name: String) throws(SettingError) -> SettingDefinition {

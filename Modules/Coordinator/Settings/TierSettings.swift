@@ -15,6 +15,13 @@ private let storeSettings: [SettingDefinition] = [
         "myelin.store.region", .string, default: nil, .nonEmpty,
         meaning: "Region of the bucket. Not set: AWS_REGION, or else us-east-1."),
     SettingDefinition(
+        "myelin.store.encryption", .string, default: nil, .oneOf(["AES256", "aws:kms", "aws:kms:dsse"]),
+        meaning: "Server-side encryption that every upload to S3 asks for, and that the store must confirm. Not set: "
+            + "aws:kms if myelin.store.kms.key.id is set, and else the bucket's default."),
+    SettingDefinition(
+        "myelin.store.kms.key.id", .string, default: nil, .nonEmpty,
+        meaning: "ARN, id or alias of the KMS key for SSE-KMS. Not set: the key that Amazon manages, aws/s3."),
+    SettingDefinition(
         "myelin.store.request.timeout.ms", .int, default: "60000", .atLeast(100), .milliseconds,
         meaning: "Time after which a request to the object store has failed."),
     SettingDefinition(
@@ -101,10 +108,26 @@ let topicTierSettings: [SettingDefinition] = [
         meaning: "Time after which records are uploaded even if they do not fill a piece."),
 ]
 
+extension BrokerSettings {
+    /// The server-side encryption of uploads, by S3's name for it; nil leaves it to the bucket.
+    public var storeEncryption: String? { self[.storeEncryption] ?? self[.storeKMSKeyID].map { _ in "aws:kms" } }
+
+    var storeContradictions: [String] {
+        guard let storeEncryption else { return [] }
+        guard self[.storeURL]?.lowercased().hasPrefix("s3://") == true else {
+            return ["myelin.store.encryption and myelin.store.kms.key.id need myelin.store.url, as s3://BUCKET/PREFIX"]
+        }
+        guard storeEncryption == "AES256", self[.storeKMSKeyID] != nil else { return [] }
+        return ["myelin.store.kms.key.id is set, but myelin.store.encryption is AES256, which uses no such key"]
+    }
+}
+
 extension BrokerKey where Value == String? {
     public static var storeURL: Self { Self("myelin.store.url") }
     public static var storeEndpoint: Self { Self("myelin.store.endpoint") }
     public static var storeRegion: Self { Self("myelin.store.region") }
+    fileprivate static var storeEncryption: Self { Self("myelin.store.encryption") }
+    public static var storeKMSKeyID: Self { Self("myelin.store.kms.key.id") }
     public static var storeInstanceMetadataURL: Self { Self("myelin.store.instance.metadata.url") }
 }
 

@@ -29,7 +29,11 @@ extension PortalSettings {
         self.init(
             host: settings[.portalHost], port: settings[.portalPort], dataDirectory: dataDirectory,
             environments: environments)
-        tls = try settings[.portalCertificatePath].map { try TLSContext(TLSSettings(certificatePath: $0)) }
+        let own = settings.asSeen(by: .portal)
+        tls = try settings[.portalCertificatePath].map {
+            try TLSContext(
+                TLSSettings(certificatePath: $0, keyPath: own[.tlsKeyPath], keyPassword: own[.tlsKeyPassword]))
+        }
         admins = settings[.portalAdmins]
         allowsRegistration = settings[.allowsPortalRegistration]
         webhookHosts = settings[.portalWebhookHosts]

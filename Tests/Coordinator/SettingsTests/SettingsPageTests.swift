@@ -22,6 +22,9 @@ private struct SettingsPage {
 
         ## Broker settings
 
+        Most TLS settings can also be given [for one listener](security.md#a-certificate-for-each-listener), as in
+        `listener.name.external.ssl.keystore.location`.
+
         | name | default | allowed | changed | meaning |
         |---|---|---|---|---|
         \(SettingsTable.broker.definitions.filter { $0.effect != .none }.map(brokerRow).joined(separator: "\n"))

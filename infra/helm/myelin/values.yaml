@@ -14,6 +14,7 @@ brokers:
   replicas: 3
   # An empty storageClass is the cluster's default.
   storage: {size: 100Gi, storageClass: ""}
+  # Shards and buffers follow the limits, not the requests.
   resources:
     requests: {cpu: "1", memory: 1Gi}
     limits: {memory: 4Gi}
@@ -105,9 +106,14 @@ objectStore:
   region: ""
   # For a server other than Amazon's.
   endpoint: ""
-  # At most one of these: a Secret whose key 'credentials' is like ~/.aws/credentials, or a role for web identity.
+  # At most one of these: a Secret whose key 'credentials' is like ~/.aws/credentials, a role for web identity, or
+  # EKS Pod Identity, for which you associate a role with the service account RELEASE-broker.
   credentialsSecret: ""
   roleArn: ""
+  podIdentity: false
+  # AES256, aws:kms or aws:kms:dsse. Empty: aws:kms if there is a key, and else the bucket's default.
+  encryption: ""
+  kmsKeyId: ""
 
 # A load balancer for each broker, and one to bootstrap from.
 external:
@@ -115,6 +121,8 @@ external:
   # Clients reach broker N at RELEASE-broker-N.DOMAIN, and bootstrap from RELEASE.DOMAIN.
   domain: ""
   port: 9094
+  # A Secret of the type kubernetes.io/tls for *.DOMAIN. Empty: the brokers' own certificate, from the cluster's CA.
+  tlsSecret: ""
   annotations: {}
   # Address ranges that may connect. Empty: all.
   sourceRanges: []

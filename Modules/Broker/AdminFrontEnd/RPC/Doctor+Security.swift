@@ -37,7 +37,7 @@ extension Doctor {
     func certificateSpelling() -> [Admin.Finding] {
         let settings = facts.view.configs.settings
         let mapping = settings.principalMapping
-        guard settings[.tlsClientCertificates] != "none", mapping != .wholeNames, mapping.spelling == .openssl else {
+        guard settings.asksForClientCertificates, mapping != .wholeNames, mapping.spelling == .openssl else {
             return []
         }
         return [
@@ -52,14 +52,10 @@ extension Doctor {
 
     func registryLogin() -> [Admin.Finding] {
         let settings = facts.view.configs.settings
-        let wanted = settings[.registryListener]?.uppercased()
-        guard settings[.registryServesHTTP],
-            let listener = settings[.listeners].addresses.first(where: { $0.name == wanted ?? $0.name })
-        else { return [] }
-        let security = settings[.listenerProtocols][listener.name] ?? .plaintext
-        guard !security.demandsLogin, !(security.isEncrypted && settings[.tlsClientCertificates] == "required") else {
-            return []
-        }
+        guard settings[.registryServesHTTP], let listener = settings.registryListenerName else { return [] }
+        let security = settings[.listenerProtocols][listener] ?? .plaintext
+        let certificates = settings.asSeen(by: .kafka(listener))[.tlsClientCertificates]
+        guard !security.demandsLogin, !(security.isEncrypted && certificates == "required") else { return [] }
         let isOpen = settings.accessPolicy?.superUsers.contains(.anonymous) ?? true
         let reach =
             isOpen ? "can read, change and delete every schema" : "has the permissions of \(Principal.anonymous)"

@@ -83,7 +83,7 @@ public struct EffectiveConfigs: Sendable {
     }
 
     /// All broker settings, sorted by name.
-    public func brokerEntries() -> [ConfigEntry] { SettingsTable.broker.definitions.map(brokerEntry) }
+    public func brokerEntries() -> [ConfigEntry] { settings.definitions.map(brokerEntry) }
 
     /// What is set for all brokers that have no value of their own, sorted by name.
     public func brokerDefaultEntries() -> [ConfigEntry] {

@@ -35,6 +35,10 @@ myelin.registry.port: 8081
 listeners: SASL_SSL://:9092,EXTERNAL://:9094
 advertised.listeners: SASL_SSL://{{ $host }}:9092,EXTERNAL://$(POD_NAME).{{ .Values.external.domain }}:{{ .Values.external.port }}
 listener.security.protocol.map: SASL_SSL:SASL_SSL,EXTERNAL:SASL_SSL
+{{- if .Values.external.tlsSecret }}
+listener.name.external.ssl.keystore.location: /etc/myelin/external/tls.crt
+listener.name.external.myelin.ssl.key.location: /etc/myelin/external/tls.key
+{{- end }}
 {{- else }}
 listeners: SASL_SSL://:9092
 advertised.listeners: SASL_SSL://{{ $host }}:9092
@@ -45,6 +49,12 @@ listener.security.protocol.map: SASL_SSL:SASL_SSL
 myelin.store.url: {{ quote .url }}
 myelin.store.region: {{ quote .region }}
 myelin.store.endpoint: {{ quote .endpoint }}
+{{- with .encryption }}
+myelin.store.encryption: {{ quote . }}
+{{- end }}
+{{- with .kmsKeyId }}
+myelin.store.kms.key.id: {{ quote . }}
+{{- end }}
 myelin.snapshot.key.file: /etc/myelin/snapshot/key
 {{- end }}
 {{- end }}

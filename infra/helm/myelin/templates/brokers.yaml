@@ -3,6 +3,10 @@
 {{- $own := .Values.brokers }}
 {{- $store := .Values.objectStore }}
 {{- $hasStoreLogin := and $store.enabled (or $store.credentialsSecret $store.roleArn) }}
+{{- $externalSecret := and .Values.external.enabled .Values.external.tlsSecret }}
+{{- $annotations := dict "kubectl.kubernetes.io/default-container" "broker" }}
+{{- /* EKS adds the agent's address and the token only to new pods, so this switch has to restart them. */}}
+{{- if and $store.enabled $store.podIdentity }}{{ $_ := set $annotations "myelin/store-login" "pod-identity" }}{{ end }}
 {{- $racks := .Values.placement.racksFromZones }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -20,7 +24,7 @@ spec:
   template:
     metadata:
       labels: {{- include "myelin.selector" $role | nindent 8 }}
-      annotations: {{ merge (dict "kubectl.kubernetes.io/default-container" "broker") ($own.podAnnotations | default dict) | toJson }}
+      annotations: {{ merge $annotations ($own.podAnnotations | default dict) | toJson }}
     spec:
       {{- include "myelin.pod" . | nindent 6 }}
       {{- include "myelin.apart" $role | nindent 6 }}
@@ -87,6 +91,9 @@ spec:
             {{- if $hasStoreLogin }}
             - {name: store, mountPath: /etc/myelin/store, readOnly: true}
             {{- end }}
+            {{- if $externalSecret }}
+            - {name: external-tls, mountPath: /etc/myelin/external, readOnly: true}
+            {{- end }}
             {{- include "myelin.more" $own.volumeMounts | nindent 12 }}
       volumes:
         - {name: tls, secret: {secretName: {{ .Release.Name }}-broker-tls, defaultMode: 0440}}
@@ -114,6 +121,9 @@ spec:
             sources:
               - serviceAccountToken: {path: token, audience: sts.amazonaws.com, expirationSeconds: 3600}
           {{- end }}
+        {{- end }}
+        {{- with $externalSecret }}
+        - {name: external-tls, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
         {{- end }}
         {{- include "myelin.more" $own.volumes | nindent 8 }}
   volumeClaimTemplates: {{- include "myelin.claim" $own | nindent 4 }}

@@ -15,6 +15,16 @@
   {{- end }}
 {{- end }}
 
+{{- with .Values.objectStore }}
+  {{- if and .enabled .podIdentity (or .credentialsSecret .roleArn) }}
+    {{- fail "objectStore.podIdentity excludes credentialsSecret and roleArn, which a broker would use first" }}
+  {{- end }}
+  {{- if and .enabled (or .encryption .kmsKeyId) (not (hasPrefix "s3://" .url)) }}
+    {{- fail "objectStore.encryption and kmsKeyId need an s3:// url" }}
+  {{- end }}
+  {{- if and .enabled .kmsKeyId (eq .encryption "AES256") }}{{ fail "objectStore.kmsKeyId does not go with AES256" }}{{ end }}
+{{- end }}
+
 {{- range $role, $values := dict "broker" .Values.brokers "controller" .Values.controllers }}
   {{- $running := dig "metadata" "annotations" dict (lookup "apps/v1" "StatefulSet" $.Release.Namespace (printf "%s-%s" $.Release.Name $role)) }}
   {{- with get $running "myelin/issuer" }}
