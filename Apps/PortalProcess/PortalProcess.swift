@@ -16,11 +16,14 @@ package struct PortalProcess: Server {
     private var endpoint: AdminEndpoint?
     /// Nil in a standalone node, whose broker reports for the process.
     private var announcer: PortalAnnouncer?
+    /// Nil without TLS, and beside a broker, which follows the metadata for the whole process.
+    private var watch: SecurityWatch?
 
     /// Serves until the process is asked to stop.
     package static func run(settings: BrokerSettings, log: ProcessLog) async throws {
         let cluster = try cluster(in: settings)
         let folder = try settings.requiredDataDirectory()
+        let memory = try SecurityMemory(in: folder, of: .portal, settings, log: log.events)
         let security = try NodeSecurity(settings, role: .portal, log: log.events)
         let portal = try PortalSettings(
             settings, cluster: cluster, credentials: security.credentials, dataDirectory: folder)
@@ -33,6 +36,9 @@ package struct PortalProcess: Server {
                 log.logger.notice("/metrics leaves out the costs of tenants until myelin.admin.tls is set")
             }
             do {
+                if security.credentials.tls != nil || settings[.adminEncrypted] {
+                    running.watch = try SecurityWatch(of: cluster, credentials: security.credentials, for: memory)
+                }
                 running.endpoint = try await AdminEndpoint(
                     for: ObservedPortal(server: running.server, logins: logins), host: address.host, settings)
             } catch {
@@ -80,6 +86,7 @@ package struct PortalProcess: Server {
     package func stop() async {
         await announcer?.stop()
         await endpoint?.shutDown()
+        await watch?.stop()
         await server.stop()
     }
 }

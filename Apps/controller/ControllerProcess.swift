@@ -16,11 +16,11 @@ struct ControllerProcess: Server {
     /// Returns when every listener answers. `/readyz` reports whether a majority of the voters is up.
     static func start(
         settings: BrokerSettings, dataDirectory: String, on group: ShardLoopGroup, _ security: RPCServerSecurity,
-        log: ProcessLog
+        log: ProcessLog, failed: @escaping @Sendable (any Error) -> Void
     ) async throws -> ControllerProcess {
         let controller = try await ControllerServer.start(
             settings: settings, dataDirectory: dataDirectory, on: group, build: (Version.build, Version.commit),
-            security: security, log: log.events)
+            security: security, log: log.events, refused: failed)
         do {
             let endpoint = try await AdminEndpoint(
                 for: ObservedController(server: controller, policy: settings.accessPolicy),

@@ -68,7 +68,7 @@ def made(tmp_path_factory):
     folder = Folder(tmp_path_factory.mktemp("deploy"))
     folder.init()
     shutil.copytree(folder.out / "certs", folder.path / "revoked")
-    for words in (["revoke", "broker-1", "--dir", "revoked"], ["init", "--dir", "other", "--name", "Myelin production"]):
+    for words in (["revoke", "broker-1", "--dir", "revoked", "--offline"], ["init", "--dir", "other", "--name", "Myelin production"]):
         assert folder.run("myelin", "certs", *words).returncode == 0
     return folder
 
@@ -120,7 +120,7 @@ def test_a_changed_list_keeps_the_authority_and_the_ids(folder):
 
 def test_certificates_are_renewed_when_they_end_or_are_revoked(folder):
     everything = folder.init()["issued"]
-    folder.run("myelin", "certs", "revoke", "admin", "--dir", "out/certs")
+    folder.run("myelin", "certs", "revoke", "admin", "--dir", "out/certs", "--offline")
     assert folder.init()["issued"] == ["admin"]
     assert folder.init(days_ahead=300)["issued"] == []
     assert folder.init(days_ahead=340)["issued"] == everything
@@ -184,10 +184,12 @@ def test_another_clusters_folder_or_profile_is_left_alone(folder):
     ("controller", "myelin.admin.ssl.keystore.location=absent.pem", "absent.pem cannot be read"),
     ("controller", "myelin.rpc.advertised.host=m2.example.org", "does not name m2.example.org"),
     ("portal", "myelin.portal.ssl.keystore.location=other/ca.pem", "no private key"),
-    *((name, "ssl.truststore.location=other/ca.pem", "would refuse the certificate") for name in ("broker-1", "controller", "portal")),
+    ("broker-1", "myelin.ssl.crl.location=other/ca.crl", "that no authority in ssl.truststore.location has signed"),
+    *((name, "ssl.truststore.location=other/ca.pem myelin.ssl.crl.location=other/ca.crl", "would refuse the certificate")
+      for name in ("broker-1", "controller", "portal")),
 ])
 def test_check_names_the_fault(made, name, setting, message):
-    done = made.check(name, setting)
+    done = made.check(name, *setting.split())
     assert done.returncode == 2 and message in done.stderr and "valid" not in done.stdout, done.stderr
 
 

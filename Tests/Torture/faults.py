@@ -110,6 +110,10 @@ def encrypt(run):
     """The next step towards TLS between nodes, or back from it."""
     step = ["accepted", "preferred", "required", "preferred", "accepted", "off"][len(run.faults) % 6]
     certificates = {} if run.faults else run.cluster.certify()
+    if len(run.faults) % 6 == 3:
+        # The cluster requires TLS as soon as its last node has it.
+        login = ["--certificate", str(run.cluster.directory / "certs" / "admin.pem")]
+        run.cluster.myelin("cluster", "security", "lower", "rpc-tls", "--yes", *login)
     run.cluster.set(certificates | {"myelin.rpc.tls": step})
     return f"TLS between nodes: {step}, {restart_in_order(run)}"
 

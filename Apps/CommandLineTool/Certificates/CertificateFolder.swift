@@ -16,6 +16,9 @@ struct CertificateFolder {
     private var keyPath: String { path + "/ca.key" }
     private var revocationPath: String { path + "/ca.crl" }
 
+    /// Whether the folder can sign.
+    var hasKey: Bool { FileManager.default.fileExists(atPath: keyPath) }
+
     func certificatePath(_ name: String) -> String { "\(path)/\(name).pem" }
 
     /// Names of all holders and of the authority, sorted.

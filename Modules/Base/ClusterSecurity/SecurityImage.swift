@@ -3,7 +3,7 @@
 internal import PersistentCollections
 public import Primitives
 
-/// Access rules, roles and credentials as of one offset of the metadata log.
+/// Access rules, roles, credentials, safeguards and revocations as of one offset of the metadata log.
 ///
 /// Like `MetadataImage`, it is a persistent value: a copy costs a few pointers. Only `replay` changes it.
 public struct SecurityImage: Equatable, Sendable {
@@ -22,6 +22,9 @@ public struct SecurityImage: Equatable, Sendable {
     private var maskedEntryCount = 0
     /// Random bytes, the same on all brokers; empty while no user has a credential.
     public private(set) var decoySecret: [UInt8] = []
+    /// None is empty.
+    private var floors: [ClientIdentity.NodeRole: SecurityFloor] = [:]
+    private var revocations: [CertificateID: RevokedCertificate] = [:]
 
     /// An image without rules or credentials.
     public init() {}
@@ -51,6 +54,9 @@ public struct SecurityImage: Equatable, Sendable {
         case .roleRevoked(let role, let member):
             let left = roles[member, default: []].filter { $0 != .role(role) }
             roles[member] = left.isEmpty ? nil : left
+        case .floorSet(let floor, let role): floors[role] = floor.isEmpty ? nil : floor
+        case .certificateRevoked(let certificate):
+            if !hasRevoked(certificate.id) { revocations[certificate.id] = certificate }
         }
     }
 
@@ -179,7 +185,20 @@ public struct SecurityImage: Equatable, Sendable {
         roles.keys.sorted().map { ($0, roles(of: $0)) }
     }
 
-    /// The records that rebuild this image from an empty one: decoy secret, credentials, roles, rules.
+    /// What the cluster remembers of the security settings of a role's nodes.
+    public func floor(of role: ClientIdentity.NodeRole) -> SecurityFloor { floors[role] ?? SecurityFloor() }
+
+    public var requiresSafeguards: Bool { floors.values.contains { !$0.required.isEmpty } }
+
+    public var revocationCount: Int { revocations.count }
+
+    public func hasRevoked(_ certificate: CertificateID) -> Bool { revocations[certificate] != nil }
+
+    /// Sorted by issuer and serial number.
+    public func revokedCertificates() -> [RevokedCertificate] { revocations.values.sorted { $0.id < $1.id } }
+
+    /// The records that rebuild this image from an empty one: decoy secret, credentials, roles, rules, floors,
+    /// revocations.
     public func records() -> [SecurityRecord] {
         let logins = users().flatMap { user in
             SaslMechanism.scram.flatMap { SecurityRecord.setting(credentials(of: user, $0), of: user, $0) }
@@ -191,6 +210,10 @@ public struct SecurityImage: Equatable, Sendable {
             bindings[entry].map { SecurityRecord.entryBound(entry, to: $0) } ?? .entryAdded(entry)
         }
         let secret = decoySecret.isEmpty ? [] : [SecurityRecord.decoySecretSet(decoySecret)]
-        return secret + logins + grants + rules
+        let remembered = ClientIdentity.NodeRole.allCases.compactMap { role in
+            floors[role].map { SecurityRecord.floorSet($0, of: role) }
+        }
+        let revoked = revokedCertificates().map(SecurityRecord.certificateRevoked)
+        return Array([secret, logins, grants, rules, remembered, revoked].joined())
     }
 }

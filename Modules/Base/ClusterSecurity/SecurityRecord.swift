@@ -2,7 +2,7 @@
 
 public import Primitives
 
-/// One durable change to access rules, roles or credentials. Part of the cluster's metadata.
+/// One durable change to access rules, roles, credentials, safeguards or revocations. Part of the cluster's metadata.
 public enum SecurityRecord: Hashable, Sendable {
     case entryAdded(AccessControlEntry)
     case entryRemoved(AccessControlEntry)
@@ -18,6 +18,8 @@ public enum SecurityRecord: Hashable, Sendable {
     case decoySecretSet([UInt8])
     case roleGranted(String, to: Principal)
     case roleRevoked(String, from: Principal)
+    case floorSet(SecurityFloor, of: ClientIdentity.NodeRole)
+    case certificateRevoked(RevokedCertificate)
 }
 
 extension SecurityRecord {

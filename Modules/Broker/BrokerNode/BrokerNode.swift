@@ -75,6 +75,7 @@ public final class BrokerNode: Sendable {
         let shards = try await start.makeShards()
         let kafka = try await start.serveKafka(on: shards)
         try await start.openController(shards)
+        try await start.followSecurity(shards)
         try await start.openPartitions(shards)
         let listeners = try await start.reservePorts(shards)
         do {

@@ -38,16 +38,21 @@ final class ControllerConnection: @unchecked Sendable {
     func clusterID() async throws -> ClusterID {
         try await withCheckedThrowingContinuation { (done: CheckedContinuation<ClusterID, any Error>) in
             loop.execute { [self] in
-                client.start { [self] in
+                var isWaiting = true
+                client.subscribe { [unowned self] _ in
+                    // The broker must know the cluster's safeguards and revocations before it opens a port.
+                    guard isWaiting, client.isCaughtUp else { return }
+                    isWaiting = false
                     guard let cluster = client.clusterID else {
                         preconditionFailure("metadata came from a controller that names no cluster")
                     }
                     done.resume(returning: cluster)
-                } onForeignCluster: { [self] error in
+                }
+                client.start(onForeignCluster: { [self] error in
                     client.close()
                     let remedy = "check controller.quorum.bootstrap.servers or use another folder"
                     done.resume(throwing: StartFailure.registrationRefused("\(error.message): \(remedy)"))
-                }
+                })
             }
         }
     }

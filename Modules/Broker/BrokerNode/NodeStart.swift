@@ -2,6 +2,7 @@
 
 internal import AdminFrontEnd
 internal import ClusterControl
+internal import ClusterSecurity
 internal import ControllerNode
 internal import KafkaFrontEnd
 internal import Metadata
@@ -14,7 +15,7 @@ internal import Telemetry
 internal import Transport
 internal import WireProtocol
 
-/// The steps that bring a node up, in order; each throws a `StartFailure`.
+/// The steps that bring a node up, in order; each throws a `StartFailure`, or an error of `SecurityMemory`.
 struct NodeStart: Sendable {
     let identity: BrokerIdentity
     let lock: DirectoryLock
@@ -25,6 +26,7 @@ struct NodeStart: Sendable {
     private let folder: DataFolderIdentity
     /// The broker epoch at the last clean shutdown, or nil after a crash.
     private let previousEpoch: BrokerEpoch?
+    private let memory: SecurityMemory
     private let settings: BrokerSettings
     private let limits: BrokerLimits
     private let group: ShardLoopGroup
@@ -43,6 +45,7 @@ struct NodeStart: Sendable {
         let disk = try Self.disk(dataDirectory, settings)
         diskMechanism = disk.choice.description
         lock = try Self.lock(dataDirectory)
+        memory = try SecurityMemory(in: dataDirectory, of: .broker, settings, log: log)
         let nodeID = NodeID(Int32(settings[.nodeID]))
         do {
             let known = try DataFolderIdentity.existing(on: disk, node: nodeID)
@@ -156,6 +159,21 @@ struct NodeStart: Sendable {
         }
     }
 
+    /// Applies the cluster's revocations from now on, and refuses settings that lack one of its safeguards.
+    func followSecurity(_ shards: ShardSet) async throws {
+        try await shards.run(on: BrokerShard.controllerShard) { [memory, identity] shard in
+            var security = SecurityImage()
+            shard.duties?.controllerPort?.subscribe { publication in
+                security = publication.image.security
+                let isRegistered = publication.image.broker(identity.id)?.incarnation == identity.incarnation
+                memory.follow(security, isCurrent: isRegistered)
+            }
+            // Without a quorum the floor may have been lowered since, so the registration decides.
+            guard controllerConnection?.client.followsQuorum ?? true else { return }
+            if let refusal = memory.refusal(by: security) { throw refusal }
+        }
+    }
+
     /// Opens the partitions that the metadata assigns to each shard, and starts the log cleaner.
     func openPartitions(_ shards: ShardSet) async throws {
         let home = BrokerShard.controllerShard
@@ -245,6 +263,8 @@ struct NodeStart: Sendable {
             store: identity.store?.location, region: identity.settings[.region],
             storeRegion: identity.settings.regionOfStore)
         try await shards.run(on: BrokerShard.controllerShard) { shard in
+            var registration = registration
+            registration.features = ReportedSafeguards.features(ofBroker: settings, in: shard.image)
             shard.duties?.membership = Membership(shard: shard, registration: registration)
         }
         if isOwnCluster { try await shards.join(rpc: nil) }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
 internal import Metadata
 internal import Settings
 
@@ -29,6 +30,7 @@ extension RegisterBrokerRefusal: CustomStringConvertible {
         case .otherRegion(let other, let region):
             "broker \(other) is in region \(region), and a cluster has one region: set myelin.region to that"
         case .residency(let problem): problem.description
+        case .lacksSafeguards(let missing): MissingSafeguards(missing).description
         case .copiedDirectory(let other):
             "the data folder is a copy of broker \(other)'s: start with an empty folder"
         case .clockSkew(let milliseconds, let limit):

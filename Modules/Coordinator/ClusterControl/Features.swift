@@ -146,6 +146,7 @@ extension MetadataImage {
         if level < Features.tierLevel, tenantQuotas().keys.contains(where: { $0.key == .tieredBytes }) { return true }
         if level < Features.groupLevel, !configuredGroups().isEmpty { return true }
         if level < Features.recoveryLevel, security.hasMaskedEntries { return true }
+        if level < Features.recoveryLevel, security.requiresSafeguards || security.revocationCount > 0 { return true }
         if level < Features.bindingLevel, security.hasSecondCredentials { return true }
         if level < Features.tenantQuotaLevel, !tenantQuotas().isEmpty { return true }
         if level < Features.validationLevel, hasValidationSettings { return true }
@@ -178,6 +179,12 @@ public struct QuorumFeatures: Sendable {
         self.voters = voters
         self.me = me
         self.understood = understood
+    }
+
+    /// The features of each other voter; nil if one has not reported them.
+    func featuresOfOthers() -> [[FeatureRange]]? {
+        let reports = voters.voters.filter { $0.id != me }.map { understood[$0.id] }
+        return reports.contains(nil) ? nil : reports.compactMap(\.self)
     }
 
     /// The first voter that does not support the level, or has not reported its features.
@@ -269,6 +276,12 @@ public struct UpdateFeatures: ControllerCommand {
                 state.image.security.hasBoundEntries
             {
                 decision.records.append(.security(.entriesUnbound))
+            }
+            // A floor that only says what was lowered has no meaning for an earlier release.
+            if update.name == Features.metadata.name, update.level < Features.recoveryLevel {
+                for role in ClientIdentity.NodeRole.allCases where !state.image.security.floor(of: role).isEmpty {
+                    decision.records.append(.security(.floorSet(SecurityFloor(), of: role)))
+                }
             }
             decision.records.append(.featureLevelSet(name: update.name, level: update.level))
             if update.name == Features.metadata.name, current < Features.clusterLevel,

@@ -74,6 +74,7 @@ public struct BrokerHeartbeat: ControllerCommand {
         }
         if wantsShutdown { return depart(known, state) }
         var draft = Draft(state)
+        for record in ReportedSafeguards.changes(on: state, hearing: known) { draft.add(record) }
         let mayServe = isCaughtUp && !wantsFence && !known.isInControlledShutdown
         if known.isFenced, mayServe {
             draft.add(.brokerFencingChanged(broker, epoch: epoch, isFenced: false))

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+public import ClusterSecurity
 public import Metadata
 public import Primitives
 public import Settings
@@ -29,6 +30,8 @@ public enum RegisterBrokerRefusal: Error, Hashable, Sendable, Codable {
     case otherRegion(of: NodeID, region: String)
     /// A topic of the cluster must not be where the broker or its object store is.
     case residency(ResidencyProblem)
+    /// The cluster requires these of its brokers.
+    case lacksSafeguards([Safeguard])
 }
 
 /// Registers a broker, for the first time or after a restart.
@@ -126,7 +129,12 @@ public struct RegisterBroker: ControllerCommand {
 extension RegisterBroker {
     private func refusal(on state: ControllerState) -> RegisterBrokerRefusal? {
         listenerRefusal ?? identityRefusal(on: state) ?? clockRefusal(on: state) ?? featureRefusal(on: state.image)
-            ?? storeRefusal(on: state) ?? regionRefusal(on: state)
+            ?? storeRefusal(on: state) ?? regionRefusal(on: state) ?? securityRefusal(on: state.image)
+    }
+
+    private func securityRefusal(on image: MetadataImage) -> RegisterBrokerRefusal? {
+        let missing = image.security.floor(of: .broker).required.subtracting(ReportedSafeguards.among(features))
+        return missing.isEmpty ? nil : .lacksSafeguards(missing.ordered)
     }
 
     /// A broker without a region may join while no topic has a residency, so that a rolling restart can set one.

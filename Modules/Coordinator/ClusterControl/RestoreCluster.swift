@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
 public import Metadata
 public import Primitives
 
@@ -132,6 +133,8 @@ public struct RestoreCluster: ControllerCommand {
 extension MetadataRecord {
     fileprivate var isRestorable: Bool {
         switch self {
+        // A floor follows from the settings of this cluster's own nodes.
+        case .security(.floorSet): false
         case .configSet, .clientQuotaChanged, .security, .policySet, .link, .erasure, .tierSet(_, .retired),
             .tierCommitted:
             true

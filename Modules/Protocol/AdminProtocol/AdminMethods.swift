@@ -99,6 +99,12 @@ public enum Admin {
         UnaryMethod<UserAlterRequest, UserAlterResponse>(0x0176, "UserRotate", isMutating: true)
     /// For the portal, which reports what people do in it.
     public static let auditAppend = UnaryMethod<AuditAppendRequest, AuditAppendResponse>(0x0177, "AuditAppend")
+    public static let securityDescribe =
+        UnaryMethod<SecurityDescribeRequest, SecurityDescribeResponse>(0x0179, "SecurityDescribe")
+    public static let securityLower =
+        UnaryMethod<SecurityLowerRequest, SecurityLowerResponse>(0x017a, "SecurityLower", isMutating: true)
+    public static let certificateRevoke =
+        UnaryMethod<CertificateRevokeRequest, CertificateRevokeResponse>(0x017b, "CertificateRevoke", isMutating: true)
 
     /// The REST API of the schema registry, which checks access and audits changes itself.
     public static let registry = UnaryMethod<RegistryRequest, RegistryResponse>(0x0180, "Registry")
@@ -201,7 +207,7 @@ public enum Admin {
         quotaList, quotaAlter, policyList, policyAlter, policyTest,
         brokerState, offsetLookup, quotaReport,
         accessList, accessAlter, userList, userAlter,
-        roleAlter, userRotate, auditAppend, authenticate, registry,
+        roleAlter, userRotate, auditAppend, authenticate, securityDescribe, securityLower, certificateRevoke, registry,
         usageStart, usageRecount,
         tierStatus, tierFlush, tierCheck, tierVerify, restorableList, topicRestore, tierPurge, tierClaim,
         linkStatus, linkCreate, linkAlter, linkDelete, linkForget, mirrorProgress,

@@ -114,6 +114,8 @@ struct UsageTests {
         ["tier", "status"], ["tier", "flush"], ["tier", "check"], ["tier", "verify"], ["tier", "list"],
         ["tier", "purge"], ["topic", "restore"], ["cluster", "snapshot"], ["cluster", "restore"],
         ["cluster", "wait"], ["deploy", "init"], ["support-bundle"],
+        ["certs", "revoked"], ["cluster", "security"], ["cluster", "security", "show"],
+        ["cluster", "security", "lower"],
     ]
 
     // One after the other: all at once they would keep nodes and portals of other tests from answering in time.

@@ -188,6 +188,25 @@ struct ClusterRestoreTests {
             await refusal { try await Site("alone", in: Bucket()).restore() }.contains("nothing of another cluster"))
     }
 
+    @Test("revocations come back, and a secure cluster goes into a weaker one only with consent")
+    func security() async throws {
+        let lost = try await Site.lost()
+        let revoked = RevokedCertificate(
+            CertificateID(issuer: "CN=ca", serialNumber: "0A"), subject: "CN=eve", revokedAt: Timestamp(5))
+        try lost.replay(
+            .security(.certificateRevoked(revoked)), .security(.floorSet(SecurityFloor(required: [.acls]), of: .broker))
+        )
+        try await lost.snapshot()
+        let (secure, open) = (try Site("secure", in: lost.bucket), try Site("open", in: lost.bucket))
+        var broker = secure.now.brokers()[0]
+        broker.features.append(FeatureRange(name: "myelin.safeguard.acls", levelMin: 1, levelMax: 1))
+        try secure.replay(.brokerRegistered(broker))
+        #expect(try await secure.restore(validateOnly: true).unaccepted.isEmpty)
+        #expect(await refusal { try await open.restore() }.contains("--accept safeguard:acls"))
+        try await open.restore(accepting: "safeguard:acls")
+        #expect(open.now.security.revokedCertificates() == [revoked] && !open.now.security.requiresSafeguards)
+    }
+
     @Test("the new cluster's administrator keeps the password, and its portal's accounts go only with consent")
     func occupants() async throws {
         let site = try Site("successor", in: try await Site.lost().bucket)

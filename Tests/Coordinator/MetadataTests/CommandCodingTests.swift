@@ -57,6 +57,8 @@ private let clusterCommands: [any ControllerCommand] = [
                 partition: partitionID, leaderEpoch: LeaderEpoch(2), partitionEpoch: PartitionEpoch(3),
                 inSyncReplicas: [.init(one, epoch: epoch), .init(NodeID(2))])
         ]),
+    LowerSecurity([.rpcTLS], undo: true, validateOnly: true),
+    RevokeCertificates([sampleRevocation], validateOnly: true),
     RotateStoreToken(seen: .max, claims: true),
     ConfirmStoreUse(by: NodeID(4), in: FolderMark(files: .max, mount: .min), graceMilliseconds: 5),
     OrderErasure(sampleOrder, validateOnly: true),
@@ -172,7 +174,8 @@ private let refusals: [any Error & Codable & Hashable & Sendable] =
         UnregisterBrokerRefusal.unknownBroker(one), UnregisterBrokerRefusal.hasReplicas(topic: "t"),
         UpdateFeatureRefusal.unknownFeature("f"), UpdateFeatureRefusal.unsupportedLevel(3, supported: range),
         UpdateFeatureRefusal.unsupportedByBroker(one), UpdateFeatureRefusal.unsupportedByController(one),
-        UpdateFeatureRefusal.downgrade(current: 2),
+        UpdateFeatureRefusal.downgrade(current: 2), RegisterBrokerRefusal.lacksSafeguards([.login]),
+        SecurityRefusal.invalidCertificate, SecurityRefusal.levelTooLow(level: 11, needed: 12),
         UpdateFeatureRefusal.factsInUse(current: 2), UpdateFeatureRefusal.unsafeDowngrade,
         UpdateFeatureRefusal.duplicate, UpdateFeatureRefusal.required,
     ] + nameProblems.map { CreateTopicRefusal.illegalName($0) } + settingErrors.map { CreateTopicRefusal.config($0) }

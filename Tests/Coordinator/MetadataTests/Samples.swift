@@ -131,6 +131,11 @@ private let clusterRecords: [(name: String, record: MetadataRecord)] = [
     ("scram-credential-added", .security(.scramCredentialAdded(user: "ann", .scramSHA256, labeledCredential))),
     ("role-granted", .security(.roleGranted("auditors", to: .user("ann")))),
     ("role-revoked", .security(.roleRevoked("auditors", from: .user("ann")))),
+    (
+        "security-floor-set",
+        .security(.floorSet(SecurityFloor(required: [.acls, .rpcTLS], lowered: [.adminTLS]), of: .controller))
+    ),
+    ("certificate-revoked", .security(.certificateRevoked(sampleRevocation))),
     ("decoy-secret-set", .security(.decoySecretSet([1, 2, 3]))),
     ("policy-set", .policySet(samplePolicy)),
     ("policy-removed", .policyRemoved("sizes")),
@@ -346,3 +351,6 @@ extension Deciding {
         ).get()[0]
     }
 }
+
+let sampleRevocation = RevokedCertificate(
+    CertificateID(issuer: "CN=ca", serialNumber: "0A1B"), subject: "CN=ann", revokedAt: Timestamp(5))

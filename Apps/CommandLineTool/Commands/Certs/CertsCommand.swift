@@ -17,7 +17,7 @@ struct CertsCommand: ParsableCommand {
               myelin certs show
             """,
         subcommands: [
-            CertsInit.self, CertsIssue.self, CertsRenew.self, CertsRevoke.self, CertsShow.self,
+            CertsInit.self, CertsIssue.self, CertsRenew.self, CertsRevoke.self, CertsRevoked.self, CertsShow.self,
         ])
 }
 
@@ -34,7 +34,7 @@ struct CertificateFolderOptions: ParsableArguments {
     }
 }
 
-/// Checks the names of certificates in the folder. Only `certs show` accepts files elsewhere.
+/// Checks the names of certificates in the folder. Only `certs show` and `certs revoke` accept files elsewhere.
 func checkCertificateNames(_ names: [String]) throws {
     if names.isEmpty { throw ValidationError("Name at least one certificate") }
     if let flaw = names.first(where: { !CertificateHolder.isName($0) }) {

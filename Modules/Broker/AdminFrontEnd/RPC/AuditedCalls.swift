@@ -38,6 +38,16 @@ extension Admin.RoleAlterRequest: AuditedCall {
     }
 }
 
+extension Admin.SecurityLowerRequest: AuditedCall {
+    var auditedParts: [AuditedPart] { safeguards.map { AuditedPart("safeguard:\($0)", undo ? "undone" : "lowered") } }
+}
+
+extension Admin.CertificateRevokeRequest: AuditedCall {
+    var auditedParts: [AuditedPart] {
+        certificates.map { AuditedPart("certificate:\($0.serialNumber)", "\($0.subject), signed by \($0.issuer)") }
+    }
+}
+
 extension Admin.TransactionAbortRequest: AuditedCall {
     var auditedParts: [AuditedPart] { transactionalIDs.map { AuditedPart("transactional-id:\($0)") } }
 }

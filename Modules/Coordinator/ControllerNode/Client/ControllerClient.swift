@@ -26,6 +26,8 @@ public final class ControllerClient: ControllerPort {
     private var lastTicket: UInt64 = 0
     private var subscribers: [(MetadataPublication) -> Void] = []
     private var latest: MetadataPublication?
+    /// What the followed controller last said of itself.
+    private var status: (nextOffset: Offset, knowsLeader: Bool) = (.zero, false)
     private var onFirstImage: (() -> Void)?
     private var onForeignCluster: ((RPCError) -> Void)?
 
@@ -171,6 +173,12 @@ public final class ControllerClient: ControllerPort {
     /// Offset of the first record that is not in the image.
     public var nextOffset: Offset { core.nextOffset }
 
+    /// Whether the image has all that the followed controller had at its last status. The first image may be only the
+    /// controller's snapshot.
+    public var isCaughtUp: Bool { core.nextOffset >= status.nextOffset }
+    /// Whether the followed controller knows an active one. Otherwise its own metadata may be stale.
+    public var followsQuorum: Bool { status.knowsLeader }
+
     /// Fails all pending requests and closes the connections. The client must not be used afterwards.
     public func close() {
         handle(.closed)
@@ -245,6 +253,7 @@ extension ControllerClient {
     package func received(_ payload: Payload, from endpoint: Controller.ControllerEndpoint, stream: UInt64) {
         do throws(DecodeError) {
             let item: Controller.MetadataItem = try payload.decoded()
+            if item.kind == .status { status = (item.nextOffset, item.leader != nil) }
             handle(.itemReceived(item, attachment: payload.attachment, stream: stream))
         } catch {
             report("controller \(endpoint.place) sent an item that cannot be decoded: \(error)")

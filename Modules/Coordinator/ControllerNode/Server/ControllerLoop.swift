@@ -36,6 +36,8 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
     private(set) var peerFeatures: [NodeID: [FeatureRange]] = [:]
     private let bootstrap: [Controller.ControllerEndpoint]
     private let clockSkewMillisecondsMax: Int64
+    /// What this controller supports, and its safeguards.
+    private var features = Features.supported
     private var bootstrapNext = 0
     private var senders: [NodeID: RaftSender] = [:]
     private var followers: [ObjectIdentifier: FollowerStream] = [:]
@@ -82,7 +84,7 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
         .with {
             ($0.directory, $0.incarnation) = (TopicID(identity.directory), TopicID(incarnation))
             $0.endpoint = own
-            $0.features = Features.supported.map { range in
+            $0.features = features.map { range in
                 .with {
                     ($0.name, $0.levelMin, $0.levelMax) = (range.name, Int32(range.levelMin), Int32(range.levelMax))
                 }
@@ -104,6 +106,7 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
         _ disk: any Disk, voters: VoterSet, settings: BrokerSettings, limits: RaftLimits, entropy: Entropy
     ) throws {
         loop.preconditionCurrent()
+        features = ReportedSafeguards.features(ofController: settings)
         let member = QuorumMember(
             id: identity.node, directory: identity.directory, host: own.host, port: UInt16(own.port),
             cluster: identity.clusterID)

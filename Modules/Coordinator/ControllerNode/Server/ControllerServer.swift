@@ -86,17 +86,21 @@ public final class ControllerServer: Sendable {
     ///   - group: Its first loop runs the controller.
     ///   - security: How other nodes prove who they are.
     ///   - build: What the controller reports to a broker that asks.
-    /// - Throws: `ControllerStartFailure`.
+    ///   - refused: Called if the cluster turns out to require safeguards that the settings lack. The caller must then
+    ///     stop the controller.
+    /// - Throws: `ControllerStartFailure`, and the errors of `SecurityMemory`.
     public static func start(
         settings: BrokerSettings, dataDirectory path: String, on group: ShardLoopGroup,
         build: (version: String, commit: String) = ("unknown", "unknown"),
-        security: RPCServerSecurity = RPCServerSecurity(), log: EventLog
+        security: RPCServerSecurity = RPCServerSecurity(), log: EventLog,
+        refused: @escaping @Sendable (any Error) -> Void = { _ in }
     ) async throws -> ControllerServer {
         let disk = try disk(path, settings[.diskMechanism].preference)
         let mechanism = disk.mechanism
         let lock = try lock(path)
         let node = NodeID(Int32(settings[.nodeID]))
         let folder = try identity(on: disk, node: node, path)
+        let memory = try SecurityMemory(in: path, of: .controller, settings, log: log)
         if let lacks = disk.probe() { log.info(lacks) }
         var entropy = Entropy.fromSystem()
         let own = settings.ownEndpoint(of: node)
@@ -110,6 +114,7 @@ public final class ControllerServer: Sendable {
         let server = try await listen(settings, own, service, folder, on: group, security)
         do {
             try await open(disk, member, settings, path, entropy: entropy.split())
+            await member.run { $0.keep(memory, refused: refused) }
             try await refuseCopy(member, path)
             try await refuseFormerVoter(member, folder, own, settings, path)
         } catch {

@@ -50,6 +50,8 @@ private enum RecordType: UInt32 {
     case storeOwnershipSet = 41
     case restoreSet = 43
     case continuitySet = 45
+    case securityFloorSet = 50
+    case certificateRevoked = 51
 }
 
 extension MetadataRecord {
@@ -110,6 +112,8 @@ extension MetadataRecord {
         case .security(.roleGranted): .roleGranted
         case .security(.roleRevoked): .roleRevoked
         case .security(.decoySecretSet): .decoySecretSet
+        case .security(.floorSet): .securityFloorSet
+        case .security(.certificateRevoked): .certificateRevoked
         case .policySet: .policySet
         case .policyRemoved: .policyRemoved
         case .tierSet: .tierSet
@@ -232,6 +236,8 @@ extension MetadataRecord {
         case .roleGranted: .security(.roleGranted(try fields.text(1), to: try fields.principal(2)))
         case .roleRevoked: .security(.roleRevoked(try fields.text(1), from: try fields.principal(2)))
         case .decoySecretSet: .security(.decoySecretSet(try fields.bytes(1)))
+        case .securityFloorSet: .security(.floorSet(try SecurityFloor(reading: fields), of: try fields.word(1)))
+        case .certificateRevoked: .security(.certificateRevoked(try RevokedCertificate(reading: fields)))
         case .policySet: .policySet(try TopicPolicy(reading: fields))
         case .policyRemoved: .policyRemoved(try fields.text(1))
         case .tierSet:

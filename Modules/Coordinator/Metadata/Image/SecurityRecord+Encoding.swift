@@ -23,7 +23,33 @@ extension SecurityRecord {
         case .roleGranted(let role, let member), .roleRevoked(let role, let member):
             fields.text(1, role)
             fields.text(2, member.description)
+        case .floorSet(let floor, let role):
+            fields.text(1, role.rawValue)
+            fields.texts(2, floor.required.ordered.map(\.rawValue))
+            fields.texts(3, floor.lowered.ordered.map(\.rawValue))
+        case .certificateRevoked(let certificate):
+            fields.text(1, certificate.id.issuer)
+            fields.text(2, certificate.id.serialNumber)
+            fields.text(3, certificate.subject)
+            fields.integer(4, certificate.revokedAt.rawValue)
         }
+    }
+}
+
+extension SecurityFloor {
+    init(reading fields: FieldReader) throws(DecodeError) {
+        func safeguards(_ number: UInt32) throws(DecodeError) -> Set<Safeguard> {
+            Set(try fields.elements(number) { element throws(DecodeError) -> Safeguard in try element.word(1) })
+        }
+        self.init(required: try safeguards(2), lowered: try safeguards(3))
+    }
+}
+
+extension RevokedCertificate {
+    init(reading fields: FieldReader) throws(DecodeError) {
+        self.init(
+            CertificateID(issuer: try fields.text(1), serialNumber: try fields.text(2)), subject: try fields.text(3),
+            revokedAt: Timestamp(try fields.integer(4, default: nil)))
     }
 }
 

@@ -159,7 +159,13 @@ public final class RPCClient: @unchecked Sendable {
         switch state {
         case .connecting(link, let waiting):
             state = .idle
-            let reason = error ?? RPCError(.connectionLost, "\(address) closed the connection during the handshake")
+            var reason = error ?? RPCError(.connectionLost, "\(address) closed the connection during the handshake")
+            // A node that requires TLS cannot tell a plaintext peer why it ends the connection.
+            if credentials.tls == nil, hello.role != .client, [.connectionLost, .wrongMagic].contains(reason.code) {
+                if !reason.remedy.isEmpty { reason.remedy += " " }
+                reason.remedy +=
+                    "If the cluster is secure, set myelin.rpc.tls, ssl.keystore.location and ssl.truststore.location."
+            }
             for call in waiting { call.fail(reason) }
         case .connected(link): state = .idle
         case .connecting, .connected, .idle, .closed: break

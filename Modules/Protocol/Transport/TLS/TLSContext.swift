@@ -23,7 +23,7 @@ public final class TLSContext: Sendable {
 
     /// A change that the context reports to its connections.
     enum Change: Sendable {
-        /// The files were reloaded, so the revocation lists may have changed.
+        /// The files were reloaded, or the cluster has revoked a certificate.
         case renewed
         /// The listener is closing, so unfinished handshakes can be dropped.
         case closing
@@ -37,6 +37,8 @@ public final class TLSContext: Sendable {
         var refusal: (stamps: [FileStamp?], fault: TLSFault)?
         var connections: [ObjectIdentifier: @Sendable (Change) -> Void] = [:]
         var watcher: Task<Void, Never>?
+        /// The number of the cluster's revocations at the last look, and at the one before.
+        var revocationCounts = (last: 0, before: 0)
     }
 
     private static let lookInterval = Duration.seconds(1)
@@ -87,6 +89,7 @@ public final class TLSContext: Sendable {
     /// Reads the files again while they differ from those in use. Unusable files can become usable without a change:
     /// a certificate's validity begins, or an operator corrects a file's mode.
     package func look() {
+        followRevocations()
         // Take the stamps first, so that a file that changes while it is read is read again next time.
         let stamps = settings.stamps
         guard state.withLock({ $0.stamps != stamps || $0.refusal != nil }) else { return }
@@ -119,6 +122,16 @@ public final class TLSContext: Sendable {
         }
     }
 
+    /// Acts one look after the change, so that a caller that revokes its own certificate still gets the answer.
+    private func followRevocations() {
+        let count = ClusterRevocations.count
+        let counts = state.withLock { state in
+            defer { state.revocationCounts = (count, state.revocationCounts.last) }
+            return state.revocationCounts
+        }
+        if counts.last != counts.before { tell(.renewed) }
+    }
+
     // MARK: Connections
 
     /// Has `tell` called for each change, until `forget`.
@@ -139,6 +152,7 @@ public final class TLSContext: Sendable {
 
     /// Whether the peer's certificate has been revoked since the session began.
     func hasRevokedPeer(of session: TLSSession) -> Bool {
+        if session.isRevokedByCluster { return true }
         let files = files
         return settings.revocationPath != nil && session.files !== files && session.isRevoked(by: files)
     }

@@ -14,6 +14,8 @@ public enum TLSFault: Error, Hashable, Sendable {
     case unsoundCipherSuite(String)
     case noCipherSuite(versions: [String])
     case noRevocationList(path: String)
+    /// No known authority has signed a list in the file.
+    case foreignRevocationList(path: String, issuer: String)
     /// Client certificates are requested, but no trusted authority is configured.
     case noAuthority
     /// What OpenSSL says of the connection, or why the certificate of the peer was refused.
@@ -38,6 +40,9 @@ extension TLSFault: CustomStringConvertible {
         case .unsoundCipherSuite(let name): "cipher suite \(name) is unknown or not sound"
         case .noCipherSuite(let versions): "no cipher suite is left for \(versions.joined(separator: ", "))"
         case .noRevocationList(let path): "\(path) has no revocation list in PEM form"
+        case .foreignRevocationList(let path, let issuer):
+            "\(path) has a revocation list of '\(issuer)' that no authority in ssl.truststore.location has signed: "
+                + "remove the list, or add its authority"
         case .noAuthority: "certificates of clients are asked for, but no trusted authorities are given"
         case .peer(let reason): "TLS failed: \(reason)"
         }

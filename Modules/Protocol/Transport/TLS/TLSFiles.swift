@@ -33,6 +33,7 @@ internal import Primitives
             try prove(by: chain, key: try PEM(settings.keyPath, or: settings.inline.key, "key") ?? chain, settings)
         }
         try trust(settings)
+        unsafe ClusterRevocations.enforce(in: context)
         if let path = settings.revocationPath { try revoke(path) }
         material = unsafe TLSMaterial.all(in: context, chain: self.chain, settings)
     }
@@ -82,6 +83,10 @@ internal import Primitives
         guard unsafe OpenSSLText.read(try PEMFile.read(path), { unsafe myelin_tls_add_revocations(store, $0) }) == 1
         else {
             throw .noRevocationList(path: path)
+        }
+        // Without its own chain, or with the system's authorities, this end does not know all who may sign a list.
+        if certificate != nil, authorities != nil, let issuer = issuerOfForeignList {
+            throw .foreignRevocationList(path: path, issuer: issuer)
         }
         unsafe myelin_tls_check_revocation(store)
     }

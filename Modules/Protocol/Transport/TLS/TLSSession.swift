@@ -180,6 +180,8 @@ internal import NIOCore
         return unsafe PeerCertificate(Certificate(sharing: certificate))
     }
 
+    var isRevokedByCluster: Bool { unsafe ClusterRevocations.containAny(of: SSL_get0_verified_chain(session)) }
+
     /// Whether the peer's certificate, or one of an authority above it, is on a revocation list of `files`.
     func isRevoked(by files: TLSFiles) -> Bool {
         guard let chain = unsafe SSL_get0_verified_chain(session) else { return false }

@@ -15,6 +15,7 @@ struct TLSContextTests {
     func refusesFiles() {
         let (server, key) = (TestCertificates.path("server.pem"), TestCertificates.path("client.key"))
         let certificate = TestCertificates.path("server.crt")
+        let foreign = TestCertificates.path("other.crl")
         let cases: [(TLSSettings, TLSFault)] = [
             (
                 TLSSettings(certificatePath: "/nowhere"),
@@ -28,6 +29,10 @@ struct TLSContextTests {
             ),
             (TLSSettings(certificatePath: server, trustPath: key), .noCertificate(path: key)),
             (TLSSettings(certificatePath: server, revocationPath: trust), .noRevocationList(path: trust)),
+            (
+                TLSSettings(certificatePath: server, trustPath: trust, revocationPath: foreign),
+                .foreignRevocationList(path: foreign, issuer: "CN=other-ca,O=Example")
+            ),
             (TLSSettings(certificatePath: server, clientCertificates: .requested), .noAuthority),
         ]
         for (settings, fault) in cases { #expect(throws: fault) { try TLSContext(settings) } }

@@ -109,6 +109,28 @@ struct TLSListenerTests {
         }
     }
 
+    /// The revocation holds for the whole process, so no other test may use this certificate.
+    @Test("a certificate that the cluster revokes loses its connection and gets no other, without any list")
+    func clusterRevokes() async throws {
+        let tls = try server(.required)
+        let own = try #require(
+            try TLSContext(TLSSettings(certificatePath: TestCertificates.path("withdrawn.pem"))).certificate)
+        try await withListener(tls: tls) { listener, _, _ in
+            let client = try OpenSSLClient(port: listener.address.port, certificate: "client.pem")
+            let revoked = try OpenSSLClient(port: listener.address.port, certificate: "withdrawn.pem")
+            await revoked.sendFrame(pattern(9))
+            #expect(await revoked.receiveFrame() == pattern(9))
+            ClusterRevocations.add([CertificateID(issuer: own.issuer, serialNumber: own.serialNumber)])
+            let again = try OpenSSLClient(port: listener.address.port, certificate: "withdrawn.pem")
+            #expect(await again.complaint().contains("certificate revoked"))
+            tls.look()
+            tls.look()
+            #expect(await revoked.receive(1).isEmpty)
+            await client.sendFrame(pattern(10))
+            #expect(await client.receiveFrame() == pattern(10))
+        }
+    }
+
     @Test("new certificates are used at once, and open connections go on until theirs is revoked")
     func renews() async throws {
         let certificate = try TestCertificates.copy("server.pem")

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminProtocol
+internal import ClusterControl
 internal import ClusterSecurity
 internal import Metadata
 internal import Primitives
@@ -22,6 +23,17 @@ extension ClusterPlan {
         return [consent.require(Admin.Flaw("secrets:\(name)", problem, remedy: remedy))]
     }
 
+    /// The records of a secure cluster must not come back in a weaker one by accident.
+    private mutating func lostSafeguards() -> [Admin.Flaw] {
+        let present = ReportedSafeguards.ofAllBrokers(in: inventory.here)
+        return lost.image.security.floor(of: .broker).required.subtracting(present).ordered.map {
+            consent.require(
+                Admin.Flaw(
+                    "safeguard:\($0.rawValue)", "the lost cluster required \($0.rawValue), and this one lacks it",
+                    remedy: "Restart the brokers with \($0.settings)."))
+        }
+    }
+
     mutating func planSecurity() {
         let (security, own) = (lost.image.security, inventory.here.security)
         // A new password for the caller of the restore must not end the caller's login.
@@ -38,12 +50,17 @@ extension ClusterPlan {
                 // A topic that may be another one takes over the denials, but no grant.
                 guard let topic = restored[id], topic.id == id || entry.permission == .deny else { continue }
                 records.append(.security(.entryBound(entry, to: topic.id)))
+            // This cluster remembers the safeguards of its own nodes.
+            case .security(.floorSet): break
             case .security, .clientQuotaChanged, .policySet: records.append(record)
             default: break
             }
         }
-        let counts = [security.entryCount.of("ACL"), security.roleMembers().count.of("role member")]
-        verdict.checks.append(lost.check("access", of: .metadata, counts, count: security.entryCount))
+        var counts = [security.entryCount.of("ACL"), security.roleMembers().count.of("role member")]
+        if security.revocationCount > 0 { counts.append(security.revocationCount.of("revoked certificate")) }
+        let weaknesses = lostSafeguards()
+        verdict.checks.append(
+            lost.check("access", of: .metadata, counts, count: security.entryCount, flaws: weaknesses))
         let flaws =
             lostSecret("credentials", .credentials, "the passwords of users and the subjects of open erasures")
             + kept.map {

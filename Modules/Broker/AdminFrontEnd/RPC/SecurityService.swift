@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import ClusterControl
+internal import ClusterSecurity
+internal import Metadata
+internal import Primitives
+internal import Shard
+internal import WireProtocol
+
+/// The safeguards that the cluster remembers, and its revoked certificates.
+struct SecurityService: RPCSubject {
+    let node: NodeHandle
+
+    func register(in methods: inout GuardedMethods) {
+        methods.on(Admin.securityDescribe, .cluster(.describe)) { request, _ in try await describe(request) }
+        methods.on(Admin.securityLower, .cluster(.alter)) { request, _ in try await lower(request) }
+        methods.on(Admin.certificateRevoke, .cluster(.alter)) { request, _ in try await revoke(request) }
+    }
+
+    private func describe(_ request: Admin.SecurityDescribeRequest) async throws -> Admin.SecurityDescribeResponse {
+        // A portal takes the answer for the cluster's present floor.
+        let image = try await imageOfMember()
+        var response = Admin.SecurityDescribeResponse()
+        response.isRemembered = image.allowsRecovery
+        for role in [ClientIdentity.NodeRole.broker, .controller] {
+            response.safeguards += Safeguard.allCases.filter { $0.applies(to: role) }.map {
+                Admin.SafeguardInfo($0, of: role, in: image)
+            }
+        }
+        if request.knownRevocationCount.map({ Int($0) }) != image.security.revocationCount {
+            response.revocations = image.security.revokedCertificates().map { Admin.Revocation($0) }
+        }
+        return response
+    }
+
+    private func lower(_ request: Admin.SecurityLowerRequest) async throws -> Admin.SecurityLowerResponse {
+        try RequestLimits.requireSome(request.safeguards, "safeguard")
+        let safeguards = try request.safeguards.map { name in
+            if let known = Safeguard(rawValue: name) { return known }
+            throw RPCError(
+                .invalidRequest, "'\(name)' is not a safeguard",
+                remedy: "There are \(Safeguard.allCases.map(\.rawValue).joined(separator: ", ")).")
+        }
+        try await run(LowerSecurity(safeguards, undo: request.undo, validateOnly: request.validateOnly))
+        return Admin.SecurityLowerResponse()
+    }
+
+    private func revoke(_ request: Admin.CertificateRevokeRequest) async throws -> Admin.CertificateRevokeResponse {
+        try RequestLimits.requireSome(request.certificates, "certificate")
+        let now = await node.ask { $1($0.wallClock) }
+        let certificates = request.certificates.map {
+            RevokedCertificate(
+                CertificateID(issuer: $0.issuer, serialNumber: $0.serialNumber), subject: $0.subject, revokedAt: now)
+        }
+        try await run(RevokeCertificates(certificates, validateOnly: request.validateOnly))
+        return Admin.CertificateRevokeResponse()
+    }
+
+    /// Refuses while the metadata lacks this process's registration, and thus perhaps earlier changes. It needs no
+    /// controller, so that portals learn of revocations without one.
+    private func imageOfMember() async throws(RPCError) -> MetadataImage {
+        let image = await node.image()
+        guard image.broker(node.identity.id)?.incarnation == node.identity.incarnation else {
+            throw RPCError(.unavailable, "broker \(node.identity.id) is starting, and has not joined its cluster yet")
+        }
+        return image
+    }
+
+    /// Validates here first, because a controller of an earlier release does not know the command.
+    private func run(_ command: some ControllerCommand<Result<Done, SecurityRefusal>>) async throws(RPCError) {
+        _ = try await imageOfMember()
+        var outcome = await node.validate(command)
+        if case .success = outcome { outcome = try await node.command(command) }
+        guard case .failure(let refusal) = outcome else { return }
+        throw RPCError(refusal == .invalidCertificate ? .invalidRequest : .refused, "\(refusal)")
+    }
+}
+
+extension Admin.SafeguardInfo {
+    fileprivate init(_ safeguard: Safeguard, of role: ClientIdentity.NodeRole, in image: MetadataImage) {
+        self.init()
+        let floor = image.security.floor(of: role)
+        (name, self.role) = (safeguard.rawValue, role.rawValue)
+        (isRequired, isLowered) = (floor.required.contains(safeguard), floor.lowered.contains(safeguard))
+        guard role == .broker, !isRequired else { return }
+        lackingBrokers = image.brokers().filter { !ReportedSafeguards.among($0.features).contains(safeguard) }.map(\.id)
+    }
+}
+
+extension Admin.Revocation {
+    fileprivate init(_ certificate: RevokedCertificate) {
+        self.init()
+        (issuer, serialNumber) = (certificate.id.issuer, certificate.id.serialNumber)
+        (subject, revokedAt) = (certificate.subject, certificate.revokedAt)
+    }
+}
