@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import AdminClient
 import AdminPort
+import AdminProtocol
 import ClusterSecurity
 package import Composition
 import Logging
@@ -8,6 +10,7 @@ import NodeRuntime
 package import Portal
 package import Settings
 import Transport
+import WireProtocol
 
 /// A portal in a process: what `myelin-portal` runs, and `myelin-standalone` beside its broker.
 package struct PortalProcess: Server {
@@ -25,6 +28,7 @@ package struct PortalProcess: Server {
         let folder = try settings.requiredDataDirectory()
         let memory = try SecurityMemory(in: folder, of: .portal, settings, log: log.events)
         let security = try NodeSecurity(settings, role: .portal, log: log.events)
+        if security.credentials.tls == nil, try await requiresTLS(cluster) { throw MissingSafeguards([.rpcTLS]) }
         let portal = try PortalSettings(
             settings, cluster: cluster, credentials: security.credentials, dataDirectory: folder)
         let logins = try ClusterLogins(cluster: cluster, credentials: security.credentials, log: log.events)
@@ -60,6 +64,16 @@ package struct PortalProcess: Server {
         }
         preflight.note(portal?.tls)
         try preflight.report()
+    }
+
+    /// Whether a broker ends a plaintext connection and speaks TLS. A new data folder remembers nothing.
+    private static func requiresTLS(_ cluster: String) async throws -> Bool {
+        let admin = try AdminClient(address: cluster, hello: .portal, deadlineMilliseconds: 1_000)
+        var isCutOff = false
+        do throws(RPCError) { _ = try await admin.clusterInfo() } catch { isCutOff = error.code == .connectionLost }
+        let addresses = admin.namedAddresses
+        await admin.close()
+        return isCutOff && addresses.contains { PortProbe(address: $0).run() == .speaks(.tls) }
     }
 
     private static func cluster(in settings: BrokerSettings) throws -> String {

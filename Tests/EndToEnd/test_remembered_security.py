@@ -26,6 +26,12 @@ def certs(cluster, *words, **options):
     return cluster.myelin("certs", *words, "--dir", str(cluster.directory / "certs"), **options)
 
 
+def issue(cluster, name, *words):
+    subprocess.run(
+        [BINARIES / "myelin", "certs", "issue", name, *words, "--dir", cluster.directory / "certs"], check=True,
+        capture_output=True, timeout=PATIENCE, env=clean_environment())
+
+
 def connect(cluster, address, name):
     context = ssl.create_default_context(cafile=cluster.directory / "ca.pem")
     context.load_cert_chain(cluster.directory / "certs" / f"{name}.pem")
@@ -61,7 +67,7 @@ def refusal(node, *settings):
 
 
 def test_a_revocation_reaches_every_port_and_no_node_restarts_in_plaintext(secure):
-    certs(secure, "issue", "eve")
+    issue(secure, "eve")
     assert refusing(secure, "eve") == {False}
     # The CA's folder is not named, so the nodes' revocation list stays as it is.
     secure.myelin("certs", "revoke", "-", input=(secure.directory / "certs" / "eve.pem").read_text())
@@ -84,10 +90,16 @@ def test_the_certificate_of_a_running_node_is_not_revoked_unasked(secure):
     assert done.returncode == 1 and "controller 1 uses controller-1" in done.stderr, done.stderr
     assert (secure.directory / "certs" / "ca.crl").read_bytes() == before
     assert "controller-1" not in secure.myelin("certs", "revoked").stdout
-    certs(secure, "issue", "former", "--node", "controller", "--cluster", "production", "--host", "127.0.0.1")
+    issue(secure, "former", "--node", "controller", "--cluster", "production", "--host", "127.0.0.1")
     assert "has stored the revocation" in certs(secure, "revoke", "former").stderr
 
 
+def test_a_new_portal_does_not_start_in_plaintext(secure, tmp_path):
+    said = refusal(secure.node("portal", 1), "myelin.rpc.tls=off", f"log.dirs={tmp_path}")
+    assert "lacks its settings: myelin.rpc.tls=required" in said
+
+
+@pytest.mark.long
 def test_a_node_without_its_copy_learns_the_floor_from_the_metadata(secure):
     for role in ("broker", "controller"):
         node = secure.node(role, 1)
@@ -99,7 +111,7 @@ def test_a_node_without_its_copy_learns_the_floor_from_the_metadata(secure):
 
 
 def test_a_standalone_node_opens_up_only_after_an_audited_command(secure):
-    certs(secure, "issue", "alone", "--node", "broker", "--cluster", "alone", "--host", "127.0.0.1")
+    issue(secure, "alone", "--node", "broker", "--cluster", "alone", "--host", "127.0.0.1")
     settings = {
         "myelin.rpc.tls": "required", "ssl.keystore.location": secure.directory / "certs" / "alone.pem",
         "ssl.truststore.location": secure.directory / "ca.pem", "authorizer.class.name": "StandardAuthorizer",

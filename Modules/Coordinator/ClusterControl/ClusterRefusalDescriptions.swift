@@ -85,7 +85,8 @@ extension UpdateFeatureRefusal: CustomStringConvertible {
         case .downgrade(let current): "the level is \(current), and the request does not allow a downgrade"
         case .factsInUse(let current):
             "the metadata holds data that needs level \(current), such as a second broker, a reassignment, a "
-                + "partition without leader, settings of groups, or a tiered topic, also a deleted one"
+                + "partition without leader, settings of groups, a required safeguard, a revocation, or a tiered "
+                + "topic, also a deleted one"
         case .unsafeDowngrade: "unsafe downgrades are not supported: ask for a safe downgrade"
         case .duplicate: "the request names the feature more than once"
         case .required: "the feature cannot be turned off"

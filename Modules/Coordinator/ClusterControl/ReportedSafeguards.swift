@@ -58,7 +58,8 @@ public enum ReportedSafeguards {
         common: () -> Set<Safeguard>?
     ) -> MetadataRecord? {
         let floor = image.security.floor(of: role)
-        guard floor.following(one) != floor, let next = common().map(floor.following), next != floor else { return nil }
+        guard !floor.lowered.isEmpty || !one.isSubset(of: floor.required) else { return nil }
+        guard let next = common().map(floor.following), next != floor else { return nil }
         return .security(.floorSet(next, of: role))
     }
 
