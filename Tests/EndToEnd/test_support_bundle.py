@@ -40,7 +40,7 @@ def test_a_bundle_has_the_state_but_no_secret_record_or_erased_subject(own_site,
     links.produce(site, topic, [(b"canary-erased", b"canary-value"), (b"canary-key", b"canary-value")])
     with closing(Consumer({**links.quiet(site), "group.id": "billing"})) as consumer:
         consumer.commit(offsets=[TopicPartition(topic, 0, 1, "canary-of-a-commit")], asynchronous=False)
-    certified(site, erase(site, topic, b"canary-erased", "--reference", "asked by canary-erased"))
+    certified(site, erase(site, topic, b"canary-erased", "--reference", "letter of Ms canary"))
     site.myelin("user", "create", "ann", "--password-file", "-", input="canary-of-a-user\n")
     login = {"MYELIN_CA": str(site.folder / "ca.pem"), "MYELIN_USER": "canary-typed-as-user", "MYELIN_PASSWORD": "x"}
     assert site.myelin("cluster", "info", check=False, environment=login).returncode == 1
@@ -97,4 +97,4 @@ def test_ten_thousand_topics_are_listed_and_some_described(own_node, tmp_path):
     parts, files = unpack(tmp_path / "bundle.tar.gz")
     assert len(json.loads(files["topics.json"])["topics"]) >= 10_000 and "leaves out" in parts["topic-details.json"]["reasons"][0]
     described = [one["name"] for one in json.loads(files["topic-details.json"])["topics"]]
-    assert len(described) == 201 and "t09999" in described and max(map(len, files.values())) <= 8 << 20
+    assert len(described) == 101 and "t09999" in described and max(map(len, files.values())) <= 8 << 20

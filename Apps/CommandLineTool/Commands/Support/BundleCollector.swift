@@ -10,11 +10,13 @@ struct BundlePart: Sendable {
 
     let name: String
     var byteCountMax = 8 << 20
+    /// False if `collect` asks no node, so that it needs no time.
+    var asks = true
     let collect: Collect
 
     /// A part that is not collected, so that the manifest says why.
     static func missing(_ name: String, because reason: String) -> BundlePart {
-        BundlePart(name: name) { _ in BundleContent(reasons: [reason]) }
+        BundlePart(name: name, asks: false) { _ in BundleContent(reasons: [reason]) }
     }
 
     static func command(_ name: String, _ arguments: String...) -> BundlePart {
@@ -68,11 +70,12 @@ struct BundleCollector: Sendable {
 
     private func file(of part: BundlePart, in context: CommandEnvironment) async -> BundleFile {
         let began = ContinuousClock.now
+        @Sendable func make() async throws -> BundleFile {
+            BundleFile(part.name, try await part.collect(context), byteCountMax: part.byteCountMax)
+        }
         var file: BundleFile
         do {
-            file = try await inTime {
-                BundleFile(part.name, try await part.collect(context), byteCountMax: part.byteCountMax)
-            }
+            file = try await part.asks ? inTime(make) : make()
         } catch {
             file = BundleFile(part.name, BundleContent(reasons: [Self.message(of: error)]), byteCountMax: 0)
         }

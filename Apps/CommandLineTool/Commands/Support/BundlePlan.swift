@@ -16,7 +16,7 @@ import WireProtocol
 /// - SeeAlso: docs/operations/support-bundle.md
 struct BundlePlan: Sendable {
     /// The topics, and the groups, that are described in full.
-    private static let detailCountMax = 200
+    private static let detailCountMax = 100
     /// Beyond this the tool would need hundreds of MiB for the list, and it may share them with a broker.
     private static let partitionCountMax: Int32 = 20_000
     private static let eventCountMax: Int64 = 2_000
