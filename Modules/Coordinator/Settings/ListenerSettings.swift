@@ -121,6 +121,11 @@ extension BrokerSettings {
             let name = setting.listener.uppercased()
             guard names.contains(name) else { return "\(setting.name) is set, but \(name) is not in listeners" }
             guard isEncrypted(name) else { return "\(setting.name) is set, but the listener \(name) has no TLS" }
+            // The common lists are signed by the common authorities, which this listener may or may not trust too.
+            let lists = ListenerSetting("myelin.ssl.crl.location", of: name).name
+            if setting.commonName == "ssl.truststore.location", self[.tlsRevocationPath] != nil, sources[lists] == nil {
+                return "\(setting.name) needs \(lists): the revocation lists of those authorities, or 'none'"
+            }
             let asks = setting.commonName == "ssl.client.auth" && text(of: setting.name) != "none"
             guard asks, self[.listenerProtocols][name] == .saslSSL else { return nil }
             return "\(setting.name) is set, but a SASL_SSL listener asks for no certificates"
@@ -144,6 +149,9 @@ extension BrokerSettings {
             result.sources["myelin.ssl.key.location"] = nil
         }
         for (common, own) in ownNames { if let values = sources[own] { result.sources[common] = values } }
+        if ownNames["myelin.ssl.crl.location"].flatMap(text) == "none" {
+            result.sources["myelin.ssl.crl.location"] = nil
+        }
         return result
     }
 }

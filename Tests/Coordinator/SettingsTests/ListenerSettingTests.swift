@@ -29,6 +29,16 @@ struct ListenerSettingTests {
         #expect(all.asksForClientCertificates && all.contradictions.isEmpty && all.unknownVariables.isEmpty)
     }
 
+    @Test("a listener with its own authorities must say which revocation lists apply, if there are common ones")
+    func revocationLists() throws {
+        var file = ["myelin.ssl.crl.location": "ca.crl", "listener.name.ssl.ssl.truststore.location": "other.pem"]
+        #expect(try settings(file).contradictions.map { $0.contains("or 'none'") } == [true])
+        file["listener.name.ssl.myelin.ssl.crl.location"] = "none"
+        let all = try settings(file)
+        #expect(all.contradictions.isEmpty)
+        #expect([.kafka("SSL"), .kafka("SASL_SSL")].map { all.asSeen(by: $0)[.tlsRevocationPath] } == [nil, "ca.crl"])
+    }
+
     @Test("a listener's setting is checked and hidden like the common one, and only TLS settings have one")
     func definitions() throws {
         let name = "listener.name.ssl.ssl.key.password"
