@@ -16,7 +16,8 @@ ROLES = ("broker", "controller", "portal")
 
 @pytest.fixture(scope="module")
 def secure():
-    with closing(Cluster(brokers=1, controllers=1, portals=1, secure=True)) as cluster:
+    settings = {"broker.session.timeout.ms": 3000, "num.partitions": 2}
+    with closing(Cluster(brokers=1, controllers=1, portals=1, secure=True, settings=settings)) as cluster:
         cluster.start()
         until(lambda: told(cluster, "version")["portals"], "the portal has reported")
         yield cluster
@@ -43,6 +44,11 @@ def test_every_role_reports_its_build(secure):
         (node,) = versions[f"{role}s"]
         assert (node["version"], node["error"]) == (versions["tool"], None) and node["startedAt"], node
     assert told(secure, "doctor", "builds", "certificates")["verdict"]["result"] == "passed"
+
+
+def test_the_session_timeout_has_an_effect_on_a_broker(secure):
+    ignored = {one["summary"].split()[0] for one in told(secure, "doctor", "settings-without-effect")["findings"]}
+    assert "num.partitions" in ignored and "broker.session.timeout.ms" not in ignored
 
 
 def test_an_upgrade_restarts_a_portal(secure):
