@@ -8,6 +8,7 @@ import Linking
 import Metadata
 import Primitives
 import Testing
+import WireProtocol
 
 private func read(_ name: String, _ match: ResourcePattern.Match = .literal) -> AccessControlEntry {
     AccessControlEntry(.allow, .read, on: ResourcePattern(.topic, name, match), to: .user("ann"))
@@ -249,6 +250,23 @@ struct LoginCheckTests {
             ($0.passwordUsers, $0.linkUser, $0.rules) = (["ann", "bob", "link"], "link", [read("other")])
         }
         #expect(found == ["user:bob"])
+    }
+
+    @Test("a certificate that only the source has revoked is a loss")
+    func revocations() throws {
+        let (pair, ids) = (try LinkedPair(), ["0A", "0B"].map { CertificateID(issuer: "CN=ca", serialNumber: $0) })
+        var (link, image, check) = (pair.link, pair.image, RevocationCheck())
+        link.parts.append(.users)
+        try image.replay(.security(.certificateRevoked(RevokedCertificate(ids[0], subject: "", revokedAt: .none))))
+        check.take(
+            .with {
+                $0.revocations = ids.map { id in .with { ($0.issuer, $0.serialNumber) = (id.issuer, id.serialNumber) } }
+            })
+        // The next answer leaves out what the link knows.
+        check.take(Admin.SecurityDescribeResponse())
+        var round = LinkRound(of: "users", link, .compare, isOnDemand: false, image: image)
+        check.report(in: &round)
+        #expect(lacks(in: round) == ["certificate:0b"])
     }
 
     @Test("a user with rules alone is a loss only if the source may take certificates or tokens, and this cluster none")

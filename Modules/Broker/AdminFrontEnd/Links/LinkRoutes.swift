@@ -38,7 +38,7 @@ struct LinkRoutes: RPCSubject {
     /// to far more clients than the RPC port.
     static let carriedMethods: [MethodID] = [
         Admin.copyAnnounce.id, Admin.successionList.id, Admin.linkSupersede.id, Admin.linkFailback.id,
-        Admin.quotaList.id, Admin.userExport.id, Admin.shareExport.id,
+        Admin.quotaList.id, Admin.userExport.id, Admin.securityDescribe.id, Admin.shareExport.id,
         Admin.registry.id, Admin.erasureList.id, Admin.erasureOrders.id, Admin.erasureConfirm.id,
         Admin.erasureRepeat.id,
     ]

@@ -20,6 +20,7 @@ struct UsersDuty: LinkDuty {
     /// The last export. The source sends and audits another only when its digest has changed.
     private var export: (users: [Admin.ExportedUser], digest: SharedBytes) = ([], .empty)
     private var sourceHasOnlyPasswords = false
+    private var revocations = RevocationCheck()
 
     mutating func run(_ round: inout LinkRound, on host: LinkHost) async throws {
         let (source, settings) = (try host.source(of: round.link), host.broker.settings)
@@ -56,6 +57,23 @@ struct UsersDuty: LinkDuty {
         check.report(hasOnlyPasswords: settings.hasOnlyPasswords, in: &round)
         if !isMyelin, case .listed = rules, let policy = settings.accessPolicy {
             check.reportRightless(under: policy, in: &round)
+        }
+        if isMyelin, settings.asksForClientCertificates || settings[.rpcEncryption].isServed {
+            await compareRevocations(with: source, in: &round)
+        }
+    }
+
+    private mutating func compareRevocations(with source: any SourceCluster, in round: inout LinkRound) async {
+        do throws(RemoteFault) {
+            revocations.take(try await source.call(Admin.securityDescribe, revocations.request))
+            revocations.report(in: &round)
+        } catch {
+            // An earlier release stores none.
+            if case .callFailed(let refusal) = error.kind, refusal.code == .notSupported { return }
+            guard round.link.parts.contains(.users) else {
+                return round.notes("", "the source's revocations are not compared: \(error.message)")
+            }
+            round.fails(error, needing: "Describe", for: .users)
         }
     }
 
