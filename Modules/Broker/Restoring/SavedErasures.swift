@@ -7,6 +7,8 @@ package import Erasing
 internal import Metadata
 internal import ObjectStorage
 package import Primitives
+internal import Settings
+internal import Tiering
 internal import WireProtocol
 
 extension RestoreHost {
@@ -20,10 +22,11 @@ extension RestoreHost {
     /// A `BackupCheck.Witness`: reads the newest snapshot, which needs no lease. A store that the cluster has never
     /// used gets no request.
     package func placeForgottenErasures() async throws -> [BackupCheck.Doubt] {
-        let image = await cluster.image()
+        let metadata = await cluster.metadata()
+        let image = metadata.image
         guard image.hasTiers || image.storeOwnership != nil, !image.isRestoring, await store.storeRole() != .unshared
         else { return [] }
-        let left = try await keeper.placeForgottenErasures(on: self)
+        let left = try await keeper.placeForgottenErasures(in: metadata, on: self)
         let repeated = Set(await cluster.image().erasures().map(\.order.rootID))
         let missing = left.orders + left.locked.filter { !repeated.contains($0.rootID) }
         guard !missing.isEmpty else { return [] }
@@ -87,12 +90,13 @@ struct ForgottenErasures: Sendable {
     private var restored: Set<TopicID> = []
 
     /// Call this before the process takes a snapshot, which would replace the one that knows them.
-    init(on host: RestoreHost) async throws {
+    init(on host: RestoreHost, expecting landmark: TierFolder?) async throws {
         let folder = try await SnapshotFolder(of: host.cluster.broker.clusterID, on: host)
         // Only a new snapshot replaces one that is damaged, or that a later release has written.
         let cause: String
         do {
             let saved = try await folder.lostCluster([.metadata, .credentials])
+            if saved.index == nil, let landmark { try await Self.require(landmark, in: folder.store) }
             try await find(in: saved, of: folder, on: host)
             guard let damage = saved.damage else { return }
             cause = damage
@@ -102,6 +106,25 @@ struct ForgottenErasures: Sendable {
             cause = error.message
         }
         await host.state.warn("the newest snapshot cannot be searched for forgotten erasures: \(cause)")
+    }
+
+    /// A folder that tells the cluster's store from an empty one; nil if there is none, or nothing depends on it.
+    static func landmark(in metadata: LocalMetadata) -> TierFolder? {
+        guard !metadata.configs.settings[.servesUncheckedTopics], !StartHold.topics(in: metadata.image).isEmpty else {
+            return nil
+        }
+        return metadata.image.tiers().first { $0.topic != nil && !$0.pointers().isEmpty }?.folder
+    }
+
+    /// An empty store, such as a folder that is not mounted, says nothing of orders. The keeper takes no snapshot while
+    /// this throws, so the real store's newest one is still there when that store returns.
+    private static func require(_ folder: TierFolder, in store: any ObjectStore) async throws {
+        guard try await store.list(PartitionFolder.prefix(name: folder.name, id: folder.id), after: nil).isEmpty else {
+            return
+        }
+        throw RPCError(
+            .unavailable, "the object store has no snapshot, and none of the objects of topic '\(folder.name)'",
+            remedy: "Check that myelin.store.url names this cluster's store, and that its folder is mounted.")
     }
 
     private mutating func find(in saved: LostCluster, of folder: SnapshotFolder, on host: RestoreHost) async throws {

@@ -55,6 +55,7 @@ package final class SnapshotKeeper: Sendable {
         var concern: Concern?
         /// nil until this process has looked at the newest snapshot.
         var forgotten: ForgottenErasures?
+        var landmark: TierFolder?
     }
 
     private static let turnMilliseconds: Int64 = 5_000
@@ -113,7 +114,7 @@ package final class SnapshotKeeper: Sendable {
                 keyCheckAt = host.runtime.now.advanced(byMilliseconds: Self.keyCheckMilliseconds)
             }
             // A fault of the store is reported by the next snapshot, which has to look first too.
-            if isKeeper, image.allowsRecovery { _ = try? await placeForgottenErasures(on: host) }
+            if isKeeper, image.allowsRecovery { _ = try? await placeForgottenErasures(in: metadata, on: host) }
             if isKeeper, role == .owner, obstacle == nil {
                 let (meaning, start) = (await Self.meaning(of: image, on: host), host.runtime.now)
                 let isDue = taken.map {
@@ -131,7 +132,8 @@ package final class SnapshotKeeper: Sendable {
     }
 
     /// - Returns: What is left.
-    func placeForgottenErasures(on host: RestoreHost) async throws -> ForgottenErasures {
+    func placeForgottenErasures(in metadata: LocalMetadata, on host: RestoreHost) async throws -> ForgottenErasures {
+        state.withLock { if $0.forgotten == nil { $0.landmark = ForgottenErasures.landmark(in: metadata) } }
         var forgotten = try await forgottenErasures(on: host)
         guard !forgotten.orders.isEmpty else { return forgotten }
         await forgotten.place(on: host)
@@ -141,7 +143,7 @@ package final class SnapshotKeeper: Sendable {
 
     private func forgottenErasures(on host: RestoreHost) async throws -> ForgottenErasures {
         if let known = state.withLock({ $0.forgotten }) { return known }
-        let found = try await ForgottenErasures(on: host)
+        let found = try await ForgottenErasures(on: host, expecting: state.withLock { $0.landmark })
         return state.withLock {
             $0.forgotten = $0.forgotten ?? found
             return $0.forgotten ?? found

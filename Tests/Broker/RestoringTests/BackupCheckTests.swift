@@ -65,6 +65,19 @@ struct BackupCheckTests {
         #expect(locked == (key == nil ? [topic] : []))
     }
 
+    @Test("a store that lacks all that the cluster has uploaded gives no answer, and gets no snapshot")
+    func emptyStore() async throws {
+        let backup = try Site("here", in: Bucket())
+        let topic = try backup.create("orders", settings)
+        let folder = try #require(backup.now.tier(of: topic)).folder
+        let pointer = TierPointer(
+            epoch: .zero, sequence: 1, manifestByteCount: 1, start: .zero, end: Offset(5), lastEpoch: .zero,
+            byteCount: 100)
+        try backup.replay(.tierCommitted(folder: folder.id, PartitionIndex(0), pointer))
+        await #expect(throws: RPCError.self) { try await backup.host.placeForgottenErasures() }
+        #expect(await backup.host.saveErasures()?.contains("none of the objects of topic 'orders'") == true)
+    }
+
     @Test("without an answer, personal data stays withheld until another broker vouches")
     func outage() async throws {
         let site = try Site("here", in: Bucket())
