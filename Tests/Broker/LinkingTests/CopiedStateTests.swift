@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import ClusterControl
+import FakePorts
 import Linking
 import AdminProtocol
 import Metadata
@@ -24,6 +26,19 @@ struct SchemaPlacementTests {
         var definition = SchemaDefinition(.avro, "\"\(type)\"")
         definition.references = refersTo.map { [SchemaReference(name: "other", subject: $0, version: 1)] } ?? []
         return SchemaVersion(VersionKey(SubjectName(subject), number), id: SchemaID(id), definition)
+    }
+
+    @Test("what the source has copied from this cluster under a prefix does not come back", arguments: ["dr.", ""])
+    func loop(prefixThere: String) throws {
+        let pair = try LinkedPair()
+        let copy = AnnounceCopies.Copy(
+            of: try #require(pair.image.topic(named: "orders")).id, named: prefixThere + "orders")
+        _ = try pair.cluster.run(AnnounceCopies(cluster: "there", link: "east", region: nil, [copy])).get()
+        var (source, own) = (RegistryDump(), link(prefix: "dr."))
+        own.sourceCluster = "there"
+        source.versions = [":.east:a", ":.east.eu:a", ":.eastern:a", "a"].map { version($0, 1, id: 1, type: "int") }
+        let kept = SchemaPlacement(link: own).originals(in: source, for: pair.image).versions.map(\.subject)
+        #expect(kept == source.versions.dropFirst(prefixThere.isEmpty ? 0 : 2).map(\.subject))
     }
 
     @Test("with a prefix subjects go into the link's context, and those of mirrors take their names")

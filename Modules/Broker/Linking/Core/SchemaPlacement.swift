@@ -14,6 +14,24 @@ package struct SchemaPlacement {
 
     package init(link: Link) { self.link = link }
 
+    /// The source's registry without what its own links with a prefix have copied from this cluster. Two such links in
+    /// opposite directions would otherwise copy each other's copies without end.
+    package func originals(in source: RegistryDump, for image: MetadataImage) -> RegistryDump {
+        let copies = image.copies().filter {
+            $0.cluster == link.sourceCluster && $0.name != image.topic($0.topic)?.name
+        }
+        let contexts = Set(copies.map { ".\($0.link)." })
+        func isOriginal(_ name: SubjectName) -> Bool {
+            !contexts.contains(where: "\(name.context.rawValue).".hasPrefix)
+        }
+        var dump = source
+        dump.versions.removeAll { !isOriginal($0.subject) }
+        (dump.configs, dump.modes) = (
+            dump.configs.filter { isOriginal($0.key) }, dump.modes.filter { isOriginal($0.key) }
+        )
+        return dump
+    }
+
     /// The source's registry as the standby should have it.
     package func placed(_ source: RegistryDump) -> RegistryDump {
         var dump = RegistryDump()

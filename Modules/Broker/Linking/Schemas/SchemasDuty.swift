@@ -64,10 +64,11 @@ struct SchemasDuty: LinkDuty {
             return true
         }
         let registry = port.client(actingAs: round.client)
-        let wanted = SchemaPlacement(link: round.link).placed(source.dump)
+        let placement = SchemaPlacement(link: round.link)
+        let wanted = placement.placed(placement.originals(in: source.dump, for: round.image))
         let clashing = try await Self.copyVersions(of: wanted, to: registry, port, in: &round, on: host)
         let hasHiddenClash = try await reportHiddenClash(at: client, in: &round, on: host)
-        let hasSameIDs = !hasHiddenClash && !clashing.contains(where: SchemaPlacement(link: round.link).concernsMirrors)
+        let hasSameIDs = !hasHiddenClash && !clashing.contains(where: placement.concernsMirrors)
         try await Self.confirmIDs(of: wanted.versions, except: clashing, in: round, on: host)
         try await Self.note(hasSameIDs: hasSameIDs, in: round, on: host)
         try await Self.copySettings(of: wanted, except: clashing, to: registry, port, in: &round, on: host)
