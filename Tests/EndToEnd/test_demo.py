@@ -199,6 +199,7 @@ def test_every_page_and_route_opens_in_every_role(addresses: dict[str, str], gue
     assert unreached.keys() == CLOSED.keys(), str(unreached)
 
 
+@pytest.mark.long
 def test_every_query_of_a_page_takes_extreme_values(addresses: dict[str, str], guests: dict[str, Guest]) -> None:
     """Each link and search form as the page has it, and then with one value after the other replaced."""
     guest, extremes, seen, wrong = guests["platform administrator"], itertools.cycle(EXTREME_TEXTS), set(), []
@@ -213,6 +214,7 @@ def test_every_query_of_a_page_takes_extreme_values(addresses: dict[str, str], g
     assert len(seen) > 20 and not wrong
 
 
+@pytest.mark.long
 def test_the_largest_usage_is_shown_with_a_warning(demo: Demo, addresses: dict[str, str], guests: dict[str, Guest]) -> None:
     add_usage(demo, 1, (1 << 63) - 1)
     statement = answered(demo.administrator.get(f"tenants/tills/statements/{demo.first_day:%Y-%m}"))
