@@ -19,7 +19,7 @@ package final class TopicMasking: Sendable {
         var registry: RegistryImage?
         /// The registry, in which each confirmed id has one meaning.
         var view = RegistryImage()
-        var hasForeignIDs = false
+        var doubts = (areForeign: false, areAwaited: false)
         var confirmed: [SchemaID: ContextName] = [:]
         var refused: Set<SchemaID> = []
         /// The masker looks its schemas up again when the position of its image has moved.
@@ -51,14 +51,13 @@ package final class TopicMasking: Sendable {
     /// Reads the registry to its end. It has to begin after the records to be masked were written.
     package func refresh() async throws {
         let image = try await copy.latest()
-        let isForeign = try await copy.admin.describeTopic(topic).configs.contains {
-            $0.name == "myelin.schema.ids.foreign" && $0.value?.lowercased() == "true"
-        }
+        let described = try await copy.admin.describeTopic(topic)
+        let doubts = (described.hasForeignSchemaIDs, described.awaitsSchemas)
         state.withLock { state in
             // A link may confirm an id at any time, and a new version can make one ambiguous.
-            let isSame = state.registry?.position == image.position && state.hasForeignIDs == isForeign
+            let isSame = state.registry?.position == image.position && state.doubts == doubts
             guard !isSame || !state.refused.isEmpty else { return }
-            state = State(registry: image, view: image, hasForeignIDs: isForeign, position: state.position.next)
+            state = State(registry: image, view: image, doubts: doubts, position: state.position.next)
         }
     }
 
@@ -135,7 +134,8 @@ package final class TopicMasking: Sendable {
             return scope
         }
         var (own, image) = (scope(in: .default), state.view)
-        (own.origins, own.hasForeignIDs) = (image.contexts.dropFirst().map(scope), state.hasForeignIDs)
+        own.origins = image.contexts.dropFirst().map(scope)
+        (own.hasForeignIDs, own.mayLackSchemas) = (state.doubts.areForeign, state.doubts.areAwaited)
         // The masker asks this for each id that some context has.
         own.linkedIDs = LinkedIDs(of: topic, fingerprint: 0) {
             [questions, confirmed = state.confirmed, refused = state.refused] id, _ in

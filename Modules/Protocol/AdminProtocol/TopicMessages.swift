@@ -102,6 +102,10 @@ extension Admin {
         public var mirror: MirrorStatus?  // field 9
         /// The mirrors that other clusters have of the topic.
         public var copies: [TopicCopyInfo] = []  // field 10
+        /// Whether the records may carry another registry's schema ids, by a setting or by the state of a link.
+        public var hasForeignSchemaIDs = false  // field 11
+        /// Whether a link copies the records' schemas, so that a record can arrive before its schema.
+        public var awaitsSchemas = false  // field 12
         public init() {}
     }
 

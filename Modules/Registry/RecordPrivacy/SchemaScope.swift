@@ -13,6 +13,8 @@ package struct SchemaScope: Hashable, Sendable {
     package var hasForeignIDs = false
     /// For a mirror, whose records can arrive before its link has compared their ids.
     package var linkedIDs: LinkedIDs?
+    /// For a reader of a mirror that does not wait for the link, as a broker does: an unknown id may yet get a schema.
+    package var mayLackSchemas = false
     /// Whether `context` is known to be the producers'. If not, they may have chosen another by the registry's URL.
     package var isContextCertain = false
     /// Whether the producers may also have chosen a context whose name extends that of `context`, such as `.west.eu`.
@@ -131,7 +133,8 @@ extension SchemaScope {
     /// Whether an id for which `versions` finds nothing may yet stand for a schema, which the broker cannot choose.
     func mayHaveSchema(tagged tag: SchemaTag, in image: RegistryImage) -> Bool {
         guard case .id(let id) = tag, !Inspection.isImplausible(tag) else { return false }
-        return distrustsIDs || image.contexts.contains { !image.versions(withID: id, in: $0).isEmpty }
+        return distrustsIDs || mayLackSchemas
+            || image.contexts.contains { !image.versions(withID: id, in: $0).isEmpty }
     }
 
     /// Whether the registry has a subject for this part of the topic's records.

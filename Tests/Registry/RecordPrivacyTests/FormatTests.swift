@@ -93,6 +93,15 @@ struct AvroMaskTests {
         #expect(topic.subjects(.field("card"), of: sale) == nil)
     }
 
+    @Test("a serialized record in a field of bytes is blanked if another registry may have its schema")
+    func outboxOfMirror() throws {
+        let outer = topic.register(.avro, avroRecord("Outbox", ["payload": #""bytes""#]))
+        let sale = Record(value: topic.tagged([18, 0, 0, 0, 0, 2, 4, 83, 83, 10], outer))
+        #expect(try topic.mask(sale, "card") == sale)
+        topic.scope.mayLackSchemas = true
+        #expect(try topic.mask(sale, "card")?.value == topic.tagged([0], outer))
+    }
+
     @Test("a block with a size loses it, and trailing or missing bytes withhold the record")
     func framing() throws {
         let schema = topic.register(.avro, #"{"type":"array","items":\#(avroRecord("Item", ["card": #""string""#]))}"#)

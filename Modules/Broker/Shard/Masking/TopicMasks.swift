@@ -52,16 +52,10 @@ struct TopicMasks {
 extension SchemaScope {
     /// Where the schemas of a topic are, and those of all topics whose records it holds.
     package init(_ topic: String, in image: MetadataImage) {
-        let graph = CopyGraph(of: image)
-        var (names, seen, next) = ([topic], Set([topic]), 0)
-        while next < names.count {
-            names += graph.edges(into: names[next]).map(\.origin).filter { seen.insert($0).inserted }
-            next += 1
-        }
         // What a failback has saved was written in this cluster, although its origin is a mirror by now.
-        let isSavedTail = graph.edges(into: topic).allSatisfy { $0.kind == .unmirrored }
+        let isSavedTail = CopyGraph(of: image).edges(into: topic).allSatisfy { $0.kind == .unmirrored }
         self.init(alone: topic, in: image)
-        origins = names.dropFirst().map { name in
+        origins = image.withOrigins(topic).dropFirst().map { name in
             var origin = SchemaScope(alone: name, in: image)
             if isSavedTail { origin.linkedIDs = nil }
             return origin
@@ -71,21 +65,50 @@ extension SchemaScope {
     private init(alone topic: String, in image: MetadataImage) {
         let setting = image.configValue(TopicKey<String>.schemaContext.name, of: .topic(topic))
         // A link with a prefix puts its source's schemas into a context of its own name.
-        let mirror = image.topic(named: topic).flatMap { image.mirror($0.id) }
+        let mirror = image.mirror(named: topic)
         let link = mirror.flatMap { image.link(named: $0.link) }
         let placed = link.flatMap { $0.prefix.isEmpty || !$0.parts.contains(.schemas) ? nil : ".\($0.name)" }
         self.init(topic: topic, contextSetting: setting ?? placed ?? "default")
         // After a takeover, this cluster's producers write to the topic too.
         isContextCertain = placed == nil ? setting != nil : mirror?.state != .writable
         prefixedLinks = image.links().filter { !$0.prefix.isEmpty }.map(\.name)
-        hasForeignIDs =
-            LinkedSchemaIDs.isMarkedForeign(topic, in: image) || mirror?.hasForeignSchemaIDs(in: image) == true
-        guard let mirror, mirror.state == .mirroring, case let ids = LinkedSchemaIDs(of: mirror.link, in: image),
-            ids.areCopied
-        else { return }
+        hasForeignIDs = image.hasForeignIDs(topic)
+        guard let mirror, let ids = image.awaitedIDs(of: topic) else { return }
         linkedIDs = LinkedIDs(of: mirror.link, fingerprint: ids.fingerprint) {
             ids.confirms($0.rawValue, in: $1.rawValue)
         }
+    }
+}
+
+extension MetadataImage {
+    /// What a reader that masks outside a broker must know of a topic's `SchemaScope`. It costs less than the scope.
+    package func doubtsAboutSchemaIDs(of topic: String) -> (areForeign: Bool, areAwaited: Bool) {
+        let names = withOrigins(topic)
+        return (names.contains(where: hasForeignIDs), names.contains { awaitedIDs(of: $0) != nil })
+    }
+
+    /// The topic, and then all topics whose records it holds.
+    fileprivate func withOrigins(_ topic: String) -> [String] {
+        let graph = CopyGraph(of: self)
+        var (names, seen, next) = ([topic], Set([topic]), 0)
+        while next < names.count {
+            names += graph.edges(into: names[next]).map(\.origin).filter { seen.insert($0).inserted }
+            next += 1
+        }
+        return names
+    }
+
+    fileprivate func mirror(named name: String) -> Mirror? { topic(named: name).flatMap { mirror($0.id) } }
+
+    fileprivate func hasForeignIDs(_ topic: String) -> Bool {
+        LinkedSchemaIDs.isMarkedForeign(topic, in: self) || mirror(named: topic)?.hasForeignSchemaIDs(in: self) == true
+    }
+
+    /// Nil unless a link still copies the topic's records and their schemas.
+    fileprivate func awaitedIDs(of topic: String) -> LinkedSchemaIDs? {
+        guard let mirror = mirror(named: topic), mirror.state == .mirroring else { return nil }
+        let ids = LinkedSchemaIDs(of: mirror.link, in: self)
+        return ids.areCopied ? ids : nil
     }
 }
 
@@ -99,7 +122,7 @@ extension RegistryImage {
         of id: SchemaID, in part: RecordPart, ofTopic topic: String, _ metadata: MetadataImage, isLenient: Bool
     ) -> ContextName? {
         var scope = SchemaScope(topic, in: metadata)
-        if isLenient, let mirror = metadata.topic(named: topic).flatMap({ metadata.mirror($0.id) }),
+        if isLenient, let mirror = metadata.mirror(named: topic),
             metadata.link(named: mirror.link)?.state != .active,
             case let ids = LinkedSchemaIDs(of: mirror.link, in: metadata), !ids.areSame, !ids.areDoubted
         {

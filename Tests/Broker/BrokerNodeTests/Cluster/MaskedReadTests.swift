@@ -228,6 +228,10 @@ struct MaskedReadTests {
             of: SchemaID(1), in: .value, ofTopic: "sales", shard.image, isLenient: false)
     }
 
+    private func isForeignToPortal(_ name: String) -> Bool {
+        cluster.broker(NodeID(1)).shard.image.doubtsAboutSchemaIDs(of: name).areForeign
+    }
+
     private func isDeferred(_ reader: Reader) throws -> Bool {
         try reader.ask(fetch()).firstErrorCode == ErrorCode.offsetNotAvailable.rawValue
     }
@@ -258,10 +262,10 @@ struct MaskedReadTests {
             .link(.linkSet(Link(name: "west", source: ["kafka:9092"], topics: ["sales"]))), .link(.mirrorSet(mirror)),
         ])
         #expect(try Reader(cluster).ask(fetch()).offsets() == [])
-        #expect(portalsContext() == nil)
+        #expect(portalsContext() == nil && isForeignToPortal("sales") && isForeignToPortal("sales.unmirrored"))
         note(added: [LinkedSchemaIDs.same])
         #expect(try Reader(cluster).ask(fetch()).offsets() == [0])
-        #expect(portalsContext() == .default)
+        #expect(portalsContext() == .default && !isForeignToPortal("sales"))
     }
 
     @Test(
