@@ -75,7 +75,8 @@ package final class KafkaConnection: FrameHandler {
     let listener: KafkaListener?
     var decisions = AccessDecisions()
     var shareSessions: [OpenShareSession.Name: OpenShareSession] = [:]
-    var pausedFetch = PausedFetch()
+    /// The session of the latest fetch. Only such a session keeps its watches.
+    var fetchSession: FetchSession? { didSet { if oldValue !== fetchSession { oldValue?.detach() } } }
     /// Both kinds of routes are valid while `routeGeneration` is that of the `KafkaService`.
     var routes: [ProduceRoute] = []
     var topicRoutes = TopicRoutes()
@@ -161,7 +162,7 @@ package final class KafkaConnection: FrameHandler {
         slots = []
         unansweredByteCount = 0
         inTurn = [:]
-        pausedFetch.end()
+        fetchSession = nil
         for session in shareSessions.values.sorted(by: { $0.state.id < $1.state.id }) { close(session) }
         kafka.loggedInConnections[ObjectIdentifier(self)] = nil
         if let loginTimer { shard.cancel(loginTimer) }

@@ -127,10 +127,7 @@ extension BrokerShard {
         }
         if case .closed = refusal { return nil }
         if case .disk(let fault) = refusal, fault.isTemporary { return nil }
-        guard let batches = tierReader.batches(at: offset, of: partition, isConsumer: true) else {
-            read.awaitsStore = true
-            return read
-        }
+        guard let batches = tierReader.batches(at: offset, of: partition, isConsumer: true) else { return read }
         let run = batches.read(
             from: offset, below: request.bound, byteCountMax: request.byteCountMax, minOneBatch: request.minOneBatch)
         guard let run else { return read }

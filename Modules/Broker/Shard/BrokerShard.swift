@@ -40,7 +40,8 @@ package final class BrokerShard {
     var brokerEpoch = BrokerEpoch(-1)
     /// Whether the node is stopping. Waiting requests are then answered with whatever is available.
     package private(set) var isDraining = false
-    /// The long polls whose partitions have moved in this round.
+    var fetchWatches: [ObjectIdentifier: FetchWatch] = [:]
+    /// Those whose partitions have moved in this round.
     var wokenWatches: [FetchWatch] = []
     package internal(set) var partitions: [PartitionID: Partition] = [:]
     /// Makes the calls that transactions need to other brokers. Nil in a node without RPC.
@@ -246,7 +247,7 @@ extension BrokerShard {
             writeDirtyPartitions()
             replicator.endRound()
             // A response may let its connection go on to a request that stages or wakes more.
-            while let watch = wokenWatches.popLast() { watch.read() }
+            while let watch = wokenWatches.popLast() { watch.endRound() }
             checkpointer.endRound()
             synchronizer.endRound()
         } while !dirty.isEmpty || !wokenWatches.isEmpty
@@ -281,6 +282,7 @@ extension BrokerShard {
         diskWaiters = [:]
         producerIDs.abandon()
         outboxes = Array(repeating: Outbox(), count: node.shardCount)
+        for watch in fetchWatches.values { watch.end() }
         (partitions, groups.drivers, transactions.drivers, lossReports.ledgers) = ([:], [:], [:], [:])
         (dirty, rolls, wokenWatches, awaited) = ([], RollQueue(), [], [])
         synchronizer.abandon()

@@ -19,7 +19,7 @@ package final class Partition {
     package private(set) var log: PartitionLog
     private var role: ReplicaRole
     /// The latest leader epoch seen in the metadata or in a leader's frame. Never goes back.
-    package private(set) var leaderEpoch = LeaderEpoch.none
+    package private(set) var leaderEpoch = LeaderEpoch.none { didSet { if leaderEpoch != oldValue { wakeWatchers() } } }
     package var settings: PartitionSettings { didSet { log.configuration = settings.log } }
     /// First offset that consumers may not read yet. Goes back only when a follower discards records below it.
     package private(set) var highWatermark: Offset
@@ -27,7 +27,7 @@ package final class Partition {
     private var recoveredOffset: Offset
     private var isSynchronizing = false
     private var pending = PendingRequests()
-    private var watchers: [(id: UInt64, readsCommitted: Bool, wake: () -> Void)] = []
+    private var watchers: [Watcher] = []
 
     package internal(set) var damage = ReplicaDamage()
     var recovery = ReplicaRecovery()
@@ -277,7 +277,6 @@ extension Partition {
         // The leader's records may only be staged here, and their write can still fail.
         let reached = min(role.highWatermark, log.writtenOffset)
         guard reached > highWatermark else { return answerWaiting() }
-        let stableBefore = lastStableOffset
         highWatermark = reached
         traffic.meter?.committed(below: reached)
         if inspectLog({ $0.hasUndecidedTransactions }) { log.settleTransactions(below: reached) }
@@ -285,7 +284,7 @@ extension Partition {
         for waiter in pending.takeEndWaiters(where: { [highWatermark] in $0.end <= highWatermark }) {
             waiter.reply(true)
         }
-        wakeWatchers(isStableToo: lastStableOffset > stableBefore)
+        wakeWatchers()
         leadership?.replicator?.hasNews(self)
     }
 
@@ -412,6 +411,7 @@ extension Partition {
         highWatermark = min(highWatermark, end)
         recovery.discarded(mayBeAcknowledged: mayBeAcknowledged)
         refuseVoid()
+        wakeWatchers()
         try outcome.get()
     }
 
@@ -439,30 +439,28 @@ extension Partition {
 // MARK: Reading
 
 extension Partition {
-    /// Calls `wake` each time records become readable, until `unwatch`.
-    ///
-    /// - Parameter readsCommitted: Only when the last stable offset moves.
-    func watch(_ id: UInt64, readsCommitted: Bool, wake: @escaping () -> Void) {
-        watchers.append((id, readsCommitted, wake))
+    private struct Watcher {
+        let id: UInt64
+        let wake: () -> Void
     }
+
+    /// Calls `wake` each time the outcome of a read at the end may have changed, until `unwatch`.
+    func watch(_ id: UInt64, wake: @escaping () -> Void) { watchers.append(Watcher(id: id, wake: wake)) }
 
     func unwatch(_ id: UInt64) { watchers.removeAll { $0.id == id } }
 
-    /// Wakes the long polls on this partition. Those with `read_committed` are woken only if `isStableToo`.
-    func wakeWatchers(isStableToo: Bool = true) {
-        let woken = watchers
-        for watcher in woken where isStableToo || !watcher.readsCommitted { watcher.wake() }
-    }
+    func wakeWatchers() { for watcher in watchers { watcher.wake() } }
 
     /// Runs a log operation, then updates the followers if the log start or the durable offset moved. It also reports
     /// damage to the repairer, and fails all pending requests if the log has failed.
     package func withLog<Result, Failure: Error>(
         _ operation: (inout PartitionLog) throws(Failure) -> Result
     ) throws(Failure) -> Result {
-        let durableBefore = log.durableOffset
+        let (durableBefore, startBefore) = (log.durableOffset, log.logStartOffset)
         defer {
             if !log.damages.isEmpty { damage.repairer?.enroll(self) }
             if let known = leadership?.replica.logStart, known < log.logStartOffset { noteLogStart() }
+            if log.logStartOffset != startBefore { wakeWatchers() }
             if log.durableOffset > durableBefore { noteDurable() }
             if case .failed(let fault) = log.state, pending.hasStaged || pending.hasWaiters {
                 failPending(.storage(.failed(fault)))

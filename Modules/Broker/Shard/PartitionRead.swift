@@ -43,10 +43,13 @@ package struct PartitionRead: Sendable {
     package var divergence: EpochEnd?
     /// A replica nearer to the client, which it should read from instead (KIP-392).
     package var preferredReplica: NodeID?
-    /// Whether there are no records because they have yet to come from the object store.
-    var awaitsStore = false
     /// The records that masking has taken out of `records`, ascending.
     package var withheld: [Range<Offset>] = []
+
+    /// What a consumer that has these records would be told if it fetched again at once.
+    package var delivered: PartitionRead {
+        PartitionRead(highWatermark: highWatermark, lastStableOffset: lastStableOffset, logStartOffset: logStartOffset)
+    }
 
     /// The offsets that a consumer gets if it fetches from `start`. The last range may be empty.
     package func offsets(from start: Offset) -> [Range<Offset>] {

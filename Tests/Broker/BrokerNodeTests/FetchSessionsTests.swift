@@ -22,7 +22,7 @@ struct FetchSessionsTests {
     private func open(_ sessions: inout FetchSessions, _ targets: [FetchTarget], at now: Instant) throws -> Int32 {
         let fetch = try sessions.begin(
             session: 0, epoch: 0, targets: targets, forgotten: [], usesTopicIDs: false, at: now)
-        return try #require(fetch.session != 0 ? fetch.session : nil)
+        return try #require(fetch?.id)
     }
 
     @Test("epoch -1 is answered in full and remembered by nobody")
@@ -30,19 +30,19 @@ struct FetchSessionsTests {
         var sessions = make()
         let fetch = try sessions.begin(
             session: 0, epoch: -1, targets: [target(0)], forgotten: [], usesTopicIDs: false, at: at(0))
-        #expect(fetch == .sessionless([target(0)]))
+        #expect(fetch == nil)
         #expect(sessions.count == 0)
     }
 
-    @Test("epoch 0 opens a session; the next epoch names only what changed and reads everything")
+    @Test("epoch 0 opens a session; the next epoch names only what changed")
     func incremental() throws {
         var sessions = make()
         let id = try open(&sessions, [target(0), target(1)], at: at(0))
         let fetch = try sessions.begin(
             session: id, epoch: 1, targets: [target(1, offset: 7), target(2)],
-            forgotten: [(.name("t"), PartitionIndex(0))],
+            forgotten: [.init(.name("t"), PartitionIndex(0))],
             usesTopicIDs: false, at: at(1))
-        #expect(fetch == .incremental(session: id, [target(1, offset: 7), target(2)]))
+        #expect(fetch?.id == id && fetch?.targets == [target(1, offset: 7), target(2)])
         #expect(sessions.partitionCount == 2)
     }
 
@@ -72,41 +72,13 @@ struct FetchSessionsTests {
         #expect(sessions.count == 0 && sessions.partitionCount == 0)
     }
 
-    @Test("a partition is answered when it has records, an error or other offsets, and else left out")
-    func news() throws {
-        var sessions = make()
-        let id = try open(&sessions, [target(0)], at: at(0))
-        let state = FetchedState(highWatermark: Offset(5), lastStableOffset: Offset(5), logStartOffset: .zero)
-        func hasNews(_ state: FetchedState, bytes: Int = 0, failed: Bool = false) -> Bool {
-            sessions.hasNews(
-                session: id, .name("t"), PartitionIndex(0), state: state, recordByteCount: bytes, failed: failed)
-        }
-        #expect(hasNews(state))
-        #expect(!hasNews(state))
-        #expect(hasNews(state, bytes: 10))
-        #expect(hasNews(FetchedState(highWatermark: Offset(6), lastStableOffset: Offset(5), logStartOffset: .zero)))
-        #expect(hasNews(state, failed: true))
-        #expect(hasNews(state, failed: true), "an error is repeated until it is gone")
-        #expect(hasNews(state), "the first good answer after an error is news")
-    }
-
-    @Test("an answer that ran out of room goes on where it stopped")
-    func fairness() throws {
-        var sessions = make()
-        let id = try open(&sessions, [target(0), target(1), target(2)], at: at(0))
-        sessions.ended(session: id, exhaustedAt: .name("t"), PartitionIndex(1))
-        let fetch = try sessions.begin(
-            session: id, epoch: 1, targets: [], forgotten: [], usesTopicIDs: false, at: at(1))
-        #expect(fetch.targets.map(\.index.rawValue) == [1, 2, 0])
-    }
-
     @Test("a full cache gives a place away only when somebody has been idle for long")
     func eviction() throws {
         var sessions = make(sessionCountMax: 1)
         let first = try open(&sessions, [target(0)], at: at(0))
         let refused = try sessions.begin(
             session: 0, epoch: 0, targets: [target(0)], forgotten: [], usesTopicIDs: false, at: at(1000))
-        #expect(refused == .sessionless([target(0)]))
+        #expect(refused == nil)
         let second = try open(&sessions, [target(0)], at: at(120_001))
         #expect(second != first && sessions.count == 1 && sessions.evictionCount == 1)
         #expect(throws: FetchSessions.Refusal.unknownSession) {
@@ -129,7 +101,7 @@ struct FetchSessionsTests {
         let all = (0..<4).map { target($0) }
         let fetch = try sessions.begin(
             session: 0, epoch: 0, targets: all, forgotten: [], usesTopicIDs: false, at: at(3))
-        #expect(fetch == .sessionless(all))
+        #expect(fetch == nil)
     }
 
     @Test("forgetting the last partition ends the session")
@@ -137,9 +109,9 @@ struct FetchSessionsTests {
         var sessions = make()
         let id = try open(&sessions, [target(0)], at: at(0))
         let fetch = try sessions.begin(
-            session: id, epoch: 1, targets: [], forgotten: [(.name("t"), PartitionIndex(0))], usesTopicIDs: false,
+            session: id, epoch: 1, targets: [], forgotten: [.init(.name("t"), PartitionIndex(0))], usesTopicIDs: false,
             at: at(1))
-        #expect(fetch == .sessionless([]))
+        #expect(fetch == nil)
         #expect(sessions.count == 0)
     }
 }

@@ -201,7 +201,7 @@ final class SharePartitionDriver {
             if let watch = watch.take() { partition.unwatch(watch) }
         } else if watch == nil {
             let id = shard.nextWatch()
-            partition.watch(id, readsCommitted: false) { [weak self] in self?.plan() }
+            partition.watch(id) { [weak self] in self?.plan() }
             watch = id
         }
     }

@@ -82,10 +82,6 @@ final class TierReader {
     /// Notes that a consumer reads `offset` from the log, which frees the range that has led it there.
     func leave(at offset: Offset, of id: PartitionID) { cache.leave(at: offset, of: id) }
 
-    func isLoaded(_ offset: Offset, of id: PartitionID) -> Bool {
-        cache.isLoaded(offset, of: id) && !planning.contains(Place(partition: id, offset: offset, isAhead: false))
-    }
-
     /// Waits for the batches around `offset`. The reply is nil if the tier does not hold that offset, or if they are
     /// still absent when a load ends after `deadline`.
     func awaitBatches(
@@ -97,7 +93,7 @@ final class TierReader {
         let found = batches(at: offset, of: partition, isConsumer: false)
         guard found == nil, shard.now < deadline else { return reply(found) }
         let watch = shard.nextWatch()
-        partition.watch(watch, readsCommitted: false) { [self] in
+        partition.watch(watch) { [self] in
             partition.unwatch(watch)
             shard.schedule(afterMilliseconds: 0) { [self] in
                 awaitBatches(at: offset, of: partition, until: deadline, reply: reply)

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+internal import Shard
+
+/// The partitions of a session that one shard owns, as the session's shard sees them: the near end of a `FetchWatch`.
+final class FetchPart {
+    private struct Slot {
+        var partition: SessionPartition?
+        var isUnsent = false
+        var isNew = false
+    }
+
+    /// What the current fetch has from the watch; nil while an order is unanswered.
+    private(set) var found: (byteCount: Int, isFinal: Bool)?
+
+    private unowned let shard: BrokerShard
+    private let owner: Int
+    private let demand = FetchDemand()
+    private var watch: LoopConfined<FetchWatch>?
+    private var slots: [Slot] = []
+    private var freeSlots: [Int] = []
+    /// The slots that have changed since the last order.
+    private var unsent: [Int] = []
+    /// The partitions that have been reported since the last response.
+    private var reported: [SessionPartition] = []
+    private var order: (number: Int, terms: FetchOrder.Terms)?
+    private var lastReport = 0
+    /// The targets that the watch assumes the client to change to; nil if the watch needs an order in any case.
+    private var expected: [(slot: Int, target: FetchTarget)]?
+    /// How many targets the client has changed since the last fetch.
+    private var changeCount = 0
+    /// Nil between two fetches.
+    private var poll: LongPoll?
+
+    init(owner: Int, on shard: BrokerShard) { (self.owner, self.shard) = (owner, shard) }
+
+    // MARK: Partitions
+
+    var isEmpty: Bool { slots.count == freeSlots.count }
+
+    /// - Returns: The partition's slot.
+    func add(_ partition: SessionPartition) -> Int {
+        let slot = freeSlots.popLast() ?? slots.count
+        if slot == slots.count { slots.append(Slot()) }
+        (slots[slot].partition, slots[slot].isNew, expected) = (partition, true, nil)
+        markUnsent(slot)
+        return slot
+    }
+
+    func remove(_ slot: Int) {
+        (slots[slot].partition, expected) = (nil, nil)
+        freeSlots.append(slot)
+        markUnsent(slot)
+    }
+
+    func targetChanged(in slot: Int) {
+        changeCount += 1
+        markUnsent(slot)
+    }
+
+    func markUnsent(_ slot: Int) {
+        guard !slots[slot].isUnsent else { return }
+        slots[slot].isUnsent = true
+        unsent.append(slot)
+    }
+
+    // MARK: A fetch
+
+    /// Has the watch serve `poll` without a message, if the client asks for what it expects and no partition has moved.
+    /// Otherwise `found` is nil, and the caller must call `sendOrder`.
+    func begin(_ poll: LongPoll, _ terms: FetchOrder.Terms, mayResume: Bool) {
+        var terms = terms
+        if owner == shard.index { terms.rate = nil }
+        let isExpected =
+            expected?.count == changeCount && order?.terms.matches(terms) == true
+            && expected?.allSatisfy { slots[$0.slot].partition?.wanted.target == $0.target } == true
+        (self.poll, changeCount) = (poll, 0)
+        if mayResume, isExpected, demand.resume(after: lastReport) {
+            (found, expected) = ((0, false), [])
+        } else {
+            (found, expected, order) = (nil, nil, ((order?.number ?? 0) + 1, terms))
+        }
+    }
+
+    /// If the owner is this shard, the poll may get the report before this returns.
+    func sendOrder() {
+        guard let (number, terms) = order else { return }
+        let changes = unsent.map { slot -> (slot: Int, change: FetchOrder.Change) in
+            defer { (slots[slot].isUnsent, slots[slot].isNew) = (false, false) }
+            guard let wanted = slots[slot].partition?.wanted else { return (slot, .removed) }
+            return (slot, slots[slot].isNew ? .added(wanted) : .updated(wanted))
+        }
+        unsent.removeAll(keepingCapacity: true)
+        let (order, watch) = (FetchOrder(number: number, terms, changes: changes), watch ?? makeWatch())
+        self.watch = watch
+        shard.tell(owner) { watch.value(on: $0).take(order, on: $0) }
+    }
+
+    private func makeWatch() -> LoopConfined<FetchWatch> {
+        let (home, part) = (shard.index, LoopConfined(self, home: shard.index))
+        let watch = FetchWatch(demand: demand) { report, owner in
+            owner.tell(home) { part.value(on: $0).receive(report) }
+        }
+        return LoopConfined(watch, home: owner)
+    }
+
+    private func receive(_ report: FetchReport) {
+        guard watch != nil else { return }
+        // The records of a report that comes too late are dropped. The next order has the watch read them again.
+        let poll = report.order == order?.number ? poll : nil
+        expected = poll != nil && report.isCaughtUp ? [] : nil
+        for (slot, outcome) in report.outcomes {
+            guard let partition = slots[slot].partition else { continue }
+            partition.outcome = poll == nil ? outcome.map(\.delivered) : outcome
+            reported.append(partition)
+            guard case .success(let read) = outcome, read.records.byteCount > 0 else { continue }
+            var target = partition.wanted.target
+            target.fetchOffset = read.nextOffset
+            expected?.append((slot, target))
+        }
+        // A fetch that waits for many bytes gets the same partitions again and again.
+        if reported.count > 2 * slots.count { reported = slots.compactMap(\.partition) }
+        guard let poll else { return demand.pause(after: report.number) }
+        (lastReport, found) = (report.number, (report.byteCount, report.isFinal))
+        poll.decide()
+    }
+
+    /// Ends the part's fetch. A partition can be added to `news` more than once.
+    func pause(adding news: inout [SessionPartition]) {
+        poll = nil
+        demand.pause(after: lastReport)
+        news += reported
+        reported.removeAll(keepingCapacity: true)
+    }
+
+    /// The owner is not woken for this. It learns of it with the next work for it.
+    func end() {
+        (poll, slots, reported) = (nil, [], [])
+        demand.pause(after: lastReport)
+        if let watch = watch.take() { shard.tell(owner, isUrgent: false) { watch.value(on: $0).end() } }
+    }
+}
