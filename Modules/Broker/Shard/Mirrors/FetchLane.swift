@@ -38,6 +38,7 @@ final class FetchLane {
     private var members: [PartitionID: MirrorLeader] = [:]
     /// The members in the order of the next request; nil after they have changed.
     private var order: [MirrorLeader]?
+    private var session = SourceSession()
     private var isBusy = false
     private var timer: TimerID?
     private var uncommittedByteCount = 0
@@ -88,6 +89,7 @@ final class FetchLane {
         guard !asked.isEmpty else { return timer == nil ? fetch(afterMilliseconds: Self.idleMilliseconds) : () }
         isBusy = true
         var request = Self.request(for: asked)
+        session.shorten(&request)
         // A Myelin source looks up what this cluster has announced of its mirrors. Kafka's brokers ignore the field.
         request.clusterID = shard.node.clusterID
         // The others must not wait long for their turn.
@@ -96,7 +98,9 @@ final class FetchLane {
         connection.fetch(request, versionMax: hasIDs ? Self.versionByID : Self.versionByName) { [self] result in
             switch result {
             case .success(let response): take(response, asked)
-            case .failure(let fault): fail(asked, MirrorFault(fault))
+            case .failure(let fault):
+                session.restart()
+                fail(asked, MirrorFault(fault))
             }
         }
     }
@@ -192,28 +196,17 @@ final class FetchLane {
     }
 
     private func take(_ response: FetchResponse, _ asked: [Asked]) {
-        guard response.errorCode == 0 else { return fail(asked, .answered(response.errorCode)) }
-        var answers: [Key: FetchResponse.PartitionData] = [:]
-        answers.reserveCapacity(asked.count)
-        for topic in response.responses {
-            let name: FetchTopic = topic.topic.isEmpty ? .id(topic.topicID) : .name(topic.topic)
-            for data in topic.partitions { answers[Key(topic: name, index: data.partitionIndex)] = data }
-        }
+        guard let answers = session.answers(in: response) else { return fail(asked, .answered(response.errorCode)) }
         var outOfRange: [Asked] = []
         var lastServed: MirrorLeader?
-        for (leader, offset) in asked where isMember(leader) {
-            let index = leader.partition.id.index.rawValue
-            let byID = answers[Key(topic: .id(leader.mirror.sourceID), index: index)]
-            guard let data = byID ?? answers[Key(topic: .name(leader.mirror.sourceTopic), index: index)] else {
-                continue
-            }
+        for case ((let leader, let offset), let data?) in zip(asked, answers) where isMember(leader) {
             if data.errorCode == ErrorCode.offsetOutOfRange.rawValue {
                 outOfRange.append((leader, offset))
             } else if take(data, for: leader, at: offset) {
                 lastServed = leader
             }
         }
-        // A full answer has left the later partitions out, so they come first next time.
+        // A full answer has left the later partitions out, so they come first in a fetch without a session.
         if let place = order?.firstIndex(where: { $0 === lastServed }), let old = order, place + 1 < old.count {
             order = Array(old[(place + 1)...] + old[...place])
         }
