@@ -54,7 +54,7 @@ public final class FrameConnection: @unchecked Sendable {
     private var handler: (any FrameHandler)?
     private var output = ByteBuffer()
     private var isWaitingForFlush = false
-    private var hasUnflushedFiles = false
+    private var hasUnflushedQueue = false
     /// The total number of bytes ever queued on the socket.
     private var queuedByteCount = 0
     private var progress = OutputProgress()
@@ -103,8 +103,9 @@ public final class FrameConnection: @unchecked Sendable {
         outputGrew()
     }
 
-    /// Appends a copy of `bytes`.
+    /// Appends `bytes`. A connection with TLS keeps their memory until it has encrypted them, and others copy them.
     public func write(_ bytes: SharedBytes) {
+        if let tls { return queue(byteCount: bytes.count) { _ in tls.append(.bytes(bytes)) } }
         guard prepareOutput() else { return }
         unsafe bytes.withUnsafeBytes { bytes in _ = unsafe output.writeBytes(bytes) }
         outputGrew()
@@ -116,31 +117,39 @@ public final class FrameConnection: @unchecked Sendable {
     /// bytes that never come and is disconnected as stalled.
     public func writeFile(_ lease: DescriptorLease, position: Int64, count: Int) {
         precondition(position >= 0 && count >= 0, "\(count) bytes of a file from \(position) on")
+        queue(byteCount: count) { context in
+            if let tls { return tls.append(.file(lease, position: position, count: count)) }
+            let handle = NIOFileHandle(_deprecatedTakingOwnershipOfDescriptor: lease.descriptor)
+            let region = FileRegion(fileHandle: handle, readerIndex: Int(position), endIndex: Int(position) + count)
+            let sent = context.eventLoop.makePromise(of: Void.self)
+            sent.futureResult.assumeIsolatedUnsafeUnchecked().whenComplete { _ in
+                // The lease closes the descriptor, so the handle must not.
+                _ = try? handle.takeDescriptorOwnership()
+                withExtendedLifetime(lease) {}
+            }
+            context.write(NIOAny(IOData.fileRegion(region)), promise: sent)
+        }
+    }
+
+    /// Has `write` queue bytes that bypass the output buffer.
+    private func queue(byteCount count: Int, by write: (ChannelHandlerContext) -> Void) {
         loop.preconditionCurrent()
         guard isOpen, count > 0, let context else { return }
         queueOutput()
-        let handle = NIOFileHandle(_deprecatedTakingOwnershipOfDescriptor: lease.descriptor)
-        let region = FileRegion(fileHandle: handle, readerIndex: Int(position), endIndex: Int(position) + count)
-        let sent = context.eventLoop.makePromise(of: Void.self)
-        sent.futureResult.assumeIsolatedUnsafeUnchecked().whenComplete { _ in
-            // The lease closes the descriptor, so the handle must not.
-            _ = try? handle.takeDescriptorOwnership()
-            withExtendedLifetime(lease) {}
-        }
-        context.write(NIOAny(IOData.fileRegion(region)), promise: sent)
+        write(context)
         queuedByteCount += count
         loop.counters.sentByteCount &+= UInt64(count)
-        hasUnflushedFiles = true
+        hasUnflushedQueue = true
         outputGrew()
     }
 
     /// Sends what was written so far now, instead of at the end of the round.
     public func flush() {
         isWaitingForFlush = false
-        guard output.readableBytes > 0 || hasUnflushedFiles else { return }
+        guard output.readableBytes > 0 || hasUnflushedQueue else { return }
         guard let context else { return flushToRelay() }
         queueOutput()
-        hasUnflushedFiles = false
+        hasUnflushedQueue = false
         context.flush()
         if !isWritable, pendingOutputByteCount > limits.outputByteCountMax { cut(.outputOverflow) }
     }

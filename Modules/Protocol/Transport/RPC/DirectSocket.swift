@@ -7,15 +7,22 @@ internal import Primitives
 /// How a channel's bytes travel. Only a plaintext channel can be bypassed by using its socket directly.
 enum ByteCarrier {
     case plaintext(DirectSocket?)
-    /// - Parameter certificate: The peer's certificate, if it presented one.
-    case encrypted(certificate: PeerCertificate?)
+    case encrypted(TLSHandler)
 
     /// The channel must be active.
     init(of context: ChannelHandlerContext) {
         if let tls = try? context.pipeline.syncOperations.handler(type: TLSHandler.self) {
-            self = .encrypted(certificate: tls.certificate)
+            self = .encrypted(tls)
         } else {
             self = .plaintext(DirectSocket(of: context))
+        }
+    }
+
+    /// During a `channelRead`, reads what else has arrived into `memory`, and returns the number of bytes.
+    func receive(into memory: UnsafeMutableRawBufferPointer) -> Int {
+        switch self {
+        case .plaintext(let socket): unsafe socket?.receive(into: memory) ?? 0
+        case .encrypted(let tls): unsafe tls.receive(into: memory)
         }
     }
 }

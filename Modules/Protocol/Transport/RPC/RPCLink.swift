@@ -53,7 +53,7 @@ final class RPCLink: ChannelInboundHandler, @unchecked Sendable {
 
     /// The peer's certificate, if it presented one.
     var certificate: PeerCertificate? {
-        if case .encrypted(let certificate) = carrier { certificate } else { nil }
+        if case .encrypted(let tls) = carrier { tls.certificate } else { nil }
     }
 
     var isEncrypted: Bool { if case .encrypted = carrier { true } else { false } }
@@ -93,6 +93,8 @@ final class RPCLink: ChannelInboundHandler, @unchecked Sendable {
         if case .plaintext(_?) = carrier {
             // Failing that, only more of a large frame is copied.
             try? context.channel.syncOptions?.setOption(.recvAllocator, value: .rpcOfFrameStarts)
+        } else if case .encrypted(let tls) = carrier {
+            tls.deliveredByteCountMax = TLSSession.recordByteCount
         }
         settle()
     }
@@ -102,9 +104,9 @@ final class RPCLink: ChannelInboundHandler, @unchecked Sendable {
         let (now, begunByteCount) = (loop.now, connection.begunByteCount)
         var byteCount = buffer.readableBytes
         connection.receive(buffer.sharedBytes, at: now)
-        if case .plaintext(let socket?) = carrier {
+        if let carrier {
             unsafe connection.receiveRest(at: now) { memory in
-                let count = unsafe socket.receive(into: memory)
+                let count = unsafe carrier.receive(into: memory)
                 byteCount += count
                 return count
             }
@@ -196,6 +198,10 @@ final class RPCLink: ChannelInboundHandler, @unchecked Sendable {
         written.futureResult.assumeIsolated().whenSuccess { [self] in
             queuedByteCount -= byteCount
             flushed(byteCount)
+        }
+        if case .encrypted(let tls) = carrier {
+            for piece in output { tls.append(.bytes(piece)) }
+            return context.writeAndFlush(wrapOutboundOut(ByteBuffer()), promise: written)
         }
         context.writeAndFlush(
             wrapOutboundOut(context.channel.allocator.buffer(output, from: start, byteCount)), promise: written)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import NIOCore
+internal import Primitives
 
 /// Which end of TLS this is.
 enum TLSRole: Hashable, Sendable {
@@ -9,7 +10,7 @@ enum TLSRole: Hashable, Sendable {
     case client(serverName: String)
 }
 
-/// Encrypts the traffic between a socket and the later handlers. Like a socket channel, it accepts buffers and files.
+/// Encrypts the traffic between a socket and the later handlers.
 ///
 /// Later handlers see `channelActive` when the handshake is complete, and `certificate` is known from then on. If the
 /// handshake fails, they see `errorCaught` with a `TLSFault` and then `channelInactive`, but no `channelActive`.
@@ -30,6 +31,10 @@ final class TLSHandler: ChannelDuplexHandler {
     /// The peer's certificate; nil if it presented none.
     private(set) var certificate: PeerCertificate?
 
+    /// The most bytes in one `channelRead`, unless there is a `FrameReceiver`. A handler that calls `receive(into:)` for
+    /// the rest of a frame keeps this small.
+    var deliveredByteCountMax = Int.max
+
     private let tls: TLSContext
     private let role: TLSRole
     /// Supplies the buffers; if nil, the channel's allocator does.
@@ -37,6 +42,7 @@ final class TLSHandler: ChannelDuplexHandler {
     private var session: TLSSession?
     private var isOpen = false
     private var deadline: Scheduled<Void>?
+    private var lastRead = Result<TLSSession.Step, TLSFault>.success(.done)
     private var output = TLSOutput()
     private var isSending = false
     private var wasWritable = true
@@ -123,7 +129,7 @@ final class TLSHandler: ChannelDuplexHandler {
         deadline?.cancel()
         (deadline, session, isOpen) = (nil, nil, false)
         tls.forget(ObjectIdentifier(self))
-        output.fail()
+        exchange(&output, with: TLSOutput()).fail()
     }
 
     // MARK: From the socket
@@ -159,16 +165,18 @@ final class TLSHandler: ChannelDuplexHandler {
     private func deliver(_ session: TLSSession, _ context: ChannelHandlerContext) throws(TLSFault) {
         let allocator = context.channel.allocator
         while self.session != nil, session.hasInput {
-            var plain = receiver?.buffer(allocator: allocator) ?? allocator.buffer(capacity: session.readableByteCount)
-            let heldByteCount = plain.readableBytes
-            let step = try session.read(into: &plain)
-            if plain.readableBytes > heldByteCount {
+            var plain =
+                receiver?.buffer(allocator: allocator)
+                ?? allocator.buffer(capacity: min(session.readableByteCount, deliveredByteCountMax))
+            lastRead = .success(.done)
+            let count = unsafe plain.writeWithUnsafeMutableBytes(minimumWritableBytes: 0) { unsafe receive(into: $0) }
+            if count > 0 {
                 context.fireChannelRead(wrapInboundOut(plain))
                 context.fireChannelReadComplete()
             } else {
                 receiver?.takeBack(plain)
             }
-            switch step {
+            switch try lastRead.get() {
             case .done: continue
             case .wantsInput: return
             case .ended: return context.close(promise: nil)
@@ -176,10 +184,31 @@ final class TLSHandler: ChannelDuplexHandler {
         }
     }
 
+    /// Decrypts what has arrived into `memory`. The next handler may call this during a `channelRead`.
+    ///
+    /// - Returns: The number of bytes. After a fault it is 0, and the connection fails when that read returns.
+    func receive(into memory: UnsafeMutableRawBufferPointer) -> Int {
+        guard let session, case .success(.done) = lastRead else { return 0 }
+        do throws(TLSFault) {
+            let read = try unsafe session.read(into: memory)
+            lastRead = .success(read.step)
+            return read.byteCount
+        } catch {
+            lastRead = .failure(error)
+            return 0
+        }
+    }
+
     // MARK: To the socket
 
+    /// Like a write by the next handler, without a copy into a buffer.
+    func append(_ source: TLSOutput.Source) { output.append(source, nil) }
+
     func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
-        output.append(unwrapOutboundIn(data), promise)
+        guard case .byteBuffer(let buffer) = unwrapOutboundIn(data) else {
+            preconditionFailure("a file is written to TLS, and not appended")
+        }
+        output.append(.bytes(buffer.sharedBytes), promise)
     }
 
     func flush(context: ChannelHandlerContext) {

@@ -15,7 +15,7 @@ internal import NIOCore
     }
 
     /// The largest TLS record payload, and the room allowed for each record's overhead or a control message.
-    private static let recordByteCount = 16 << 10
+    static let recordByteCount = 16 << 10
     private static let overheadByteCount = 256
 
     /// The files that were current when the session began.
@@ -91,20 +91,16 @@ internal import NIOCore
         unsafe input.readableBytes + (myelin_tls_holds_record(session) == 1 ? Self.recordByteCount : 0)
     }
 
-    /// Appends decrypted bytes to `buffer`, as many as fit. Any result may come with new bytes.
+    /// Decrypts as many bytes as fit into `target`. Any step may come with new bytes.
     ///
-    /// - Returns: `.done` if the buffer is full.
-    func read(into buffer: inout ByteBuffer) throws(TLSFault) -> Step {
-        var step = Step.done
-        unsafe try buffer.writeWithUnsafeMutableBytes(minimumWritableBytes: 0) { target throws(TLSFault) in
-            let start = unsafe target.baseAddress?.assumingMemoryBound(to: UInt8.self)
-            var count = 0
-            step = try call(outputByteCount: Self.overheadByteCount) {
-                unsafe myelin_tls_read(session, start, target.count, &count)
-            }
-            return count
+    /// - Returns: `.done` if `target` is full.
+    func read(into target: UnsafeMutableRawBufferPointer) throws(TLSFault) -> (step: Step, byteCount: Int) {
+        let start = unsafe target.baseAddress?.assumingMemoryBound(to: UInt8.self)
+        var count = 0
+        let step = try call(outputByteCount: Self.overheadByteCount) {
+            unsafe myelin_tls_read(session, start, target.count, &count)
         }
-        return step
+        return (step, count)
     }
 
     /// Encrypts `bytes`; at most some MiB, so that the room for them is bounded.
