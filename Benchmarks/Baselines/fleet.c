@@ -4,15 +4,16 @@
 //
 //     fleet port=N topic=NAME [authority=FILE user=NAME password=TEXT]
 //           [writers=N bytes=N warmup=N value=BYTES batch=BYTES request=BYTES depth=N piece=BYTES idempotent=0|1]
-//           [readers=N] [bystander=TOPIC]
+//           [busy=N] [readers=N lag=BATCHES] [bystander=TOPIC]
 //
 // With `authority` the connections use TLS, and with `user` they log in by SCRAM-SHA-512. Each client has a connection
 // and a thread for each broker that leads a partition.
 //
 // The writers together send `warmup` and then `bytes`, with acks=all, to one partition after the other. A request has
 // as many batches as fit into `request` bytes, each for another partition, and goes out in TLS records of `piece`
-// bytes. `depth` requests are in flight.
+// bytes. `depth` requests are in flight. With `busy`, only that many of each broker's partitions are written.
 // Each reader reads all that the writers send, or without writers all that the topic holds, in a fetch session.
+// With `lag` it begins that many batches before the end of each partition, and the writers need no warm-up.
 // The bystander writes one small record at a time to its own topic, and notes its longest wait.
 //
 // After the warm-up the program prints `ready` and waits for a line. After the measured part it prints its report, one
@@ -40,7 +41,7 @@ enum { BYSTANDER_PAUSE_MICROSECONDS = 2000, BYSTANDER_TAIL_MICROSECONDS = 200000
 enum phase { WARM_UP, MEASURED, PHASE_COUNT };
 
 static long port, writer_count, reader_count, bytes_wanted, warmup, value_bytes = 1024, batch_bytes = 16 << 10,
-            request_bytes = 1 << 20, depth = 5, piece_bytes = 16 << 10, idempotent = 1;
+            request_bytes = 1 << 20, depth = 5, piece_bytes = 16 << 10, idempotent = 1, busy, lag;
 static const char *topic, *bystander_topic, *authority, *user, *password = "";
 
 /// The partitions of a topic that one broker leads.
@@ -232,12 +233,16 @@ static void prepare_writer(struct client *client, struct batch own, uint32_t wid
     client->frame = to;
 }
 
+static uint32_t busy_count(const struct share *share) {
+    return busy > 0 && busy < share->count ? (uint32_t)busy : share->count;
+}
+
 static void send_batches(struct client *client, uint32_t count) {
     uint64_t timestamp = read_clock(CLOCK_REALTIME) / 1000000;
     uint8_t *slot = client->frame.bytes + client->first_slot;
     put32(slot - 4, count);
     for (uint32_t i = 0; i < count; i++, slot += 8 + client->batch.count) {
-        uint32_t partition = client->share->partitions[client->turn++ % client->share->count];
+        uint32_t partition = client->share->partitions[client->turn++ % busy_count(client->share)];
         uint8_t *at = slot + 8;
         put32(slot, partition);
         put64(at + BATCH_FIRST_TIMESTAMP, timestamp);
@@ -398,7 +403,8 @@ static uint64_t fetch(struct client *client) {
 }
 
 static uint64_t planned_records(const struct share *share, enum phase phase) {
-    if (writer_count > 0) return planned_batches(share, phase) * (uint64_t)writer_count * batch.record_count;
+    uint64_t backlog = phase == MEASURED ? (uint64_t)lag * share->count : 0;
+    if (writer_count > 0) return (planned_batches(share, phase) * (uint64_t)writer_count + backlog) * batch.record_count;
     uint64_t records = 0;
     for (uint32_t i = 0; phase == MEASURED && i < share->count; i++) records += share->ends[share->partitions[i]];
     return records;
@@ -430,7 +436,7 @@ static struct client *add_client(const struct share *share, void (*work)(struct 
 static void add_writer(const struct share *share, uint32_t number) {
     struct client *client = add_client(share, write_all);
     uint32_t fitting = request_bytes < batch_bytes ? 1 : (uint32_t)(request_bytes / batch_bytes);
-    prepare_writer(client, batch, fitting < share->count ? fitting : share->count);
+    prepare_writer(client, batch, fitting < busy_count(share) ? fitting : busy_count(share));
     client->turn = number * share->count / (uint32_t)writer_count;
     unfinished_writers++;
 }
@@ -438,7 +444,11 @@ static void add_writer(const struct share *share, uint32_t number) {
 static void add_reader(const struct share *share) {
     struct client *client = add_client(share, read_all);
     client->is_told = zeroed(share->topic_partition_count, 1);
-    if (writer_count > 0) memcpy(client->positions, share->ends, share->topic_partition_count * sizeof(uint64_t));
+    for (uint32_t i = 0; writer_count > 0 && i < share->count; i++) {
+        uint64_t end = share->ends[share->partitions[i]], backlog = (uint64_t)lag * batch.record_count;
+        insist(backlog <= end, "a partition has fewer batches than the lag");
+        client->positions[share->partitions[i]] = end - backlog;
+    }
 }
 
 static void add_clients(void) {
@@ -484,7 +494,7 @@ static const struct known_option options[] = {
     {"port", &port, NULL}, {"writers", &writer_count, NULL}, {"readers", &reader_count, NULL},
     {"bytes", &bytes_wanted, NULL}, {"warmup", &warmup, NULL}, {"value", &value_bytes, NULL},
     {"batch", &batch_bytes, NULL}, {"request", &request_bytes, NULL}, {"depth", &depth, NULL},
-    {"piece", &piece_bytes, NULL}, {"idempotent", &idempotent, NULL},
+    {"piece", &piece_bytes, NULL}, {"idempotent", &idempotent, NULL}, {"busy", &busy, NULL}, {"lag", &lag, NULL},
     {"topic", NULL, &topic}, {"bystander", NULL, &bystander_topic}, {"authority", NULL, &authority},
     {"user", NULL, &user}, {"password", NULL, &password},
     {NULL, NULL, NULL},

@@ -269,7 +269,7 @@ def production_case(row: production.Row) -> Case:
             return row.measure(site)
 
     return Case(
-        f"production/rf{row.brokers}/{row.name}", row.units, measure, rivals=("kafka",), brokers=row.brokers,
+        f"production/rf{row.brokers}/{row.name}", row.units, measure, rivals=row.rivals, brokers=row.brokers,
         is_production=True)
 
 

@@ -11,15 +11,18 @@ from Driver.sites import Site
 KIB, MIB, GIB = 1 << 10, 1 << 20, 1 << 30
 PARTITIONS, JAVA_PARTITIONS, QUIET_PARTITIONS = 1000, 6, 8
 WRITERS, READERS = 4, 3
-# What a run writes, all replicas together; --mebibytes changes it.
-run_bytes = 512 * MIB
+# What a run writes, all replicas together; --mebibytes changes it. It is twice what the journals of two shards hold, so
+# that the work which they defer is counted.
+run_bytes = GIB
+SESSION_SIZES, SESSION_RECORDS = (10, 10_000), 5000
 # Batches of about 110 KiB, one to a request, and a TLS record for each KiB.
 LIBRDKAFKA = {"batch": 110 * KIB, "request": 0, "piece": KIB, "depth": 16, "idempotent": 0}
 # A batch of one small record for each partition.
 TOUCH = {"writers": 1, "value": 100, "batch": 100, "bytes": 100 * PARTITIONS, "request": 100 * 64}
 ROLL_SECONDS = 1
 
-COST_UNITS = {"cpu": "CPU s/GiB", "machine": "CPU s/GiB", "rate": "MiB/s"}
+COST_UNITS = {"cpu": "CPU s/GiB", "machine": "CPU s/GiB", "rate": "MiB/s", "memory": "MiB"}
+QUIET_UNITS = {"among 10": "CPU µs/record", "among 10,000": "CPU µs/record", "10,000 ÷ 10": "times"}
 BYSTANDER_UNITS = {"first": "ms", "roll": "ms", "later": "ms", "first ÷ later": "times", "roll ÷ later": "times"}
 
 
@@ -29,12 +32,13 @@ class Row:
     brokers: int
     measure: Callable[[Site], dict[str, float]]
     units: dict[str, str]
+    rivals: tuple[str, ...] = ("kafka",)
 
 
 def cost(report: dict[str, float], byte_count: float) -> dict[str, float]:
     return {
         "cpu": report["processorSeconds"] * GIB / byte_count, "machine": report["machineSeconds"] * GIB / byte_count,
-        "rate": byte_count / MIB / report["seconds"]}
+        "rate": byte_count / MIB / report["seconds"], "memory": report["residentBytes"] / MIB}
 
 
 def topic_of_row(site: Site, partitions: int, byte_count: int) -> str:
@@ -46,7 +50,7 @@ def topic_of_row(site: Site, partitions: int, byte_count: int) -> str:
 
 def write(name: str, brokers: int = 1, partitions: int = PARTITIONS, tls: bool = True, **shape: int) -> Row:
     def measure(site: Site) -> dict[str, float]:
-        total = run_bytes // brokers // (2 if "readers" in shape else 1)
+        total = run_bytes // brokers
         topic = topic_of_row(site, partitions, total // 8)
         report = site.measure(topic, tls, True, "", bytes=total, warmup=total // 16, **shape)
         return cost(report, report["written"])
@@ -57,6 +61,22 @@ def write(name: str, brokers: int = 1, partitions: int = PARTITIONS, tls: bool =
 def read(site: Site) -> dict[str, float]:
     report = site.measure(topic_of_row(site, PARTITIONS, run_bytes), readers=READERS)
     return cost(report, report["read"])
+
+
+def lagging(site: Site) -> dict[str, float]:
+    """One reader begins a whole run behind the writer, which is more than a broker keeps in its own memory."""
+    topic = topic_of_row(site, PARTITIONS, run_bytes)
+    report = site.measure(topic, writers=1, readers=1, bytes=run_bytes, lag=run_bytes // (16 * KIB * PARTITIONS))
+    return cost(report, report["written"])
+
+
+def quiet_partitions(site: Site) -> dict[str, float]:
+    """One record at a time to one partition, which readers fetch in a session with all the others."""
+    load = {"writers": 1, "busy": 1, "depth": 1, "batch": KIB, "readers": READERS, "warmup": 100 * KIB}
+    topics = site.topics or [site.create(size) for size in SESSION_SIZES]
+    reports = [site.measure(topic, True, False, f"-{topic}", bytes=SESSION_RECORDS * KIB, **load) for topic in topics]
+    few, many = (1e6 * report["processorSeconds"] / SESSION_RECORDS for report in reports)
+    return dict(zip(QUIET_UNITS, (few, many, many / few)))
 
 
 def bystander(site: Site) -> dict[str, float]:
@@ -85,7 +105,9 @@ def rows() -> list[Row]:
         write("java-plaintext", partitions=JAVA_PARTITIONS, tls=False, writers=1),
         write("small-records-tls", 1, PARTITIONS, True, writers=1, **LIBRDKAFKA),
         write("follow-tls", writers=1, readers=READERS),
+        Row("lagging-tls", 1, lagging, COST_UNITS),
         Row("bystander", 1, bystander, BYSTANDER_UNITS),
+        Row("quiet-partitions", 1, quiet_partitions, QUIET_UNITS, rivals=()),
         write("write-tls", brokers=3, writers=WRITERS),
         write("follow-tls", brokers=3, writers=1, readers=READERS),
     ]

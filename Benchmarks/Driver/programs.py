@@ -76,6 +76,10 @@ def processor_seconds(pid: int) -> float:
     return time.clock_gettime(clock.value)
 
 
+def resident_bytes(pid: int) -> int:
+    return int(Path(f"/proc/{pid}/statm").read_text().split()[1]) * resource.getpagesize()
+
+
 def post(url: str, body: object, output: Callable[[], str], trust: ssl.SSLContext | None = None) -> None:
     """Tries until it succeeds, because registry and portal start after the Kafka port. `output` gives the logs."""
     request = urllib.request.Request(url, json.dumps(body).encode(), {"Content-Type": "application/json"})
@@ -214,10 +218,9 @@ class Server(Target):
         return self.folder.with_suffix(".log").read_text(errors="replace")[-2000:]
 
     def resident_bytes(self):
-        for line in Path(f"/proc/{self.process.pid}/status").read_text().splitlines():
-            if line.startswith("VmRSS:"):
-                return int(line.split()[1]) * 1024
-        raise BenchmarkFailed(f"{self.name} is gone:\n{self.output()}")
+        if self.process.poll() is not None:
+            raise BenchmarkFailed(f"{self.name} is gone:\n{self.output()}")
+        return resident_bytes(self.process.pid)
 
     def descriptor_count(self):
         return len(os.listdir(f"/proc/{self.process.pid}/fd"))

@@ -35,7 +35,7 @@ from ports import free_ports
 
 from Driver import machine
 from Driver.kafka import Kafka
-from Driver.programs import ACCOUNT, BENCHMARKS, BUILD, BenchmarkFailed, Node, post, processor_seconds
+from Driver.programs import ACCOUNT, BENCHMARKS, BUILD, BenchmarkFailed, Node, post, processor_seconds, resident_bytes
 
 TENANT, USER, PASSWORD = "bench", "bench.app", "a-password-of-a-benchmark"
 WAIT_SECONDS_MAX = 120
@@ -150,6 +150,7 @@ class Site:
                 brokers, everything = self.processor_seconds(), machine.busy_seconds()
                 report = run()
                 brokers = self.processor_seconds() - brokers
+                report["residentBytes"] = max(map(resident_bytes, self.pids))
                 os.sync()
                 everything = machine.busy_seconds() - everything
         return report | {"processorSeconds": brokers, "machineSeconds": everything - report["ownProcessorSeconds"]}

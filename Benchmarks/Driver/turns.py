@@ -72,7 +72,7 @@ class Turns:
         return time.monotonic() + seconds
 
     def start_sites(self, case: Case, servers: list[str]) -> None:
-        if {len(site.pids) for site in self.running_sites.values()} != {case.brokers}:
+        if {len(site.pids) for site in self.running_sites.values()} != {case.brokers} or set(servers) != set(self.running_sites):
             self.stop()
             self.running_sites = {server: self.start_site(server, case.brokers) for server in servers}
         sites.clear(*self.running_sites.values())
