@@ -12,6 +12,8 @@ package struct BrokerLimits: Sendable {
     package var fetchWaitMillisecondsMax: Int64 = 60_000
     /// Most record bytes in one fetch response, a first batch excepted (`fetch.max.bytes`).
     package var fetchByteCountMax = 55 << 20
+    /// The journal's memory that all shards together keep for consumers: a quarter of `queued.max.request.bytes`.
+    var tailByteCountMax = 32 << 20
     /// The longest that records produced with acks=0 or 1 stay unsynchronized while no request waits for them.
     var lazySynchronizeMilliseconds: Int64 = 20
     /// The same limit for topics with `write.caching`, where no request ever waits for the disk.
@@ -35,6 +37,7 @@ package struct BrokerLimits: Sendable {
             guardsLoop = true
         #endif
         fetchByteCountMax = settings[.fetchBytesMax]
+        if case let queued = settings[.queuedRequestBytesMax], queued > 0 { tailByteCountMax = queued / 4 }
         telemetryByteCountMax = settings[.telemetryBytesMax]
         connectionRequestByteCountMax = settings[.connectionRequestBytesMax]
         replicaLagMilliseconds = Int64(settings[.replicaLagMillisecondsMax])

@@ -64,13 +64,38 @@ extension BrokerShard {
             return reply(.success(read))
         }
         guard !erasureHold.withholds(partition.id.topic) else { return reply(.failure(.offsetNotAvailable)) }
+        let filter = erasureFilter.isEmpty ? nil : erasureFilter.filter(of: partition.id, from: target.fetchOffset)
+        if filter == nil, maybeAddTail(to: &read, of: partition, target.fetchOffset, reader, room: byteCountMax) {
+            return reply(.success(read))
+        }
         var request = LocatedRead(
             partition: partition, target: target, reader: reader, byteCountMax: byteCountMax, minOneBatch: minOneBatch,
             read: read)
-        guard !erasureFilter.isEmpty, let filter = erasureFilter.filter(of: partition.id, from: target.fetchOffset)
-        else { return locate(request, reply: reply) }
+        guard let filter else { return locate(request, reply: reply) }
         (request.reader.needsBytes, request.byteCountMax) = (true, min(byteCountMax, ErasureFilter.byteCountMax))
         locate(request) { reply($0.flatMap(filter)) }
+    }
+
+    /// Serves a consumer that lacks only the latest append from the journal's memory.
+    private func maybeAddTail(
+        to read: inout PartitionRead, of partition: Partition, _ start: Offset, _ reader: RecordReader, room: Int
+    ) -> Bool {
+        let end = reader.readsCommitted ? read.lastStableOffset : read.highWatermark
+        guard let bytes = partition.inspectLog({ $0.tailBatches(from: start, to: end) }), bytes.count <= room,
+            !reader.takesFiles || bytes.count <= Self.copiedByteCountMax
+        else { return false }
+        if reader.readsCommitted {
+            // After a refusal, the ordinary lookup meets it again and reports it.
+            let aborted = partition.withLog { log in
+                log.decidedEnd(from: start, below: end) == end
+                    ? try? log.abortedTransactions(from: start, to: end, on: disk) : nil
+            }
+            guard let aborted else { return false }
+            read.abortedTransactions = aborted
+        }
+        (read.records, read.nextOffset) = (.bytes(bytes), end)
+        count(read.records, from: start, to: end, of: partition)
+        return true
     }
 
     private struct LocatedRead {
@@ -161,7 +186,7 @@ extension BrokerShard {
     private func located(_ request: LocatedRead, on disk: any Disk) throws(ReadRefusal) -> Located {
         guard let slice = try slice(for: request, byteCountMax: request.byteCountMax, on: disk) else { return .nothing }
         // Bytes that this process has neither written nor verified are read into memory and verified there.
-        if request.partition.log.isVerified(slice), let records = try cachedRecords(slice, for: request.reader) {
+        if request.partition.inspectLog({ $0.isVerified(slice) }), let records = try cachedRecords(slice, for: request.reader) {
             return .here(records, nextOffset: slice.nextOffset, try aborted(in: slice, for: request, on: disk))
         }
         let byteCountMax = min(request.byteCountMax, Self.coldByteCountMax)

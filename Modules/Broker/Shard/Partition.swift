@@ -73,7 +73,7 @@ package final class Partition {
     /// the disk, and only the number of unsynchronized bytes counts.
     var isSynchronizeWanted: Bool {
         guard !settings.writeCaching else { return log.unsynchronizedByteCount >= Self.cachedByteCountMax }
-        return pending.hasWaiters || !watchers.isEmpty
+        return pending.hasWaiters || isWatched
     }
 }
 
@@ -448,6 +448,8 @@ extension Partition {
     func watch(_ id: UInt64, wake: @escaping () -> Void) { watchers.append(Watcher(id: id, wake: wake)) }
 
     func unwatch(_ id: UInt64) { watchers.removeAll { $0.id == id } }
+
+    var isWatched: Bool { !watchers.isEmpty }
 
     func wakeWatchers() { for watcher in watchers { watcher.wake() } }
 

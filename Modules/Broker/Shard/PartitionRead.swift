@@ -73,6 +73,8 @@ package struct RecordReader: Sendable, Equatable {
     var deadline: Instant
     /// Whether the reader looks into the batches, so that a range of a file will not do.
     var needsBytes = false
+    /// Whether the reader's connection can use `sendfile`, so that a large range of a file costs less than memory.
+    package var takesFiles = false
 
     package init(mayReadFollower: Bool, readsCommitted: Bool = false, rack: String?, deadline: Instant = .distantFuture)
     {

@@ -27,6 +27,7 @@ final class Synchronizer {
     private unowned let shard: BrokerShard
     /// Nil if `myelin.journal.bytes` is 0.
     private var journal: Journal?
+    private let tails: TailBudget
     private var isJournalPaused = false
     private var isJournalBusy = false
     /// Whether the journal takes no more entries, because it is about to be replaced.
@@ -51,7 +52,7 @@ final class Synchronizer {
     private var starts: [DiskTicket: Instant] = [:]
 
     init(shard: BrokerShard, secrets: Entropy) {
-        self.shard = shard
+        (self.shard, tails) = (shard, TailBudget(shard: shard))
         let byteCount = Int64(shard.node.settings[.journalBytes])
         journal = byteCount == 0 ? nil : Journal(shard: shard.index, byteCount: byteCount, entropy: secrets)
     }
@@ -88,7 +89,10 @@ final class Synchronizer {
     func close() throws(DiskFault) { try journal?.remove(on: shard.disk) }
 
     /// Lets go of the partitions after the loop has ended.
-    func abandon() { (queued, dependents, due, sweeps) = ([], [], [], [:]) }
+    func abandon() {
+        (queued, dependents, due, sweeps) = ([], [], [], [:])
+        tails.abandon()
+    }
 
     private func begin(_ partition: Partition) {
         guard partition.needsSynchronize, !partition.scheduled.isQueuedForJournal else { return }
@@ -224,7 +228,9 @@ final class Synchronizer {
         }
         // The file is still to be created only if `createJournal` has failed.
         let disk = journal?.hasFile == true ? shard.disk : shard.blockingDisk
-        do throws(DiskFault) { try journal?.submit(ticket: ticket, on: disk) } catch {
+        do throws(DiskFault) {
+            if let memory = try journal?.submit(ticket: ticket, on: disk) { tails.keep(memory, of: members) }
+        } catch {
             return journalWritten(members, ticket, error)
         }
         guard !members.isEmpty else { return }

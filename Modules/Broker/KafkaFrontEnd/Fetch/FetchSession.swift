@@ -60,7 +60,9 @@ package final class FetchSession {
     package var targets: [FetchTarget] { ranked(partitions.values).map(\.wanted.target) }
 
     private func ranked(_ partitions: some Sequence<SessionPartition>) -> [SessionPartition] {
-        partitions.sorted { $0.wanted.rank < $1.wanted.rank }
+        var ranked = Array(partitions)
+        ranked.sort { $0.wanted.rank < $1.wanted.rank }
+        return ranked
     }
 
     // MARK: Requests

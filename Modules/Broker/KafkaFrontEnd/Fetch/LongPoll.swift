@@ -43,9 +43,10 @@ final class LongPoll {
     private func read(mayResume: Bool = false) {
         authorize()
         // From version 11 on, a consumer can send its rack and read from a follower (KIP-392).
-        let reader = RecordReader(
+        var reader = RecordReader(
             mayReadFollower: context.version >= 11, readsCommitted: request.isolationLevel == 1,
             rack: request.rackID.isEmpty ? nil : request.rackID, deadline: deadline)
+        reader.takesFiles = context.connection.listener?.securityProtocol.isEncrypted == false
         let terms = FetchOrder.Terms(
             reader: reader, byteCountMin: byteCountMin, byteCountMax: byteCountMax, rate: context.rates?.request)
         var ordered: [FetchPart] = []

@@ -5,7 +5,7 @@ package import Primitives
 /// Makes the small appends of many logs durable with one write.
 ///
 /// The journal is a ring in one file. It holds copies of bytes that are already in the page cache of their segments,
-/// and it is read only by `replay`, after a crash. One round of work is `add` for each log and one `submit`; when the
+/// and the file is read only by `replay`, after a crash. One round of work is `add` for each log and one `submit`; when the
 /// disk reports the ticket, the owner tells each log. The owner must also begin a catch-up of each log that
 /// `isBehind`, and report through `release` which part of the ring is free again.
 ///
@@ -97,9 +97,11 @@ package struct Journal {
     /// Writes the current record, unless it is empty. Only one write may be in flight.
     ///
     /// - Throws: If the write was not submitted. Like a write that fails later, this damages no earlier record.
-    package mutating func submit(ticket: DiskTicket, on disk: any Disk) throws(DiskFault) {
-        defer { record = JournalRecord() }
-        guard !record.isEmpty else { return }
+    /// - Returns: The record's memory, or nil if it is empty.
+    @discardableResult
+    package mutating func submit(ticket: DiskTicket, on disk: any Disk) throws(DiskFault) -> JournalMemory? {
+        defer { record.removeAll() }
+        guard !record.isEmpty else { return nil }
         let file = try openedFile(on: disk)
         let start = position - lapStart
         let end = start + Int64(record.byteCount.roundedUp(to: DiskBlock.byteCount))
@@ -116,6 +118,7 @@ package struct Journal {
         // A record never wraps, so the lap ends as soon as the largest one would not fit.
         if end + recordLimit > capacity { endLap() }
         try disk.submitDurableWrite([bytes], to: file, at: start, ticket: ticket)
+        return JournalMemory(bytes: bytes, entries: record.places)
     }
 
     /// Goes back to the start of the file. If the logs had to synchronize their files for every few entries, and none

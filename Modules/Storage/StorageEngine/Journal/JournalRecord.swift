@@ -28,7 +28,15 @@ struct JournalRecord {
     /// The size so far, header included.
     private(set) var byteCount = headerByteCount
 
+    /// Where the batches of each entry are.
+    private(set) var places: [Range<Int>] = []
+
     var isEmpty: Bool { body.isEmpty }
+
+    mutating func removeAll() {
+        body.removeAll(keepingCapacity: true)
+        (byteCount, places) = (Self.headerByteCount, [])
+    }
 
     mutating func add(_ entry: JournalEntry) {
         var writer = ByteWriter(capacity: Self.entryOverheadMax)
@@ -39,7 +47,9 @@ struct JournalRecord {
         writer.writeUInt8(UInt8(entry.folder.utf8.count))
         writer.writeUTF8(entry.folder)
         add(writer.shared)
+        let start = byteCount
         for piece in entry.pieces { add(piece) }
+        places.append(start..<byteCount)
     }
 
     private mutating func add(_ piece: SharedBytes) {

@@ -58,6 +58,7 @@ extension PartitionLog {
     /// a replay would bring the old ones back.
     mutating func leaveJournal(on disk: any Disk) throws(LogFault) {
         guard let key = journalKey else { return }
+        tail = LogTail()
         try synchronizeWritten(on: disk)
         do throws(DiskFault) {
             let file = path(LogFiles.name(ofKey: key))

@@ -67,6 +67,7 @@ public struct PartitionLog: Sendable {
     /// See `journalPosition`.
     var journalStart: Int64 = 0
     var unjournaled = UnjournaledBytes()
+    var tail = LogTail()
     /// Whether the folder's name and its topic id are on stable storage. No record is durable before they are.
     var folderIsDurable = false
     /// The size of the latest space reservation. It grows while the partition is busy.
@@ -138,6 +139,7 @@ public struct PartitionLog: Sendable {
 
     /// Bytes of all segments, reserved space not counted.
     public var byteCount: Int64 { segments.reduce(0) { $0 + $1.byteCount } }
+    package var closedSegmentCount: Int { max(0, segments.count - 1) }
     /// Leader epoch of the last record, `.none` in an empty log.
     public var latestEpoch: LeaderEpoch { epochs.latest }
     /// Base offset and size of each segment, in order.

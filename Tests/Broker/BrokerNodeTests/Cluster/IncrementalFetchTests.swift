@@ -6,6 +6,8 @@ import Metadata
 import Primitives
 import RecordBatch
 import Shard
+import Simulation
+import StorageEngine
 import Testing
 
 @Suite("a fetch session over three shards, with the client's side that mirrors use")
@@ -88,6 +90,21 @@ final class IncrementalFetchTests {
             try write(to: Int32(turn))
             #expect(try take(consumer.responses()).map(\.partitionIndex) == [Int32(turn)])
         }
+    }
+
+    @Test("gets the latest append without a read of the disk, unless it comes late", arguments: [0, 1_100])
+    func tail(pauseMilliseconds: Int) throws {
+        // A log joins the journal with its first append.
+        try write(to: 3)
+        try fetch()
+        try write(to: 3)
+        broker.run(rounds: pauseMilliseconds)
+        func readCount() -> Int {
+            broker.shards.reduce(0) { $0 + (($1.blockingDisk as? SimulatedDisk)?.operationCounts[.read] ?? 0) }
+        }
+        let before = readCount()
+        #expect(try fetch().flatMap(offsets) == [1])
+        #expect((readCount() == before) == (pauseMilliseconds == 0))
     }
 
     @Test("gives each partition its turn if a response has room for one batch")

@@ -62,9 +62,11 @@ struct JournalFixture {
     mutating func endRound() throws {
         ticketCount += 1
         let shared = DiskTicket(ticketCount)
+        var members: [Int] = []
         for number in logs.indices {
             if try journal.add(&logs[number], ticket: shared, on: disk) {
                 journaledCount += 1
+                members.append(number)
             } else if logs[number].needsSynchronize {
                 ticketCount += 1
                 _ = logs[number].beginSynchronize(on: disk, ticket: DiskTicket(ticketCount))
@@ -73,7 +75,9 @@ struct JournalFixture {
             ticketCount += 1
             _ = logs[number].beginCatchUp(on: disk, ticket: DiskTicket(ticketCount))
         }
-        try journal.submit(ticket: shared, on: disk)
+        if let memory = try journal.submit(ticket: shared, on: disk) {
+            for (entry, number) in members.enumerated() { logs[number].keepTail(entry, of: memory, as: journaledCount) }
+        }
         disk.flushSubmissions()
         var completions: [DiskCompletion] = []
         disk.takeCompletions(into: &completions)

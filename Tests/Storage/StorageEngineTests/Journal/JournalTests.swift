@@ -66,6 +66,23 @@ struct JournalTests {
         #expect(try next.values(of: 0) == ["key", "first", "second", "third"])
     }
 
+    @Test("lends each log its own entry as a tail, until it is dropped, trimmed or truncated")
+    func tail() throws {
+        var fixture = try started()
+        for number in 0..<3 { try fixture.write("second of \(number)", to: number) }
+        try fixture.endRound()
+        func tails() -> [SharedBytes?] { fixture.logs.map { $0.tailBatches(from: Offset(2), to: Offset(3)) } }
+        for (log, tail) in zip(fixture.logs, tails()) {
+            var reader = LogFixture(log, on: fixture.disk)
+            #expect(try tail == reader.batches()[2].bytes && log.tailBatches(from: Offset(1), to: Offset(3)) == nil)
+        }
+        fixture.logs[0].dropTail(through: fixture.journaledCount)
+        try fixture.logs[1].advanceLogStart(to: Offset(3), at: JournalFixture.now, on: fixture.disk)
+        try fixture.truncate(2, to: 2)
+        try fixture.write("another", to: 2)
+        #expect(tails() == [nil, nil, nil])
+    }
+
     @Test("grows in steps of 256 KiB, whose zeros cover no record")
     func growth() throws {
         var fixture = JournalFixture(logCount: 3, journalByteCount: 2 << 20, on: SimulatedDisk(seed: 1, records: true))
