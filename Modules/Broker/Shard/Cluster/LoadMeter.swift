@@ -39,6 +39,8 @@ package struct LoadReporter {
     static let rateFloor: Int64 = 1 << 10
 
     private var told: [PartitionID: PartitionLoad] = [:]
+    /// An idle broker measures the same again, and then looks nothing up.
+    private var latest: [PartitionLoad] = []
     private var pending: [PartitionLoad] = []
     private var beginsAnew = true
 
@@ -46,6 +48,7 @@ package struct LoadReporter {
 
     /// Records the current loads of all partitions that this broker leads.
     package mutating func measured(_ loads: [PartitionLoad]) {
+        guard exchange(&latest, with: loads) != loads || !pending.isEmpty || told.count != loads.count else { return }
         let led = Set(loads.map(\.partition))
         told = told.filter { led.contains($0.key) }
         pending = loads.filter { isNews($0) }.sorted { $0.partition < $1.partition }
@@ -92,10 +95,10 @@ package struct LoadReporter {
             partition.traffic.sampleRates(at: now)
             guard partition.traffic.rates.isKnown else { return nil }
             return PartitionLoad(
-                partition: partition.id, bytes: partition.log.byteCount,
+                partition: partition.id, bytes: partition.inspectLog { $0.byteCount },
                 bytesInPerSecond: partition.traffic.rates.bytesInPerSecond,
                 bytesOutPerSecond: partition.traffic.rates.bytesOutPerSecond)
         }
-        return (loads, shard.partitions.values.reduce(0) { $0 + max(0, $1.log.segmentByteCounts.count - 1) })
+        return (loads, shard.partitions.values.reduce(0) { $0 + $1.inspectLog { $0.closedSegmentCount } })
     }
 }
