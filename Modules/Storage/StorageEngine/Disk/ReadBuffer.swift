@@ -7,14 +7,19 @@ import Primitives
     // Proof of @unchecked: only one operation writes to it at a time, and it is never written after `shared` is called.
     let base: UnsafeMutableRawPointer
     let count: Int
+    private let allocation: UnsafeMutableRawPointer
 
     init(count: Int, alignment: Int = 16) {
         precondition(count >= 0, "a read of \(count) bytes")
-        unsafe base = UnsafeMutableRawPointer.allocate(byteCount: max(1, count), alignment: alignment)
+        // glibc's own aligned allocation leaves small chunks on both sides, which keep freed buffers from merging.
+        let start = UnsafeMutableRawPointer.allocate(byteCount: count + alignment, alignment: 16)
+        let address = Int(bitPattern: start)
+        unsafe allocation = unsafe start
+        unsafe base = unsafe start + (address.roundedUp(to: alignment) - address)
         self.count = count
     }
 
-    deinit { unsafe base.deallocate() }
+    deinit { unsafe allocation.deallocate() }
 
     /// `pieces` in one run of memory that begins at a multiple of `alignment`. They are copied unless they are that.
     static func joined(_ pieces: [SharedBytes], alignment: Int) -> SharedBytes {
