@@ -317,7 +317,12 @@ extension BrokerShard {
         repeat {
             swap(&dirty, &writing)
             for partition in writing {
-                if partition.inspectLog({ $0.hasStagedRoll }) { rolls.append(partition) } else { write(partition) }
+                if partition.inspectLog({ $0.hasStagedRoll }) {
+                    rolls.append(partition)
+                } else {
+                    if !rolls.isEmpty { rolls.passed(by: partition, at: roundTime.now) }
+                    write(partition)
+                }
             }
             writing.removeAll(keepingCapacity: true)
             while !rolls.isEmpty, let partition = rolls.next(among: limits.rollCountMax, at: now) {
