@@ -186,7 +186,9 @@ extension BrokerShard {
     private func located(_ request: LocatedRead, on disk: any Disk) throws(ReadRefusal) -> Located {
         guard let slice = try slice(for: request, byteCountMax: request.byteCountMax, on: disk) else { return .nothing }
         // Bytes that this process has neither written nor verified are read into memory and verified there.
-        if request.partition.inspectLog({ $0.isVerified(slice) }), let records = try cachedRecords(slice, for: request.reader) {
+        if request.partition.inspectLog({ $0.isVerified(slice) }),
+            let records = try cachedRecords(slice, for: request.reader)
+        {
             return .here(records, nextOffset: slice.nextOffset, try aborted(in: slice, for: request, on: disk))
         }
         let byteCountMax = min(request.byteCountMax, Self.coldByteCountMax)
