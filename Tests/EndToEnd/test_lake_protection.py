@@ -12,6 +12,7 @@ import links
 import pyarrow.parquet
 import pytest
 from confluent_kafka import Producer
+from confluent_kafka.admin import AdminClient
 from lake_workers import Table, Worker
 from links import tool
 from portal import Portal
@@ -65,6 +66,12 @@ def trim(node, topic):
     node.myelin("topic", "trim", topic, "--before", "end", "--yes")
 
 
+def delete(table, topic):
+    for path in (f"{table.path}?confirm=true", f"topics/{topic}"):
+        answer = table.account.call("DELETE", path)
+        assert answer.ok, answer.text
+
+
 def doubts(order):
     return [check["name"].rpartition("/")[2] for check in order["verdict"]["checks"] if check["result"] != "passed"]
 
@@ -97,7 +104,7 @@ def test_people_are_found_and_erased_in_a_table_after_their_records_have_left_th
     assert erased["isCertified"] and [one["erased"] for one in erased["places"].values() if "tableOf" in one] == [[1]], erased
     table.until(state="current", records=1)
     assert rows(table, "customer") == ["cy"] and "canary" not in stored(table.folder())
-    node.myelin("topic", "delete", topic, "--yes")
+    delete(table, topic)
 
 
 def test_a_later_mask_leaves_no_value_in_any_file_and_a_masked_subject_never_passes_unseen(portal):
@@ -120,7 +127,7 @@ def test_a_later_mask_leaves_no_value_in_any_file_and_a_masked_subject_never_pas
     write(node, topic, "dan")
     table.until(state="current", records=3)
     assert rows(table, "customer") == [None, None, "dan"] and "card of" not in stored(table.folder())
-    node.myelin("topic", "delete", topic, "--yes")
+    delete(table, topic)
 
 
 def test_a_table_stops_before_a_dead_letter_until_it_has_the_masks_of_its_origin(portal):
@@ -134,10 +141,10 @@ def test_a_table_stops_before_a_dead_letter_until_it_has_the_masks_of_its_origin
     node.myelin("topic", "alter", topic, "--set", f"myelin.copy.of=dead-letters:{origin}")
     table.until(state="current", records=2)
     assert "canary" not in stored(table.folder())
-    node.myelin("topic", "delete", topic, "--yes")
+    delete(table, topic)
 
 
-def test_a_table_holds_its_topic_to_its_region_and_ends_with_it(portal):
+def test_a_table_holds_its_topic_to_its_region_and_keeps_it_from_being_deleted(portal):
     node, shop = portal.node, Team(portal, "shop")
     topic, table = filled(node, shop, "ann")
     folder = table.folder()
@@ -150,9 +157,12 @@ def test_a_table_holds_its_topic_to_its_region_and_ends_with_it(portal):
     assert "1 row, which no restore brings back" in answered(shop.account.call("DELETE", f"topics/{topic}"), 409)["detail"]
     said = node.myelin("topic", "trim", topic, "--before", "end", "--dry-run")
     assert "keeps the rows" in said.stderr and "mirror" not in said.stderr and "would then begin" in said.stdout
-    said = node.myelin("topic", "delete", topic, "--dry-run")
-    assert f"table {table.name}-" in said.stderr and "cannot be restored" in said.stderr
-    node.myelin("topic", "delete", topic, "--yes")
+    for flag in ("--dry-run", "--yes"):
+        assert f"myelin table delete {topic}" in node.myelin("topic", "delete", topic, flag, check=False).stderr
+    admin = AdminClient({"bootstrap.servers": node.bootstrap})
+    assert admin.delete_topics([topic])[topic].exception(PATIENCE).args[0].name() == "POLICY_VIOLATION"
+    assert rows(table, "customer") == ["ann"]
+    delete(table, topic)
     node.myelin("topic", "create", topic, "--set", "myelin.residency=eu-west")
     until(lambda: not list(folder.rglob("*.*")) and len(tool(node, "topic", "copies", topic)["nodes"]) == 1)
     answered(shop.account.get(table.path), 404)

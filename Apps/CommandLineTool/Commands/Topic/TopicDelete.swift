@@ -10,8 +10,8 @@ struct TopicDelete: ParsableCommand, NodeCommand {
         commandName: "delete", abstract: "Deletes topics with all their records.",
         discussion: """
             Says what will be lost and asks; without a terminal it needs --yes. Only what a tiered topic has \
-            uploaded can be brought back, for a time: see 'myelin topic restore'. A topic's Iceberg table is deleted \
-            with it, and cannot be restored.
+            uploaded can be brought back, for a time: see 'myelin topic restore'. A topic that has an Iceberg \
+            table is refused: see 'myelin table delete'.
 
             EXAMPLES:
               myelin topic delete orders --dry-run
@@ -32,16 +32,12 @@ struct TopicDelete: ParsableCommand, NodeCommand {
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let topics = try await node.client.topics(names, includingInternal: true)
         for topic in topics { try await node.check(topic, about: .topic(topic.name)) }
-        let tables = try await node.client.describeTopics(names).flatMap(\.lossOfTables)
-        if confirmation.validateOnly || confirmation.yes {
-            for table in tables { context.console.note(table) }
-        }
         if !confirmation.validateOnly {
             let losses = topics.map(\.loss)
             let ways = topics.compactMap(\.wayBack)
             let outlook = ways.isEmpty ? "It cannot be undone." : ways.joined(separator: " ") + " Nothing else can."
             try context.confirm(
-                ["This deletes \(losses.joined(separator: ", ")) from \(node.address.text). \(outlook)"] + tables,
+                ["This deletes \(losses.joined(separator: ", ")) from \(node.address.text). \(outlook)"],
                 topics.count == 1 ? "Delete the topic?" : "Delete the \(topics.count) topics?", unless: confirmation.yes
             )
         }
@@ -54,15 +50,6 @@ struct TopicDelete: ParsableCommand, NodeCommand {
         try await node.show(outcomes, report, as: common.output, in: context) { .topic($0.name) }
         if common.output == .table {
             for way in topics.compactMap(\.wayBack) { context.console.note(way) }
-        }
-    }
-}
-
-extension Admin.TopicDescription {
-    fileprivate var lossOfTables: [String] {
-        copies.filter(\.isTable).map {
-            ("The \($0.place) is deleted with topic \(name), and cannot be restored. It may have rows that the topic "
-                + "has lost.").printable
         }
     }
 }

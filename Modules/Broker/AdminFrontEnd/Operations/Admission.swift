@@ -28,6 +28,9 @@ enum PartitionMutation: Sendable {
             if case .name(let given) = reference { name = given } else { name = topic?.name ?? "" }
             // A controller of an earlier release refuses only the audit topic.
             guard !InternalTopic.isInternal(name) else { return AdminRefusal(DeleteTopicRefusal.isInternal) }
+            if let topic, let table = shard.image.copies(of: topic.id).first(where: \.isTable) {
+                return AdminRefusal(deleting: name, with: table)
+            }
             count = topic?.partitions.count ?? 0
         }
         // What the controller is going to refuse costs nothing, or one typing error would block its user for hours.
@@ -41,8 +44,20 @@ enum PartitionMutation: Sendable {
     }
 }
 
+extension AdminRefusal {
+    /// A table ends with its topic. The remedy is in the description, because Kafka's response has no other field.
+    fileprivate init(deleting topic: String, with table: TopicCopy) {
+        self.init(
+            .policyViolation,
+            "topic '\(topic)' has an Iceberg table, which may have rows that the topic has lost: delete the table "
+                + "first, with 'myelin table delete \(topic)' or in the portal",
+            remedy: "A lake worker releases the topic seconds after that. Does no worker keep the table any more? "
+                + table.tableRemedy)
+    }
+}
+
 extension AdminOperation {
-    /// Applies the guard of internal topics and `controller_mutation_rate`.
+    /// Applies the guards of internal topics and of tables, and `controller_mutation_rate`.
     ///
     /// - Parameter items: One for each of `mutations`.
     func admit<Item>(_ items: [Item], on shard: BrokerShard, quota: inout MutationGate) -> Admission<Item> {

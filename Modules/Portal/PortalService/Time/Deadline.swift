@@ -31,6 +31,8 @@ package struct Deadline: Sendable {
     static let blockedWrite = Deadline(seconds: 3)
     /// One question to a cluster.
     static let question = Deadline(seconds: 5)
+    /// The deletion of a dropped table before that of its topic.
+    static let tableEnd = Deadline(seconds: 8)
     /// Any call of a cluster, and so a change, which may still be stored if it is given up earlier.
     static let call = Deadline(seconds: 10)
     /// A test mail or a mailed link.

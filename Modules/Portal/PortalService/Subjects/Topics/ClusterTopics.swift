@@ -151,6 +151,7 @@ extension OwnedTopic: Provisionable {
             if let topicID, try await environment.topics.sightings(of: [name])[name]?.id ?? topicID != topicID {
                 return
             }
+            if trouble == nil { await environment.topics.awaitEndOfTable(of: name) }
             try await environment.ignoring(.notFound) { () async throws(RPCError) in
                 for outcome in try await environment.admin.deleteTopics([name]) { _ = try outcome.checked() }
             }
@@ -185,6 +186,15 @@ extension OwnedTopic: Provisionable {
 }
 
 extension ClusterTopics {
+    /// Gives a lake worker time to delete a dropped table's files. Until then the brokers refuse to delete its topic.
+    fileprivate func awaitEndOfTable(of name: String) async {
+        try? await cluster.within(.tableEnd) {
+            while try await admin.describeTopic(name).copies.contains(where: { $0.clusterID == Admin.lakeClusterID }) {
+                try await clock.sleep(for: .milliseconds(200))
+            }
+        }
+    }
+
     /// The settings that a new topic is created with, including `myelin.owner`.
     private func configs(of topic: OwnedTopic) async throws(RPCError) -> [Admin.ConfigSetting] {
         var settings = topic.settings.filter { !$0.value.isEmpty }
