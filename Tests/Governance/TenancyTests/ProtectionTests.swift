@@ -68,7 +68,7 @@ struct ProtectionTests {
     @Test(
         "an edit that takes anything away waits for a second person, and changes nothing until then",
         arguments: [
-            TopicEdit(.confidential), TopicEdit(masks: ["iban"]), TopicEdit(settings: [Residency.settingName: ""]),
+            TopicEdit(.confidential), TopicEdit(masks: []), TopicEdit(settings: [Residency.settingName: ""]),
             TopicEdit(settings: [Residency.settingName: "eu-*,us-east"]),
             TopicEdit(settings: [Protection.subjectName: ""]),
             TopicEdit(settings: [Protection.subjectName: "header:x"]),
@@ -91,6 +91,16 @@ struct ProtectionTests {
         #expect(try world.orders != before && world.orders.missingInCluster.isEmpty)
         #expect(try world.edit(edit, id: "done") == nil)
         #expect(try world.news(for: .platformAdmin).count == 1 && world.news(for: .admin).isEmpty)
+    }
+
+    @Test("an edit that adds one mask and removes another adds the one at once")
+    func exchangedMask() throws {
+        var world = try TenancyWorld.protected()
+        #expect(try world.edit(TopicEdit(masks: ["iban"]))?.state == .open)
+        #expect(try world.apply()[masksSetting] == "email,iban")
+        #expect(try world.edit(TopicEdit(masks: ["iban"]), id: "again")?.id == "less")
+        try world.approve(as: .admin)
+        #expect(try world.apply()[masksSetting] == "iban")
     }
 
     @Test("more protection needs nobody's approval")

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import Primitives
+internal import Settings
 
 /// An edit that takes protection away from a topic, and that a second person therefore decides.
 public struct Weakening: Codable, Hashable, Sendable {
@@ -107,13 +108,21 @@ extension Protections<Draft> {
     /// Makes an edit, or asks for it if it weakens the topic. The request replaces an open one for another edit.
     ///
     /// - Parameter id: A unique id for a new request.
-    /// - Returns: The request, if the edit weakens the topic. While it is open, the topic has not changed at all.
+    /// - Returns: The request, if the edit weakens the topic. While it is open, the topic has gained the new masks,
+    ///   and nothing else has changed.
     public mutating func update(
         _ name: String, in environment: String, _ edit: TopicEdit, over live: [String: String]? = nil,
         orRequest id: String, reason: String?, by account: Account, isSoleAdmin: Bool = false
     ) throws -> (topic: OwnedTopic, request: ApprovalRequest?) {
-        let review = try review(edit, of: name, in: environment, over: live, by: account, isSoleAdmin: isSoleAdmin)
-        let topic = try draft.topics.ownedTopic(name, in: environment, for: account, as: .developer)
+        var review = try review(edit, of: name, in: environment, over: live, by: account, isSoleAdmin: isSoleAdmin)
+        var topic = try draft.topics.ownedTopic(name, in: environment, for: account, as: .developer)
+        let masks = Protection(classification: nil, maskedFields: review.topic.maskedFields)
+        if review.needsApproval, let raise = topic.edit(raisingTo: masks) {
+            let masked = try self.review(raise, of: name, in: environment, over: live, by: account).topic
+            try put(masked, after: topic)
+            topic = masked
+            review = try self.review(edit, of: name, in: environment, over: live, by: account, isSoleAdmin: isSoleAdmin)
+        }
         guard let weakening = review.weakening else {
             try put(review.topic, after: topic)
             return (review.topic, nil)

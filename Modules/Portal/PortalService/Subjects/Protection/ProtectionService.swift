@@ -9,10 +9,13 @@ internal import WireProtocol
 /// An edit was not made, because it weakens a topic's protection. A request for it waits for a second person.
 package struct AwaitsApproval: Error, CustomStringConvertible {
     package let request: ApprovalRequest
+    /// Whether the edit also had new masks, which are in force.
+    var hasAddedMasks = false
 
     package var description: String {
         let deciders = request.decider.isEmpty ? "the platform" : "tenant '\(request.decider)', or of the platform,"
-        return "topic '\(request.topicName)' was not changed, because this weakens its protection. "
+        let outcome = hasAddedMasks ? "only has its new masks, because the rest" : "was not changed, because this"
+        return "topic '\(request.topicName)' \(outcome) weakens its protection. "
             + "Request \(request.id) waits for another administrator of \(deciders) to run "
             + "'myelin request approve \(request.id)', or to approve it in the portal"
     }

@@ -187,12 +187,15 @@ package struct TopicService: SubjectService {
         if let request, let weakening = request.weakening {
             let step = request.state == .open ? "waits for a second person" : "had nobody else to decide"
             RequestTrail.note { $0.fields.insert("request \(request.id) \(step): \(weakening.auditText)", at: 0) }
-            if request.state == .open { throw AwaitsApproval(request: request) }
-        } else if topic.maskedFields != formerMasks {
+        }
+        let hasOtherMasks = topic.maskedFields != formerMasks
+        if hasOtherMasks, request?.state != .approved {
             let (old, new) = (formerMasks.joined(separator: ", "), topic.maskedFields.joined(separator: ", "))
             RequestTrail.note { $0.fields.insert("masks changed from [\(old)] to [\(new)]", at: 0) }
         }
-        return try await settled(topic)
+        guard let request, request.state == .open else { return try await settled(topic) }
+        if hasOtherMasks { _ = try await settled(topic) }
+        throw AwaitsApproval(request: request, hasAddedMasks: hasOtherMasks)
     }
 
     package func delete(_ name: String, in environment: String? = nil, by account: Account) async throws {
