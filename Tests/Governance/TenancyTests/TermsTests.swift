@@ -230,6 +230,18 @@ struct TermsTests {
         #expect(try portal.notices(.termsChanged).count == 1)
     }
 
+    @Test("the readers of a mirror are told of a deprecation")
+    mutating func deprecatedMirror() throws {
+        try portal.world.noteMirror(of: "pay.orders")
+        try letOnlyReader(of: "eu.pay.orders", in: "overseas")
+        try portal.act(as: .admin) { draft, account in
+            let end = Timestamp(100 * 86_400_000)
+            let product = try draft.products.deprecate("pay.sales", until: end, successor: nil, by: account)
+            _ = try draft.products.tell([], ofDeprecated: product, areAll: true)
+        }
+        #expect(try portal.notices(.productDeprecated).map { $0.hasSuffix("This concerns web.far.") } == [true])
+    }
+
     /// Replaces the product's reader by one with a grant for a topic.
     private mutating func letOnlyReader(of topic: String, in environment: String) throws {
         try portal.act(as: .admin) { try $0.requests.revoke("sales", reason: nil, by: $1) }

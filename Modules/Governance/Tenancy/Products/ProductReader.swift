@@ -82,6 +82,17 @@ extension Products {
         }
     }
 
+    /// The applications and people with a grant to read a mirror of one of the product's topics, once for each grant.
+    func mirrorReaders(of product: Product) throws -> [ProductReader] {
+        try product.topics.flatMap { try rows.regions.allMirrors(of: $0, in: product.environment) }
+            .flatMap { try rows.access.grants(in: AccessScope(environment: $0.environment, topic: $0.name)) }
+            .filter { $0.operation == .read && $0.state != .removing }
+            .compactMap { grant in
+                try rows.grants.tenant(ofReader: grant.application, in: grant.environment)
+                    .map { ProductReader(application: grant.application, tenant: $0) }
+            }
+    }
+
     /// The ids of a product's approved requests, by application.
     private func approved(for product: Product) throws -> [String: String] {
         let approved = try liveRequests(for: product).filter { $0.state == .approved }

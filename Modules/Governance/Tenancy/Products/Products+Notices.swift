@@ -19,7 +19,8 @@ extension Products<Draft> {
     /// - Returns: Whether all are told. If not, the caller repeats it in another change.
     public mutating func tell(_ readers: [ProductReader], ofDeprecated seen: Product, areAll: Bool) throws -> Bool {
         guard seen.state == .deprecated, let end = seen.endsAt else { return true }
-        let staying = Dictionary(grouping: readers.filter { $0.move(at: now) != .moved }, by: \.tenant)
+        let concerned = try readers.filter { $0.move(at: now) != .moved } + mirrorReaders(of: seen)
+        let staying = Dictionary(grouping: concerned, by: \.tenant)
         for notice in try all(Notice.self, where: "key", is: seen.deprecationKey) where areAll {
             if notice.audience.party.flatMap({ staying[$0] }) == nil { delete(notice) }
         }
@@ -29,7 +30,7 @@ extension Products<Draft> {
         let step = successor == seen.successor ? "" : "-\(CRC32C.checksum(of: Array(advice.utf8)))"
         var toldCount = 0
         for (tenant, readers) in staying.sorted(by: { $0.key < $1.key }) {
-            let applications = readers.map(\.application.readerName).listed(atMost: 10)
+            let applications = Set(readers.map(\.application)).sorted().map(\.readerName).listed(atMost: 10)
             let text = "\(seen.name) is deprecated, and ends on \(day). \(advice) This concerns \(applications)."
             var notice = seen.notice(.productDeprecated, key: seen.deprecationKey, to: .party(tenant), text)
             notice.occurrence = "\(seen.eventName)-deprecated-\((seen.deprecatedAt ?? end).rawValue)\(step)"
