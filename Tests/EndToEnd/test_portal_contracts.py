@@ -8,7 +8,9 @@ Two variables add judges that are too large for CI: `DATACONTRACT` names the pro
 import json
 import os
 import re
+import signal
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from pathlib import Path
 
@@ -17,7 +19,8 @@ import open_data_contract_standard
 import pytest
 import requests
 import yaml
-from node import BINARIES, ROOT, clean_environment
+from confluent_kafka.admin import AdminClient
+from node import BINARIES, ROOT, Node, clean_environment
 from portal import Account, Portal
 from tenant_clients import Team, answered
 from visitor import Visitor
@@ -289,7 +292,7 @@ def test_a_description_in_an_export_changes_nothing_else(portal, team):
     assert plan(team, text)["changes"] == []
 
 
-def test_an_import_is_refused_beforehand_or_says_what_it_has_made(portal, team):
+def test_an_import_is_refused_beforehand(portal, team):
     def contract(*names, partitions=1, symbol="PAID"):
         return json.dumps({"apiVersion": "v3.2.0", "kind": "DataContract", "id": "sales", "schema": [{
             "name": name, "physicalType": "record", "description": "New", "customProperties": [{"property": "partitions", "value": partitions}],
@@ -304,17 +307,42 @@ def test_an_import_is_refused_beforehand_or_says_what_it_has_made(portal, team):
     assert "do not fit together" in refusal(team, contract("new", "next", partitions=2))
     registry(portal, "PUT", f"mode/{subject}", {"mode": "IMPORT"})
     assert refusal(team, contract("new", "old")).endswith("is in the mode IMPORT")
-    # No plan asks whether a subject has version numbers left, so this fails only when it is made.
     empty = json.dumps({"type": "record", "name": "Old", "fields": []})
     registry(portal, "POST", f"subjects/{subject}/versions", {"schema": empty, "id": 900_000, "version": 2**31 - 1})
     registry(portal, "PUT", f"mode/{subject}", {"mode": "READWRITE"})
-    stopped = refusal(team, contract("new", "old"))
-    assert f"{team.name}.new" in stopped.partition("has made only")[2]
-    assert descriptions() == {"new": "New", "old": "Old"}
-    team.topic("first", partitions=1)
-    rest = f"all its changes except the value schema of {team.name}.old, the description of {team.name}.old."
-    assert rest in refusal(team, contract("first", "new", "old"))
-    assert descriptions() == {"first": "New", "new": "New", "old": "Old"}
+    assert refusal(team, contract("new", "old")).endswith("has no version number left")
+    assert descriptions() == {"old": "Old"}
+
+
+@pytest.mark.parametrize("victim", ["cluster", pytest.param("portal", marks=pytest.mark.long)])
+def test_an_interrupted_import_is_completed_and_keeps_the_records_written_meanwhile(victim):
+    odcs = yaml.safe_load(EXAMPLE)
+    odcs["schema"] = [odcs["schema"][0] | {"name": f"t{number:02}"} for number in range(20)]
+    with closing(Node()) as far, ThreadPoolExecutor() as pool, closing(Portal(**{
+            "myelin.portal.environments": f"far={far.start().cluster}", "myelin.portal.deadline.factor": 1})) as portal:
+        team, admin = Team(portal, "payments"), AdminClient({"bootstrap.servers": far.bootstrap, "log_level": 0})
+        product, first, body = f"{team.name}.refunds", f"{team.name}.t00", {"contract": json.dumps(odcs), "tenant": team.name}
+
+        def notices():
+            return {one["type"]: one["text"] for one in team.get("notices")["items"] if one["type"].startswith("import.")}
+
+        answer = pool.submit(team.account.post, "contracts?environment=far", body)
+        until(lambda: first in admin.list_topics(timeout=PATIENCE).topics)
+        portal.node.process.send_signal(signal.SIGSTOP)
+        far.kcat("-P", "-t", first, input="early\n")
+        if victim == "cluster":
+            far.kill()
+            portal.node.process.send_signal(signal.SIGCONT)
+            assert "it is noted" in answered(answer.result(), 503)["detail"]
+        else:
+            portal.node.restart(kill=True)
+        assert list(notices()) == ["import.unfinished"] and team.account.get(f"products/{product}").status_code == 404
+        if victim == "cluster":
+            far.start()
+        assert until(lambda: notices().get("import.ended"), "the import ends", notices, seconds=60 + PATIENCE).endswith("is complete.")
+        again = answered(team.account.post("contracts/check", body))
+        assert (again["state"], again["changes"], again["warnings"]) == ("published", [], [])
+        assert far.kcat("-C", "-t", first, "-e", "-q").stdout == "early\n"
 
 
 def test_a_product_that_lacks_a_factor_stays_a_draft_and_a_deprecation_is_taken(team):

@@ -46,6 +46,11 @@ extension Rows {
         _modify { yield &self[movedInto: ConsumerGroups.self] }
     }
 
+    public var imports: Imports<Self> {
+        get { Imports(rows: self) }
+        _modify { yield &self[movedInto: Imports.self] }
+    }
+
     public var lake: Lake<Self> {
         get { Lake(rows: self) }
         _modify { yield &self[movedInto: Lake.self] }

@@ -41,6 +41,8 @@ public struct NoticeType: RawRepresentable, Codable, Hashable, Sendable, CustomS
         case .productWeakened: "Product has lost a factor"
         case .productChanged: "Product changed"
         case .productDeprecated: "Product deprecated"
+        case .importUnfinished: "Import unfinished"
+        case .importEnded: "Import ended"
         case .termsProposed: "Change to announce"
         case .termsAnnounced: "Terms will change"
         case .termsChanged: "Terms changed"

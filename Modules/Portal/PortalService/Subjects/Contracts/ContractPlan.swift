@@ -58,9 +58,14 @@ package struct ContractPlan: Sendable {
     package internal(set) var sharesRestricted = false
     /// The edits of topics that a second person has to approve before any step is made.
     var weakenings: [(topic: String, edit: TopicEdit)] = []
-    /// What registering a schema adds to the protection of each topic, before the registry has answered.
-    var raises: [String: TopicEdit] = [:]
+    /// Those of the warnings that are about a topic's records or their protection.
+    var risks: [String] = []
     private(set) var steps: [Step] = []
+
+    /// What the importer agrees to.
+    var commitments: [String] {
+        changes + risks + (sharesRestricted ? ["Share confidential or personal data with the product’s readers."] : [])
+    }
 
     mutating func add(_ action: Action, in phase: Phase, at line: Int?) {
         steps.insert(Step(action: action, phase: phase, line: line), at: steps.count { $0.phase <= phase })

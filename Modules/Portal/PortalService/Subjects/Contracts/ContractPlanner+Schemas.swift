@@ -79,6 +79,9 @@ extension ContractPlanner {
             return false
         }
         try await requireWritable(subject.part, of: topic, takesVersion: true)
+        guard subject.numbers.last != .max else {
+            throw TenancyRefusal.conflict("subject '\(subject.name)' has no version number left")
+        }
         if !topic.isNew {
             let check = try await service.schemas.check(
                 definition, as: subject.part, of: topic.row.name, in: plan.environment, masking: topic.row.maskedFields,
@@ -105,7 +108,6 @@ extension ContractPlanner {
         if let raise = review.consequence(for: protection) { plan.notes.append("About the \(what): \(raise).") }
         if let edit = topic.row.edit(raisingTo: review.marked) {
             (topic.implied.classification, topic.implied.maskedFields) = (edit.classification, edit.maskedFields)
-            plan.raises[topic.row.name] = edit
             topic.row.classification = edit.classification ?? topic.row.classification
             topic.row.maskedFields = edit.maskedFields ?? topic.row.maskedFields
         }

@@ -48,6 +48,7 @@ extension ContractPlanner {
         }
         plan.changes += changes.sentences
         plan.warnings += changes.warnings
+        plan.risks += changes.warnings
         plan.notes += changes.notes
         try await ask(about: changes, adding: TopicEdit(), of: name)
         var terms = present ?? TopicContract(name: name)
@@ -100,7 +101,7 @@ extension ContractPlanner {
                 plan.weakenings.append((name, protection))
                 plan.warnings.append(
                     "This weakens the protection of \(name), so the import only asks a second person, and changes "
-                        + "nothing. Import the file again after the approval.")
+                        + "nothing but that topic’s new masks. Import the file again after the approval.")
             }
         }
         guard let (completeness, freshness) = changes.objectives else { return }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import DataContracts
+internal import Primitives
 package import Tenancy
 internal import Text
 
@@ -21,11 +22,15 @@ extension ContractService {
             }
             var planner = try await ContractPlanner(file, into: tenant, in: environment, by: account, service)
             try await planner.compare()
-            return planner.plan
+            var plan = planner.plan
+            if let other = try await pendingImport(of: plan.product) {
+                plan.warnings.append("An import by \(other.createdBy) is unfinished. This one takes its place.")
+            }
+            return plan
         }
     }
 
-    /// Does what `planImport` says. `ContractRun` deals with a step that fails all the same.
+    /// Does what `planImport` says. The import is stored first, so `Job.imports` completes it after an interruption.
     ///
     /// - Parameter sharesRestricted: Confirms `ContractPlan.sharesRestricted`.
     /// - Throws: `AwaitsApproval` for the first topic that it would weaken, after asking for all of them.
@@ -49,12 +54,62 @@ extension ContractService {
             }
         }
         if let waiting { throw waiting }
-        // A client that hangs up cancels its request, which must not leave an import half done.
-        return try await Task { [service] in
-            var run = ContractRun(plan, by: account, service)
-            try await run.perform()
-            return run.plan
+        if plan.steps.isEmpty, try await pendingImport(of: plan.product) == nil { return plan }
+        let new = PendingImport(
+            text, as: plan.product, of: plan.tenant, in: plan.environment,
+            topics: Set(plan.steps.compactMap(\.action.topic)).sorted(), accepting: plan.commitments, by: account)
+        // A client that hangs up cancels its request, which would leave the import waiting for its lease to end.
+        return try await Task { [id = Secret.random(count: 12)] in
+            let pending = try await store.change { try $0.imports.begin(new, attempt: id) }
+            return try await attempt(pending, by: account, tellsTeam: false) { plan }
         }.value
+    }
+
+    /// Plans a stored import again, which leaves out what earlier attempts have made, and makes the rest.
+    fileprivate func resumeImport(of product: String) async throws {
+        let id = Secret.random(count: 12)
+        guard let (pending, account) = try await store.change({ try $0.imports.resume(product, attempt: id) })
+        else { return }
+        _ = try await attempt(pending, by: account, tellsTeam: true) {
+            // The planner refuses a topic whose row the interrupted step has left unapplied.
+            let topics = try await store.read { rows in
+                try pending.topics.compactMap { try rows.find(OwnedTopic.self, OwnedTopic.id(pending.environment, $0)) }
+            }
+            for topic in topics { _ = try await service.topics.settled(topic) }
+            let plan = try await planImport(
+                of: pending.contract, into: pending.tenant, in: pending.environment, by: account)
+            if let sentence = pending.firstUnaccepted(of: plan.commitments) {
+                throw TenancyRefusal.conflict("after a change that was made meanwhile, its plan says “\(sentence)”")
+            }
+            return plan
+        }
+    }
+
+    /// Makes a plan's steps under the import's lease, and stores the outcome.
+    private func attempt(
+        _ pending: PendingImport, by account: Account, tellsTeam: Bool, plan: () async throws -> ContractPlan
+    ) async throws -> ContractPlan {
+        do {
+            var run = ContractRun(try await plan(), of: pending, by: account, service)
+            try await run.perform()
+            let news = tellsTeam ? (["is complete."] + run.plan.surprises).joined(separator: " ") : nil
+            try await store.change { try $0.imports.end(pending, news: news) }
+            return run.plan
+        } catch {
+            if let cause = ContractRun.cause(ofFinal: error) {
+                let news = "has stopped: \(cause). Import the file again to complete it."
+                try await store.change { try $0.imports.end(pending, news: news) }
+                throw error
+            }
+            let reason = (error as? ClusterTrouble)?.reason ?? "\(error)"
+            // If the rows are unavailable too, the next attempt begins when the lease has ended.
+            try? await store.change { try $0.imports.postpone(pending, because: reason) }
+            throw ClusterTrouble.delayed(environment: pending.environment, because: reason)
+        }
+    }
+
+    private func pendingImport(of product: String) async throws -> PendingImport? {
+        try await store.read { try $0.find(PendingImport.self, product) }
     }
 
     private func refusingFile<Value>(_ body: () async throws -> Value) async throws -> Value {
@@ -65,5 +120,24 @@ extension ContractService {
         } catch let refusal as WorkRefusal where refusal.isPermanent {
             throw TenancyRefusal.invalid(field: "contract", "is too large: \(refusal)", validValue: "")
         }
+    }
+}
+
+extension ClusterTrouble {
+    fileprivate var reason: String {
+        switch self {
+        case .unable(_, let reason), .interrupted(_, let reason), .delayed(_, let reason): reason
+        case .noLoginListener: description
+        }
+    }
+}
+
+extension Job {
+    /// Completes the imports that a failing cluster or a stopped portal has interrupted.
+    package static let imports = Job.repeating("imports", seconds: 2) { worker in
+        let due = try await worker.store.read {
+            try $0.all(PendingImport.self, where: "nextAttemptAt", upTo: $0.now.rawValue, atMost: 1)
+        }
+        for pending in due { try await worker.service.contracts.resumeImport(of: pending.product) }
     }
 }

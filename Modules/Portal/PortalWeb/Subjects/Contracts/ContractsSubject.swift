@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalService
+
 /// A product's contract as ODCS and AsyncAPI, and the import of ODCS.
 enum ContractsSubject {
     static let definition = Subject(
         api: ContractAPI.self, pages: ContractPages.self,
         contents: [Sentences.self],
         styles: [PackageResources.contracts_css],
-        scripts: [PackageResources.contracts_js])
+        scripts: [PackageResources.contracts_js], jobs: [.imports], indexedMembers: ["nextAttemptAt"])
 }
 
 enum ContractPath {
