@@ -158,7 +158,7 @@ def test_a_table_holds_its_topic_to_its_region_and_keeps_it_from_being_deleted(p
     said = node.myelin("topic", "trim", topic, "--before", "end", "--dry-run")
     assert "keeps the rows" in said.stderr and "mirror" not in said.stderr and "would then begin" in said.stdout
     for flag in ("--dry-run", "--yes"):
-        assert f"myelin table delete {topic}" in node.myelin("topic", "delete", topic, flag, check=False).stderr
+        assert f"table delete {topic}" in node.myelin("topic", "delete", topic, flag, check=False).stderr
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
     assert admin.delete_topics([topic])[topic].exception(PATIENCE).args[0].name() == "POLICY_VIOLATION"
     assert rows(table, "customer") == ["ann"]
