@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Real myelin-lake processes, and a topic's table as pyiceberg and the lake's folder show it."""
 
+from contextlib import suppress
 from pathlib import Path
 
 import node as nodes
@@ -28,7 +29,12 @@ class Worker(nodes.Node):
             *(f"--set={key}={value}" for key, value in settings.items()), *self.arguments]
 
     def is_writing(self):
-        return any((self.data / "lake-scratch").glob("*"))
+        with suppress(OSError):
+            return any("/lake-scratch/" in str(file.readlink()) for file in Path(f"/proc/{self.process.pid}/fd").iterdir())
+        return False
+
+    def leftovers(self):
+        return [file for file in (self.data / "lake-scratch").rglob("*") if file.stat().st_size]
 
 
 def samples(node):

@@ -138,6 +138,7 @@ def test_workers_that_are_killed_lose_nothing_and_repeat_nothing():
                 victim.process.send_signal(signal.SIGCONT)
                 victim = working()
             victim.kill()
+            assert not victim.leftovers()
             if number % 3 == 2:
                 progress()
             victim.start()
@@ -147,7 +148,7 @@ def test_workers_that_are_killed_lose_nothing_and_repeat_nothing():
         until(lambda: (shown := table.describe())["records"] >= len(committed) and not shown["lagRecords"], facts=facts)
         until(lambda: not table.orphans(), facts=table.orphans)
         assert table.values() == texts(committed) and not table.describe()["gaps"]
-        assert [one.stop() for one in workers] == [0, 0] and not any(one.is_writing() for one in workers)
+        assert [one.stop() for one in workers] == [0, 0] and not any(one.leftovers() for one in workers)
 
 
 def test_a_table_says_what_stops_it_and_what_it_has_missed(bucket, monkeypatch, tmp_path):

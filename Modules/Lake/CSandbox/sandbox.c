@@ -48,8 +48,7 @@ static void restrict_files(const myelin_sandbox *sandbox) {
     EACH(path, "/lib\0/lib64\0/usr/lib\0/usr/lib64\0") grant(rules, path, execute);
     EACH(path, "/etc/ld.so.cache\0/proc/self/cgroup\0/sys/fs/cgroup\0/sys/devices/system/cpu\0") grant(rules, path, read);
     EACH(path, sandbox->readable) grant(rules, path, read);
-    grant(rules, sandbox->writable,
-          read | LANDLOCK_ACCESS_FS_WRITE_FILE | LANDLOCK_ACCESS_FS_MAKE_REG | LANDLOCK_ACCESS_FS_REMOVE_FILE);
+    grant(rules, sandbox->writable, read | LANDLOCK_ACCESS_FS_WRITE_FILE);
     syscall(SYS_landlock_restrict_self, rules, 0);
     close(rules);
 }
@@ -57,11 +56,9 @@ static void restrict_files(const myelin_sandbox *sandbox) {
 #if defined(__x86_64__)
 #define ARCHITECTURE AUDIT_ARCH_X86_64
 #define OLDER_CALLS SYS_access, SYS_arch_prctl, SYS_stat, SYS_lstat, SYS_readlink, SYS_poll, SYS_time,
-#define OLDER_WRITING_CALLS SYS_unlink, SYS_rename,
 #else
 #define ARCHITECTURE AUDIT_ARCH_AARCH64
 #define OLDER_CALLS
-#define OLDER_WRITING_CALLS
 #endif
 
 #define LOAD(field) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field))
@@ -82,8 +79,7 @@ static void restrict_calls(int may_write) {
         SYS_clock_gettime, SYS_clock_getres, SYS_gettimeofday, SYS_nanosleep, SYS_clock_nanosleep, SYS_rt_sigaction,
         SYS_rt_sigprocmask, SYS_rt_sigreturn, SYS_sigaltstack, SYS_restart_syscall, SYS_getrandom, SYS_getpid,
         SYS_gettid, SYS_getuid, SYS_geteuid, SYS_getrusage, SYS_sysinfo, SYS_uname, SYS_execve, SYS_exit, SYS_exit_group};
-    static const unsigned writing[] = {
-        OLDER_WRITING_CALLS SYS_openat, SYS_pwrite64, SYS_ftruncate, SYS_fsync, SYS_fdatasync, SYS_unlinkat, SYS_renameat};
+    static const unsigned writing[] = {SYS_openat, SYS_pwrite64, SYS_ftruncate, SYS_fsync, SYS_fdatasync};
     static const struct sock_filter last[] = {
         ALLOW_IF(SYS_openat, 2, O_ACCMODE | O_CREAT | O_TRUNC, O_RDONLY),
         ALLOW_IF(SYS_clone, 0, CLONE_THREAD, CLONE_THREAD), ALLOW_IF(SYS_prlimit64, 0, ~0u, 0),

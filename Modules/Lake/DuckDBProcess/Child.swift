@@ -48,7 +48,7 @@ final class Child: Sendable {
 
     /// - Parameters:
     ///   - readable: Files and folders.
-    ///   - writable: A folder.
+    ///   - writable: One of those files.
     init(_ duckDB: DuckDB, readable: [String], writable: String? = nil, memoryBytes: Int, isQuery: Bool)
         throws(DuckDBFault)
     {

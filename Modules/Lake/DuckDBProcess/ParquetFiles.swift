@@ -1,37 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
-import Glibc
 public import Iceberg
 public import Text
 
-/// Writes, rewrites and reads a table's Parquet files on the local disk, on one thread of DuckDB.
+/// Writes, rewrites and reads a table's Parquet files on the local disk, on one thread of DuckDB. No file has a name,
+/// so a crash leaves no row behind that an erasure would miss.
 ///
 /// Rows come and go as *lines* of JSON. The keys are field ids. Dates are days and times are microseconds since 1970,
 /// decimals and `NaN` are strings, bytes are Base64, and a map is a list of objects with `k` and `v`.
 public struct ParquetFiles: Sendable {
     private let duckDB: DuckDB
+    private let folder: String
     private let memoryBytes: Int
     private let timeoutMilliseconds: Int
 
-    public init(_ duckDB: DuckDB, memoryBytes: Int, timeoutMilliseconds: Int) {
+    /// - Parameter folder: Chooses the disk for new files.
+    public init(_ duckDB: DuckDB, in folder: String, memoryBytes: Int, timeoutMilliseconds: Int) {
         self.duckDB = duckDB
+        self.folder = folder
         self.memoryBytes = memoryBytes
         self.timeoutMilliseconds = timeoutMilliseconds
-    }
-
-    public func write(lines: [UInt8], schema: IcebergSchema, to path: String) async throws(DuckDBFault) -> WrittenFile {
-        defer { unsafe unlink(path + ".lines") }
-        try ScratchFile(path + ".lines").save(lines)
-        return try await write(linesAt: path + ".lines", schema: schema, to: path)
     }
 
     /// One value that does not fit its column fails the whole file.
     ///
     /// - Parameter lineBytesMax: DuckDB allocates a multiple of this.
-    public func write(linesAt source: String, schema: IcebergSchema, to path: String, lineBytesMax: Int = 16 << 20)
+    public func write(lines source: UnnamedFile, schema: IcebergSchema, lineBytesMax: Int = 16 << 20)
         async throws(DuckDBFault) -> WrittenFile
     {
-        let rows = SQL.rows(ofLines: source, as: schema.fields, lineBytesMax: lineBytesMax)
-        return try await copy(rows, reading: [source], schema: schema, to: path)
+        let rows = SQL.rows(ofLines: source.path, as: schema.fields, lineBytesMax: lineBytesMax)
+        return try await copy(rows, reading: [source], schema: schema)
     }
 
     /// Writes the rows of `files`, which may have older schemas, as one file. It may be left without a row.
@@ -39,31 +36,32 @@ public struct ParquetFiles: Sendable {
     /// - Parameter emptying: Ids of the fields that become null. The element, key or value of a list or map takes the
     ///   whole list or map with it.
     public func rewrite(
-        _ files: [String], schema: IcebergSchema, dropping: [RowRange] = [], emptying: Set<Int> = [], to path: String
+        _ files: [UnnamedFile], schema: IcebergSchema, dropping: [RowRange] = [], emptying: Set<Int> = []
     ) async throws(DuckDBFault) -> WrittenFile {
         // Single rows, of which an erasure may have a million, are looked up by hash.
         let singles = dropping.filter { $0.offsets.lowerBound == $0.offsets.upperBound }
-        let list = path + ".dropped"
-        defer { unsafe unlink(list) }
-        try ScratchFile(list).save(Array(singles.map { "\($0.partition),\($0.offsets.lowerBound)\n" }.joined().utf8))
-        var rows = "SELECT * FROM \(SQL.rows(of: files, as: schema.fields, emptied: emptying)) AS kept WHERE true"
+        let list = try UnnamedFile(
+            Array(singles.map { "\($0.partition),\($0.offsets.lowerBound)\n" }.joined().utf8), in: folder)
+        var rows =
+            "SELECT * FROM \(SQL.rows(of: files.map(\.path), as: schema.fields, emptied: emptying)) AS kept WHERE true"
         if !singles.isEmpty {
             rows +=
                 " AND _partition + (_offset::HUGEINT << 32) NOT IN (SELECT p + (o::HUGEINT << 32) FROM "
-                + "read_csv(\(SQL.literal(list)),auto_detect=false,hive_partitioning=false,columns={p:'INT',o:'BIGINT'}))"
+                + "read_csv(\(SQL.literal(list.path)),auto_detect=false,hive_partitioning=false,columns={p:'INT',o:'BIGINT'}))"
         }
         for range in dropping where range.offsets.lowerBound != range.offsets.upperBound {
             rows +=
                 " AND NOT (_partition=\(range.partition) AND "
                 + "_offset BETWEEN \(range.offsets.lowerBound) AND \(range.offsets.upperBound))"
         }
-        return try await copy(rows, reading: files + [list], schema: schema, to: path)
+        return try await copy(rows, reading: files + [list], schema: schema)
     }
 
     /// Passes each row of `files` to `read`, as a line that has only the fields with the ids `columns`.
     public func scan(
-        _ files: [String], schema: IcebergSchema, columns: Set<Int>, read: @escaping @Sendable (JSONValue) -> Void
+        _ files: [UnnamedFile], schema: IcebergSchema, columns: Set<Int>, read: @escaping @Sendable (JSONValue) -> Void
     ) async throws(DuckDBFault) {
+        defer { withExtendedLifetime(files) {} }
         func chosen(_ field: IcebergField) -> IcebergField? {
             if columns.contains(field.id) { return field }
             let inner = field.type.children.compactMap(chosen)
@@ -73,7 +71,7 @@ public struct ParquetFiles: Sendable {
         }
         let fields = schema.fields.compactMap(chosen)
         guard !fields.isEmpty else { throw .failed("the table has none of the columns \(columns.sorted())") }
-        let query = "SELECT \(SQL.line(of: fields)) FROM \(SQL.rows(of: files, as: fields))"
+        let query = "SELECT \(SQL.line(of: fields)) FROM \(SQL.rows(of: files.map(\.path), as: fields))"
         do {
             try await script(query, reading: files, of: schema).run(by: duckDB) { line in
                 read(try JSONValue(parsing: line, depthMax: 200))
@@ -85,31 +83,33 @@ public struct ParquetFiles: Sendable {
     }
 
     /// DuckDB needs some memory for each column however few rows there are, and a wide table has to be written too.
-    private func script(_ statement: String, reading files: [String], of schema: IcebergSchema) -> Script {
+    private func script(_ statement: String, reading files: [UnnamedFile], of schema: IcebergSchema) -> Script {
         Script(
-            statements: [statement], readable: files,
+            statements: [statement], readable: files.map(\.path),
             memoryBytes: max(memoryBytes, 144 << 20 + schema.allFields.count * 384 << 10),
             timeoutMilliseconds: timeoutMilliseconds)
     }
 
-    private func copy(_ rows: String, reading files: [String], schema: IcebergSchema, to path: String)
+    private func copy(_ rows: String, reading files: [UnnamedFile], schema: IcebergSchema)
         async throws(DuckDBFault) -> WrittenFile
     {
+        defer { withExtendedLifetime(files) {} }
+        let target = try UnnamedFile(in: folder)
         // DuckDB holds a row group in memory several times over while it encodes it.
         let options =
             "FORMAT parquet,COMPRESSION zstd,COMPRESSION_LEVEL 1,ROW_GROUP_SIZE_BYTES \(memoryBytes / 10),"
             + "USE_TMP_FILE false,RETURN_STATS,FIELD_IDS {\(SQL.fieldIDs(schema.fields))}"
         var script = script(
-            "WITH written AS (COPY (\(rows)) TO \(SQL.literal(path)) (\(options))) SELECT to_json(written) FROM written",
-            reading: files, of: schema)
-        script.writable = path
+            "WITH written AS (COPY (\(rows)) TO \(SQL.literal(target.path)) (\(options))) SELECT to_json(written) FROM written",
+            reading: files + [target], of: schema)
+        script.writable = target.path
         do {
-            guard let written = try await script.values(by: duckDB).first.flatMap({ WrittenFile($0, schema) }) else {
+            guard let written = try await script.values(by: duckDB).first.flatMap({ WrittenFile(target, $0, schema) })
+            else {
                 throw DuckDBFault.failed("it gave no statistics")
             }
             return written
         } catch {
-            unsafe unlink(path)
             throw Self.fault(error)
         }
     }
@@ -135,14 +135,15 @@ public struct RowRange: Hashable, Sendable {
     }
 }
 
-/// What a manifest says of a file.
+/// A new file, and what a manifest says of it.
 public struct WrittenFile: Sendable {
+    public let content: UnnamedFile
     public let recordCount: Int
     public let byteCount: Int
     public let columns: [ColumnStatistics]
 
     /// - Parameter statistics: The row that `RETURN_STATS` gives.
-    fileprivate init?(_ statistics: JSONValue, _ schema: IcebergSchema) {
+    fileprivate init?(_ content: UnnamedFile, _ statistics: JSONValue, _ schema: IcebergSchema) {
         guard let recordCount = statistics["count"].flatMap({ Int($0.text) }),
             let byteCount = statistics["file_size_bytes"].flatMap({ Int($0.text) })
         else { return nil }
@@ -167,6 +168,7 @@ public struct WrittenFile: Sendable {
                 ]
             }
         }
+        self.content = content
         self.recordCount = recordCount
         self.byteCount = byteCount
         self.columns = columns(schema.fields, below: "")

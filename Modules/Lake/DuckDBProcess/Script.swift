@@ -14,7 +14,7 @@ struct Script: Sendable {
 
     var statements: [String]
     var readable: [String] = []
-    /// The one file that the run may write.
+    /// The one of those files that the run may write.
     var writable: String?
     var memoryBytes: Int
     var threadCount = 1
@@ -37,7 +37,7 @@ struct Script: Sendable {
         let child =
             try started
             ?? Child(
-                duckDB, readable: readable, writable: writable.map(DuckDB.folder), memoryBytes: memoryBytes,
+                duckDB, readable: readable, writable: writable, memoryBytes: memoryBytes,
                 isQuery: isQuery)
         let isCancelled = Atomic(false)
         return try await withTaskCancellationHandler {
@@ -60,7 +60,7 @@ struct Script: Sendable {
     }
 
     private func input() throws(DuckDBFault) -> String {
-        let paths = (readable + (writable.map { [$0] } ?? [])).map(SQL.literal).joined(separator: ",")
+        let paths = readable.map(SQL.literal).joined(separator: ",")
         let settings = [
             "errors_as_json=true", "autoinstall_known_extensions=false", "autoload_known_extensions=false",
             "allow_persistent_secrets=false", "enable_logging=false", "temp_directory=''", "TimeZone='UTC'",

@@ -69,7 +69,7 @@ package actor TableWorker {
     package var hasHadTables: Bool { !sources.isEmpty }
 
     package func start() {
-        // It holds records, from a round that a crash has ended.
+        // Earlier builds kept records there in files with names.
         try? FileManager.default.removeItem(atPath: tools.scratchFolder)
         watching = Task {
             repeat {

@@ -15,6 +15,9 @@ internal import Transport
 
 /// What all rounds of a worker share.
 package final class WorkerTools: Sendable {
+    /// Only a DuckDB that hangs takes this long for one file.
+    private static let duckDBMilliseconds = 600_000
+
     /// The id of the worker's `LakeLease`, which a restart keeps.
     let id: String
     /// Differs with each start, because a worker vouches only for the quiet tables that it has checked itself.
@@ -25,6 +28,7 @@ package final class WorkerTools: Sendable {
     let outside: OutsideCopies?
     let scratchFolder: String
     let log: EventLog
+    private let knownDuckDB = Mutex<DuckDB?>(nil)
     let counters = Mutex(MetricSet())
     /// The id of the cluster that has the rows, as of the last `LakeClaim`.
     let homeClusterID = Mutex("")
@@ -44,7 +48,20 @@ package final class WorkerTools: Sendable {
     }
 
     /// A worker also starts without DuckDB, and its tables then say what is missing.
-    package func requireDuckDB() throws { _ = try DuckDB(setting: settings[.duckDBPath]) }
+    package func requireDuckDB() throws { _ = try parquet }
+
+    var parquet: ParquetFiles {
+        get throws {
+            let duckDB = try knownDuckDB.withLock { $0 } ?? DuckDB(setting: settings[.duckDBPath])
+            knownDuckDB.withLock { $0 = duckDB }
+            return ParquetFiles(
+                duckDB, in: scratchFolder, memoryBytes: settings[.lakeMemoryBytes],
+                timeoutMilliseconds: Self.duckDBMilliseconds)
+        }
+    }
+
+    /// A round that has failed calls it, because an upgrade may have moved the executable.
+    func forgetDuckDB() { knownDuckDB.withLock { $0 = nil } }
 
     var lease: Duration { .milliseconds(settings[.lakeLeaseMilliseconds]) }
 

@@ -17,7 +17,7 @@ final class Fixture {
 
     init() throws {
         duckDB = try DuckDB(setting: FileManager.default.currentDirectoryPath + "/.build/duckdb/duckdb")
-        files = ParquetFiles(duckDB, memoryBytes: 256 << 20, timeoutMilliseconds: 120_000)
+        files = ParquetFiles(duckDB, in: folder, memoryBytes: 256 << 20, timeoutMilliseconds: 120_000)
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
     }
 
@@ -25,14 +25,21 @@ final class Fixture {
 
     func path(_ name: String) -> String { "\(folder)/\(name)" }
 
-    @discardableResult
-    func write(_ name: String, _ schema: IcebergSchema, _ lines: String...) async throws -> WrittenFile {
-        try await files.write(lines: Array(lines.joined(separator: "\n").utf8), schema: schema, to: path(name))
+    func write(_ schema: IcebergSchema, _ lines: String...) async throws -> WrittenFile {
+        try await files.write(lines: UnnamedFile(Array(lines.joined(separator: "\n").utf8), in: folder), schema: schema)
     }
 
-    func scan(_ name: String, _ schema: IcebergSchema, columns: Set<Int>? = nil) async throws -> [String] {
+    /// Writes a file with a name, as a lake in a folder has them.
+    func write(_ name: String, _ schema: IcebergSchema, _ lines: String...) async throws {
+        let file = try await write(schema, lines.joined(separator: "\n")).content
+        try withExtendedLifetime(file) {
+            try Data(contentsOf: URL(filePath: file.path)).write(to: URL(filePath: path(name)))
+        }
+    }
+
+    func scan(_ file: WrittenFile, _ schema: IcebergSchema, columns: Set<Int>? = nil) async throws -> [String] {
         let lines = Mutex<[String]>([])
-        try await files.scan([path(name)], schema: schema, columns: columns ?? Set(schema.fields.map(\.id))) { row in
+        try await files.scan([file.content], schema: schema, columns: columns ?? Set(schema.fields.map(\.id))) { row in
             lines.withLock { $0.append(row.text) }
         }
         return lines.withLock { $0 }

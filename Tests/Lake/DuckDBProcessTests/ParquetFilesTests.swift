@@ -26,10 +26,10 @@ struct ParquetFilesTests {
                 + #""10":[],"11":null,"12":null,"13":null}"#,
         ]
         let fixture = try Fixture()
-        let written = try await fixture.write("a", schema, lines[0], lines[1])
-        #expect(try await fixture.scan("a", schema) == lines)
+        let written = try await fixture.write(schema, lines[0], lines[1])
+        #expect(try await fixture.scan(written, schema) == lines)
         #expect(written.recordCount == 2)
-        #expect(written.byteCount == FileManager.default.contents(atPath: fixture.path("a"))?.count)
+        #expect(written.byteCount == FileManager.default.contents(atPath: written.content.path)?.count)
         #expect(written.columns.count == 11)
     }
 
@@ -46,20 +46,20 @@ struct ParquetFilesTests {
                 field(9, "n", .list(field(10, "element", .string))),
             ])
         let fixture = try Fixture()
-        try await fixture.write(
-            "a", old, #"{"1":0,"2":0,"3":7,"4":[{"6":"ann@example.com","7":30}]}"#, #"{"1":1,"2":0}"#)
-        try await fixture.write("b", new, #"{"1":0,"2":1,"9":["x"]}"#, #"{"1":0,"2":2}"#, #"{"1":0,"2":3}"#)
+        let first = try await fixture.write(
+            old, #"{"1":0,"2":0,"3":7,"4":[{"6":"ann@example.com","7":30}]}"#, #"{"1":1,"2":0}"#)
+        let second = try await fixture.write(new, #"{"1":0,"2":1,"9":["x"]}"#, #"{"1":0,"2":2}"#, #"{"1":0,"2":3}"#)
         let written = try await fixture.files.rewrite(
-            ["a", "b"].map(fixture.path), schema: new,
+            [first.content, second.content], schema: new,
             dropping: [RowRange(partition: 1, offsets: 0...0), RowRange(partition: 0, offsets: 2...Int64.max)],
-            emptying: [6, 10], to: fixture.path("c"))
+            emptying: [6, 10])
         #expect(written.recordCount == 2)
         #expect(
-            try await fixture.scan("c", new) == [
+            try await fixture.scan(written, new) == [
                 #"{"1":0,"2":0,"3":7,"4":[{"6":null,"7":30,"8":null}],"9":null}"#,
                 #"{"1":0,"2":1,"3":null,"4":null,"9":null}"#,
             ])
-        #expect(try FileManager.default.contentsOfDirectory(atPath: fixture.folder).sorted() == ["a", "b", "c"])
+        #expect(try FileManager.default.contentsOfDirectory(atPath: fixture.folder).isEmpty, "a kill would leave these")
     }
 
     @Test("a file is read after its struct has gained a struct")
@@ -67,9 +67,10 @@ struct ParquetFilesTests {
         let old = [field(2, "n", .int)]
         let new = old + [field(3, "added", .structure([field(4, "n", .int)]))]
         let fixture = try Fixture()
-        try await fixture.write("a", IcebergSchema(fields: [field(1, "s", .structure(old))]), #"{"1":{"2":7}}"#, "{}")
+        let written = try await fixture.write(
+            IcebergSchema(fields: [field(1, "s", .structure(old))]), #"{"1":{"2":7}}"#, "{}")
         #expect(
-            try await fixture.scan("a", IcebergSchema(fields: [field(1, "s", .structure(new))]))
+            try await fixture.scan(written, IcebergSchema(fields: [field(1, "s", .structure(new))]))
                 == [#"{"1":{"2":7,"3":null}}"#, #"{"1":null}"#])
     }
 

@@ -41,8 +41,7 @@ struct QueryTests {
     func unnamedFiles() async throws {
         let fixture = try Fixture()
         let schema = IcebergSchema(fields: [field(1, "id", .int)])
-        try await fixture.write("a", schema, #"{"1":3}"#)
-        let bytes = try ScratchFile(fixture.path("a")).take()
+        let bytes = try await fixture.write(schema, #"{"1":3}"#).content.read()
         let copies = try (0..<200).map { _ in try UnnamedFile(bytes, in: fixture.path("cache")) }
         #expect(try FileManager.default.contentsOfDirectory(atPath: fixture.path("cache")).isEmpty)
         let tables = [TableName(namespace: "shop", name: "orders"): LocalTable(schema: schema, copies: copies)]

@@ -9,7 +9,7 @@
 /// - `command`: the executable and its arguments, each ended by a zero byte, and an empty string after the last.
 /// - `readable`: the files and folders that it may read beside the system's libraries, in the same form. It inherits
 ///   the descriptors that are listed as `/proc/self/fd/NUMBER`.
-/// - `writable`: the folder in which it may write; empty for none.
+/// - `writable`: the one of those files that it may write; empty for none.
 /// - `mapped_bytes_max`: the limit of its private mappings, which include memory that it has not touched.
 ///
 /// Returns its id and the other ends of its standard input, output and error, or the negated errno.

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminProtocol
-internal import FoundationEssentials
 internal import Iceberg
 internal import LakeFiles
 internal import LakeRows
@@ -50,9 +49,8 @@ struct Inheritance {
             guard let table = try await round.table() else { break }
             var copies: [Replacement] = []
             for file in files {
-                let path = try await round.download(file)
-                copies += try await round.rewrite(path, of: day, in: table, dropping: later)
-                try FileManager.default.removeItem(atPath: path)
+                let copy = try await round.download(file)
+                copies += try await round.rewrite(copy, of: day, in: table, dropping: later)
             }
             try await round.commit(TableChange(added: copies.map(\.file), summary: [Self.dayKey: "\(day)"])) { head in
                 head.errorCount += Int64(copies.reduce(0) { $0 + $1.errorCount })
@@ -95,13 +93,12 @@ struct Inheritance {
         // Records mostly arrive in the order of their days, and an earlier cut only means that more is read again.
         let days = Set(tails.flatMap { $0.values.map { Int($0.rawValue / 86_400_000) } })
         for file in source.files where days.contains(file.day) {
-            let path = try await round.download(file)
-            try await round.scan(path, of: source, columns: RowLayout(source.metadata.schema).ids()) { row in
+            let copy = try await round.download(file)
+            try await round.scan(copy, of: source, columns: RowLayout(source.metadata.schema).ids()) { row in
                 guard tails.indices.contains(row.partition), tails[row.partition][row.offset.rawValue] == row.timestamp
                 else { return }
                 cuts[row.partition] = max(cuts[row.partition], row.offset.next)
             }
-            try FileManager.default.removeItem(atPath: path)
         }
         guard positions.count <= partitions.count else {
             throw TablePause(cause: "topic", reason: "The topic has fewer partitions than its table. Add the others.")

@@ -2,7 +2,6 @@
 
 internal import AdminProtocol
 internal import DuckDBProcess
-internal import FoundationEssentials
 internal import Iceberg
 internal import LakeRows
 internal import MaskedReading
@@ -22,10 +21,9 @@ struct Remasking {
         guard let table = try await round.table() else { return }
         try await round.askRegistry(round.masking.refresh)
         var masker = try await masker(for: table)
-        try await round.pass(Self.name, for: "\(masks) \(masker.learnedMasks)") { file, path, table in
+        try await round.pass(Self.name, for: "\(masks) \(masker.learnedMasks)") { file, copy, table in
             while true {
-                let (chunks, errorCount) = try await lines(of: path, in: table, by: masker)
-                defer { for chunk in chunks { try? FileManager.default.removeItem(atPath: chunk) } }
+                let (chunks, errorCount) = try await lines(of: copy, in: table, by: masker)
                 // The masker has taken away the keys whose schema ids no broker had confirmed.
                 guard round.masking.hasQuestions else {
                     return try await replace(file, errorCount: errorCount, by: chunks, as: masker.remaining, in: table)
@@ -59,15 +57,16 @@ struct Remasking {
     }
 
     /// Writes the masked rows of a file to local files of the size of a slice, and counts its errors before that.
-    private func lines(of path: String, in table: IcebergTable, by masker: RowMasker) async throws -> ([String], Int) {
-        var (chunks, lines, errorCount, fault) = ([String](), Data(), 0, (any Error)?.none)
+    private func lines(of copy: UnnamedFile, in table: IcebergTable, by masker: RowMasker) async throws -> (
+        [UnnamedFile], Int
+    ) {
+        var (chunks, lines, errorCount, fault) = ([UnnamedFile](), [UInt8](), 0, (any Error)?.none)
         let byteCountMax = round.memory.sliceByteCount
         func flush() {
-            chunks.append("\(path).\(chunks.count)")
-            do { try lines.write(to: URL(filePath: chunks[chunks.count - 1])) } catch { fault = error }
+            do { chunks.append(try UnnamedFile(lines, in: round.tools.scratchFolder)) } catch { fault = error }
             lines.removeAll()
         }
-        try await round.scan(path, of: table, columns: RowLayout(table.metadata.schema).allIDs) { row in
+        try await round.scan(copy, of: table, columns: RowLayout(table.metadata.schema).allIDs) { row in
             errorCount += row.hasError ? 1 : 0
             lines.append(contentsOf: (masker.mask(row).text + "\n").utf8)
             if lines.count >= byteCountMax { flush() }
@@ -78,13 +77,12 @@ struct Remasking {
     }
 
     private func replace(
-        _ file: DataFile, errorCount: Int, by chunks: [String], as schema: IcebergSchema, in table: IcebergTable
+        _ file: DataFile, errorCount: Int, by chunks: [UnnamedFile], as schema: IcebergSchema, in table: IcebergTable
     ) async throws -> [DataFile] {
         var new: [Replacement] = []
         for chunk in chunks {
-            let path = try round.scratchPath()
-            let written = try await round.parquet.write(linesAt: chunk, schema: schema, to: path)
-            new += try await round.replacement(written, at: path, day: file.day, in: table)
+            let written = try await round.tools.parquet.write(lines: chunk, schema: schema)
+            new += try await round.replacement(written, day: file.day, in: table)
         }
         guard case let count = new.reduce(0, { $0 + $1.file.recordCount }), count != file.recordCount else {
             return try await round.replace(file, errorCount: errorCount, with: new)

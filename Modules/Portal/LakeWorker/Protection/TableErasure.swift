@@ -121,11 +121,11 @@ struct TableErasure {
         let kept =
             custody.wasCompacted
             ? [] : round.topic.partitions.map { $0.logStartOffset..<max($0.logStartOffset, $0.logEndOffset) }
-        try await round.pass("erasure", for: "\(pass.orders.map(\.id))") { file, path, table in
+        try await round.pass("erasure", for: "\(pass.orders.map(\.id))") { file, copy, table in
             let layout = RowLayout(table.metadata.schema)
             var (erased, asked, askers) = ([Int: Set<Int64>](), [Int: [Int64]](), Set<String>())
             var (tallies, unreadCounts, errorCount) = (round.head.custody.tallies, [String: Int64](), 0)
-            try await round.scan(path, of: table, columns: Set(groups.flatMap { $0.sieve.columns(in: layout) })) {
+            try await round.scan(copy, of: table, columns: Set(groups.flatMap { $0.sieve.columns(in: layout) })) {
                 row in
                 errorCount += row.hasError ? 1 : 0
                 let (partition, offset) = (row.partition, row.offset)
@@ -161,7 +161,7 @@ struct TableErasure {
             }
             var files: [DataFile] = []
             if !rows.isEmpty {
-                let rest = try await round.rewrite(path, of: file.day, in: table, dropping: rows)
+                let rest = try await round.rewrite(copy, of: file.day, in: table, dropping: rows)
                 files = try await round.replace(file, errorCount: errorCount, with: rest) { head in
                     head.custody.tallies = tallies.filter { memory.protection.ordersSeenAt[$0.key] != nil }
                 }

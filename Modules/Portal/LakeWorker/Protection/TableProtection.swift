@@ -109,14 +109,14 @@ struct TableProtection {
             throw TablePause(cause: "topic", reason: "The table's topic is not in its cluster.", mayPass: true)
         }
         let purpose = "\(lost.sorted { $0.key < $1.key })"
-        try await round.pass("rewind", for: purpose) { file, path, table in
+        try await round.pass("rewind", for: purpose) { file, copy, table in
             var (errorCount, isConcerned) = (0, false)
-            try await round.scan(path, of: table, columns: RowLayout(table.metadata.schema).ids()) { row in
+            try await round.scan(copy, of: table, columns: RowLayout(table.metadata.schema).ids()) { row in
                 errorCount += row.hasError ? 1 : 0
                 isConcerned = isConcerned || lost[row.partition].map { row.offset >= $0 } == true
             }
             guard isConcerned else { return [] }
-            let kept = try await round.rewrite(path, of: file.day, in: table, dropping: lost.ranges)
+            let kept = try await round.rewrite(copy, of: file.day, in: table, dropping: lost.ranges)
             return try await round.replace(file, errorCount: errorCount, with: kept)
         }
         var positions = try await round.positions()

@@ -2,7 +2,6 @@
 
 internal import AdminProtocol
 internal import DuckDBProcess
-internal import FoundationEssentials
 internal import Iceberg
 internal import LakeFiles
 internal import LakeRows
@@ -29,49 +28,46 @@ extension TableRound {
     ///   - purpose: If it changes, the pass begins anew.
     ///   - visit: Gets the file and a local copy, and returns the files that have replaced it.
     func pass(
-        _ name: String, for purpose: String, _ visit: (DataFile, String, IcebergTable) async throws -> [DataFile]
+        _ name: String, for purpose: String, _ visit: (DataFile, UnnamedFile, IcebergTable) async throws -> [DataFile]
     ) async throws {
         if memory.protection.passes[name]?.purpose != purpose { memory.protection.passes[name] = (purpose, []) }
         let end = ContinuousClock.now + Self.sliceDuration
         for file in try await table()?.files ?? []
         where memory.protection.passes[name]?.done.contains(file.path) != true {
             guard let table = try await table() else { break }
-            let path = try await download(file)
-            let replacements = try await visit(file, path, table)
-            try FileManager.default.removeItem(atPath: path)
+            let replacements = try await visit(file, download(file), table)
             memory.protection.passes[name]?.done.formUnion(([file] + replacements).map(\.path))
             guard .now < end else { throw RoundEnd.unfinished }
         }
         memory.protection.passes[name] = nil
     }
 
-    func scan(_ path: String, of table: IcebergTable, columns: Set<Int>, _ read: @escaping (StoredRow) -> Void)
+    func scan(_ copy: UnnamedFile, of table: IcebergTable, columns: Set<Int>, _ read: @escaping (StoredRow) -> Void)
         async throws
     {
         // Proof: DuckDB's one thread calls it while the caller waits, and never afterwards.
         struct Reader: @unchecked Sendable { let read: (StoredRow) -> Void }
         let (reader, layout) = (Reader(read: read), RowLayout(table.metadata.schema))
-        try await parquet.scan([path], schema: table.metadata.schema, columns: columns) {
+        try await tools.parquet.scan([copy], schema: table.metadata.schema, columns: columns) {
             reader.read(StoredRow($0, in: layout))
         }
     }
 
-    func rewrite(_ path: String, of day: Int, in table: IcebergTable, dropping rows: [RowRange]) async throws
+    func rewrite(_ copy: UnnamedFile, of day: Int, in table: IcebergTable, dropping rows: [RowRange]) async throws
         -> [Replacement]
     {
-        let target = try scratchPath()
-        let written = try await parquet.rewrite([path], schema: table.metadata.schema, dropping: rows, to: target)
-        return try await replacement(written, at: target, day: day, in: table)
+        let written = try await tools.parquet.rewrite([copy], schema: table.metadata.schema, dropping: rows)
+        return try await replacement(written, day: day, in: table)
     }
 
     /// Empty for a file without rows.
-    func replacement(_ written: WrittenFile, at path: String, day: Int, in table: IcebergTable) async throws
+    func replacement(_ written: WrittenFile, day: Int, in table: IcebergTable) async throws
         -> [Replacement]
     {
         guard written.recordCount > 0 else { return [] }
         let errors = OwnColumn.error.field(in: table.metadata.schema)?.id
         let soundCount = written.columns.first { $0.fieldID == errors }?.nullCount ?? written.recordCount
-        let file = try await upload(written, at: path, day: day, for: table)
+        let file = try await upload(written, day: day, for: table)
         return [Replacement(file: file, errorCount: written.recordCount - soundCount)]
     }
 

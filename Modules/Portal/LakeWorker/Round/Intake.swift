@@ -31,7 +31,7 @@ struct Intake {
 
     /// Commits at most once, and sets the time of the next reading.
     func run() async throws {
-        let parquet = try round.parquet
+        let parquet = try round.tools.parquet
         let committed = try await round.positions()
         var obstacle: (any Error)? = partitions.lazy.compactMap(\.error).first
         if let obstacle, committed.count == 0 { throw obstacle }
@@ -172,10 +172,10 @@ struct Intake {
         change.summary[Self.masksKey] = masks.joined(separator: "\n")
         change.summary[Self.learnedMasksKey] = writer.learnedMasks.joined(separator: "\n")
         for (day, lines) in slice.linesByDay.sorted(by: { $0.key < $1.key }) {
-            let path = try round.scratchPath()
+            let source = try UnnamedFile(lines, in: round.tools.scratchFolder)
             do {
-                let written = try await parquet.write(lines: lines, schema: schema, to: path)
-                change.added.append(try await round.upload(written, at: path, day: day, for: base))
+                let written = try await parquet.write(lines: source, schema: schema)
+                change.added.append(try await round.upload(written, day: day, for: base))
             } catch DuckDBFault.outOfMemory {
                 memory.sliceByteCount = max(memory.sliceByteCount / 2, 1 << 20)
                 throw DuckDBFault.outOfMemory

@@ -2,7 +2,6 @@
 
 internal import AdminProtocol
 internal import DuckDBProcess
-internal import FoundationEssentials
 internal import Iceberg
 internal import LakeFiles
 internal import LakeRows
@@ -15,9 +14,6 @@ internal import Tenancy
 
 /// One table during one round: what the round began from, and the commits by which it changes the table.
 final class TableRound {
-    /// Only a DuckDB that hangs takes this long for one file.
-    private static let duckDBMilliseconds = 600_000
-
     let tools: WorkerTools
     let rows: WorkerRows
     let source: SourceCluster
@@ -31,7 +27,6 @@ final class TableRound {
     let masking: TopicMasking
     /// The data files that no commit has taken yet.
     private var uploads: [DataFile] = []
-    private var scratchCount = 0
 
     var head: LakeHead { entry.head }
 
@@ -47,7 +42,6 @@ final class TableRound {
 
     /// Leaves nothing behind that no commit has taken: it may hold records that an erasure is waiting for.
     func close() async {
-        if scratchCount > 0 { try? FileManager.default.removeItem(atPath: scratchFolder) }
         // A sweep deletes what stays here.
         for file in uploads { try? await tools.lake.store.delete(tools.lake.name(of: file.path)) }
         if !uploads.isEmpty { try? await rows.change { [head] in try $0.lake.noteLateUpload(for: head) } }
@@ -83,32 +77,13 @@ final class TableRound {
 
     // MARK: Data files
 
-    var parquet: ParquetFiles {
-        get throws {
-            ParquetFiles(
-                try DuckDB(setting: tools.settings[.duckDBPath]), memoryBytes: tools.settings[.lakeMemoryBytes],
-                timeoutMilliseconds: Self.duckDBMilliseconds)
-        }
+    func download(_ file: DataFile) async throws -> UnnamedFile {
+        try await UnnamedFile(tools.lake.read(file), in: tools.scratchFolder)
     }
 
-    private var scratchFolder: String { "\(tools.scratchFolder)/\(head.id)" }
-
-    /// The path for a new local file, which ends with the round.
-    func scratchPath() throws -> String {
-        scratchCount += 1
-        try FileManager.default.createDirectory(atPath: scratchFolder, withIntermediateDirectories: true)
-        return "\(scratchFolder)/\(scratchCount).parquet"
-    }
-
-    func download(_ file: DataFile) async throws -> String {
-        let path = try scratchPath()
-        try await ScratchFile(path).save(tools.lake.read(file))
-        return path
-    }
-
-    /// Moves a local file to the lake. Only a commit on `base` can take it.
-    func upload(_ written: WrittenFile, at path: String, day: Int, for base: IcebergTable) async throws -> DataFile {
-        let bytes = try ScratchFile(path).take()
+    /// Copies a local file to the lake. Only a commit on `base` can take it.
+    func upload(_ written: WrittenFile, day: Int, for base: IcebergTable) async throws -> DataFile {
+        let bytes = try written.content.read()
         memory.litteredAt = .now
         let file = try await tools.lake.put(
             bytes, day: day, recordCount: written.recordCount, columns: written.columns,

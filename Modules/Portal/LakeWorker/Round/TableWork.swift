@@ -130,6 +130,7 @@ struct TableWork: Sendable {
     private func stop(for pause: TablePause, since began: ContinuousClock.Instant) async {
         let since = memory.failingSince ?? began
         (memory.failingSince, memory.writer, memory.readAt) = (since, nil, nil)
+        tools.forgetDuckDB()
         tools.count(1, in: MetricCatalogue.lakeFaults)
         guard !pause.mayPass || .now - since >= Self.tolerance else { return }
         let name = memory.head.map { "of topic \($0.topic)" } ?? uuid

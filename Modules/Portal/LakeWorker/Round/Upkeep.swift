@@ -65,14 +65,14 @@ struct Upkeep {
 
     private func merge(_ files: [DataFile]) async throws {
         guard let table = try await round.table() else { return }
-        var paths: [String] = []
-        for file in files { paths.append(try await round.download(file)) }
-        let (path, count) = (try round.scratchPath(), files.reduce(0) { $0 + $1.recordCount })
-        let written = try await round.parquet.rewrite(paths, schema: table.metadata.schema, to: path)
+        var copies: [UnnamedFile] = []
+        for file in files { copies.append(try await round.download(file)) }
+        let count = files.reduce(0) { $0 + $1.recordCount }
+        let written = try await round.tools.parquet.rewrite(copies, schema: table.metadata.schema)
         guard written.recordCount == count else {
             throw DuckDBFault.failed("it has merged \(count) rows into \(written.recordCount)")
         }
-        let merged = try await round.upload(written, at: path, day: files[0].day, for: table)
+        let merged = try await round.upload(written, day: files[0].day, for: table)
         try await round.commit(TableChange(added: [merged], removed: files))
     }
 

@@ -68,14 +68,14 @@ struct TableReader {
     func read(_ file: DataFile, showsHits: Bool) async throws -> Findings {
         guard let schema = table?.metadata.schema else { return Findings() }
         let copy = try await UnnamedFile(access.files.read(file), in: access.cacheFolder)
-        defer { withExtendedLifetime(copy) {} }
         let parquet = ParquetFiles(
-            try DuckDB(setting: access.settings[.duckDBPath]), memoryBytes: access.settings[.lakeMemoryBytes],
+            try DuckDB(setting: access.settings[.duckDBPath]), in: access.cacheFolder,
+            memoryBytes: access.settings[.lakeMemoryBytes],
             timeoutMilliseconds: 600_000)
         let layout = RowLayout(schema)
         let findings = Mutex(Findings())
         try await parquet.scan(
-            [copy.path], schema: schema, columns: showsHits ? layout.allIDs : sieve.columns(in: layout)
+            [copy], schema: schema, columns: showsHits ? layout.allIDs : sieve.columns(in: layout)
         ) {
             line in
             findings.withLock { add(StoredRow(line, in: layout), showsHits: showsHits, to: &$0) }
