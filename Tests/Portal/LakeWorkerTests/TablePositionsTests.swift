@@ -50,11 +50,39 @@ struct TablePositionsTests {
         #expect(positions.divergence(of: 0, from: at(80, epoch: 1)) == Offset(80))
     }
 
+    @Test("a replica that has missed any number of elections takes back exactly what it lacks", arguments: [1, 4, 500])
+    func deepElection(count: Int) throws {
+        var (positions, partitions) = (TablePositions(), topic(startingAt: 0))
+        (partitions[0].replicas, partitions[0].inSyncReplicas) = ([NodeID(1), NodeID(2)], [NodeID(2)])
+        _ = positions.align(with: partitions, at: Timestamp(1))
+        for epoch in 0...count {
+            positions.advance(0, to: at(Int64(100 + epoch), epoch: Int32(epoch)))
+            positions.forgetEpochs(settledIn: partitions)
+        }
+        positions = try #require(TablePositions(summary: positions.summary))
+        // The first leader has records that it never replicated.
+        positions.rewind(0, to: at(900, epoch: 0))
+        #expect(positions[0] == at(100, epoch: 0))
+    }
+
+    @Test("after a rewind to an epoch that the table never had, it asks about the one before")
+    func unsharedEpoch() {
+        var positions = TablePositions()
+        _ = positions.align(with: topic(startingAt: 0), at: Timestamp(1))
+        positions.advance(0, to: at(100, epoch: 1))
+        positions.advance(0, to: at(150, epoch: 3))
+        positions.rewind(0, to: at(120, epoch: 2))
+        #expect(positions[0] == at(100, epoch: 1))
+        positions.rewind(0, to: at(80, epoch: 1))
+        #expect(positions[0] == at(80, epoch: 1))
+    }
+
     @Test("a summary gives the same positions back, and a malformed one none")
     func summary() {
         var positions = TablePositions()
         _ = positions.align(with: topic(startingAt: 4, 0, 0), at: Timestamp(1))
         for epoch in Int32(0)..<5 { positions.advance(1, to: at(Int64(epoch + 1) * 10, epoch: epoch)) }
+        positions.forgetEpochs(settledIn: topic(startingAt: 4, 0, 0))
         #expect(positions.summary == ["myelin.next-offsets": "4,50,0", "myelin.leader-epochs": ",2@20 3@30 4@40,"])
         #expect(TablePositions(summary: positions.summary) == positions)
         #expect(TablePositions(summary: [:]) == TablePositions())

@@ -13,13 +13,13 @@ internal import WireProtocol
 package struct TablePositions: Equatable, Sendable {
     private struct Partition: Equatable {
         var next: Offset
-        /// The latest leader epochs that were read, ascending, each with an offset at or before its beginning.
+        /// The leader epochs that were read and that a replica may lack, ascending, each with an offset at or before its beginning.
         var epochs: [ReadPosition] = []
     }
 
     private static let offsetsKey = "myelin.next-offsets", epochsKey = "myelin.leader-epochs"
-    /// Every snapshot repeats them. A replica that has missed more elections than this is rarely elected.
-    private static let epochCountMax = 3
+    /// Of a partition whose replicas are all in sync. Every snapshot repeats them.
+    private static let settledEpochCount = 3
 
     private var partitions: [Partition] = []
 
@@ -55,8 +55,7 @@ package struct TablePositions: Equatable, Sendable {
 
     package mutating func advance(_ index: Int, to position: ReadPosition) {
         if position.epoch != self[index].epoch, position.epoch != .none {
-            let begun = ReadPosition(offset: partitions[index].next, epoch: position.epoch)
-            partitions[index].epochs = (partitions[index].epochs + [begun]).suffix(Self.epochCountMax)
+            partitions[index].epochs.append(ReadPosition(offset: partitions[index].next, epoch: position.epoch))
         }
         partitions[index].next = position.offset
     }
@@ -68,6 +67,25 @@ package struct TablePositions: Equatable, Sendable {
     package func divergence(of index: Int, from end: ReadPosition) -> Offset {
         let partition = partitions[index]
         return min(end.offset, partition.epochs.first { $0.epoch > end.epoch }?.offset ?? partition.next)
+    }
+
+    /// Goes back to the `divergence`. The table may never have had the epoch of `end`, and may then differ even earlier
+    /// (KIP-279). So the position keeps an epoch, with which the caller asks the log again.
+    package mutating func rewind(_ index: Int, to end: ReadPosition) {
+        let cut = divergence(of: index, from: end)
+        let kept = partitions[index].epochs.filter { $0.offset < cut }
+        partitions[index] = Partition(next: cut, epochs: kept)
+        if kept.isEmpty { advance(index, to: ReadPosition(offset: cut, epoch: end.epoch)) }
+    }
+
+    /// Forgets old epochs where all replicas are in sync. Only a replica that has missed an election can have other
+    /// records than the table, so all epochs stay for as long as one is away.
+    ///
+    /// - Parameter topic: Its leaders were found to continue the table.
+    package mutating func forgetEpochs(settledIn topic: [Admin.PartitionInfo]) {
+        for (index, info) in zip(partitions.indices, topic) where Set(info.inSyncReplicas) == Set(info.replicas) {
+            partitions[index].epochs = partitions[index].epochs.suffix(Self.settledEpochCount)
+        }
     }
 
     /// Adds the partitions that are new, and passes over the offsets that the topic does not have any more.

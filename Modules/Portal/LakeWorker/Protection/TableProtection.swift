@@ -30,8 +30,8 @@ struct ProtectionMemory {
 struct TableProtection {
     enum TopicChange {
         case missing, otherID
-        /// The first offset that the log may have lost, by partition.
-        case diverged([Int: Offset])
+        /// By partition, where the log ends the latest epoch that it can share with the table.
+        case diverged([Int: ReadPosition])
     }
 
     private let round: TableRound
@@ -104,10 +104,12 @@ struct TableProtection {
 
     /// If it returns, the next round begins at once.
     func topicChanged(_ change: TopicChange) async throws {
-        guard case .diverged(let lost) = change else {
+        guard case .diverged(let ends) = change else {
             // A portal drops the table, or passes it to the topic's mirror. A worker may just have the wrong cluster.
             throw TablePause(cause: "topic", reason: "The table's topic is not in its cluster.", mayPass: true)
         }
+        var positions = try await round.positions()
+        let lost = Dictionary(uniqueKeysWithValues: ends.map { ($0, positions.divergence(of: $0, from: $1)) })
         let purpose = "\(lost.sorted { $0.key < $1.key })"
         try await round.pass("rewind", for: purpose) { file, copy, table in
             var (errorCount, isConcerned) = (0, false)
@@ -119,13 +121,12 @@ struct TableProtection {
             let kept = try await round.rewrite(copy, of: file.day, in: table, dropping: lost.ranges)
             return try await round.replace(file, errorCount: errorCount, with: kept)
         }
-        var positions = try await round.positions()
         let gaps = lost.sorted { $0.key < $1.key }.map { index, offset in
-            defer { positions.move(index, to: offset) }
-            return LakeHead.Gap(
+            LakeHead.Gap(
                 partition: Int32(index), from: offset.rawValue, to: positions[index].offset.rawValue, cause: "lost",
                 at: .now)
         }
+        for (index, end) in ends { positions.rewind(index, to: end) }
         try await round.commit(TableChange(), positions: positions) { $0.note(gaps.filter { $0.from < $0.to }) }
     }
 

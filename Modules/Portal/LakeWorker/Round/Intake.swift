@@ -43,6 +43,7 @@ struct Intake {
         }
         try await round.askRegistry(round.masking.refresh)
         let unread = unread(after: positions)
+        if obstacle == nil, !unread.isEmpty { positions.forgetEpochs(settledIn: partitions) }
         let isUnchanged = unread.isEmpty && positions == committed
         if isUnchanged, memory.registryPosition == round.masking.registry?.position {
             return try await conclude(at: positions, isCut: false, obstacle, by: nil)
@@ -111,19 +112,23 @@ struct Intake {
             let isKnown = [position.epoch, memory.verifiedEpochs[index]].contains(info.leaderEpoch)
             return info.error == nil && (position.offset > info.highWatermark || !isKnown && position.epoch != .none)
         }
-        var (lost, obstacle) = ([Int: Offset](), (any Error)?.none)
+        var (lost, obstacle) = ([Int: ReadPosition](), (any Error)?.none)
         for (index, answer) in await round.continuations(of: doubtful, after: positions, byteCountMax: 0) {
             switch answer {
             case .batches: memory.verifiedEpochs[index] = partitions[index].leaderEpoch
-            case .diverged(let end): lost[index] = positions.divergence(of: index, from: end)
+            case .diverged(let end): lost[index] = end
             case .refused(let error):
                 let end = partitions[index].logEndOffset
                 let isPastEnd = error.reason == .refused("OFFSET_OUT_OF_RANGE") && positions[index].offset > end
-                if isPastEnd { lost[index] = end } else { obstacle = error }
+                if isPastEnd {
+                    lost[index] = ReadPosition(offset: end, epoch: positions[index].epoch)
+                } else {
+                    obstacle = error
+                }
             }
         }
         guard lost.isEmpty else {
-            memory.goal = nil
+            (memory.goal, memory.verifiedEpochs) = (nil, [:])
             try await TableProtection(round).topicChanged(.diverged(lost))
             throw RoundEnd.unfinished
         }

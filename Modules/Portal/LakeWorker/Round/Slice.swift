@@ -120,12 +120,21 @@ struct Slice {
             guard rows.nextOffset > positions[index].offset else {
                 throw ClientError(.malformedAnswer, "offset \(rows.nextOffset) of partition \(index) cannot be read")
             }
-            positions.advance(index, to: ReadPosition(offset: rows.nextOffset, epoch: rows.lastEpoch ?? .none))
+            advance(index, over: batches, to: ReadPosition(offset: rows.nextOffset, epoch: rows.lastEpoch ?? .none))
             guard hasRoom else { return false }
             await Task.yield()
         }
-        positions.advance(index, to: end)
+        advance(index, over: batches, to: end)
         return hasRoom || end.offset >= round.topic.partitions[index].lastStableOffset
+    }
+
+    /// Notes where each epoch begins, so that an unclean election takes no more rows than the log has lost.
+    private mutating func advance(_ index: Int, over batches: [Batch], to end: ReadPosition) {
+        for header in batches.lazy.map(\.header)
+        where header.nextOffset > positions[index].offset && header.nextOffset < end.offset {
+            positions.advance(index, to: ReadPosition(offset: header.nextOffset, epoch: header.partitionLeaderEpoch))
+        }
+        positions.advance(index, to: end)
     }
 }
 
