@@ -13,7 +13,7 @@ import pyarrow.parquet
 import pytest
 from confluent_kafka import Producer
 from confluent_kafka.admin import AdminClient
-from lake_workers import Table, Worker
+from lake_workers import Table, Worker, samples
 from links import tool
 from portal import Portal
 from registry import Registry, record
@@ -274,6 +274,15 @@ def test_a_copied_data_folder_leaves_the_lake_alone_and_goes_on_only_in_a_new_fo
         topic, table = filled(first.node, shop, "ann")
         first.node.stop()
         shutil.copytree(first.node.data, tmp_path / "copy")
+        shutil.copytree(first.node.data, tmp_path / "early")
+        # This copy starts while the original is silent, and has all of its rows.
+        before = sorted((tmp_path / "lake").rglob("*"))
+        with closing(Platform(settings=first.node.settings, data=tmp_path / "early").start()) as copy:
+            until_doctor(copy, "Another installation")
+            assert shop.account.session.delete(f"http://127.0.0.1:{copy.portal_port}/api/v1/{table.path}?confirm=true").ok
+            failures = samples(copy)["myelin_lake_failed_rounds_total"]
+            until(lambda: samples(copy)["myelin_lake_failed_rounds_total"] > failures + 4, "more than three leases have passed")
+        assert sorted((tmp_path / "lake").rglob("*")) == before
         first.node.start()
         for count, person in enumerate(["bob", "cy", "dan"], start=2):
             write(first.node, topic, person)
@@ -288,6 +297,9 @@ def test_a_copied_data_folder_leaves_the_lake_alone_and_goes_on_only_in_a_new_fo
             shop.account.address = f"http://127.0.0.1:{copy.portal_port}"
             shop.account.url = f"{shop.account.address}/api/v1"
             write(copy, topic, "eve")
+            (claim,) = (tmp_path / "lake").glob("_claim-*")
+            assert f"delete the object {claim.name} " in table.describe()["reason"]
+            claim.unlink()
             until_forked(table, folder, 2)
             assert rows(table, "customer") == ["ann", "eve"] and sorted(folder.rglob("*")) == before
 

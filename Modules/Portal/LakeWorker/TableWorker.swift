@@ -238,16 +238,18 @@ package actor TableWorker {
 
     private func claimLake() async {
         guard let home = source(of: addresses[0].environment) else { return }
+        let generation: Int
         do {
             // A standby's rows are those of another cluster's workers.
             let mirror = try await home.admin.description(of: .portal)?.mirror
             guard mirror.map({ $0.state == .writable }) ?? true else { return claim = nil }
+            generation = Int(mirror?.generation ?? 0)
         } catch {
             // Nothing can be committed without that cluster, and its rows report the outage.
             return
         }
         do {
-            try await LakeClaim.renew(home: home, rows: rows, tools: tools)
+            try await LakeClaim.renew(home: home, generation: generation, rows: rows, tools: tools)
             claim = .success(())
         } catch {
             claim = .failure(error)

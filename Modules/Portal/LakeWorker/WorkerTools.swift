@@ -27,6 +27,7 @@ package final class WorkerTools: Sendable {
     let lake: LakeStore
     let outside: OutsideCopies?
     let scratchFolder: String
+    private let standaloneFolder: String?
     let log: EventLog
     private let knownDuckDB = Mutex<DuckDB?>(nil)
     let counters = Mutex(MetricSet())
@@ -37,7 +38,8 @@ package final class WorkerTools: Sendable {
     ///
     /// - Parameter isStandalone: Whether `dataDirectory` is that of a standalone node, and may have the lake.
     package init?(_ settings: BrokerSettings, dataDirectory: String, isStandalone: Bool, log: EventLog) throws {
-        let setup = StoreSetup(settings, standaloneFolder: isStandalone ? dataDirectory : nil) { log.warning($0) }
+        standaloneFolder = isStandalone ? dataDirectory : nil
+        let setup = StoreSetup(settings, standaloneFolder: standaloneFolder) { log.warning($0) }
         guard let location = try setup.lakeLocation() else { return nil }
         let host = ProcessInfo.processInfo.hostName
         id = isStandalone ? "standalone" : "\(host)-\(fingerprint(of: dataDirectory.utf8).prefix(8))"
@@ -62,6 +64,16 @@ package final class WorkerTools: Sendable {
 
     /// A round that has failed calls it, because an upgrade may have moved the executable.
     func forgetDuckDB() { knownDuckDB.withLock { $0 = nil } }
+
+    /// Differs in a copy of a standalone node's data folder, and stays when the folder is renamed.
+    var folderMark: String? {
+        get throws {
+            guard let standaloneFolder else { return nil }
+            let facts = try FileManager.default.attributesOfItem(
+                atPath: "\(standaloneFolder)/\(DataFolderIdentity.file)")
+            return facts[.systemFileNumber].map { "\($0)" }
+        }
+    }
 
     var lease: Duration { .milliseconds(settings[.lakeLeaseMilliseconds]) }
 
