@@ -17,7 +17,7 @@ import tempfile
 import threading
 import time
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
 from http.client import HTTPConnection
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -121,6 +121,8 @@ class Bucket(ThreadingHTTPServer):
         self.fault: Fault | None = None
         # Seconds before each request is passed on.
         self.delay = 0.0
+        # Gets the method and the path of each request, and may hold it back.
+        self.inspect: Callable[[str, str], object] = lambda method, path: None
         # The requests of nodes so far, with those that met a fault, by PUT, GET, LIST and DELETE; and their CONNECTs.
         self.counts: Counter[str] = Counter()
         self.lock = threading.Lock()
@@ -191,6 +193,7 @@ class _Relay(BaseHTTPRequestHandler):
             return self.answer(*self.pass_on(body))
         bucket.count("LIST" if "list-type=" in self.path else self.command)
         time.sleep(bucket.delay)
+        bucket.inspect(self.command, self.path)
         # The request then lands, although the node may have given it up.
         while bucket.fault == "hangs":
             time.sleep(briefly(0.02))

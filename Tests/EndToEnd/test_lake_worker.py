@@ -9,6 +9,7 @@ import subprocess
 import threading
 import time
 from contextlib import ExitStack, closing
+from datetime import UTC, datetime, timedelta
 
 import pytest
 from confluent_kafka import Producer
@@ -17,6 +18,7 @@ from node import DUCKDB
 from object_store import CREDENTIALS, KEY_ID, REGION, SECRET_KEY
 from portal import Account, Portal
 from tenant_clients import Team, answered
+from test_released_data import clock_at
 from waiting import PATIENCE, briefly, turns_until, until
 
 # `make torture` asks for 100.
@@ -149,6 +151,34 @@ def test_workers_that_are_killed_lose_nothing_and_repeat_nothing():
         until(lambda: not table.orphans(), facts=table.orphans)
         assert table.values() == texts(committed) and not table.describe()["gaps"]
         assert [one.stop() for one in workers] == [0, 0] and not any(one.leftovers() for one in workers)
+
+
+@pytest.mark.long
+def test_of_two_workers_that_both_keep_a_table_the_first_to_finish_commits(bucket, tmp_path):
+    """Under load, heartbeats come late and rounds take long. A wrong clock and a slow store stand for that."""
+    lake = PROMPT | {"myelin.lake.url": f"s3://{bucket.name}/lake", "myelin.store.endpoint": bucket.settings["myelin.store.endpoint"]}
+    gates, deleted = [], []
+
+    def hold(method, path):
+        if method == "DELETE" and path.endswith(".parquet"):
+            deleted.append(path)
+        elif method == "PUT" and path.endswith(".parquet"):
+            gates.append(gate := threading.Event())
+            gate.wait(PATIENCE)
+
+    with ExitStack() as stack:
+        portal = stack.enter_context(closing(Portal(**{"myelin.lake.concurrency": 0})))
+        team, bucket.inspect = Team(portal, "shop"), hold
+        topic = team.topic("orders")
+        produce(portal.node.bootstrap, topic, [1])
+        table = Table(team.account, topic)
+        for count, clock in enumerate([{}, clock_at(datetime.now(UTC) + timedelta(seconds=8), tmp_path)], start=1):
+            stack.enter_context(closing(Worker(portal.node, lake, environment=bucket.environment | clock))).start()
+            until(lambda: len(gates) == count)
+        stack.callback(lambda: [gate.set() for gate in gates])
+        gates[0].set()
+        until(lambda: table.describe()["records"] or deleted)
+        assert not deleted, "the second worker has ended the commit of the first, which would now do the same to it"
 
 
 def test_a_table_says_what_stops_it_and_what_it_has_missed(bucket, monkeypatch, tmp_path):

@@ -13,6 +13,8 @@ public struct LakeStore: Sendable {
     private static let folderDepth = 3
 
     public let store: any ObjectStore
+    /// No upload begins after this time, so that a worker that was paused for long adds nothing.
+    public var uploadDeadline: ContinuousClock.Instant?
     private let root: String
 
     public init(store: any ObjectStore, location: StoreLocation) { (self.store, root) = (store, "\(location)/") }
@@ -107,7 +109,7 @@ public struct LakeStore: Sendable {
     ) async throws -> DataFile {
         var entropy = Self.newEntropy()
         let path = table.newDataPath(day: day, using: &entropy)
-        try await store.put(name(of: path), [parquet])
+        try await upload(parquet, to: path)
         return DataFile(path: path, day: day, recordCount: recordCount, byteCount: parquet.count, columns: columns)
     }
 
@@ -116,8 +118,16 @@ public struct LakeStore: Sendable {
         var entropy = Self.newEntropy()
         let location = url(of: try folder(of: base.metadata))
         let commit = try PreparedCommit(change, on: base, location: location, at: now, using: &entropy)
-        for object in commit.objects { try await store.put(name(of: object.path), [object.bytes]) }
+        for object in commit.objects { try await upload(object.bytes, to: object.path) }
         return commit.table
+    }
+
+    private func upload(_ bytes: SharedBytes, to url: String) async throws {
+        let (name, object) = (try name(of: url), [bytes] as ChecksummedBytes)
+        if let uploadDeadline, .now >= uploadDeadline {
+            throw ObjectStoreFault(.slow, "it is too late to upload \(url)")
+        }
+        try await store.put(name, object)
     }
 
     private static func newEntropy() -> Entropy { Entropy(seed: .random(in: 0 ... .max)) }

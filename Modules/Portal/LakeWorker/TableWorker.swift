@@ -86,9 +86,10 @@ package actor TableWorker {
         for task in tasks { await task.value }
         if claim != nil {
             // The lease runs out by itself if the cluster does not answer.
-            let leaving = Task { [rows, id = tools.id] in
+            let leaving = Task { [rows, tools] in
+                try await rows.abandonUploads(tools, besides: [:], at: Timestamp(.max))
                 try await rows.change { draft in
-                    guard var lease = try draft.find(LakeLease.self, id) else { return }
+                    guard var lease = try draft.find(LakeLease.self, tools.id) else { return }
                     lease.leaseMilliseconds = 0
                     draft.put(lease)
                 }
@@ -275,11 +276,13 @@ package actor TableWorker {
         let forgotten = view.leases.filter {
             $0.id != tools.id && !$0.isLive(at: began.advanced(byMilliseconds: -600_000))
         }
+        let rounds = slots.compactMapValues { $0.round?.began }
         do {
             try await rows.change { [lease] draft in
                 for old in forgotten where try draft.find(LakeLease.self, old.id) == old { draft.delete(old) }
                 draft.put(lease)
             }
+            try await rows.abandonUploads(tools, besides: rounds, at: lease.seenAt)
         } catch {
             if !Task.isCancelled {
                 tools.log.warning("the lake worker's lease cannot be renewed: \(error)", limitedBy: "lease")

@@ -75,6 +75,7 @@ package final class WorkerTools: Sendable {
         }
     }
 
+    var storeMilliseconds: Int64 { Int64(settings[.storeRequestTimeoutMilliseconds]) }
     var lease: Duration { .milliseconds(settings[.lakeLeaseMilliseconds]) }
 
     func count(_ amount: Int, in metric: Metric) { counters.withLock { $0.add(Int64(amount), to: metric) } }

@@ -103,14 +103,6 @@ struct LakeCustodyTests {
         #expect(try reason == nil)
     }
 
-    @Test("an upload that an erasure has overtaken withholds the table until a sweep", arguments: [false, true])
-    mutating func lateUpload(isErased: Bool) throws {
-        let known = try entry.head
-        try change { ($0.version, $0.erasures) = ($0.version + 1, isErased ? ["a1"] : []) }
-        try world.rows.decide { try $0.lake.noteLateUpload(for: known) }
-        #expect(try (reason != nil) == isErased)
-    }
-
     @Test("a table that is late, stopped or has a gap is a concern")
     mutating func concerns() throws {
         func kinds(_ world: TenancyWorld, atSeconds seconds: Int64) throws -> [LakeConcern.Kind] {

@@ -22,6 +22,15 @@ struct CommitTests {
         for (change, refusal) in cases { await #expect(throws: refusal) { try await lake.commit(change) } }
     }
 
+    @Test("a worker that wakes up after its deadline uploads nothing")
+    func late() async throws {
+        var lake = TestLake()
+        lake.store.uploadDeadline = .now
+        await #expect(throws: ObjectStoreFault.self) { try await lake.put([1]) }
+        await #expect(throws: ObjectStoreFault.self) { try await lake.commit(TableChange()) }
+        #expect(await lake.bucket.objects.isEmpty)
+    }
+
     @Test("a column may be added, widened or dropped, but its id is never used otherwise")
     func evolves() async throws {
         var lake = TestLake()

@@ -43,6 +43,11 @@ extension Lake {
         add(.gap, head.gaps.last.map { "it lacks offsets \($0.from) to \($0.to - 1) of partition \($0.partition)" })
         add(.troubled, head.outsideTrouble ?? head.upkeepTrouble)
         add(.troubled, head.hasUnmappedSchema == true ? "a schema has no columns, so its records are errors" : nil)
+        if head.custody.awaitsUploads == true {
+            add(
+                .troubled,
+                "a lake worker was interrupted in an upload, so erasures wait until it is back, or for an hour")
+        }
         add(.remains, head.custody.remains.map { "the store may keep files that were replaced to protect data: \($0)" })
         return found
     }

@@ -45,6 +45,9 @@ public struct LakeCustody: Codable, Hashable, Sendable {
     public var isForeign = false
     /// Why the store may still have deleted files as old versions; nil if it has none.
     public var remains: String?
+    /// Set if an interrupted worker's files may arrive after the latest sweep. No snapshot can have them, so the table
+    /// is served, but its erasures stay open until another sweep.
+    public var awaitsUploads: Bool?
     /// The topics that the headers of its dead letters name, sorted; nil if it has no letter.
     public var origins: [String]?
 
@@ -83,16 +86,6 @@ extension Lake<Draft> {
         (next.maskedFields, next.gaps) = (old.custody[owes: .masks] ? [] : old.maskedFields, old.gaps)
         next.custody.origins = old.custody.origins
         put(next)
-    }
-
-    /// A worker calls it after uploading files for `known` in vain. An erasure or a mask may have swept the folder
-    /// before they arrived, so the table is withheld until its worker has swept again, old versions too.
-    public mutating func noteLateUpload(for known: LakeHead) throws {
-        guard var head = try find(LakeHead.self, known.id), head.state != .dropped, head.version != known.version,
-            head.purgeCount != known.purgeCount || head.erasures != known.erasures || !head.custody.debts.isEmpty
-        else { return }
-        head.custody[owes: .sweep] = true
-        try store(head)
     }
 
     /// Nothing would carry erasures and masks to a table without its topic.

@@ -61,13 +61,17 @@ struct TableCustody {
 }
 
 extension TableProtection {
-    /// Deletes the files of a dropped table. It is called twice, and the head goes after the second call.
+    /// Deletes the files of a dropped table.
+    ///
+    /// - Returns: False while more files may arrive. The table's orders go on waiting, and the caller calls again.
     static func dispose(of head: LakeHead, in source: SourceCluster?, rows: WorkerRows, tools: WorkerTools) async throws
+        -> Bool
     {
         let (custody, url) = (head.custody, "\(tools.location)")
         source?.orders.forget(head.topic)
         // A worker sets the owner before it announces or writes anything.
-        guard let owner = custody.owner else { return }
+        guard let owner = custody.owner else { return true }
+        var isEarly = false
         if !custody.isForeign {
             // An environment that has left the settings cannot be asked.
             let clusterID = try await source?.admin.clusterInfo().clusterID
@@ -75,14 +79,20 @@ extension TableProtection {
                 clusterID.map { owner == tools.owner(ofTopicsIn: $0) } ?? owner.hasPrefix(tools.owner(ofTopicsIn: ""))
             var (isGone, refusal) = (false, Remains?.none)
             if isOwn, !custody[owes: .fork] {
+                isEarly = try await rows.expectUploads(to: head.id, tools)
                 refusal = try await Remains.after { try await tools.lake.deleteFolder(head.folder) }
                 isGone = refusal == nil && (custody.lakeURL == url || tools.settings[.lakeURL] == nil)
             }
-            if isGone { try await source?.forget(head) } else { try await source?.leave(head, as: head.copyName) }
+            if !isGone {
+                try await source?.leave(head, as: head.copyName)
+            } else if !isEarly {
+                try await source?.forget(head)
+            }
             if let refusal, refusal.isCertain { throw ObjectStoreFault(.refused, refusal.reason) }
         }
         let location = custody.lakeURL.flatMap { StoreLocation($0) } ?? tools.location
         try await tools.outside?.withdraw(head, from: LakeStore(store: tools.lake.store, location: location))
+        return !isEarly
     }
 }
 

@@ -38,14 +38,16 @@ struct TableErasure {
 
     func run(seeing seen: OrderWatch.Orders) async throws {
         let custody = round.head.custody
-        guard memory.protection.settledOrders != seen || custody[owes: .erasure] || custody[owes: .replay] else {
+        let isOpen = custody[owes: .erasure] || custody[owes: .replay] || custody.awaitsUploads == true
+        guard memory.protection.settledOrders != seen || isOpen else {
             return round.source.orders.note(seen, of: round.topic)
         }
         memory.protection.settledOrders = nil
         round.source.orders.note(nil, of: round.topic)
         if memory.protection.erasure == nil { memory.protection.erasure = try await plan() }
         guard let planned = memory.protection.erasure else {
-            guard !round.head.custody[owes: .erasure] else { return }
+            // Each heartbeat wakes a table whose orders are not settled.
+            guard !round.head.custody[owes: .erasure], round.head.custody.awaitsUploads == nil else { return }
             memory.protection.settledOrders = seen
             return round.source.orders.note(seen, of: round.topic)
         }
@@ -63,7 +65,7 @@ struct TableErasure {
             head.erasures = (open.filter { !done.contains($0) } + done).suffix(400)
             if planned.isReplay { head.custody[owes: .replay] = false }
         }
-        for id in planned.confirmed.sorted() {
+        for id in planned.confirmed.sorted() where round.head.custody.awaitsUploads == nil {
             let unreadCount = memory.protection.erasure?.unreadCounts[id] ?? 0
             try await admin.confirm(
                 .init(id, by: round.head, scannedCount: round.head.recordCount, unreadCount: unreadCount, remains))
@@ -88,7 +90,9 @@ struct TableErasure {
             head.custody[owes: .erasure] = !lacking.isEmpty
             head.custody.tallies = head.custody.tallies.filter { waiting.contains($0.key) }
         }
-        let finished = Set(waiting).subtracting(history.filter(\.isRunning).map(\.id))
+        // No order can be confirmed while files may arrive, so only those that withhold the table need a pass.
+        let due = round.head.custody.awaitsUploads == nil ? waiting : lacking
+        let finished = Set(due).subtracting(history.filter(\.isRunning).map(\.id))
         let overdue = lacking.filter { .now - (known[$0] ?? .now) > Self.patience }
         var wanted = finished.union(overdue).union(isReplay ? history.map(\.id) : [])
         guard !wanted.isEmpty || isReplay else { return nil }

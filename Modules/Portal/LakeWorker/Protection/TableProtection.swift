@@ -67,10 +67,17 @@ struct TableProtection {
             // The files are rewritten even while that catalog is away, and the next round's upkeep reports it.
             try? await round.withdraw()
         }
+        if round.head.custody.awaitsUploads == true, try await !round.expectsUploads() {
+            round.memory.protection.settledOrders = nil
+            try await round.purge()
+        }
         // An erasure goes first, since the mask may hide its subjects.
         try await TableErasure(round).run(seeing: sight.orders[round.topic.topicID] ?? [:])
         if round.head.custody[owes: .masks] { try await Remasking(round, masks: masks).run() }
-        if round.head.custody[owes: .sweep] { try await round.purge() }
+        if round.head.custody[owes: .sweep] {
+            try await round.purge()
+            throw RoundEnd.unfinished
+        }
         return masks
     }
 

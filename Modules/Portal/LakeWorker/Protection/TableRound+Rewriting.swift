@@ -83,32 +83,37 @@ extension TableRound {
         return new.map(\.file)
     }
 
-    /// Deletes all that the table does not reach, with its old versions in the bucket.
+    /// Deletes all that the table does not reach, with its old versions in the bucket. While files may still
+    /// arrive, it sets `awaitsUploads`, and a later round repeats it.
     @discardableResult
     func purge() async throws -> Remains? {
         guard head.metadataFile != nil else {
             // An overtaken worker may have left the files of a first commit. The new version ends any other.
-            // The list comes first, because what arrives after that write may be a successor's commit.
+            try await write { ($0.purgeCount, $0.custody.awaitsUploads) = ($0.purgeCount + 1, true) }
+            let isEarly = try await expectsUploads()
             var names: [String] = []
             while case let page = try await tools.lake.store.list(head.folder, after: names.last), !page.isEmpty {
                 names += page.map(\.name)
             }
+            // After this write, no successor can commit a file of the list.
             try await write { $0.purgeCount += 1 }
-            return try await Remains.after {
+            let remains = try await Remains.after {
                 for name in names { try await tools.lake.store.delete(name) }
                 return try await tools.lake.deleteOldVersions(inFolder: head.folder)
             }
+            try await write { ($0.custody.awaitsUploads, $0.custody[owes: .sweep]) = (isEarly ? true : nil, false) }
+            return remains
         }
         // No commit that is under way can succeed after this one, and the sweep takes its files.
         try await commit(TableChange())
-        memory.sweepsUntil = .now + .seconds(86_400)
+        let isEarly = try await expectsUploads()
         if !head.custody[owes: .masks] { try? await publish() }
         try await sweep(now: true)
         let remains = try await Remains.after { try await tools.lake.deleteOldVersions(inFolder: head.folder) }
         try await write { head in
             if head.custody[owes: .sweep] { head.purgeCount += 1 }
             if head.custody[owes: .sweep] || remains == nil { head.custody.remains = remains?.reason }
-            head.custody[owes: .sweep] = false
+            (head.custody.awaitsUploads, head.custody[owes: .sweep]) = (isEarly ? true : nil, false)
         }
         return remains
     }

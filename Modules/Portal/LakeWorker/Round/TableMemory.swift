@@ -56,8 +56,6 @@ final class TableMemory: @unchecked Sendable {
     var sweptAt: ContinuousClock.Instant?
     /// When files may last have become garbage; nil once all of it is deleted. A worker may have died before this one.
     var litteredAt: ContinuousClock.Instant? = .now
-    /// Sweeps go on until then, because a worker that an erasure has overtaken may still upload a file, and die.
-    var sweepsUntil = ContinuousClock.now
     var mergeAt: ContinuousClock.Instant? = .now
     /// Whether the last round has committed, and left a merge to this one.
     var mergesNext = false

@@ -14,6 +14,9 @@ internal import Tenancy
 
 /// One table during one round: what the round began from, and the commits by which it changes the table.
 final class TableRound {
+    /// Half of the time after which portals report that the head's worker is gone.
+    private static let desertionMilliseconds: Int64 = 30_000
+
     let tools: WorkerTools
     let rows: WorkerRows
     let source: SourceCluster
@@ -27,6 +30,8 @@ final class TableRound {
     let masking: TopicMasking
     /// The data files that no commit has taken yet.
     private var uploads: [DataFile] = []
+    /// Set while the worker is entered in `LakeUploads`, and the store has confirmed all that it has sent since.
+    private var enteredAt: ContinuousClock.Instant?
 
     var head: LakeHead { entry.head }
 
@@ -44,7 +49,9 @@ final class TableRound {
     func close() async {
         // A sweep deletes what stays here.
         for file in uploads { try? await tools.lake.store.delete(tools.lake.name(of: file.path)) }
-        if !uploads.isEmpty { try? await rows.change { [head] in try $0.lake.noteLateUpload(for: head) } }
+        guard enteredAt != nil else { return }
+        // If this fails, the next heartbeat ends the entry.
+        try? await rows.change { [head, tools] in try $0.changeUploads(to: head.id, tools) { $0.leave(tools.id) } }
     }
 
     // MARK: The committed table
@@ -83,14 +90,35 @@ final class TableRound {
 
     /// Copies a local file to the lake. Only a commit on `base` can take it.
     func upload(_ written: WrittenFile, day: Int, for base: IcebergTable) async throws -> DataFile {
-        let bytes = try written.content.read()
-        memory.litteredAt = .now
-        let file = try await tools.lake.put(
-            bytes, day: day, recordCount: written.recordCount, columns: written.columns,
-            for: base)
+        let file = try await uploading {
+            try await $0.put(
+                written.content.read(), day: day, recordCount: written.recordCount, columns: written.columns, for: base)
+        }
         uploads.append(file)
         return file
     }
+
+    /// Every write to the table's folder goes through here, so that erasures know what may still arrive.
+    private func uploading<Value>(_ send: (LakeStore) async throws -> Value) async throws -> Value {
+        let known = enteredAt.take()
+        let entry = known.flatMap { .now - $0 < LakeUploads.permit / 2 ? $0 : nil } ?? .now
+        if entry != known {
+            try await rows.change { [head, tools] draft in
+                guard try draft.find(LakeHead.self, head.id)?.version == head.version else { throw RoundEnd.overtaken }
+                try draft.changeUploads(to: head.id, tools) {
+                    if known != nil { $0.leave(tools.id) }
+                    $0.enter(tools.id, at: .now)
+                }
+            }
+        }
+        var lake = tools.lake
+        (lake.uploadDeadline, memory.litteredAt) = (entry + LakeUploads.permit, .now)
+        let value = try await send(lake)
+        enteredAt = entry
+        return value
+    }
+
+    func expectsUploads() async throws -> Bool { try await rows.expectUploads(to: head.id, tools) }
 
     // MARK: Commits
 
@@ -110,8 +138,7 @@ final class TableRound {
         change.summary.merge(positions.summary) { $1 }
         change.summary["myelin.topic-id"] = "\(entry.table.topicID)"
         let base = try await base(orNewWith: change.schema ?? IcebergSchema(fields: []))
-        memory.litteredAt = .now
-        let table = try await tools.lake.prepare(change, on: base, at: .now)
+        let table = try await uploading { try await $0.prepare(change, on: base, at: .now) }
         let file = try tools.lake.name(of: table.metadataPath)
         (next.metadataFile, next.snapshotID, next.committedAt) = (file, table.metadata.currentSnapshot?.id, .now)
         (next.recordCount, next.byteCount) = (Int64(table.recordCount), Int64(table.byteCount))
@@ -131,15 +158,22 @@ final class TableRound {
     }
 
     /// Changes the head alone, and writes nothing if that changes nothing.
+    ///
+    /// A write just to take the table over would end the commit of a worker that also takes itself for the keeper. The
+    /// two would do that to each other for as long as they disagree. So it waits until the head's worker is long gone.
     func write(head edit: (inout LakeHead) -> Void) async throws {
         var next = head
         edit(&next)
-        if next != head || next.worker != tools.id { try await write(next, readByteCount: 0) }
+        let isDeserted =
+            head.worker != tools.id
+            && entry.lease?.isLive(at: began.advanced(byMilliseconds: -Self.desertionMilliseconds)) != true
+        if next != head || isDeserted { try await write(next, readByteCount: 0) }
     }
 
     private func write(_ next: LakeHead, readByteCount: Int) async throws {
+        let endsUploads = enteredAt.take() != nil
         entry.head = try await HeadWriter(rows: rows, tools: tools, memory: memory)
-            .write(next, readByteCount: readByteCount)
+            .write(next, readByteCount: readByteCount, endsUploads: endsUploads)
     }
 
     /// Deletes the files that the table does not use.
@@ -175,14 +209,15 @@ struct HeadWriter {
 
     /// - Parameter head: It has the version that the stored one must have.
     /// - Returns: The head as it is stored.
-    func write(_ head: LakeHead, readByteCount: Int = 0) async throws -> LakeHead {
+    func write(_ head: LakeHead, readByteCount: Int = 0, endsUploads: Bool = false) async throws -> LakeHead {
         var next = head
         next.worker = tools.id
         if next.state != .current || next.quietRun != tools.run { next.quietRun = nil }
         if next.quietRun == nil, let checkedAt = memory.quiet?.checkedAt {
             next.completeUntil = max(next.completeUntil ?? checkedAt, checkedAt)
         }
-        let stored = try await rows.change { [next] draft -> LakeHead? in
+        let stored = try await rows.change { [next, tools] draft -> LakeHead? in
+            if endsUploads { try draft.changeUploads(to: next.id, tools) { $0.leave(tools.id) } }
             guard let known = try draft.find(LakeHead.self, next.id), known.version == next.version else { return nil }
             return try draft.lake.store(next, readByteCount: Int64(readByteCount))
         }

@@ -58,7 +58,9 @@ struct TableWork: Sendable {
             memory.writer = nil
             guard end == .overtaken else { return .init(inBackground: .now) }
             tools.count(1, in: MetricCatalogue.lakeFaults)
-            return .init(promptly: .now + .milliseconds(Int.random(in: 50...500)))
+            // The pause grows with the rounds, so that the other worker can finish work that takes several writes.
+            let longest = max(.milliseconds(500), min((.now - began) * 2, Self.retryDelayMax))
+            return .init(promptly: .now + longest * Double.random(in: 0.1...1))
         } catch {
             if !Task.isCancelled { await stop(for: TablePause(error), since: began) }
             return .init(inBackground: memory.backOff(atMost: min(Self.retryDelayMax, tools.lease)))
@@ -113,13 +115,13 @@ struct TableWork: Sendable {
             ? .init(promptly: readAt, inBackground: upkeepAt) : .init(inBackground: min(readAt, upkeepAt ?? readAt))
     }
 
-    /// Deletes a dropped table's folder at once, and again a lease later, because a worker that has not heard of the
-    /// drop may add to it. Only then does the head go.
+    /// Deletes a dropped table's folder at once, and again after each lease until no file can arrive. It does so at least
+    /// twice, because a worker that has not heard of the drop may put the table back into an outside catalog.
     private func dispose(of head: LakeHead) async throws -> Next {
         let isLast = memory.disposedAt.map { $0 + tools.lease <= .now } ?? false
         (memory.table, memory.writer) = (nil, nil)
-        try await TableProtection.dispose(of: head, in: source, rows: rows, tools: tools)
-        guard isLast else {
+        let isGone = try await TableProtection.dispose(of: head, in: source, rows: rows, tools: tools)
+        guard isLast, isGone else {
             memory.disposedAt = memory.disposedAt ?? .now
             return .init(inBackground: .now + tools.lease)
         }

@@ -39,9 +39,10 @@ struct Upkeep {
         let grace = outsideTrouble == nil ? Duration.zero : .seconds(86_400)
         if let sweepAt, sweepAt + grace <= .now {
             let began = ContinuousClock.now
+            if try await round.expectsUploads() { memory.litteredAt = .now }
             let fault = try await attempt("Unused files cannot be deleted.") { try await round.sweep(now: false) }
             memory.sweptAt = began
-            let isClean = memory.litteredAt.map { max($0 + deleteDelay, memory.sweepsUntil) <= began } == true
+            let isClean = memory.litteredAt.map { $0 + deleteDelay <= began } == true
             if fault == nil, isClean { memory.litteredAt = nil }
             if fault != nil || memory.mergeAt == nil { trouble = fault }
         }
