@@ -93,8 +93,8 @@ def test_people_are_found_and_erased_in_a_table_after_their_records_have_left_th
     order = erase(node, topic, "nobody", "ann-canary")
     assert (order["verdict"]["result"], order["notFound"]) == ("passed", [1]), order
     assert "ann-canary" not in stored(table.folder()) and "bob-canary" in stored(table.folder())
-    vouched, _, limits = node.myelin("erase", "certificate", order["id"]).stdout.partition("This certificate cannot vouch for")
-    assert f"table {table.name}-" in vouched and "a killed lake worker" in limits
+    vouched, _, _ = node.myelin("erase", "certificate", order["id"]).stdout.partition("This certificate cannot vouch for")
+    assert f"table {table.name}-" in vouched
 
     export = make(officer, "export", "bob-canary")
     assert finished(officer, export)["state"] == "done"
@@ -127,20 +127,6 @@ def test_a_later_mask_leaves_no_value_in_any_file_and_a_masked_subject_never_pas
     write(node, topic, "dan")
     table.until(state="current", records=3)
     assert rows(table, "customer") == [None, None, "dan"] and "card of" not in stored(table.folder())
-    delete(table, topic)
-
-
-def test_a_table_stops_before_a_dead_letter_until_it_has_the_masks_of_its_origin(portal):
-    node, shop = portal.node, Team(portal, "shop")
-    origin = shop.topic("orders", maskedFields=["phone"])
-    topic, table = filled(node, shop, "ann")
-    producer = Producer({"bootstrap.servers": node.bootstrap})
-    producer.produce(topic, b'{"phone":"canary"}', headers={"kafka_dlt-original-topic": origin})
-    assert producer.flush(PATIENCE) == 0
-    table.until(state="stopped", records=1)
-    node.myelin("topic", "alter", topic, "--set", f"myelin.copy.of=dead-letters:{origin}")
-    table.until(state="current", records=2)
-    assert "canary" not in stored(table.folder())
     delete(table, topic)
 
 

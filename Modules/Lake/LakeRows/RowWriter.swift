@@ -18,7 +18,7 @@ package final class RowWriter {
     private let topic: String
     private let plans: TablePlans
     private let decompressor = Decompressor()
-    /// The names of the headers whose values the caller wants to know.
+    /// The names of the headers in which dead letters name their origins.
     package var watchedHeaders: [SharedBytes] = []
     private var isNew: Bool
     /// The position of the registry when `prepare` last found nothing to object to.
@@ -146,7 +146,9 @@ package final class RowWriter {
             guard let record = next, record.offset < call.end else { return }
             guard record.offset >= call.result.nextOffset else { continue }
             guard let place = call.place(for: record.timestamp) else { return }
-            if let tag = try call.composer.compose(record) { return call.result.end = .missingSchema(tag) }
+            if let tag = try call.composer.compose(record, originHeaders: watchedHeaders) {
+                return call.result.end = .missingSchema(tag)
+            }
             call.takeRow(of: record, at: place)
             for header in record.headers where watchedHeaders.contains(header.key) {
                 // No topic has a longer name.

@@ -22,7 +22,7 @@ package actor TableWorker {
         /// Nil for a table that is dropped.
         var wish: LakeTable?
         var environment: String
-        /// The row of its topic, which has its masks and its residency.
+        /// The rows of its topic and of its dead letters' origins, which have the masks and the residency.
         var topicDigest: Int?
         var isKept = true
         var round: (task: Task<Void, Never>, began: Timestamp)?
@@ -49,6 +49,8 @@ package actor TableWorker {
     private var view = View()
     private var workers: [String] = []
     private var slots: [String: Slot] = [:]
+    /// By table, the topics that its dead letters name.
+    private var origins: [String: [String]] = [:]
     private var schedule = Schedule()
     private var roundCount = 0
     /// The outcome of the last claim of the lake; nil before the first, and while the rows are a standby's.
@@ -109,7 +111,10 @@ package actor TableWorker {
             try? await rows.table.probe()
         }
         // The table reports why its rows cannot be read.
-        guard let latest = try? await rows.read({ [view] in try Self.update(view, from: $0) }), !isStopping else {
+        guard
+            let latest = try? await rows.read({ [view, origins] in try Self.update(view, from: $0, origins: origins) }),
+            !isStopping
+        else {
             return
         }
         let live = latest.leases.filter { $0.leaseMilliseconds > 0 && $0.isLive(at: .now) }.map(\.id)
@@ -138,7 +143,7 @@ package actor TableWorker {
     }
 
     /// Reads only the kinds that have changed. The heads change all the time, so it decodes only the dropped ones.
-    private static func update(_ known: View, from rows: IndexedRows) throws -> View {
+    private static func update(_ known: View, from rows: IndexedRows, origins: [String: [String]]) throws -> View {
         var view = known
         func hasChanged(_ kind: String) throws -> Bool {
             let position = try rows.index.position(of: [kind])
@@ -155,8 +160,10 @@ package actor TableWorker {
         guard !view.heads.isEmpty || !known.heads.isEmpty else { return view }
         if try hasChanged(LakeLease.kind) { view.leases = try rows.all(LakeLease.self) }
         if try hasChanged(OwnedTopic.kind) || hasOtherWishes {
-            view.topicDigests = try view.wishes.compactMapValues {
-                try rows.index.document(OwnedTopic.kind, $0.id)?.hashValue
+            view.topicDigests = try view.wishes.mapValues { wish in
+                let topics = [wish.topic] + (origins[wish.uuid] ?? [])
+                return try topics.map { try rows.index.document(OwnedTopic.kind, OwnedTopic.id(wish.environment, $0)) }
+                    .hashValue
             }
         }
         return view
@@ -209,6 +216,7 @@ package actor TableWorker {
         (slots[uuid], roundCount) = (slot, roundCount - 1)
         let next = next ?? (slot.isKept && !wasKept ? Schedule.Due(promptly: .now) : nil)
         schedule.finish(uuid, at: .now, next: next)
+        origins[uuid] = next == nil ? nil : slot.head?.custody.origins
         if next == nil { slots[uuid] = nil }
         dispatch()
     }

@@ -98,9 +98,21 @@ struct LakeCustodyTests {
         var origin = try entry.topic
         (origin.name, origin.maskedFields) = ("pay.cards", ["card"])
         try world.rows.decide { $0.put(origin) }
-        #expect(try reason?.contains("dead letters of 'pay.cards'") == true)
-        try change { $0.maskedFields = ["card"] }
+        #expect(try reason?.contains("dead letters") == true)
+        let later = try world.rows.lake.terms(forLettersOf: ["pay.cards"], in: entry.head)
+        #expect(later.masks == ["pay.cards": ["card"]] && later.custody.letterMasks == nil, "earlier letters lack it")
+        try change { $0.custody.letterMasks = ["pay.cards": ["card"]] }
         #expect(try reason == nil)
+        try change { ($0.maskedFields, $0.custody.letterMasks) = (["card"], nil) }
+        #expect(try reason == nil)
+    }
+
+    @Test("made-up origins cost only their own letters, and leave room for real ones")
+    func forgedOrigins() throws {
+        let named = Set((0..<2_000).map { "forged\($0)" } + ["pay.refunds", "no name"])
+        let terms = try world.rows.lake.terms(forLettersOf: named, in: entry.head)
+        #expect(terms.custody.origins?.count == 501 && terms.custody.origins?.last == "pay.refunds")
+        #expect(terms.masks.count == 1_500 && terms.masks.values.allSatisfy { $0.isEmpty })
     }
 
     @Test("a table that is late, stopped or has a gap is a concern")

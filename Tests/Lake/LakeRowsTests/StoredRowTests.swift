@@ -36,6 +36,36 @@ extension Table {
     }
 }
 
+@Suite("The masks of a dead letter's origin")
+struct LetterMaskerTests {
+    private func masked(origin: String, card: String = "4711") throws -> JSONValue? {
+        let table = Table(masking: ["card"])
+        table.writer.watchedHeaders = [SharedBytes("from"), SharedBytes("birthplace")]
+        let version = table.register(.avro, avroRecord(["id": "long", "phone": "string", "card": "string"]))
+        let value = try table.encode(#"{"id":7,"phone":"SECRET1","card":"\#(card)"}"#, version)
+        let row = try table.stored(
+            Record(key: SharedBytes("SECRET1"), value: value, ["birthplace": SharedBytes(origin)]))
+        let masker = LetterMasker(
+            topic: "sales", headers: ["from", "birthplace"],
+            masks: origin == "surplus" ? [origin: []] : ["orders": ["phone"]],
+            schema: table.writer.schema, in: table.scope, table.image)
+        return masker.mask(row).map { StoredRow($0, in: RowLayout(table.writer.schema)).document }
+    }
+
+    @Test("reach it, also if a mask has emptied or removed its header", arguments: ["4711", "orders", "birthplace"])
+    func letter(card: String) throws {
+        let row = try #require(try masked(origin: "orders", card: card))
+        #expect(row["id"] == 7 && row["phone"] == nil && row["_error"] == nil && !row.text.contains("SECRET"))
+    }
+
+    @Test("leave other rows alone, and nothing of a letter whose origin the table cannot follow")
+    func others() throws {
+        #expect(try masked(origin: "returns") == nil)
+        let row = try #require(try masked(origin: "surplus"))
+        #expect(row["id"] == nil && row["_offset"] == 0 && row["_error"] != nil && !row.text.contains("SECRET"))
+    }
+}
+
 @Suite("A mask that is added later")
 struct RowMaskerTests {
     @Test("leaves the value in no column, map, JSON text, key or header, and keeps the rest")

@@ -60,6 +60,7 @@ struct TableOrderTests {
         let letters = try order(#""lettersOf":["orders"]"#)
         #expect(try decide(letters, key: "ann", origin: "orders") == .erase([1]))
         #expect(try decide(letters, key: "ann", origin: "refunds") == .keep)
+        #expect(try decide(letters, key: "ann", origin: "") == .askTopic, "a mask has emptied the header")
         #expect(try decide(letters, key: "ann") == .askTopic)
         #expect(try decide(order(#""lettersOf":[],"isDerived":true"#), key: "ann") == .askTopic)
     }

@@ -20,8 +20,8 @@ extension Lake {
         guard Set(head.maskedFields).isSuperset(of: topic.maskedFields), !head.custody[owes: .masks] else {
             return "its topic has a new mask, which is not applied to its files yet"
         }
-        if let lack = try lack(of: head.maskedFields, forLettersOf: head.custody.origins ?? [], in: topic.environment) {
-            return lack
+        if try head.custody[owes: .letters] || !missingLetterMasks(of: head).isEmpty {
+            return "the origin of some of its dead letters has a new mask, which is not applied to its files yet"
         }
         // The rows tell of an order even while no worker runs.
         let open = try all(Erasure.self, matching: ["environment": topic.environment, "state": "open"], atMost: .max)
@@ -32,17 +32,6 @@ extension Lake {
             return "an erasure is not applied to its files yet"
         }
         return head.custody[owes: .sweep] ? "the files that an erasure or a mask has replaced are not deleted yet" : nil
-    }
-
-    /// Why these masks are too few for dead letters of `origins`, as a clause; nil if they are enough.
-    ///
-    /// Any writer can set the headers that name an origin, so they never add a mask, which would destroy earlier rows.
-    public func lack(of masks: [String], forLettersOf origins: [String], in environment: String) throws -> String? {
-        let masks = Set(masks)
-        return try origins.first {
-            try !masks.isSuperset(of: rows.topics.masksOfDeadLetters(from: $0, in: environment))
-        }
-        .map { "its topic has dead letters of '\($0)', and needs that topic's masks (myelin.copy.of)" }
     }
 }
 

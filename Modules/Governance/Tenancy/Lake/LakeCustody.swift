@@ -15,6 +15,8 @@ public struct LakeCustody: Codable, Hashable, Sendable {
         /// The table may have missed any order of its topic.
         case replay
         case erasure, masks
+        /// Dead letters lack a mask of a topic that they name.
+        case letters
         /// Replaced files have yet to be deleted.
         case sweep
     }
@@ -50,6 +52,8 @@ public struct LakeCustody: Codable, Hashable, Sendable {
     public var awaitsUploads: Bool?
     /// The topics that the headers of its dead letters name, sorted; nil if it has no letter.
     public var origins: [String]?
+    /// By origin, the masks that all its letters obey, whatever the masks of the table are.
+    public var letterMasks: [String: [String]]?
 
     public init() {}
 

@@ -53,11 +53,12 @@ final class RowComposer {
     }
 
     /// - Returns: The tag of a schema that the registry may yet bring; nil if `row` has the line.
-    func compose(_ record: Record) throws(MaskedColumns) -> SchemaTag? {
+    func compose(_ record: Record, originHeaders: [SharedBytes]) throws(MaskedColumns) -> SchemaTag? {
         while true {
             var missing: SchemaTag?
             do throws(SubjectReader.Gap) {
-                try compose(masked: plans.masks.mask(record, isLatest: isLatest))
+                try compose(
+                    masked: plans.masks.mask(record, isLatest: isLatest).marked(likeLetter: record, by: originHeaders))
             } catch {
                 var cause = "it is not valid JSON, Avro or Protobuf, is too large, or its schema id is ambiguous"
                 if case .missingSchema(let tag, _) = error {

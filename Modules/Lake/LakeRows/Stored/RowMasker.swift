@@ -19,6 +19,7 @@ package final class RowMasker {
     /// The table's schema without the columns that the masks hide.
     package let remaining: IcebergSchema
     package let learnedMasks: [String]
+    private let originHeaders: [SharedBytes]
     private let hidden: Set<Int>
     private let masks: MaskedTopic
     private let scope: SchemaScope
@@ -26,8 +27,9 @@ package final class RowMasker {
 
     package init(
         topic: String, maskedFields: [String], learnedMasks: [String], schema: IcebergSchema, in scope: SchemaScope,
-        _ registry: RegistryImage
+        _ registry: RegistryImage, originHeaders: [String] = []
     ) {
+        self.originHeaders = originHeaders.map { SharedBytes($0) }
         var (schema, learned, hidden, names) = (schema, learnedMasks, Set<Int>(), [Self.hiddenName])
         while true {
             let writer = RowWriter(topic: topic, maskedFields: maskedFields, learnedMasks: learned, schema: schema)
@@ -45,13 +47,14 @@ package final class RowMasker {
     }
 
     /// The line that replaces a row's.
-    package func mask(_ row: StoredRow) -> JSONValue {
+    package func mask(_ row: StoredRow) -> JSONValue { Self.line(of: row, with: content(of: row), error: Self.error) }
+
+    static func line(of row: StoredRow, with content: [(IcebergField?, JSONValue?)]?, error: JSONValue) -> JSONValue {
         var line: [(IcebergField?, JSONValue?)] = [OwnColumn.partition, .offset, .timestamp].map {
             (row.layout.own[$0], row[$0])
         }
-        let content = content(of: row)
         line += content ?? []
-        if row.hasError || content == nil { line.append((row.layout.own[.error], Self.error)) }
+        if row.hasError || content == nil { line.append((row.layout.own[.error], error)) }
         return Self.object(line)
     }
 
@@ -73,9 +76,8 @@ package final class RowMasker {
             timestamp: .none, key: row.key,
             value: isTombstone == true ? nil : raw ?? SharedBytes(columns.adding(extras).text),
             headers: row.headers.filter { $0.key != StoredRow.valueSchemaHeader })
-        guard let record = masks.using(registry, in: scope, { try? masks.mask(original, isLatest: true) }) else {
-            return nil
-        }
+        let remnant = masks.using(registry, in: scope) { try? masks.mask(original, isLatest: true) }
+        guard let record = remnant?.marked(likeLetter: original, by: originHeaders) else { return nil }
         var line = [OwnColumn.tombstone, .type].map { (own[$0], row[$0]) }
         line +=
             record.key == original.key

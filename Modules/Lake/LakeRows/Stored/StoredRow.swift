@@ -28,7 +28,7 @@ package struct RowLayout: Sendable {
 package struct StoredRow {
     static let valueSchemaHeader = SharedBytes("__value_schema_id")
 
-    let line: JSONValue
+    package let line: JSONValue
     let layout: RowLayout
 
     package init(_ line: JSONValue, in layout: RowLayout) { (self.line, self.layout) = (line, layout) }

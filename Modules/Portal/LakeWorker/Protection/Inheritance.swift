@@ -47,13 +47,19 @@ struct Inheritance {
         for (day, files) in Dictionary(grouping: source.files, by: \.day).sorted(by: { $0.key < $1.key })
         where day > lastDay {
             guard let table = try await round.table() else { break }
-            var copies: [Replacement] = []
+            var (copies, origins) = ([Replacement](), Set(round.head.custody.origins ?? []))
             for file in files {
                 let copy = try await round.download(file)
                 copies += try await round.rewrite(copy, of: day, in: table, dropping: later)
+                // The folder may have dead letters of origins that these rows have not heard of.
+                try await round.scan(copy, of: table, columns: RowLayout(table.metadata.schema).ids(with: [.headers])) {
+                    origins.formUnion(
+                        $0.headerValues(named: DeadLetter.originHeaders).filter { TopicName.problem(of: $0) == nil })
+                }
             }
             try await round.commit(TableChange(added: copies.map(\.file), summary: [Self.dayKey: "\(day)"])) { head in
                 head.errorCount += Int64(copies.reduce(0) { $0 + $1.errorCount })
+                if !origins.isEmpty { head.custody.origins = origins.sorted() }
             }
             guard .now < end else { throw RoundEnd.unfinished }
         }

@@ -8,8 +8,11 @@ internal import MaskedReading
 internal import Tenancy
 internal import Text
 
-/// Rewrites all of a table's files under its topic's present masks, and drops the columns that those hide.
+/// Rewrites a table's files under masks that have come after their rows.
 struct Remasking {
+    /// Gives the line that replaces a row's, or nil to keep the row.
+    private typealias Mask = (StoredRow) -> JSONValue?
+
     static let name = "masks"
 
     private let round: TableRound
@@ -17,19 +20,13 @@ struct Remasking {
 
     init(_ round: TableRound, masks: [String]) { (self.round, self.masks) = (round, masks) }
 
+    /// Applies the topic's masks to all rows, and drops the columns that they hide.
     func run() async throws {
         guard let table = try await round.table() else { return }
         try await round.askRegistry(round.masking.refresh)
-        var masker = try await masker(for: table)
-        try await round.pass(Self.name, for: "\(masks) \(masker.learnedMasks)") { file, copy, table in
-            while true {
-                let (chunks, errorCount) = try await lines(of: copy, in: table, by: masker)
-                // The masker has taken away the keys whose schema ids no broker had confirmed.
-                guard round.masking.hasQuestions else {
-                    return try await replace(file, errorCount: errorCount, by: chunks, as: masker.remaining, in: table)
-                }
-                masker = try await self.masker(for: table)
-            }
+        let masker = try await masker(for: table)
+        try await rewrite(for: "\(masks) \(masker.learnedMasks)", as: masker.remaining) {
+            try await self.masker(for: table).mask
         }
         // The columns go last, because a key is compared with their values.
         let summary = [
@@ -44,6 +41,36 @@ struct Remasking {
         throw RoundEnd.unfinished
     }
 
+    /// Applies the masks of their origins to dead letters. The other rows and all columns stay.
+    func run(forLetters missing: [String: [String]]) async throws {
+        guard let schema = try await round.table()?.metadata.schema else { return }
+        try await round.askRegistry(round.masking.refresh)
+        try await rewrite(for: "\(missing.sorted { $0.key < $1.key })", as: schema) {
+            try await round.letterMasker(missing, schema).mask(_:)
+        }
+        try await round.commit(TableChange(forgetsHistory: true)) { head in
+            head.custody.letterMasks = missing.merging(head.custody.letterMasks ?? [:]) { new, _ in new }
+            (head.custody[owes: .letters], head.custody[owes: .sweep]) = (false, true)
+        }
+        try await round.purge()
+        throw RoundEnd.unfinished
+    }
+
+    private func rewrite(for purpose: String, as schema: IcebergSchema, by make: () async throws -> Mask) async throws {
+        var mask = try await make()
+        try await round.pass(Self.name, for: purpose) { file, copy, table in
+            while true {
+                let (chunks, errorCount) = try await lines(of: copy, in: table, by: mask)
+                // The masker has taken away the keys whose schema ids no broker had confirmed.
+                guard round.masking.hasQuestions else {
+                    return chunks.isEmpty
+                        ? [] : try await replace(file, errorCount: errorCount, by: chunks, as: schema, in: table)
+                }
+                mask = try await make()
+            }
+        }
+    }
+
     private func masker(for table: IcebergTable) async throws -> RowMasker {
         let learned = table.summary[Intake.learnedMasksKey]?.split(separator: "\n").map(String.init) ?? []
         while true {
@@ -51,16 +78,18 @@ struct Remasking {
             let view = round.masking.view
             let masker = RowMasker(
                 topic: round.topic.name, maskedFields: masks, learnedMasks: learned, schema: table.metadata.schema,
-                in: view.scope, view.registry)
+                in: view.scope, view.registry, originHeaders: DeadLetter.originHeaders)
             if !round.masking.hasQuestions { return masker }
         }
     }
 
     /// Writes the masked rows of a file to local files of the size of a slice, and counts its errors before that.
-    private func lines(of copy: UnnamedFile, in table: IcebergTable, by masker: RowMasker) async throws -> (
+    /// It returns no file if all rows stay as they are.
+    private func lines(of copy: UnnamedFile, in table: IcebergTable, by mask: @escaping Mask) async throws -> (
         [UnnamedFile], Int
     ) {
         var (chunks, lines, errorCount, fault) = ([UnnamedFile](), [UInt8](), 0, (any Error)?.none)
+        var isChanged = false
         let byteCountMax = round.memory.sliceByteCount
         func flush() {
             do { chunks.append(try UnnamedFile(lines, in: round.tools.scratchFolder)) } catch { fault = error }
@@ -68,12 +97,14 @@ struct Remasking {
         }
         try await round.scan(copy, of: table, columns: RowLayout(table.metadata.schema).allIDs) { row in
             errorCount += row.hasError ? 1 : 0
-            lines.append(contentsOf: (masker.mask(row).text + "\n").utf8)
+            let masked = mask(row)
+            isChanged = isChanged || masked != nil
+            lines.append(contentsOf: ((masked ?? row.line).text + "\n").utf8)
             if lines.count >= byteCountMax { flush() }
         }
         if !lines.isEmpty { flush() }
         if let fault { throw fault }
-        return (chunks, errorCount)
+        return (isChanged ? chunks : [], errorCount)
     }
 
     private func replace(
@@ -89,4 +120,19 @@ struct Remasking {
         }
         throw DuckDBFault.failed("it has masked \(file.recordCount) rows into \(count)")
     }
+}
+
+extension TableRound {
+    /// If it leaves `masking` with questions, the caller drops its lines and makes another.
+    func letterMasker(_ masks: [String: [String]], _ schema: IcebergSchema) async throws -> LetterMasker {
+        try await askRegistry(masking.resolve)
+        let view = masking.view
+        return LetterMasker(
+            topic: topic.name, headers: DeadLetter.originHeaders, masks: masks, schema: schema, in: view.scope,
+            view.registry)
+    }
+}
+
+extension LakeCustody {
+    var lacksMasks: Bool { self[owes: .masks] || self[owes: .letters] }
 }

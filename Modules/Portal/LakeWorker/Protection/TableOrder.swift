@@ -81,11 +81,13 @@ package struct TableOrder {
         guard isBelowEnd || isEarlier else { return .keep }
         let origins = topic.lettersOf.isEmpty ? [] : row.headerValues(named: Self.originHeaders)
         let isReached = topic.lettersOf.isEmpty || origins.contains(where: topic.lettersOf.contains)
-        guard isReached || origins.isEmpty else { return .keep }
+        // A mask may have emptied the header that named the origin.
+        let mayBeReached = isReached || origins.contains("")
+        guard mayBeReached || origins.isEmpty else { return .keep }
         let subjects = people.named(by: found.subjects)
         // A table can have earlier rows beyond the order's ends, which a failover or a restore has cut.
         if !subjects.isEmpty, isReached, isEarlier || isBelow(topic.knownEnds ?? topic.ends) { return .erase(subjects) }
-        let isUnread = reading.count == 1 || found.isBlind && isReached
+        let isUnread = reading.count == 1 || found.isBlind && mayBeReached
         return isBelowEnd && (isUnread || !subjects.isEmpty || !people.named(by: found.words).isEmpty)
             ? .askTopic : .keep
     }

@@ -63,7 +63,8 @@ struct TableProtection {
         protection.maskedFields = round.head.maskedFields
         try await announce(protection, isKnown: isKnown)
         if round.head.custody[owes: .history] { try await Inheritance(round).run() }
-        if round.head.custody[owes: .masks], round.memory.protection.passes[Remasking.name] == nil {
+        let letterMasks = try await noteMissingLetterMasks()
+        if round.head.custody.lacksMasks, round.memory.protection.passes[Remasking.name] == nil {
             // The files are rewritten even while that catalog is away, and the next round's upkeep reports it.
             try? await round.withdraw()
         }
@@ -74,11 +75,22 @@ struct TableProtection {
         // An erasure goes first, since the mask may hide its subjects.
         try await TableErasure(round).run(seeing: sight.orders[round.topic.topicID] ?? [:])
         if round.head.custody[owes: .masks] { try await Remasking(round, masks: masks).run() }
+        if round.head.custody[owes: .letters] { try await Remasking(round, masks: masks).run(forLetters: letterMasks) }
         if round.head.custody[owes: .sweep] {
             try await round.purge()
             throw RoundEnd.unfinished
         }
         return masks
+    }
+
+    private func noteMissingLetterMasks() async throws -> [String: [String]] {
+        guard round.head.metadataFile != nil, round.head.custody.origins != nil else { return [:] }
+        let missing = try await round.rows.read { [head = round.head] in try $0.lake.missingLetterMasks(of: head) }
+        try await round.write { head in
+            head.custody[owes: .letters] = !missing.isEmpty
+            Self.noteCommit(in: &head, isMasked: !missing.isEmpty)
+        }
+        return missing
     }
 
     /// The controller holds the topic's residency against the table, and makes orders wait for it.

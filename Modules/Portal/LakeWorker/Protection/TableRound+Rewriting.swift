@@ -107,7 +107,7 @@ extension TableRound {
         // No commit that is under way can succeed after this one, and the sweep takes its files.
         try await commit(TableChange())
         let isEarly = try await expectsUploads()
-        if !head.custody[owes: .masks] { try? await publish() }
+        if !head.custody.lacksMasks { try? await publish() }
         try await sweep(now: true)
         let remains = try await Remains.after { try await tools.lake.deleteOldVersions(inFolder: head.folder) }
         try await write { head in

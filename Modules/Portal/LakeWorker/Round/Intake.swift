@@ -17,8 +17,6 @@ internal import WireProtocol
 struct Intake {
     /// A table is behind when it is this much older than its setting allows.
     private static let slackMilliseconds: Int64 = 10_000
-    /// Of the topics that dead letters name. The head's row has them all.
-    private static let originCountMax = 1_000
     static let masksKey = "myelin.masked-fields", learnedMasksKey = "myelin.learned-masks"
 
     let round: TableRound
@@ -52,7 +50,7 @@ struct Intake {
         var slice = Slice(after: positions, in: round, by: writer)
         try await slice.read(unread)
         try await requireRemasking(for: writer.learnedMasks)
-        let origins = try await admit(lettersOf: slice.origins)
+        let custody = try await slice.maskLetters()
         obstacle = slice.obstacle ?? obstacle
         guard slice.positions != committed else {
             return try await conclude(at: committed, isCut: false, obstacle, by: nil)
@@ -62,7 +60,7 @@ struct Intake {
             try await round.commit(change, positions: slice.positions, readByteCount: slice.readByteCount) { head in
                 if !gaps.isEmpty { head.note(gaps) }
                 head.errorCount += Int64(slice.errorCount)
-                head.custody.origins = origins
+                head.custody = custody
                 if slice.recordCount > 0 { head.hasUnmappedSchema = slice.refusal != nil ? true : nil }
                 TableProtection.noteCommit(in: &head, isMasked: !masks.isEmpty || !writer.learnedMasks.isEmpty)
                 progress(&head)
@@ -83,22 +81,6 @@ struct Intake {
             ($0.custody[owes: .masks], $0.custody.wasMasked) = (true, true)
         }
         throw RoundEnd.unfinished
-    }
-
-    /// Stops the table before a dead letter whose origin has a mask that the topic lacks.
-    ///
-    /// - Returns: The origins that the table has with these.
-    private func admit(lettersOf new: Set<String>) async throws -> [String]? {
-        guard !new.isEmpty else { return round.head.custody.origins }
-        let all = new.union(round.head.custody.origins ?? []).sorted()
-        guard all.count <= Self.originCountMax else {
-            throw TablePause(cause: "masks", reason: "Its dead letters name more than \(Self.originCountMax) topics.")
-        }
-        let lack = try await round.rows.read { [masks, environment = round.head.environment] in
-            try $0.lake.lack(of: masks, forLettersOf: all, in: environment)
-        }
-        if let lack { throw TablePause(cause: "masks", reason: "The table cannot continue: \(lack).") }
-        return all
     }
 
     // MARK: Reading

@@ -7,6 +7,7 @@ internal import MaskedReading
 internal import MyelinClient
 internal import Primitives
 internal import RecordBatch
+internal import Tenancy
 internal import WireProtocol
 
 /// The rows of one commit, while they are read. Its limits bound the worker's memory, and how long other tables wait.
@@ -32,7 +33,7 @@ struct Slice {
     private(set) var (recordCount, errorCount, readByteCount) = (0, 0, 0)
     private(set) var refusal: SchemaRefusal?
     /// The topics that its dead letters name.
-    private(set) var origins: Set<String> = []
+    private var origins: Set<String> = []
     /// Why some partition could not be read.
     private(set) var obstacle: (any Error)?
     /// Whether a limit has ended the reading.
@@ -76,6 +77,24 @@ struct Slice {
             }
             open.removeAll(where: ended.contains)
         }
+    }
+
+    /// Gives its dead letters the masks of their origins.
+    ///
+    /// - Returns: The custody that the table has with these rows.
+    mutating func maskLetters() async throws -> LakeCustody {
+        guard !origins.isEmpty else { return round.head.custody }
+        let terms = try await round.rows.read { [origins, head = round.head] in
+            try $0.lake.terms(forLettersOf: origins, in: head)
+        }
+        while !terms.masks.isEmpty {
+            let masked = try await linesByDay.mapValues(round.letterMasker(terms.masks, writer.schema).mask(lines:))
+            guard !round.masking.hasQuestions else { continue }
+            linesByDay = masked.mapValues(\.lines)
+            errorCount += masked.values.reduce(0) { $0 + $1.errorCount }
+            break
+        }
+        return terms.custody
     }
 
     private func fetch(_ indices: [Int]) async throws -> [(Int, Continuation)] {
