@@ -27,13 +27,16 @@ struct LakeCommand: AsyncParsableCommand {
         help: ArgumentHelp("Folder for the index and for files in progress (the setting log.dirs).", valueName: "dir"))
     var data: String?
 
+    @Flag(help: ArgumentHelp("Commit as often as possible, for benchmarks.", visibility: .hidden))
+    var eager = false
+
     @OptionGroup var options: SettingOptions
     @OptionGroup var check: CheckOption
 
     func run() async throws {
         let settings = try options.configuration(with: ["log.dirs": data]).settings()
         guard !check.isGiven else { return try LakeProcess.check(settings) }
-        try await LakeProcess.run(settings: settings, log: ProcessLog(settings))
+        try await LakeProcess.run(settings: settings, isEager: eager, log: ProcessLog(settings))
     }
 }
 

@@ -26,9 +26,9 @@ struct LakeProcess: Server {
     private var endpoint: AdminEndpoint?
 
     /// Works until the process is asked to stop.
-    static func run(settings: BrokerSettings, log: ProcessLog) async throws {
+    static func run(settings: BrokerSettings, isEager: Bool, log: ProcessLog) async throws {
         let folder = try settings.requiredDataDirectory()
-        let tools = try tools(settings, in: folder, log: log.events)
+        let tools = try tools(settings, in: folder, isEager: isEager, log: log.events)
         let identity = try await PortalIdentity(settings, dataDirectory: folder, log: log.events)
         let clusters = try SourceCluster.Address.all(in: settings, first: identity.cluster, identity.credentials)
         try await ServerProcess(log: log, threadCount: 1, credentials: identity.credentials).run { _, _ in
@@ -65,9 +65,14 @@ struct LakeProcess: Server {
         try preflight.report()
     }
 
-    private static func tools(_ settings: BrokerSettings, in folder: String, log: EventLog) throws -> WorkerTools {
+    private static func tools(_ settings: BrokerSettings, in folder: String, isEager: Bool = false, log: EventLog)
+        throws -> WorkerTools
+    {
         guard settings[.lakeConcurrency] > 0 else { throw UsageError("myelin.lake.concurrency must be at least 1") }
-        guard let tools = try WorkerTools(settings, dataDirectory: folder, isStandalone: false, log: log) else {
+        guard
+            let tools = try WorkerTools(
+                settings, dataDirectory: folder, isStandalone: false, isEager: isEager, log: log)
+        else {
             throw UsageError("myelin.lake.url must be set to the place of the tables, as on the portals")
         }
         return tools

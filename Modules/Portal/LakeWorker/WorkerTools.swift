@@ -29,6 +29,8 @@ package final class WorkerTools: Sendable {
     let scratchFolder: String
     private let standaloneFolder: String?
     let log: EventLog
+    /// For benchmarks: a table that has got records reads again at once, whatever its lag.
+    let isEager: Bool
     private let knownDuckDB = Mutex<DuckDB?>(nil)
     let counters = Mutex(MetricSet())
     /// The id of the cluster that has the rows, as of the last `LakeClaim`.
@@ -37,13 +39,15 @@ package final class WorkerTools: Sendable {
     /// Sends no request, and creates no file. It is nil in a cluster without a lake.
     ///
     /// - Parameter isStandalone: Whether `dataDirectory` is that of a standalone node, and may have the lake.
-    package init?(_ settings: BrokerSettings, dataDirectory: String, isStandalone: Bool, log: EventLog) throws {
+    package init?(
+        _ settings: BrokerSettings, dataDirectory: String, isStandalone: Bool, isEager: Bool = false, log: EventLog
+    ) throws {
         standaloneFolder = isStandalone ? dataDirectory : nil
         let setup = StoreSetup(settings, standaloneFolder: standaloneFolder) { log.warning($0) }
         guard let location = try setup.lakeLocation() else { return nil }
         let host = ProcessInfo.processInfo.hostName
         id = isStandalone ? "standalone" : "\(host)-\(fingerprint(of: dataDirectory.utf8).prefix(8))"
-        (self.settings, self.location, self.log) = (settings, location, log)
+        (self.settings, self.location, self.log, self.isEager) = (settings, location, log, isEager)
         lake = LakeStore(store: try setup.store(at: location), location: location)
         outside = try OutsideCopies(settings)
         scratchFolder = dataDirectory + "/lake-scratch"

@@ -96,8 +96,8 @@ struct TableWork: Sendable {
         let masks = try await protection.prepare()
         if exchange(&memory.lagSeconds, with: round.entry.table.lagSeconds) != memory.lagSeconds { memory.readAt = nil }
         let version = round.head.metadataFile
-        // A merge that is due goes between two slices of a table that never catches up, but not of a backfill.
-        let mergesFirst = memory.mergesNext && round.head.state == .behind
+        // A merge that is due goes between two slices of a table that never rests, but not of a backfill.
+        let mergesFirst = memory.mergesNext && [.behind, .current].contains(round.head.state)
         if memory.readAt ?? .now <= .now, !mergesFirst {
             do { try await Intake(round: round, masks: masks).run() } catch let columns as MaskedColumns {
                 memory.registryPosition = nil
@@ -106,6 +106,7 @@ struct TableWork: Sendable {
             }
         }
         let hasCommitted = round.head.metadataFile != version
+        if hasCommitted, tools.isEager { memory.readAt = nil }
         let upkeepAt = try await Upkeep(round: round).run(mayMerge: !hasCommitted)
         memory.mergesNext = hasCommitted && memory.mergeAt.map { $0 <= .now } == true
         if memory.quiet != nil, memory.mergeAt == nil { (memory.table, memory.writer) = (nil, nil) }
@@ -125,7 +126,10 @@ struct TableWork: Sendable {
             memory.disposedAt = memory.disposedAt ?? .now
             return .init(inBackground: .now + tools.lease)
         }
-        try await rows.change { $0.delete(head) }
+        try await rows.change { [tools] draft in
+            try draft.changeUploads(to: head.id, tools) { $0 = LakeUploads(id: head.id) }
+            draft.delete(head)
+        }
         return nil
     }
 
