@@ -8,6 +8,7 @@ from contextlib import ExitStack, closing
 import pytest
 from lake_workers import Table, Worker, produce
 from links import tool
+from object_store import Bucket
 from outside_catalog import OutsideCatalog
 from portal import Portal
 from registry import Registry, record
@@ -24,6 +25,13 @@ ORIGIN = "kafka_dlt-original-topic"
 def company():
     with closing(OutsideCatalog()) as catalog, closing(Portal(**PROMPT, **{"myelin.lake.catalog.url": catalog.url})) as portal:
         yield portal.node, Team(portal, "shop"), catalog
+
+
+@pytest.fixture
+def bucket(s3_server):
+    """Each test has its own, because some hold its requests back."""
+    with closing(Bucket(s3_server)) as made:
+        yield made
 
 
 def until_published(catalog, table):

@@ -15,7 +15,7 @@ import pytest
 from confluent_kafka import Producer
 from lake_workers import PROMPT, Table, Worker, produce, samples
 from node import DUCKDB
-from object_store import CREDENTIALS, KEY_ID, REGION, SECRET_KEY
+from object_store import CREDENTIALS, KEY_ID, REGION, SECRET_KEY, Bucket
 from portal import Account, Portal
 from tenant_clients import Team, answered
 from test_released_data import clock_at
@@ -24,6 +24,13 @@ from waiting import PATIENCE, briefly, turns_until, until
 # `make torture` asks for 100.
 KILLS = int(os.environ.get("MYELIN_KILLS", "6"))
 PORTAL_SETTINGS = PROMPT
+
+
+@pytest.fixture
+def bucket(s3_server):
+    """Each test has its own, because some hold its requests back."""
+    with closing(Bucket(s3_server)) as made:
+        yield made
 
 
 def texts(numbers):
