@@ -25,6 +25,10 @@ def processor_milliseconds(pid: int) -> float:
     return (int(fields[11]) + int(fields[12])) * 1_000 / os.sysconf("SC_CLK_TCK")
 
 
+def topic_names(count: int, tenant_count: int) -> list[str]:
+    return [f"team-{number % tenant_count:04}.events-{number}" for number in range(count)]
+
+
 def fill(node: Any, descriptions: Mapping[str, str]) -> None:
     """Makes topics named `tenant.name` in the cluster and in the catalogue, and their tenants with an administrator each."""
     admin, names = AdminClient({"bootstrap.servers": node.bootstrap}), list(descriptions)
@@ -47,6 +51,17 @@ def fill(node: Any, descriptions: Mapping[str, str]) -> None:
         put("topic", f"production/{name}", {
             "environment": "production", "name": name, "tenant": name.partition(".")[0], "description": description,
             "classification": "internal", "maskedFields": [], "partitionCount": 0, "settings": {}, "state": "ready", **made})
+    assert producer.flush(60) == 0
+
+
+def meter_tables(node: Any, topics: Sequence[str]) -> None:
+    """Writes 31 days of usage for a table of 1 GiB on each topic. The tables themselves do not exist."""
+    producer, now = Producer({"bootstrap.servers": node.bootstrap, "linger.ms": 20}), int(time.time() * 1_000)
+    use = {"environment": "production", "tenant": "", "createdAt": now - 30 * 86_400_000, "measuredAt": now, "byteCount": 1 << 30,
+           "byteHours": [24 << 30] * 31, "readBytes": [1 << 25] * 31, "queriedBytes": [1 << 25] * 31}
+    for topic in topics:
+        producer.produce("_portal", json.dumps(use | {"topic": topic}), f"lake-use/{topic}/production/", partition=0)
+        producer.poll(0)
     assert producer.flush(60) == 0
 
 

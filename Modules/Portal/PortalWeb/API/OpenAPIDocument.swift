@@ -13,7 +13,7 @@ internal import Text
 struct OpenAPIDocument: Reply {
     static let kinds = [ReplyKind(status: .ok, body: nil)]
 
-    private let document: JSONValue
+    private let body: ByteBuffer
 
     init(_ routes: [Route], pages: [PageRoute]) {
         var paths: OrderedDictionary<String, [(String, JSONValue)]> = [:]
@@ -24,7 +24,7 @@ struct OpenAPIDocument: Reply {
         let answers = (routes.flatMap(\.replies).compactMap(\.body) + [ProblemDetails.self])
             .map { ($0.schemaName, JSONValue.answer($0).showing($0)) }
         let schemas = OrderedDictionary(requests + answers) { first, _ in first }
-        document = [
+        let document: JSONValue = [
             "openapi": "3.1.0",
             "info": [
                 "title": "Myelin portal", "version": "1",
@@ -45,12 +45,13 @@ struct OpenAPIDocument: Reply {
                 "securitySchemes": ["token": ["type": "http", "scheme": "bearer"]],
             ],
         ]
+        body = ByteBuffer(string: document.text)
     }
 
     func response() -> Response {
         Response(
             status: .ok, headers: [.contentType: "application/json"],
-            body: ResponseBody(byteBuffer: ByteBuffer(string: document.text)))
+            body: ResponseBody(byteBuffer: body))
     }
 }
 

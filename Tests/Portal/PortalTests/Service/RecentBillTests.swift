@@ -35,6 +35,7 @@ struct RecentBillTests {
                 try await service.ledger.recentBills(in: outlook.month, for: root)
             }
             #expect(corrected.value.map(\.sum).reduce(0, +) == 102)
+            #expect(corrected.computedAt == remembered.computedAt)
         }
     }
 

@@ -10,8 +10,7 @@ package final class CostMetrics: Sendable {
     private let cached = Mutex("")
     /// The same round's figures for the pages; nil until the first round.
     let outlook = Mutex<Outlook?>(nil)
-    /// With the position of the rows that they were priced by.
-    let bills = Mutex<(monthly: Monthly<[Bill]>, position: Int64)?>(nil)
+    let bills = Mutex<RunningBills?>(nil)
 
     /// Empty until the worker's first round.
     package var text: String { cached.withLock { $0 } }

@@ -30,6 +30,16 @@ struct RunningUsage {
     }
 }
 
+/// The bills of the running month, and what they were made from.
+struct RunningBills {
+    var monthly: Monthly<[Bill]>
+    let readings: [String: Readings]
+    /// Of the rows that have priced the readings.
+    var position: Int64
+    /// A payer whose name a new tenant takes gets another, and `readings` then has its usage under the wrong one.
+    let formerPayers: [String]
+}
+
 extension LedgerService {
     /// Up to this many bills are quick to compute for each page.
     private static let freshBillCountMax = 100
@@ -44,15 +54,29 @@ extension LedgerService {
     }
 
     /// Where many teams have a bill, those of the running month come from memory, as the outlook does. Only their usage
-    /// lags: after a change of a price, a payer or a correction they are computed anew.
+    /// lags: after a change of a price, a payer or a correction they are priced anew.
     package func recentBills(in month: Month, for account: Account) async throws -> Monthly<[Bill]> {
         try account.checkSeesAllCosts()
-        guard month == clock.today.month, case (var known, let position)? = metrics.bills.withLock({ $0 }),
-            known.tariff.month == month, known.value.count > Self.freshBillCountMax,
-            try await billingPosition() == position
+        guard month == clock.today.month, var known = metrics.bills.withLock({ $0 }),
+            known.monthly.tariff.month == month, known.monthly.value.count > Self.freshBillCountMax
         else { return try await bills(in: month, for: account) }
-        known.warnings = try await service.usage.warnings(about: month.days) + known.value.flatMap(\.warnings)
-        return known
+        if case let position = try await billingPosition(), position != known.position {
+            guard try await formerPayers() == known.formerPayers else {
+                return try await bills(in: month, for: account)
+            }
+            let (tariff, computedAt) = (try await tariff(of: month), known.monthly.computedAt)
+            let bills = try await bills(for: known.readings, under: tariff)
+            known.monthly = Monthly(value: bills, tariff: tariff, warnings: [], computedAt: computedAt)
+            known.position = position
+            metrics.bills.withLock { [known] in if $0?.monthly.computedAt == computedAt { $0 = known } }
+        }
+        var monthly = known.monthly
+        monthly.warnings = try await service.usage.warnings(about: month.days) + monthly.value.flatMap(\.warnings)
+        return monthly
+    }
+
+    private func formerPayers() async throws -> [String] {
+        try await store.read { try $0.rows.ids(Payer.kind).filter { $0 != Payer.tenantName(of: $0) } }
     }
 
     private func billingPosition() async throws -> Int64 {
@@ -63,7 +87,9 @@ extension LedgerService {
     /// - Returns: Also the bill and the budget of each tenant, and the bill of the unallocated usage.
     func renewOutlook(_ usage: inout RunningUsage) async throws -> (outlook: Outlook, costs: [(Bill, Budget?)]) {
         let (now, position) = (clock.now, try await billingPosition())
-        try await usage.update(on: Day(now)) { DayUsage(try await service.usage.summedFlows(in: $0...$0)) }
+        let formerPayers = try await formerPayers()
+        var pass = FlowPass()
+        try await usage.update(on: Day(now)) { DayUsage(try await service.usage.summedFlows(in: $0...$0, &pass)) }
         let (tariff, days, readings) = (try await tariff(of: Day(now).month), usage.days, usage.readings)
         let period = try await service.usage.observedPeriod(in: tariff.month.days)
         let (outlook, bills, costs) = try await store.read { rows in
@@ -86,7 +112,9 @@ extension LedgerService {
         }
         metrics.outlook.withLock { $0 = outlook }
         let monthly = Monthly(value: bills, tariff: tariff, warnings: [], computedAt: now)
-        metrics.bills.withLock { $0 = (monthly, position) }
+        metrics.bills.withLock {
+            $0 = RunningBills(monthly: monthly, readings: readings, position: position, formerPayers: formerPayers)
+        }
         return (outlook, costs)
     }
 }

@@ -1,10 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Ledger
+internal import Primitives
 internal import Tables
 internal import Tenancy
 internal import Usage
 internal import UsageStore
+
+/// The rows that the sums of several days share, so that each is decoded once.
+struct FlowPass {
+    fileprivate var attributions: [String: Attribution] = [:]
+    fileprivate var tables: [LakeUse]?
+}
 
 // The callers of these functions check access.
 
@@ -56,17 +63,22 @@ extension UsageService {
     ///
     /// - Complexity: Reads all usage of these days, but holds only one day and the sums in memory.
     func summedFlows(in days: ClosedRange<Day>) async throws -> [TenantFlow] {
-        var attributions: [String: Attribution] = [:]
+        var pass = FlowPass()
+        return try await summedFlows(in: days, &pass)
+    }
+
+    /// For a caller that sums one day after the other.
+    func summedFlows(in days: ClosedRange<Day>, _ pass: inout FlowPass) async throws -> [TenantFlow] {
         var sums: [TenantFlow: Consumption] = [:]
         func add(_ flows: [String: [Flow]]) async throws {
             for (environment, flows) in flows {
-                let earlier = attributions[environment] ?? Attribution(in: environment)
+                let earlier = pass.attributions[environment] ?? Attribution(in: environment)
                 let (attribution, attributed) = try await store.read { rows in
                     var attribution = earlier
                     let attributed = try attribution.attributeRuns(flows, using: rows)
                     return (attribution, attributed)
                 }
-                attributions[environment] = attribution
+                pass.attributions[environment] = attribution
                 for each in attributed {
                     var key = each
                     key.flow = Flow(day: days.lowerBound, topic: each.flow.topic, principal: each.flow.principal)
@@ -74,8 +86,9 @@ extension UsageService {
                 }
             }
         }
+        if pass.tables == nil { pass.tables = try await tableUses(.always) }
         // A table's days follow each other, so most tables come to one run.
-        try await add(tableFlows(of: .always, in: days))
+        try await add(flows(of: pass.tables ?? [], in: days))
         for day in days { try await add(sources.flows(in: day...day) { try $1(.all) }) }
         return sums.map { key, use in
             var sum = key
@@ -86,12 +99,24 @@ extension UsageService {
 
     /// What the `LakeUse` rows that meet a condition have metered, by environment.
     private func tableFlows(of wanted: RowCondition, in days: ClosedRange<Day>) async throws -> [String: [Flow]] {
+        await flows(of: try tableUses(wanted), in: days)
+    }
+
+    private func tableUses(_ wanted: RowCondition) async throws -> [LakeUse] {
         try await store.read { rows in
-            try rows.rows.ids(LakeUse.kind, where: wanted).reduce(into: [:]) { flows, id in
-                guard let use = try rows.find(LakeUse.self, id) else { return }
-                flows[use.environment, default: []] += use.flows(in: days, at: rows.now)
-            }
+            try rows.rows.ids(LakeUse.kind, where: wanted).compactMap { try rows.find(LakeUse.self, $0) }
         }
+    }
+
+    private func flows(of uses: [LakeUse], in days: ClosedRange<Day>) async -> [String: [Flow]] {
+        let now = clock.now
+        var flows: [String: [Flow]] = [:]
+        for (index, use) in uses.enumerated() {
+            flows[use.environment, default: []] += use.flows(in: days, at: now)
+            // Thousands of tables take long enough to hold up the requests that wait for this thread.
+            if index % 100 == 99 { await Task.yield() }
+        }
+        return flows
     }
 
     private func attributed(_ flows: [String: [Flow]], known: [OwnedTopic] = []) async throws -> [TenantFlow] {
