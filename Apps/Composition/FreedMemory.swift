@@ -11,16 +11,22 @@ enum FreedMemory {
     private static let interval = Duration.seconds(1)
     /// A tenth of one processor: a process that uses less is quiet.
     private static let quietTicksMax = CLOCKS_PER_SEC / 10
+    /// After this many quiet intervals the start is over.
+    private static let startedQuietCount = 10
 
     /// Returns freed memory each time the process becomes idle, until the task is cancelled.
     static func returnWhenQuiet() async {
         // The start has left freed memory too.
         var hasWorked = true
-        var ticks = clock()
+        var (ticks, quietCount) = (clock(), 0)
         while (try? await Task.sleep(for: interval)) != nil {
             let isQuiet = clock() - ticks < quietTicksMax
             // Returning memory blocks all threads that allocate meanwhile.
             if isQuiet, hasWorked { myelin_return_freed_memory() }
+            if isQuiet {
+                quietCount += 1
+                if quietCount == startedQuietCount { StartupCode.unmap() }
+            }
             hasWorked = !isQuiet
             ticks = clock()
         }
