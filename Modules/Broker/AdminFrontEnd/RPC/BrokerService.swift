@@ -25,20 +25,17 @@ struct BrokerService: RPCSubject {
 
     /// Reports this broker's local state to another broker.
     func brokerState(_ request: Admin.BrokerStateRequest) async -> Admin.BrokerStateResponse {
-        let view = await node.ownView()
-        let free = await node.ask { $1(NodeView.freeByteCount(on: $0)) }
+        let topics = request.topics.isEmpty ? nil : Set(request.topics)
+        let view = await node.ownView(of: request.includesPartitions ? topics : [])
+        let use = await node.diskUse()
         return .with {
             $0.version = process.version
             $0.startedAt = node.identity.startedAt
             $0.wallClock = view.wallClock
-            $0.byteCount = view.partitions.values.reduce(0) { $0 + $1.byteCount }
-            $0.freeByteCount = free
+            ($0.byteCount, $0.freeByteCount) = use
             $0.logDirectory = node.identity.dataDirectory
             $0.imageOffset = view.imageOffset
-            guard request.includesPartitions else { return }
-            let ids = Set(request.topics.compactMap { view.image.topic(named: $0)?.id })
-            let wanted = view.partitions.values.filter { request.topics.isEmpty || ids.contains($0.id.topic) }
-            $0.partitions = wanted.sorted { $0.id < $1.id }.map { Admin.ReplicaState($0) }
+            $0.partitions = view.partitions.values.sorted { $0.id < $1.id }.map { Admin.ReplicaState($0) }
         }
     }
 

@@ -20,29 +20,27 @@ struct ClusterService: RPCSubject {
     }
 
     func clusterInfo() async -> Admin.ClusterInfoResponse {
-        let view = await node.view(includingPartitions: false)
+        let view = await node.view(of: [], includingPartitions: false)
         let quorum = await QuorumService(node: node).lastKnownQuorum()
-        let free = await node.ask { $1(NodeView.freeByteCount(on: $0)) }
-        let topics = view.image.topicsByName()
-        let counts = ReplicaCounts(topics)
+        let (use, census) = (await node.diskUse(), node.census(of: view))
         return .with {
             $0.clusterID = node.identity.clusterID
-            $0.brokers = view.image.brokers().map { broker($0, counts, view, freeByteCount: free) }
+            $0.brokers = view.image.brokers().map { broker($0, census, view, use) }
             $0.controllerID = quorum.leader
             $0.controllers = QuorumService(node: node).controllers(quorum)
             $0.features = Features.supported.map { Admin.FeatureInfo($0, in: view.image) }
-            $0.topicCount = Int32(topics.count { !$0.isInternal })
-            $0.internalTopicCount = Int32(topics.count { $0.isInternal })
-            $0.partitionCount = Int32(topics.reduce(0) { $0 + $1.partitions.count })
-            $0.underReplicatedPartitionCount = topics.reduce(0) { $0 + $1.underReplicatedPartitionCount }
-            $0.offlinePartitionCount = Int32(topics.reduce(0) { $0 + $1.partitions.count { $0.isOffline } })
+            ($0.topicCount, $0.internalTopicCount) = (census.topicCount, census.internalTopicCount)
+            $0.partitionCount = Int32(view.image.partitionCount)
+            $0.underReplicatedPartitionCount = census.impaired.reduce(0) { $0 + $1.underReplicatedPartitionCount }
+            $0.offlinePartitionCount = census.leaders[NodeID.none] ?? 0
             $0.answeringNodeID = node.identity.id
             $0.canTier = view.image.canTier
         }
     }
 
     private func broker(
-        _ broker: BrokerRecord, _ counts: ReplicaCounts, _ view: NodeView, freeByteCount: Int64?
+        _ broker: BrokerRecord, _ counts: TopicCensus, _ view: NodeView,
+        _ use: (byteCount: Int64, freeByteCount: Int64?)
     ) -> Admin.BrokerInfo {
         .with {
             $0.nodeID = broker.id
@@ -58,8 +56,7 @@ struct ClusterService: RPCSubject {
             guard broker.id != node.identity.id else {
                 $0.version = process.version
                 $0.startedAt = node.identity.startedAt
-                $0.byteCount = view.partitions.values.reduce(0) { $0 + $1.byteCount }
-                $0.freeByteCount = freeByteCount
+                ($0.byteCount, $0.freeByteCount) = use
                 if broker.rpc == nil { $0.endpoints += node.rpcEndpoints }
                 return
             }
@@ -72,21 +69,6 @@ struct ClusterService: RPCSubject {
             case .failure(let error): $0.error = error
             case nil: $0.error = RPCError(.unavailable, "it is fenced, or has no RPC endpoint")
             }
-        }
-    }
-}
-
-/// How many partitions each broker leads, stores, and is in sync with.
-private struct ReplicaCounts {
-    var leaders: [NodeID: Int32] = [:]
-    var replicas: [NodeID: Int32] = [:]
-    var inSync: [NodeID: Int32] = [:]
-
-    init(_ topics: [TopicImage]) {
-        for partition in topics.lazy.flatMap(\.partitions) {
-            leaders[partition.leader, default: 0] += 1
-            for broker in partition.replicas { replicas[broker, default: 0] += 1 }
-            for broker in partition.inSyncReplicas { inSync[broker, default: 0] += 1 }
         }
     }
 }

@@ -194,7 +194,7 @@ extension Doctor {
     }
 
     func offlinePartitions() -> [Admin.Finding] {
-        facts.view.image.topicsByName().compactMap { topic in
+        facts.census.impaired.compactMap { topic in
             let offline = partitions(of: topic) { $0.isOffline }
             guard !offline.isEmpty else { return nil }
             return finding(
@@ -209,7 +209,7 @@ extension Doctor {
     }
 
     func underReplicatedPartitions() -> [Admin.Finding] {
-        facts.view.image.topicsByName().compactMap { topic in
+        facts.census.impaired.compactMap { topic in
             let behind = partitions(of: topic) { $0.isUnderReplicated }
             guard !behind.isEmpty else { return nil }
             return finding(
@@ -220,7 +220,7 @@ extension Doctor {
     }
 
     func underMinInSync() -> [Admin.Finding] {
-        facts.view.image.topicsByName().compactMap { topic in
+        facts.census.impaired.compactMap { topic in
             let inSyncMin = facts.view.configs[.inSyncReplicasMin, of: topic.name]
             let short = partitions(of: topic) { !$0.isOffline && $0.isUnderMinInSync(inSyncMin) }
             guard !short.isEmpty else { return nil }

@@ -66,6 +66,7 @@ struct FutureRecord: Sendable {
 /// Everything the checks look at, gathered first, so that a check is a plain function of it.
 struct DoctorFacts: Sendable {
     var view: NodeView
+    var census: TopicCensus
     var shards: [ShardFacts]
     var scrub: ScrubNumbers
     var scrubIntervalMilliseconds: Int64
@@ -137,10 +138,11 @@ extension DoctorService {
             shard.askAll({ $1(ShardFacts($0)) }, then: reply)
         }
         let (scrub, interval) = (observer.scrub, observer.scrubIntervalMilliseconds)
+        let census = node.census(of: view)
         var facts: DoctorFacts = await node.ask { shard, reply in
             reply(
                 DoctorFacts(
-                    view: view, shards: shards, scrub: scrub, scrubIntervalMilliseconds: interval,
+                    view: view, census: census, shards: shards, scrub: scrub, scrubIntervalMilliseconds: interval,
                     freeByteCount: NodeView.freeByteCount(on: shard), strays: shard.dataDirectory.strays,
                     diskChoice: (shard.blockingDisk as? FileDisk)?.choice,
                     controllerFault: shard.duties?.controller?.fault,

@@ -18,6 +18,8 @@ final class NodeHandle: Sendable {
     /// Where the RPC server answers, known once it listens.
     let address = Mutex<NetworkAddress?>(nil)
     let portals = Mutex(PortalBoard())
+    let lastCensus = Mutex<TopicCensus?>(nil)
+    let lastSize = Mutex<(byteCount: Int64, at: Instant)?>(nil)
 
     init(shards: ShardSet, identity: BrokerIdentity, peers: PeerBrokers) {
         (self.shards, self.identity, self.peers) = (shards, identity, peers)

@@ -95,6 +95,7 @@ extension NodeHandle {
     /// A view of this broker's replicas of `topics`, or of all topics if that is nil.
     func ownView(of topics: Set<String>? = nil) async -> NodeView {
         await ask { shard, reply in
+            guard topics != [] else { return reply(NodeView(shard, [])) }
             shard.askAll({ shard, reply in
                 reply(
                     (topics.map(shard.partitions(ofTopics:)) ?? Array(shard.partitions.values)).map {
