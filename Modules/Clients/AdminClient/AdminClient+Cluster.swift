@@ -9,6 +9,11 @@ extension AdminClient {
         try await call(Admin.clusterInfo, Admin.ClusterInfoRequest())
     }
 
+    /// The totals of the broker that answers, and how far it knows the metadata. It needs `ClusterAction`.
+    package func brokerState() async throws(RPCError) -> Admin.BrokerStateResponse {
+        try await call(Admin.brokerState, Admin.BrokerStateRequest())
+    }
+
     /// The cluster's overall health and the checks that it is based on.
     public func health() async throws(RPCError) -> Admin.HealthResponse {
         try await call(Admin.health, Admin.HealthRequest())

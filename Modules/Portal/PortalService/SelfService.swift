@@ -28,6 +28,7 @@ package final class SelfService: Sendable {
     package let messenger: Messenger
     package let auditLog: AuditLog
     package let logger: Logger
+    let alarms: JobAlarms
     private let states: States
 
     package var clock: PortalClock { store.clock }
@@ -78,6 +79,7 @@ package final class SelfService: Sendable {
     ) {
         (self.store, self.environments, self.messenger, self.logger) = (store, environments, messenger, logger)
         auditLog = AuditLog(in: environments[0], logger: logger)
+        alarms = JobAlarms(clock: store.clock)
         states = States(
             accounts: .init(signInRules: signInRules, allowsRegistration: allowsRegistration, passwords: passwords),
             usageSources: UsageSources(of: environments, logger: logger), lake: lake,
@@ -86,7 +88,7 @@ package final class SelfService: Sendable {
 
     private init(_ other: SelfService, store: TenancyStore) {
         (self.store, environments, messenger) = (store, other.environments, other.messenger)
-        (auditLog, logger, states) = (other.auditLog, other.logger, other.states)
+        (auditLog, logger, alarms, states) = (other.auditLog, other.logger, other.alarms, other.states)
     }
 
     /// A service whose first write has to meet the terms, whichever subject makes it.

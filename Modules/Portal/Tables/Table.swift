@@ -51,6 +51,7 @@ public final class Table: Sendable {
         index = try TableIndex(settings)
         var following = FollowerSettings()
         following.requestMilliseconds = settings.changeMilliseconds
+        following.pollMilliseconds = 2_000
         following.watchMilliseconds = settings.watchMilliseconds
         follower = TopicFollower(
             topic, into: TableCopy(index, markMilliseconds: settings.watchMilliseconds), client: client,

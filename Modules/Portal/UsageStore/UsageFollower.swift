@@ -36,7 +36,7 @@ public final class UsageFollower: Sendable {
         self.path = path
         copy = UsageCopy(path: path)
         var settings = FollowerSettings()
-        settings.watchMilliseconds = 10_000
+        (settings.pollMilliseconds, settings.watchMilliseconds) = (5_000, 10_000)
         follower = TopicFollower(.usage, into: copy, client: client, settings: settings) {
             if let id = try await admin.id(of: .usage) { return id }
             try await admin.startMetering()

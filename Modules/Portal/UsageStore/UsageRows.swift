@@ -71,6 +71,11 @@ public struct UsageRows {
         }
     }
 
+    /// Moves whenever a report tells of a client that has written or read.
+    public func contactMark() throws -> Int64 {
+        try Int64.fetchOne(database.cachedStatement(sql: "SELECT max(max(writtenAt, readAt)) FROM contacts")) ?? 0
+    }
+
     /// Nil if no report has named the topic yet.
     public func count(of topic: MeteredTopic) throws -> TopicCount? {
         try counts(where: "topic = ? AND generation = ?", [topic.name, topic.generation]).first

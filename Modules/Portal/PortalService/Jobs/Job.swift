@@ -25,6 +25,16 @@ package struct Job: Sendable {
         case account
     }
 
+    /// When the worker runs the rounds.
+    enum Pace {
+        /// After each period, but only every `JobAlarms.idleInterval` while the portal is idle.
+        case usual
+        /// After each period, because it reacts to what clients do in a cluster.
+        case vigilant
+        /// After each period, while the rows meet one of the triggers.
+        case triggered([JobTrigger])
+    }
+
     /// Appears in the log beside the errors of a round.
     let name: String
     /// The pause after each round.
@@ -33,6 +43,7 @@ package struct Job: Sendable {
     let need: Need
     /// Sets up what the rounds remember from one to the next.
     let begin: @Sendable (PortalWorker, ClusterEnvironment) -> Round
+    private(set) var pace = Pace.usual
 
     init(
         _ name: String, seconds: Int, in scope: Scope = .portal, needs need: Need = .rows,
@@ -65,6 +76,14 @@ package struct Job: Sendable {
                 return .zero
             }
         }
+    }
+
+    func woken(by triggers: [JobTrigger]) -> Job { paced(.triggered(triggers)) }
+
+    func paced(_ pace: Pace) -> Job {
+        var job = self
+        job.pace = pace
+        return job
     }
 
     /// A second for every 200 things that a round has handled, and at most five minutes.

@@ -24,9 +24,10 @@ package struct PortalWorker: Sendable {
     package func run(_ jobs: [Job]) async {
         await service.usage.sources.start()
         await withDiscardingTaskGroup { group in
-            for job in jobs {
+            for job in jobs + [service.alarms.job] {
                 for environment in environments(of: job) {
-                    group.addTask { await repeatRounds(of: job, in: environment) }
+                    let alarm = service.alarms.alarm(for: job.pace)
+                    group.addTask { await repeatRounds(of: job, in: environment, wokenBy: alarm) }
                 }
             }
         }
@@ -54,14 +55,19 @@ package struct PortalWorker: Sendable {
     }
 
     /// Logs an error only when it differs from the previous one.
-    private func repeatRounds(of job: Job, in environment: ClusterEnvironment) async {
+    private func repeatRounds(of job: Job, in environment: ClusterEnvironment, wokenBy alarm: AsyncStream<Void>) async {
         await withTaskGroup(of: Void.self) { tasks in
             let round = job.begin(self, environment)
-            var told = ""
+            var (told, need, alarm) = ("", job.need, alarm.makeAsyncIterator())
             while !Task.isCancelled {
+                if service.alarms.holdsBack(job.pace), await alarm.next() == nil { return }
                 var pause = Self.retryInterval
                 do {
-                    if try await has(job.need) { pause = job.period + (try await round(&tasks)) }
+                    if try await has(need) {
+                        // A portal that has had an account is in use.
+                        if need == .account { need = .rows }
+                        pause = job.period + (try await round(&tasks))
+                    }
                     told = ""
                 } catch is StandingBy {
                     // The standby began during the round, and `Job.standby` logs it.

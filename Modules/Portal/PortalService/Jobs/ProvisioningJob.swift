@@ -13,6 +13,7 @@ extension Job {
                 return .zero
             }
         }
+        .woken(by: types.map { .unsettled($0) })
     }
 }
 

@@ -96,6 +96,8 @@ package struct RequestKey: Sendable {
             KeyedRequest.self, where: "createdAt", upTo: store.clock.now.advanced(byMilliseconds: -lifeMilliseconds))
     }
 
+    static let expiry = JobTrigger.due(KeyedRequest.self, "createdAt", milliseconds: lifeMilliseconds)
+
     /// What was decided on a request that has a key.
     private struct KeyedRequest: Tenancy.Row {
         static let kind = "keyed"

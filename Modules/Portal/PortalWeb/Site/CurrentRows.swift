@@ -15,6 +15,7 @@ struct CurrentRows: RouterMiddleware {
     func handle(
         _ request: Request, context: PortalContext, next: (Request, PortalContext) async throws -> Response
     ) async throws -> Response {
+        service.noteRequest()
         if !request.isSafe { await service.catchUp() }
         return try await next(request, context)
     }

@@ -28,6 +28,7 @@ final class UsageArchive: Sendable {
         copy = ArchiveCopy(path: path, skipped: report)
         var following = FollowerSettings()
         (following.searchMilliseconds, following.watchMilliseconds) = (2_000, 10_000)
+        following.pollMilliseconds = 5_000
         follower = TopicFollower(.portalUsage, into: copy, client: client, settings: following) {
             try await admin.id(of: .portalUsage)
         }

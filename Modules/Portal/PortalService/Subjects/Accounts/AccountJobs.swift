@@ -10,6 +10,7 @@ extension Job {
         try await worker.store.expire(OneTimeLink.self, where: "expiresAt", upTo: worker.clock.now)
         try await RequestKey.expire(in: worker.store)
     }
+    .woken(by: [.due(AccessToken.self, "expiresAt"), .due(OneTimeLink.self, "expiresAt"), RequestKey.expiry])
 
     package static let tokenUses = Job.repeating("token uses", seconds: 1) {
         try await $0.service.accounts.state.tokenUses.save(in: $0.store)
@@ -30,4 +31,5 @@ extension Job {
             }
         }
     }
+    .woken(by: [.due(Account.self, "groupsUntil")])
 }

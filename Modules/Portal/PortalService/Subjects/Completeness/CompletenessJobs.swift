@@ -7,6 +7,7 @@ internal import Usage
 extension Job {
     /// Measures each topic that has objectives once a minute.
     package static let objectives = Job.repeating("objectives", seconds: 1) { try await $0.measureObjectives() }
+        .woken(by: [.due(TopicObjectives.self, "nextAttemptAt")])
 }
 
 extension PortalWorker {

@@ -140,4 +140,5 @@ extension Job {
         }
         for pending in due { try await worker.service.contracts.resumeImport(of: pending.product) }
     }
+    .woken(by: [.due(PendingImport.self, "nextAttemptAt")])
 }

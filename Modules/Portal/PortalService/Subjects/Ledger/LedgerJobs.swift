@@ -25,11 +25,13 @@ extension Job {
     }
 
     package static let budgets = Job("budgets", seconds: 2, needs: .account) { worker, _ in
-        var usage = RunningUsage()
+        var (usage, quiet) = (RunningUsage(), QuietUsage())
         return { _ in
+            if try await quiet.maySkipRound(of: worker.service) { return QuietUsage.rest }
             guard await worker.isUsageKnown() else { return .zero }
             let start = worker.clock.uptime
             try await worker.watchBudgets(&usage)
+            quiet.noteRound(of: worker.service)
             return min((worker.clock.uptime - start) * restFactor, restMax)
         }
     }

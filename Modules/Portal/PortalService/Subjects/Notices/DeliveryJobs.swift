@@ -12,6 +12,7 @@ extension Job {
         worker.deliveries(
             of: WebhookMessage.self, "webhooks", receiverCountMax: (prompt: 64, all: 64), by: worker.attempt)
     }
+    .woken(by: [.due(WebhookMessage.self, "nextAttemptAt")])
 
     /// Mail servers allow a client few connections at once.
     package static let mail = Job("mail", seconds: 1) { worker, _ in
@@ -19,6 +20,7 @@ extension Job {
         return worker.deliveries(
             of: PendingMail.self, "mail", receiverCountMax: (prompt: 3, all: 32), by: worker.attempt)
     }
+    .woken(by: [.due(PendingMail.self, "nextAttemptAt")])
 }
 
 extension PortalWorker {

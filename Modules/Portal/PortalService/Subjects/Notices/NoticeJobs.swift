@@ -14,6 +14,7 @@ extension Job {
         }
         for notice in new { try await worker.distribute(notice) }
     }
+    .woken(by: [.having(Notice.self, "state", among: [Notice.State.new.rawValue])])
 
     /// An open request lacks its notice if an earlier release has stored it, or if the notice has expired.
     package static let requestNotices = Job.repeating("request notices", seconds: 600) { worker in
@@ -31,6 +32,7 @@ extension Job {
     package static let noticeExpiry = Job.repeating("notice expiry", seconds: 10) {
         try await $0.store.expire(Notice.self, where: "expiresAt", upTo: $0.clock.now)
     }
+    .woken(by: [.due(Notice.self, "expiresAt")])
 }
 
 extension PortalWorker {

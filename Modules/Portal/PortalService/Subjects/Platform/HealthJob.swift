@@ -20,6 +20,7 @@ extension Job {
             return environment.health.state == .healthy ? .seconds(2) : rest
         }
     }
+    .paced(.vigilant)
 }
 
 private struct HealthWatch {

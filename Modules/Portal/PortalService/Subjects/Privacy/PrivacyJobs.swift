@@ -16,12 +16,14 @@ extension Job {
             return .zero
         }
     }
+    .woken(by: [.any(PrivacyRequest.self)])
 
     /// Writes the reports of privacy requests, reminds of their deadlines, and deletes their hashes.
     package static let privacyDesk = Job("privacy reports", seconds: 1, needs: .account) { worker, _ in
         let desk = PrivacyDesk(service: worker.service)
         return { _ in Job.rest(afterHandling: 5 * (try await desk.round())) }
     }
+    .woken(by: [.any(PrivacyRequest.self)])
 }
 
 private struct PrivacyWork: SubjectService {

@@ -21,6 +21,7 @@ extension Job {
         // The health of a cluster that does not answer says so already.
         if let fault, environment.health.answers { throw fault }
     }
+    .woken(by: [.any(Product.self)])
 
     /// Retires the deprecated products whose end has come. The job that provisions grants then removes their rules.
     package static let productEnd = Job.repeating("product ends", seconds: 1) { worker in
@@ -29,4 +30,5 @@ extension Job {
         }
         for product in due { _ = try await worker.service.products.windDown(product) }
     }
+    .woken(by: [.due(Product.self, "endsAt")])
 }

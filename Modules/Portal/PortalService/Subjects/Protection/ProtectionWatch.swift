@@ -31,6 +31,12 @@ struct ProtectionWatch {
         self.environment = environment
     }
 
+    /// Whether another review of the same topics and rows would do nothing.
+    var isSettled: Bool {
+        !environment.health.info.allowsProtection
+            || refusals.isEmpty && compared?.region == environment.regions.memory.sighting.region
+    }
+
     /// - Parameter topics: All that the cluster has.
     mutating func review(_ topics: [Admin.TopicSummary]) async throws {
         // A broker of an earlier release lists no protection.

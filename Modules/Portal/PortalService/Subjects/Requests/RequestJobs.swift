@@ -18,6 +18,7 @@ extension Job {
             if let ended { try await worker.provisioner.settle(ended) }
         }
     }
+    .woken(by: [.due(TopicAccess.self, "expiresAt")])
 
     /// Adds the members for the indexes to the open requests that portals of an earlier release have written.
     package static let requestMigration = Job.repeating("requests", seconds: 600) { worker in

@@ -16,6 +16,7 @@ extension Job {
     package static let schemaWatch = Job.inEachEnvironment("schemas", seconds: 3, needs: .account) {
         try await SchemaWatch(service: $0.service, environment: $1).review()
     }
+    .paced(.vigilant)
 }
 
 /// Follows the registry's own topic. The bookmark moves in the same change as the notices, so each is raised once.

@@ -198,6 +198,7 @@ extension Job {
             _ = try await terms.make(change, by: account)
         }
     }
+    .woken(by: [.due(PendingChange.self, "nextAttemptAt")])
 
     /// Keeps a warning up for each access that ends soon.
     package static let expiryWarnings = Job("expiry warnings", seconds: 3) { worker, _ in
@@ -216,4 +217,8 @@ extension Job {
             return Job.rest(afterHandling: due.count)
         }
     }
+    .woken(by: [
+        .due(TopicAccess.self, "expiresAt", milliseconds: -TopicAccess.warningMilliseconds),
+        .having(Notice.self, "type", among: [NoticeType.accessExpiring.rawValue]),
+    ])
 }

@@ -16,7 +16,7 @@ internal import WireProtocol
 
 extension Job {
     /// Keeps the activity of all topics in memory, after each report of usage.
-    package static let topicActivity = Job.following("activity") { environment in
+    package static let topicActivity = Job.following("activity", sumsUsage: true) { environment in
         // The job that follows the usage logs why it cannot be read.
         try? await environment.usage.read { try $0.span()?.upperBound.rawValue }
     } update: { _, environment in
@@ -36,18 +36,22 @@ extension Job {
     ///
     /// - Parameter position: Nil while there is nothing to follow.
     private static func following(
-        _ name: String, position: @escaping @Sendable (ClusterEnvironment) async throws -> Int64?,
+        _ name: String, sumsUsage: Bool = false,
+        position: @escaping @Sendable (ClusterEnvironment) async throws -> Int64?,
         update: @escaping @Sendable (PortalWorker, ClusterEnvironment) async throws -> Void
     ) -> Job {
         Job(name, seconds: 2, in: .eachEnvironment, needs: .account) { worker, environment in
             var done: Int64?
+            var quiet = QuietUsage()
             return { _ in
+                if sumsUsage, try await quiet.maySkipRound(of: worker.service) { return QuietUsage.rest }
                 guard environment.health.answers, let now = try await position(environment), now != done else {
                     return .zero
                 }
                 let start = worker.clock.uptime
                 try await update(worker, environment)
                 done = now
+                quiet.noteRound(of: worker.service)
                 return min((worker.clock.uptime - start) * 20, .seconds(60))
             }
         }

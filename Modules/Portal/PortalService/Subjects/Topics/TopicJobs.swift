@@ -8,6 +8,7 @@ internal import Logging
 internal import Primitives
 internal import Tables
 internal import Tenancy
+internal import WireProtocol
 
 extension Job {
     /// Follows the topics that clients create and delete, and repairs the access rules and the protection that differ
@@ -17,6 +18,7 @@ extension Job {
         var reconciler = Reconciler(worker: worker, environment: environment)
         return { _ in try await reconciler.round() }
     }
+    .paced(.vigilant)
 }
 
 /// Compares one cluster with the rows.
@@ -25,6 +27,14 @@ private struct Reconciler {
     private struct Inputs: Equatable {
         var topics: [String: TopicID]
         var access: FoundAccess
+        var rowsPosition: Int64
+    }
+
+    /// Changes whenever the inputs may have, and costs no list of topics.
+    private struct Version: Equatable {
+        /// Tells the brokers apart, of which one may lag behind another.
+        var brokerStartedAt: Timestamp
+        var metadataOffset: Offset
         var rowsPosition: Int64
     }
 
@@ -37,6 +47,9 @@ private struct Reconciler {
     let environment: ClusterEnvironment
     /// The inputs that were last found to agree.
     private var agreed: Inputs?
+    /// The version of the last round, if that has left nothing to do.
+    private var settled: Version?
+    private var mayAskVersion = true
     private var isWaitingForLevel = false
     private var protection: ProtectionWatch
 
@@ -47,6 +60,9 @@ private struct Reconciler {
     }
 
     mutating func round() async throws -> Duration {
+        let version = try await version()
+        if let version, version == settled, protection.isSettled { return .zero }
+        settled = nil
         let start = worker.clock.uptime
         let topics = try await environment.admin.topicsWithoutSizes()
         let drifted = try await compare(topics.filter { !TopicNamespace.isPlatform($0.name) })
@@ -55,7 +71,22 @@ private struct Reconciler {
         for user in drifted.sorted() { try await worker.service.tenants.repairAccess(of: user, in: environment) }
         let resumed = worker.clock.uptime
         try await protection.review(topics)
+        if agreed != nil, try await self.version() == version { settled = version }
         return min((comparing + worker.clock.uptime - resumed) * 10, Self.restMax)
+    }
+
+    /// Nil if the brokers do not tell this portal their state. Each round then compares everything.
+    private mutating func version() async throws -> Version? {
+        guard mayAskVersion else { return nil }
+        let position = try await worker.store.read { try $0.rows.position() }
+        do throws(RPCError) {
+            let state = try await environment.admin.brokerState()
+            return Version(brokerStartedAt: state.startedAt, metadataOffset: state.imageOffset, rowsPosition: position)
+        } catch {
+            guard error.reason == "CLUSTER_AUTHORIZATION_FAILED" else { throw error }
+            mayAskVersion = false
+            return nil
+        }
     }
 
     /// Updates the catalogue, and returns the users whose rules differ.

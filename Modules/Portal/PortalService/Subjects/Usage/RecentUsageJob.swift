@@ -59,10 +59,12 @@ private struct RecentUsageWatch {
     private var pastExpiresAt = Duration.zero
     /// The latest report and the position of the rows, which have the prices and the owners.
     private var seen: [Int64?] = []
+    private var quiet = QuietUsage()
 
     init(service: SelfService) { self.service = service }
 
     mutating func look() async throws -> Duration {
+        if try await quiet.maySkipRound(of: service) { return QuietUsage.rest }
         // The job that follows the usage logs why it cannot be read.
         guard let coverage = try? await service.usage.sources.coverage() else { return .zero }
         let (now, reportedAt) = (service.clock.now, coverage.span?.upperBound)
@@ -80,14 +82,15 @@ private struct RecentUsageWatch {
             $0 = UsageRound(usage: usage, reportedAt: reportedAt, number: ($0?.number ?? 0) + 1)
         }
         seen = [reportedAt?.rawValue, position]
+        quiet.noteRound(of: service)
         return Job.rest(afterHandling: usage.entries.count)
     }
 
     private mutating func readPast(before day: Day, of coverage: Coverage) async throws {
         let known = Set(coverage.stretches.map(\.day))
-        var (tally, count) = (RecentUsage.Tally(), 0)
+        var (tally, count, pass) = (RecentUsage.Tally(), 0, FlowPass())
         for earlier in RecentUsage.days(upTo: day).dropLast() where known.contains(earlier) {
-            let flows = try await service.usage.summedFlows(in: earlier...earlier)
+            let flows = try await service.usage.summedFlows(in: earlier...earlier, &pass)
             tally.add(flows)
             count += flows.count
         }

@@ -36,7 +36,9 @@ extension TopicPages {
             form.summary = violations.isEmpty ? edit.summary(of: view) : "This cannot be saved."
             if let review, let weakening = review.weakening {
                 form.summary = (weakening.losses + (edit.settings.isEmpty ? [] : [form.summary])).joined(separator: " ")
-                if review.needsApproval { form.summary += " Saving asks a second person. Only new masks apply at once." }
+                if review.needsApproval {
+                    form.summary += " Saving asks a second person. Only new masks apply at once."
+                }
             }
             if violations.isEmpty, visit.isPreview {
                 let impacts = try await service.terms.impacts(

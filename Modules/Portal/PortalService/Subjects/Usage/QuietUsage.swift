@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Tables
+internal import Usage
+internal import UsageStore
+
+/// Lets a job that adds up the usage of all topics skip its rounds while a large platform has no traffic.
+///
+/// Brokers go on reporting what each topic stores, so without this every report would cost a pass over all topics.
+struct QuietUsage {
+    /// The rest after a skipped round.
+    static let rest = Duration.seconds(10)
+    /// How old the sums of stored bytes and of partitions may get.
+    private static let ageMax = Duration.seconds(900)
+
+    private var begun: [Int64]?
+    private var done: (mark: [Int64], at: Duration)?
+
+    /// Whether the day, the rows and the traffic are those of the last complete round, and that is recent.
+    mutating func maySkipRound(of service: SelfService) async throws -> Bool {
+        begun = nil
+        let isLarge = service.environments.contains(where: \.isLarge)
+        // The first round can begin before the size of the clusters is known.
+        guard isLarge || done == nil else { return false }
+        var mark = [Int64(service.clock.today.number), try await service.store.read { try $0.rows.position() }]
+        for environment in service.environments {
+            // The job that follows the usage logs why it cannot be read.
+            guard let contacts = try? await environment.usage.read({ try $0.span() == nil ? -1 : $0.contactMark() })
+            else { return false }
+            mark.append(contacts)
+        }
+        begun = mark
+        guard let done else { return false }
+        return done.mark == mark && service.clock.uptime < done.at + Self.ageMax
+    }
+
+    mutating func noteRound(of service: SelfService) { done = begun.map { ($0, service.clock.uptime) } }
+}
