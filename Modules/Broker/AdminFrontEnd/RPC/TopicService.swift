@@ -121,7 +121,7 @@ struct TopicService: RPCSubject {
                     $0.tier = Admin.TierSummary(of: topic, in: view)
                     $0.mirror = Admin.MirrorStatus(of: topic.id, in: view.image)
                     $0.copies = Admin.TopicCopyInfo.list(view.image.copies(of: topic.id), in: view.image)
-                    ($0.hasForeignSchemaIDs, $0.awaitsSchemas) = view.image.doubtsAboutSchemaIDs(of: name)
+                    ($0.hasForeignSchemaIDs, $0.awaitsSchemas) = SchemaSources(in: view.image).doubts(about: name)
                     $0.partitions = topic.partitions.indices.map { view.info(topic, $0) }
                     $0.configs = view.configs.topicEntries(of: name).map { Admin.ConfigEntry($0) }
                 }

@@ -55,7 +55,7 @@ extension SchemaScope {
         // What a failback has saved was written in this cluster, although its origin is a mirror by now.
         let isSavedTail = CopyGraph(of: image).edges(into: topic).allSatisfy { $0.kind == .unmirrored }
         self.init(alone: topic, in: image)
-        origins = image.withOrigins(topic).dropFirst().map { name in
+        origins = SchemaSources(in: image).withOrigins(topic).dropFirst().map { name in
             var origin = SchemaScope(alone: name, in: image)
             if isSavedTail { origin.linkedIDs = nil }
             return origin
@@ -63,52 +63,21 @@ extension SchemaScope {
     }
 
     private init(alone topic: String, in image: MetadataImage) {
+        let sources = SchemaSources(in: image)
         let setting = image.configValue(TopicKey<String>.schemaContext.name, of: .topic(topic))
         // A link with a prefix puts its source's schemas into a context of its own name.
-        let mirror = image.mirror(named: topic)
+        let mirror = sources.mirror(named: topic)
         let link = mirror.flatMap { image.link(named: $0.link) }
         let placed = link.flatMap { $0.prefix.isEmpty || !$0.parts.contains(.schemas) ? nil : ".\($0.name)" }
         self.init(topic: topic, contextSetting: setting ?? placed ?? "default")
         // After a takeover, this cluster's producers write to the topic too.
         isContextCertain = placed == nil ? setting != nil : mirror?.state != .writable
         prefixedLinks = image.links().filter { !$0.prefix.isEmpty }.map(\.name)
-        hasForeignIDs = image.hasForeignIDs(topic)
-        guard let mirror, let ids = image.awaitedIDs(of: topic) else { return }
+        hasForeignIDs = sources.hasForeignIDs(topic)
+        guard let mirror, let ids = sources.awaitedIDs(of: topic) else { return }
         linkedIDs = LinkedIDs(of: mirror.link, fingerprint: ids.fingerprint) {
             ids.confirms($0.rawValue, in: $1.rawValue)
         }
-    }
-}
-
-extension MetadataImage {
-    /// What a reader that masks outside a broker must know of a topic's `SchemaScope`. It costs less than the scope.
-    package func doubtsAboutSchemaIDs(of topic: String) -> (areForeign: Bool, areAwaited: Bool) {
-        let names = withOrigins(topic)
-        return (names.contains(where: hasForeignIDs), names.contains { awaitedIDs(of: $0) != nil })
-    }
-
-    /// The topic, and then all topics whose records it holds.
-    fileprivate func withOrigins(_ topic: String) -> [String] {
-        let graph = CopyGraph(of: self)
-        var (names, seen, next) = ([topic], Set([topic]), 0)
-        while next < names.count {
-            names += graph.edges(into: names[next]).map(\.origin).filter { seen.insert($0).inserted }
-            next += 1
-        }
-        return names
-    }
-
-    fileprivate func mirror(named name: String) -> Mirror? { topic(named: name).flatMap { mirror($0.id) } }
-
-    fileprivate func hasForeignIDs(_ topic: String) -> Bool {
-        LinkedSchemaIDs.isMarkedForeign(topic, in: self) || mirror(named: topic)?.hasForeignSchemaIDs(in: self) == true
-    }
-
-    /// Nil unless a link still copies the topic's records and their schemas.
-    fileprivate func awaitedIDs(of topic: String) -> LinkedSchemaIDs? {
-        guard let mirror = mirror(named: topic), mirror.state == .mirroring else { return nil }
-        let ids = LinkedSchemaIDs(of: mirror.link, in: self)
-        return ids.areCopied ? ids : nil
     }
 }
 
@@ -122,7 +91,7 @@ extension RegistryImage {
         of id: SchemaID, in part: RecordPart, ofTopic topic: String, _ metadata: MetadataImage, isLenient: Bool
     ) -> ContextName? {
         var scope = SchemaScope(topic, in: metadata)
-        if isLenient, let mirror = metadata.mirror(named: topic),
+        if isLenient, let mirror = SchemaSources(in: metadata).mirror(named: topic),
             metadata.link(named: mirror.link)?.state != .active,
             case let ids = LinkedSchemaIDs(of: mirror.link, in: metadata), !ids.areSame, !ids.areDoubted
         {

@@ -31,8 +31,8 @@ final class TLSHandler: ChannelDuplexHandler {
     /// The peer's certificate; nil if it presented none.
     private(set) var certificate: PeerCertificate?
 
-    /// The most bytes in one `channelRead`, unless there is a `FrameReceiver`. A handler that calls `receive(into:)` for
-    /// the rest of a frame keeps this small.
+    /// The most bytes in one `channelRead`, unless there is a `FrameReceiver`. A handler that calls `receive(into:)`
+    /// for the rest of a frame keeps this small.
     var deliveredByteCountMax = Int.max
 
     private let tls: TLSContext

@@ -5,7 +5,7 @@ package import Primitives
 /// Makes the small appends of many logs durable with one write.
 ///
 /// The journal is a ring in one file. It holds copies of bytes that are already in the page cache of their segments,
-/// and the file is read only by `replay`, after a crash. One round of work is `add` for each log and one `submit`; when the
+/// and only `replay` reads it, after a crash. One round of work is `add` for each log and one `submit`; when the
 /// disk reports the ticket, the owner tells each log. The owner must also begin a catch-up of each log that
 /// `isBehind`, and report through `release` which part of the ring is free again.
 ///

@@ -229,7 +229,7 @@ struct MaskedReadTests {
     }
 
     private func isForeignToPortal(_ name: String) -> Bool {
-        cluster.broker(NodeID(1)).shard.image.doubtsAboutSchemaIDs(of: name).areForeign
+        SchemaSources(in: cluster.broker(NodeID(1)).shard.image).doubts(about: name).areForeign
     }
 
     private func isDeferred(_ reader: Reader) throws -> Bool {
