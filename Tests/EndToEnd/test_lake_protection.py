@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A table is a copy like any other: erasures, masks and residency reach it, and no cluster writes in another's folder."""
 
+import base64
 import io
 import json
 import secrets
@@ -311,6 +312,26 @@ def test_a_table_stops_at_an_empty_lake_and_goes_on_when_its_files_have_followed
 
 
 @pytest.mark.long
+def test_a_mirror_shows_no_record_before_its_link_has_copied_the_schema(own_site):
+    source, target = own_site(), own_site(settings=QUICK | PROMPT)
+    administrator, registry = SitePortal(target).account(), Registry(source.registry)
+    links.create(source, "outbox", 1, {"myelin.masked.fields": "card"})
+    fields = [{"name": "payload", "type": "bytes"}, {"name": "note", "type": "string"}]
+    outer = registry.register("outbox-value", json.dumps({"type": "record", "name": "Outbox", "fields": fields}))
+    tag = b"\0" + (outer + 1).to_bytes(4)
+    payloads = [b"", tag + b"\x06ann\x0ccanary"]
+    links.produce(source, "outbox", [b"\0" + outer.to_bytes(4) + bytes([2 * len(one)]) + one + b"\x0ashown" for one in payloads])
+    links.link(target, source, "dr", "outbox")
+    page = until(lambda: (text := administrator.get("topics/outbox/records").text).count("shown") >= 2 and text,
+                 "the portal decodes the mirror", lambda: administrator.get("topics/outbox/records").text)
+    assert "canary" not in page and base64.b64encode(payloads[1]).decode() not in page
+    table = Table(administrator, "outbox")
+    table.until(records=1)
+    assert registry.register("Sale", record("Sale", "customer", "card")) == outer + 1
+    table.until(state="current", records=2)
+    assert rows(table, "payload") == [b"", tag + b"\x06ann\0"]
+
+
 def test_a_source_knows_the_table_of_its_mirror_and_its_certificate_covers_it(own_site):
     source, target = own_site("eu-west"), own_site("eu-north", settings=QUICK | PROMPT | {"myelin.lake.region.name": "us-east"})
     administrator = SitePortal(target).account()

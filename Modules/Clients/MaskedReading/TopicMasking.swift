@@ -45,6 +45,9 @@ package final class TopicMasking: Sendable {
     /// As of the last `refresh`.
     package var registry: RegistryImage? { state.withLock { $0.registry } }
 
+    /// Whether a link may still bring the schemas of records that have arrived.
+    package var awaitsSchemas: Bool { state.withLock { $0.doubts.areAwaited } }
+
     /// Whether `mask` has withheld something that it may show after `resolve`.
     package var hasQuestions: Bool { questions.ids.withLock { !$0.isEmpty } }
 

@@ -28,7 +28,8 @@ package struct SchemaSources {
     func mirror(named name: String) -> Mirror? { image.topic(named: name).flatMap { image.mirror($0.id) } }
 
     func hasForeignIDs(_ topic: String) -> Bool {
-        LinkedSchemaIDs.isMarkedForeign(topic, in: image) || mirror(named: topic)?.hasForeignSchemaIDs(in: image) == true
+        LinkedSchemaIDs.isMarkedForeign(topic, in: image)
+            || mirror(named: topic)?.hasForeignSchemaIDs(in: image) == true
     }
 
     /// Nil unless a link still copies the topic's records and their schemas.

@@ -183,7 +183,8 @@ struct Intake {
         by commit: (((inout LakeHead) -> Void) async throws -> Void)?
     ) async throws {
         let pause = obstacle.map {
-            TablePause($0, "source", "A partition of the topic cannot be read. 'myelin doctor' says why.")
+            $0 as? TablePause
+                ?? TablePause($0, "source", "A partition of the topic cannot be read. 'myelin doctor' says why.")
         }
         let distance = positions.distance(to: partitions.map(\.highWatermark))
         let isComplete = distance == 0 && obstacle == nil

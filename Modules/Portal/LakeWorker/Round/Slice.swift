@@ -24,6 +24,8 @@ struct Slice {
     /// For partitions that send nothing. Tiered storage goes on reading for the next round.
     private static let patience = Duration.seconds(2)
 
+    private struct MissingSchema: Error {}
+
     private let round: TableRound
     private let writer: RowWriter
     private(set) var positions: TablePositions
@@ -58,7 +60,13 @@ struct Slice {
                 switch answer {
                 case .batches(let batches, let next):
                     if next != positions[index] { round.memory.cursor = index + 1 }
-                    if try await !add(batches, of: index, endingAt: next) { (isCut, _) = (true, ended.insert(index)) }
+                    do {
+                        let hasRoom = try await add(batches, of: index, endingAt: next)
+                        if !hasRoom { (isCut, _) = (true, ended.insert(index)) }
+                    } catch is MissingSchema {
+                        let reason = "A record names a schema that the topic's cluster link has not copied yet."
+                        (obstacle, _) = (TablePause(cause: "registry", reason: reason), ended.insert(index))
+                    }
                     if positions[index].offset >= round.topic.partitions[index].lastStableOffset { ended.insert(index) }
                 case .diverged:
                     // The next round compares the log with what is committed, and not with these rows.
@@ -107,7 +115,20 @@ struct Slice {
     }
 
     /// - Returns: Whether the slice has room for more of this partition.
+    /// - Throws: `MissingSchema` after adding the records before one that has to wait.
     private mutating func add(_ batches: [Batch], of index: Int, endingAt end: ReadPosition) async throws -> Bool {
+        let waitedEnd = round.memory.schemaGraces[index]?.waitedEnd(at: .now) ?? .zero
+        let waited = batches.prefix { $0.header.baseOffset < waitedEnd }
+        guard let last = waited.last?.header, last.nextOffset > positions[index].offset else {
+            return try await add(batches, of: index, endingAt: end, isLatest: !round.masking.awaitsSchemas)
+        }
+        let cut = ReadPosition(offset: last.nextOffset, epoch: last.partitionLeaderEpoch)
+        return try await add(Array(waited), of: index, endingAt: cut, isLatest: true)
+    }
+
+    private mutating func add(_ batches: [Batch], of index: Int, endingAt end: ReadPosition, isLatest: Bool)
+        async throws -> Bool
+    {
         let (bytes, first) = (SharedBytes(joining: batches.map(\.bytes)), positions[index].offset)
         var hasRoom: Bool { !isFull && daysByPartition[index, default: []].count < Self.dayCountOfPartitionMax }
         defer {
@@ -119,7 +140,8 @@ struct Slice {
         while !bytes.isEmpty {
             let view = round.masking.view
             let rows = try writer.write(
-                bytes, of: Int32(index), from: positions[index].offset, in: view.scope, view.registry, isLatest: true
+                bytes, of: Int32(index), from: positions[index].offset, in: view.scope, view.registry,
+                isLatest: isLatest
             ) { _ in true }
             guard !round.masking.hasQuestions else {
                 try await round.askRegistry(round.masking.resolve)
@@ -136,10 +158,19 @@ struct Slice {
             refusal = rows.refusal ?? refusal
             origins.formUnion(rows.watchedValues)
             if case .complete = rows.end { break }
-            guard rows.nextOffset > positions[index].offset else {
+            let next = ReadPosition(offset: rows.nextOffset, epoch: rows.lastEpoch ?? .none)
+            let hasMoved = next.offset > positions[index].offset
+            if hasMoved { advance(index, over: batches, to: next) }
+            if case .missingSchema = rows.end {
+                round.memory.schemaGraces[index, default: SchemaGrace()]
+                    .miss(
+                        at: positions[index].offset,
+                        logEnd: max(end.offset, round.topic.partitions[index].highWatermark), at: .now)
+                throw MissingSchema()
+            }
+            guard hasMoved else {
                 throw ClientError(.malformedAnswer, "offset \(rows.nextOffset) of partition \(index) cannot be read")
             }
-            advance(index, over: batches, to: ReadPosition(offset: rows.nextOffset, epoch: rows.lastEpoch ?? .none))
             guard hasRoom else { return false }
             await Task.yield()
         }

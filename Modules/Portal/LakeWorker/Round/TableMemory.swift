@@ -45,6 +45,8 @@ final class TableMemory: @unchecked Sendable {
     var lagSeconds = 0
     /// For each partition, the leader epoch in which its log was last found to continue the table.
     var verifiedEpochs: [Int: LeaderEpoch] = [:]
+    /// By partition.
+    var schemaGraces: [Int: SchemaGrace] = [:]
     /// The partition that gets the first bytes of the next round.
     var cursor = 0
     /// The bytes of rows that one commit may have. It shrinks when DuckDB runs out of memory.
