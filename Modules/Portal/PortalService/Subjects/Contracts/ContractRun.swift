@@ -3,8 +3,8 @@
 internal import Primitives
 internal import Tenancy
 
-/// One attempt at a stored import. It stops at the first step that fails, so the product, whose steps come last, changes
-/// only when its topics are complete.
+/// One attempt at a stored import. It stops at the first step that fails, so the product, whose steps come last,
+/// changes only when its topics are complete.
 ///
 /// An import only goes forward: a client may write to a new topic, or with a new schema, at any moment.
 struct ContractRun {

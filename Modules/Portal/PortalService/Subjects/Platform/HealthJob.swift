@@ -21,6 +21,11 @@ extension Job {
         }
     }
     .paced(.vigilant)
+
+    /// Tells the platform's administrators of a cluster that is not healthy.
+    package static let healthNotices = Job.inEachEnvironment("health", seconds: 2, needs: .account) {
+        try await $0.tellHealth(of: $1)
+    }
 }
 
 private struct HealthWatch {

@@ -5,18 +5,11 @@ internal import Primitives
 internal import Tenancy
 internal import Transport
 
-extension Job {
-    /// Tells the platform's administrators of a cluster that is not healthy.
-    package static let healthNotices = Job.inEachEnvironment("health", seconds: 2, needs: .account) {
-        try await $0.tellHealth(of: $1)
-    }
-}
-
 extension PortalWorker {
     /// A state that passes sooner, as when a broker restarts, is not worth a mail.
     private static let settleMilliseconds: Int64 = 5_000
 
-    fileprivate func tellHealth(of environment: ClusterEnvironment) async throws {
+    func tellHealth(of environment: ClusterEnvironment) async throws {
         let (health, key) = (environment.health, "cluster/\(environment.name)")
         // While the portal's own cluster stores nothing, pages and the API show the notice from memory.
         guard service.environments[0].monitor.writeObstacle == nil, let checkedAt = health.checkedAt,
