@@ -13,7 +13,7 @@ internal import WireProtocol
 package struct TablePositions: Equatable, Sendable {
     private struct Partition: Equatable {
         var next: Offset
-        /// The leader epochs that were read and that a replica may lack, ascending, each with an offset at or before its beginning.
+        /// The leader epochs that a replica may lack, ascending, each with an offset at or before its beginning.
         var epochs: [ReadPosition] = []
     }
 

@@ -91,7 +91,7 @@ extension LakeClaim: Row {
             throw TablePause(
                 cause: "rival",
                 reason: "Another installation with this cluster's id has claimed the lake. A copy of a cluster needs a "
-                    + "myelin.lake.url of its own. If this one replaces the other for good, as a restored backup does, "
+                    + "myelin.lake.url of its own. If this one has replaced the other, as a restored backup does, "
                     + "delete the object \(name) in the lake.")
         }
     }

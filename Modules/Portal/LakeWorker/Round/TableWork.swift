@@ -116,8 +116,8 @@ struct TableWork: Sendable {
             ? .init(promptly: readAt, inBackground: upkeepAt) : .init(inBackground: min(readAt, upkeepAt ?? readAt))
     }
 
-    /// Deletes a dropped table's folder at once, and again after each lease until no file can arrive. It does so at least
-    /// twice, because a worker that has not heard of the drop may put the table back into an outside catalog.
+    /// Deletes a dropped table's folder at once, and again after each lease until no file can arrive. It does so at
+    /// least twice, because a worker that has not heard of the drop may put the table back into an outside catalog.
     private func dispose(of head: LakeHead) async throws -> Next {
         let isLast = memory.disposedAt.map { $0 + tools.lease <= .now } ?? false
         (memory.table, memory.writer) = (nil, nil)
