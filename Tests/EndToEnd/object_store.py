@@ -121,7 +121,7 @@ class Bucket(ThreadingHTTPServer):
         self.fault: Fault | None = None
         # Seconds before each request is passed on.
         self.delay = 0.0
-        # Gets the method and the path of each request, and may hold it back.
+        # Gets the method and the path of each request, and returns true if it has held the request back.
         self.inspect: Callable[[str, str], object] = lambda method, path: None
         # The requests of nodes so far, with those that met a fault, by PUT, GET, LIST and DELETE; and their CONNECTs.
         self.counts: Counter[str] = Counter()
@@ -193,7 +193,9 @@ class _Relay(BaseHTTPRequestHandler):
             return self.answer(*self.pass_on(body))
         bucket.count("LIST" if "list-type=" in self.path else self.command)
         time.sleep(bucket.delay)
-        bucket.inspect(self.command, self.path)
+        if bucket.inspect(self.command, self.path):
+            # The server may have closed the idle connection meanwhile.
+            self.upstream.close()
         # The request then lands, although the node may have given it up.
         while bucket.fault == "hangs":
             time.sleep(briefly(0.02))

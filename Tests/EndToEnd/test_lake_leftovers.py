@@ -110,7 +110,7 @@ def test_an_erasure_waits_for_the_upload_of_a_killed_worker(bucket, case):
             deleted.append(name)
         elif method == "PUT" and name.endswith(".parquet") and not held:
             held.append(name)
-            may_land.wait(PATIENCE)
+            return may_land.wait(PATIENCE)
 
     with ExitStack() as stack:
         stack.callback(may_land.set)

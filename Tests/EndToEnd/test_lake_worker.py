@@ -171,7 +171,7 @@ def test_of_two_workers_that_both_keep_a_table_the_first_to_finish_commits(bucke
             deleted.append(path)
         elif method == "PUT" and path.endswith(".parquet"):
             gates.append(gate := threading.Event())
-            gate.wait(PATIENCE)
+            return gate.wait(PATIENCE)
 
     with ExitStack() as stack:
         portal = stack.enter_context(closing(Portal(**{"myelin.lake.concurrency": 0})))
