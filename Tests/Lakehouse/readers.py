@@ -164,8 +164,6 @@ class Trino(Reader):
                 "connector.name": "iceberg", "iceberg.catalog.type": "rest", "iceberg.rest-catalog.uri": each.uri,
                 "iceberg.rest-catalog.warehouse": each.warehouse, "iceberg.rest-catalog.security": "OAUTH2",
                 "iceberg.rest-catalog.oauth2.token": each.token,
-                # Version 434 fails on a filter by a float or decimal column that was widened.
-                "parquet.ignore-statistics": "true",
             } | ({
                 "hive.s3.endpoint": each.endpoint, "hive.s3.path-style-access": "true", "hive.s3.aws-access-key": KEY_ID,
                 "hive.s3.aws-secret-key": SECRET_KEY} if each.endpoint else {})

@@ -85,7 +85,9 @@ def test_a_filter_that_skips_files_misses_no_row(reader, lakes, tmp_path):
             "_partition = 0 AND _error IS NOT NULL": [row for row in rows if row["_error"]]}
         for name in filter(str.isidentifier, rows[0].keys() - {"_partition"}):
             if kinds := {type(row[name]) for row in rows} & {int, float, Decimal}:
-                where = f"{reader.column.format(name)} < {'25.00' if Decimal in kinds else 25}"
+                # Trino 434 fails on the statistics of such a column that was widened, and uses none for an expression.
+                plus = " + 0" if isinstance(reader, Trino) and kinds & {float, Decimal} else ""
+                where = f"{reader.column.format(name)}{plus} < {'25.00' if Decimal in kinds else 25}"
                 filters[where] = [row for row in rows if row[name] is not None and row[name] < 25]
         for where, expected in filters.items():
             offsets = [row["_offset"] for row in reader.rows(lake.catalog, table, where)]
