@@ -332,6 +332,24 @@ def test_a_mirror_shows_no_record_before_its_link_has_copied_the_schema(own_site
     assert rows(table, "payload") == [b"", tag + b"\x06ann\0"]
 
 
+@pytest.mark.long
+@pytest.mark.timeout(600)
+def test_a_table_gives_up_on_a_schema_only_when_the_link_has_looked_for_it(own_site):
+    source, target = own_site(), own_site(settings=QUICK | PROMPT)
+    administrator, tables = SitePortal(target).account(), {}
+    for name in ("paused", "running"):
+        links.create(source, name)
+        links.produce(source, name, [b"plain", b"\0\0\0\0\x63unknown"])
+        links.link(target, source, name, name)
+        links.until_mirrored(source, target, name)
+        until(lambda: administrator.get(f"topics/{name}").ok, "the portal lists the mirror")
+        tables[name] = Table(administrator, name)
+        tables[name].until(records=1)
+    target.myelin("link", "pause", "paused")
+    tables["running"].until(4 * PATIENCE, state="current", records=2)
+    assert "has not copied" in str(tables["paused"].until(state="stopped", records=1))
+
+
 def test_a_source_knows_the_table_of_its_mirror_and_its_certificate_covers_it(own_site):
     source, target = own_site("eu-west"), own_site("eu-north", settings=QUICK | PROMPT | {"myelin.lake.region.name": "us-east"})
     administrator = SitePortal(target).account()

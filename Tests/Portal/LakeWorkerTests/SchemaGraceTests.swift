@@ -4,13 +4,18 @@ import LakeWorker
 import Primitives
 import Testing
 
-@Test("one wait for schemas covers the records that had arrived, and later ones get their own")
+@Test("a wait for schemas covers the records that had arrived, and ends only when the link has looked again")
 func schemaGrace() {
     var grace = SchemaGrace()
-    let start = ContinuousClock.now
-    grace.miss(at: Offset(3), logEnd: Offset(10), at: start)
-    grace.miss(at: Offset(5), logEnd: Offset(20), at: start + .seconds(100))
-    #expect([119, 120].map { grace.waitedEnd(at: start + .seconds($0)) } == [.zero, Offset(10)])
-    grace.miss(at: Offset(10), logEnd: Offset(20), at: start + .seconds(121))
-    #expect([240, 241].map { grace.waitedEnd(at: start + .seconds($0)) } == [.zero, Offset(20)])
+    func miss(_ offset: Int64, at time: Int64) -> Bool {
+        grace.miss(at: Offset(offset), logEnd: Offset(offset + 7), at: Timestamp(time))
+    }
+    func waitedEnd(copiedAt time: Int64) -> Int64 {
+        grace.linkCopiedAll(at: Timestamp(time))
+        return grace.waitedEnd.rawValue
+    }
+    #expect([miss(3, at: 0), miss(5, at: 89_000), miss(5, at: 900_000)] == [false, false, true])
+    #expect([waitedEnd(copiedAt: 1_000), waitedEnd(copiedAt: 900_000)] == [0, 10])
+    #expect([miss(10, at: 901_000)] == [false])
+    #expect([waitedEnd(copiedAt: 902_000), waitedEnd(copiedAt: 991_000)] == [10, 17])
 }

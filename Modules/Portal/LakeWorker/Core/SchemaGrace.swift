@@ -7,18 +7,24 @@ package import Primitives
 /// One wait covers all records that a partition has when it begins, so the table makes progress even if no record has a
 /// known schema.
 package struct SchemaGrace {
-    private static let duration = Duration.seconds(120)
+    /// A node of the source's registry can lag, the link can take 30 s to notice, and two clocks can differ.
+    private static let milliseconds: Int64 = 90_000
 
-    private var wait: (end: Offset, start: ContinuousClock.Instant)?
+    /// The records below this offset have had their wait.
+    package private(set) var waitedEnd = Offset.zero
+    private var wait: (end: Offset, until: Timestamp)?
 
     package init() {}
 
-    /// The records below this offset have had their wait.
-    package func waitedEnd(at now: ContinuousClock.Instant) -> Offset {
-        wait.flatMap { now - $0.start >= Self.duration ? $0.end : nil } ?? .zero
+    /// - Returns: Whether the link could have ended the wait by now.
+    package mutating func miss(at offset: Offset, logEnd: Offset, at now: Timestamp) -> Bool {
+        if let wait, offset < wait.end { return now >= wait.until }
+        wait = (max(logEnd, offset.next), now.advanced(byMilliseconds: Self.milliseconds))
+        return false
     }
 
-    package mutating func miss(at offset: Offset, logEnd: Offset, at now: ContinuousClock.Instant) {
-        if offset >= wait?.end ?? .zero { wait = (max(logEnd, offset.next), now) }
+    /// Time alone ends no wait, or a paused link would cost the table valid records.
+    package mutating func linkCopiedAll(at time: Timestamp) {
+        if let wait, time >= wait.until { waitedEnd = wait.end }
     }
 }

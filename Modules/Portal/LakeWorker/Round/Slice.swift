@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminClient
 internal import AdminProtocol
 internal import Iceberg
 internal import LakeRows
@@ -117,7 +118,7 @@ struct Slice {
     /// - Returns: Whether the slice has room for more of this partition.
     /// - Throws: `MissingSchema` after adding the records before one that has to wait.
     private mutating func add(_ batches: [Batch], of index: Int, endingAt end: ReadPosition) async throws -> Bool {
-        let waitedEnd = round.memory.schemaGraces[index]?.waitedEnd(at: .now) ?? .zero
+        let waitedEnd = round.memory.schemaGraces[index]?.waitedEnd ?? .zero
         let waited = batches.prefix { $0.header.baseOffset < waitedEnd }
         guard let last = waited.last?.header, last.nextOffset > positions[index].offset else {
             return try await add(batches, of: index, endingAt: end, isLatest: !round.masking.awaitsSchemas)
@@ -162,10 +163,7 @@ struct Slice {
             let hasMoved = next.offset > positions[index].offset
             if hasMoved { advance(index, over: batches, to: next) }
             if case .missingSchema = rows.end {
-                round.memory.schemaGraces[index, default: SchemaGrace()]
-                    .miss(
-                        at: positions[index].offset,
-                        logEnd: max(end.offset, round.topic.partitions[index].highWatermark), at: .now)
+                try await noteMissingSchema(in: index, fetchedUntil: end.offset)
                 throw MissingSchema()
             }
             guard hasMoved else {
@@ -176,6 +174,20 @@ struct Slice {
         }
         advance(index, over: batches, to: end)
         return hasRoom || end.offset >= round.topic.partitions[index].lastStableOffset
+    }
+
+    private func noteMissingSchema(in index: Int, fetchedUntil end: Offset) async throws {
+        let logEnd = max(end, round.topic.partitions[index].highWatermark)
+        let isDue = round.memory.schemaGraces[index, default: SchemaGrace()]
+            .miss(at: positions[index].offset, logEnd: logEnd, at: .now)
+        guard isDue else { return }
+        // A topic that is no mirror itself holds copies of one, such as dead letters.
+        var request = Admin.LinkStatusRequest()
+        (request.names, request.topics) = (round.topic.mirror.map { [$0.link] } ?? [], [round.topic.name])
+        let times = try await round.source.admin.linkStatus(request).links
+            .filter { $0.state != .idle && $0.parts.contains("schemas") }
+            .map { link in link.duties.first { $0.duty == "schemas" }?.successTime ?? Timestamp.none }
+        if let time = times.min() { round.memory.schemaGraces[index]?.linkCopiedAll(at: time) }
     }
 
     /// Notes where each epoch begins, so that an unclean election takes no more rows than the log has lost.
