@@ -94,8 +94,8 @@ def test_people_are_found_and_erased_in_a_table_after_their_records_have_left_th
     order = erase(node, topic, "nobody", "ann-canary")
     assert (order["verdict"]["result"], order["notFound"]) == ("passed", [1]), order
     assert "ann-canary" not in stored(table.folder()) and "bob-canary" in stored(table.folder())
-    vouched, _, _ = node.myelin("erase", "certificate", order["id"]).stdout.partition("This certificate cannot vouch for")
-    assert f"table {table.name}-" in vouched
+    vouched, _, limits = node.myelin("erase", "certificate", order["id"]).stdout.partition("This certificate cannot vouch for")
+    assert f"table {table.name}-" in vouched and "suspended for over an hour" in limits
 
     export = make(officer, "export", "bob-canary")
     assert finished(officer, export)["state"] == "done"

@@ -48,8 +48,7 @@ enum ErasureCertificate {
         let versions = progress.deletedVersionCount.map { ["old versions of objects: \($0) deleted"] } ?? []
         let hasTable = progress.confirmations.contains { $0.cluster == TopicCopy.lakeCluster }
         let leftovers =
-            "Files that a killed lake worker has left: in its data folder until it starts again, and in the lake if it "
-            + "uploaded them after the table was erased. No table serves them."
+            "A file that a lake worker uploads after it was suspended for over an hour. No table serves it."
         let named = Set(progress.gaps.map(\.sentence))
         let sections: [(String, [String])] = [
             ("Not erased", progress.gaps.filter { $0.kind == .remains }.map(\.sentence)),
