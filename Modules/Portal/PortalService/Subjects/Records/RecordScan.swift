@@ -170,7 +170,7 @@ struct RecordScan {
             // Binary keys, and small binary numbers, often look like tags.
             if schema == nil, missing.part == .value, missing.tag != .id(SchemaID(rawValue: 0)) {
                 warn(
-                    "Some records seem to name a schema that was deleted or that you may not see, and were not decoded."
+                    "Some records seem to name a schema that was deleted, that a cluster link has not copied yet or that you may not see, and were not decoded."
                 )
             }
         } catch {
