@@ -10,7 +10,7 @@ SCRIPTS = [
     "infra/container/verify", "infra/container/verify-sources", "infra/local/cluster", "infra/kubernetes/check.py",
     "infra/package/advisories", "infra/package/bill-of-materials", "infra/package/relocate", "infra/container/image"]
 ACTIONLINT = ROOT / ".build/actionlint/bin/actionlint"
-BENCHMARKS = ["changes", "groups", "link", "neighbour", "pages", "queues", "tier", "usage", "run", "Driver"]
+BENCHMARKS = ["changes", "groups", "idle", "lake", "link", "neighbour", "pages", "queues", "tier", "usage", "run", "Driver"]
 
 
 def git(*words: str) -> list[str]:
