@@ -45,14 +45,16 @@ def rows(table, *columns):
     return [tuple(row[name] for name in columns) if len(columns) > 1 else row[columns[0]] for row in found]
 
 
-def write(node, topic, *people):
+def write(node, topic, *people, timestamp=0):
     """Avro records whose keys are their customers."""
     schema = Registry(node.registry).register(f"{topic}-value", record("Sale", "customer", "card"))
-    producer = Producer({"bootstrap.servers": node.bootstrap})
+    errors = []
+    producer = Producer({"bootstrap.servers": node.bootstrap, "on_delivery": lambda error, _: errors.append(error)})
     for person in people:
         fields = b"".join(bytes([2 * len(text)]) + text.encode() for text in (person, f"card of {person}"))
-        producer.produce(topic, b"\0" + schema.to_bytes(4) + fields, person, headers={"paid": f"card of {person}"})
-    assert producer.flush(PATIENCE) == 0
+        value, headers = b"\0" + schema.to_bytes(4) + fields, {"paid": f"card of {person}"}
+        producer.produce(topic, value, person, headers=headers, timestamp=timestamp)
+    assert producer.flush(PATIENCE) == 0 and errors == [None] * len(people)
 
 
 def filled(node, team, *people, **more):

@@ -26,7 +26,8 @@ def test_a_stored_table_keeps_its_rows_masks_and_offsets(own_node, tmp_path):
     table = Table(account, topic)
     assert answered(account.post("sql", {"query": expected["query"]}))["rows"] == expected["rows"]
 
-    write(node, topic, "eve")
+    # The broker refuses a timestamp that is an hour ahead of its own clock.
+    write(node, topic, "eve", timestamp=int(WRITTEN_AT.timestamp()) * 1_000)
     table.until(state="current", records=4, gaps=[])
     assert str(table.load().metadata.table_uuid) == expected["uuid"]
     assert erase(node, topic, "bob-canary")["verdict"]["result"] == "passed"
