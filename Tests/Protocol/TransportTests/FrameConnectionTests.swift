@@ -161,6 +161,19 @@ struct FrameConnectionTests {
         }
     }
 
+    @Test("a loop that has lost its last connection watches the deadlines of the next")
+    func sweepsAgain() async throws {
+        var limits = ConnectionLimits()
+        limits.idleMilliseconds = 100
+        try await withListener(limits: limits) { listener, _, _ in
+            for _ in 0..<3 {
+                let silent = try TestClient(port: listener.address.port)
+                #expect(await silent.isEnded())
+                try await Task.sleep(for: .milliseconds(400))
+            }
+        }
+    }
+
     @Test("responses to frames that came together leave after all of them were handled")
     func coalesces() async throws {
         try await withListener { listener, group, journal in

@@ -7,8 +7,9 @@ internal import Primitives
 struct ConnectionTable {
     static let noPosition = -1
     private(set) var all: [FrameConnection] = []
+    fileprivate var isSwept = false
 
-    mutating func add(_ connection: FrameConnection) {
+    fileprivate mutating func add(_ connection: FrameConnection) {
         precondition(connection.position == Self.noPosition, "connection \(connection.id) opened twice")
         connection.position = all.count
         all.append(connection)
@@ -28,12 +29,23 @@ extension ShardLoop {
     /// The interval between checks for idle and stalled connections, and so the precision of their deadlines.
     static let sweepMilliseconds: Int64 = 250
 
-    /// Looks for connections past a deadline, for the life of the loop.
-    func sweepConnectionsForever() {
+    func add(_ connection: FrameConnection) {
+        connections.add(connection)
+        guard !connections.isSwept else { return }
         coarseNow = now
-        reviewOverdraft()
-        for connection in connections.all { connection.checkDeadlines(at: coarseNow) }
-        schedule(afterMilliseconds: Self.sweepMilliseconds) { self.sweepConnectionsForever() }
+        scheduleSweep()
+    }
+
+    /// Looks for connections past a deadline, until the loop has no connection.
+    private func scheduleSweep() {
+        connections.isSwept = !connections.all.isEmpty
+        guard connections.isSwept else { return }
+        schedule(afterMilliseconds: Self.sweepMilliseconds) { [self] in
+            coarseNow = now
+            reviewOverdraft()
+            for connection in connections.all { connection.checkDeadlines(at: coarseNow) }
+            scheduleSweep()
+        }
     }
 
     /// Cuts every connection, then calls `done`.

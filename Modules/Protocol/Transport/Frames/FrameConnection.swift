@@ -315,7 +315,7 @@ extension FrameConnection {
     func open(_ context: ChannelHandlerContext, handler: any FrameHandler) {
         self.context = context
         self.handler = handler
-        loop.connections.add(self)
+        loop.add(self)
         loop.counters.openCount += 1
         handler.opened(self)
         loop.roundHasWork()

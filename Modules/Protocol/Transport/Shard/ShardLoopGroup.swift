@@ -23,11 +23,8 @@ public final class ShardLoopGroup: Sendable {
             return ShardLoop(index: index, eventLoop: eventLoop, credentials: credentials)
         }
         let processors = pinned ? Processors.allowed() : []
-        for loop in loops {
-            loop.execute {
-                if !processors.isEmpty { Processors.bindThread(to: processors[loop.index % processors.count]) }
-                loop.sweepConnectionsForever()
-            }
+        for loop in loops where !processors.isEmpty {
+            loop.execute { Processors.bindThread(to: processors[loop.index % processors.count]) }
         }
     }
 
