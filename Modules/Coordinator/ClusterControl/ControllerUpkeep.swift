@@ -31,8 +31,8 @@ public struct ControllerUpkeep: Sendable {
         if now >= balanceDeadline(settings) {
             lastBalance = now
             tasks.append(.raiseInternalReplication(RaiseInternalReplication()))
-            let evens = settings[.balanceEnabled]
-            if evens || image.brokers().contains(where: \.isDraining) {
+            let (evens, brokers) = (settings[.balanceEnabled], image.brokers())
+            if brokers.count > 1, evens || brokers.contains(where: \.isDraining) {
                 let moveCountMax = settings[.balanceMovesMax]
                 tasks.append(.balance(BalanceStep(moveCountMax: moveCountMax, evens: evens)))
             }

@@ -42,8 +42,11 @@ public final class MetadataController: ControllerPort {
         } catch { throw .folder(error) }
         let member = QuorumMember(id: node, directory: folder.directory, host: "", port: 0, cluster: folder.clusterID)
         let time = ControllerTime(now: now, wallClock: wallClock)
+        // No follower needs heartbeats. They only show that the process was paused, before that ends a session.
+        var limits = RaftLimits()
+        limits.heartbeatIntervalMilliseconds = Int64(settings[.brokerSessionTimeoutMilliseconds]) / 2
         quorum = try QuorumController(
-            opening: disk, member: member, settings: settings, entropy: entropy, port: peers, at: time)
+            opening: disk, member: member, settings: settings, limits: limits, entropy: entropy, port: peers, at: time)
         self.disk = disk
         lastNow = now
         guard quorum.voters.count == 1, quorum.voters.contains(member.voter.key) else {

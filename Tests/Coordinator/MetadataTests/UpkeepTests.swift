@@ -21,7 +21,7 @@ struct UpkeepTests {
 
     @Test("each chore comes once an interval, and none before its first one is over")
     func intervals() throws {
-        let deciding = try Deciding()
+        let deciding = try Deciding(brokers: [(1, nil), (2, nil)])
         let settings = BrokerSettings()
         var upkeep = ControllerUpkeep(start: at(100))
         #expect(upkeep.nextDeadline(settings: settings) == at(130))
@@ -32,6 +32,9 @@ struct UpkeepTests {
         #expect(
             names(upkeep.due(on: deciding.image, settings: settings, at: at(400))) == ["RebalanceLeaders"] + balance)
         #expect(upkeep.nextDeadline(settings: settings) == at(430))
+        // One broker has nothing to balance.
+        let alone = try Deciding().image
+        #expect(names(upkeep.due(on: alone, settings: settings, at: at(430))) == ["RaiseInternalReplication"])
     }
 
     @Test("with balancing and leader balancing off, draining goes on")

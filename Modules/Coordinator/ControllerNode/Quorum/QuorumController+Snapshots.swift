@@ -58,8 +58,8 @@ extension QuorumController {
             return false
         }
         guard
-            isSnapshotOverdue || recordCountSinceSnapshot >= settings[.metadataSnapshotRecords]
-                || byteCount >= Int64(settings[.metadataSnapshotBytes])
+            isSnapshotOverdue || recordCountSinceSnapshot >= snapshotInterval.recordCount
+                || byteCount >= snapshotInterval.byteCount
         else { return false }
         // Reset even if the snapshot fails, so that a full disk is not retried after every command.
         recordCountSinceSnapshot = 0

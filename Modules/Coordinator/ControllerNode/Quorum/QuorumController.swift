@@ -69,6 +69,8 @@ public final class QuorumController {
     public let member: QuorumMember
     /// The static settings given at start.
     public let settings: BrokerSettings
+    /// Each turn compares these, and reading a setting parses its text.
+    let snapshotInterval: (recordCount: Int, byteCount: Int64)
     /// The broker whose dynamic settings apply here: this node if it is standalone, and otherwise none, because a
     /// broker with the same id is a different process.
     var broker: NodeID {
@@ -153,6 +155,7 @@ public final class QuorumController {
             disk, voters: voters ?? VoterSet([member.voter]), at: time.wallClock)
         self.member = member
         self.settings = settings
+        snapshotInterval = (settings[.metadataSnapshotRecords], Int64(settings[.metadataSnapshotBytes]))
         self.port = port
         self.time = time
         store = opened.store
