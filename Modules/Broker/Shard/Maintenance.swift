@@ -93,6 +93,6 @@ package struct Maintenance {
 
     /// The size of the removed segments that wait for `purge`. On a full disk they are deleted first.
     package var removedByteCount: Int64 {
-        shard.partitions.values.reduce(0) { $0 + $1.log.removedByteCount(on: shard.disk) }
+        shard.partitions.values.reduce(0) { $0 + $1.inspectLog { $0.removedByteCount(on: shard.disk) } }
     }
 }

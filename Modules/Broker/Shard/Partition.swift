@@ -64,6 +64,7 @@ package final class Partition {
     func inspectLog<Value>(_ read: (inout PartitionLog) -> Value) -> Value { read(&log) }
 
     var journalPosition: Int64? { inspectLog { $0.journalPosition } }
+    package var byteCount: Int64 { inspectLog { $0.byteCount } }
 
     /// With `write.caching`, a synchronize starts once this many bytes are unsynchronized. A larger synchronize would
     /// hold up the other partitions on the disk.

@@ -6,8 +6,8 @@ internal import Primitives
 /// The partitions whose staged appends begin a segment. A shard writes a few of them and then pauses for a millisecond,
 /// so that the rounds of other clients are free of them. Topics take turns, so that a large one delays no other.
 ///
-/// Each new segment brings up to four syncs, and another client's sync waits for those at the device. So the shard
-/// begins only one segment between two pauses while it has such a client.
+/// Each new segment brings up to four syncs. So the shard begins only one segment between two pauses while other
+/// clients need the disk.
 struct RollQueue {
     /// How long an ordinary append counts as a sign of other clients.
     private static let courtesyMilliseconds: Int64 = 100

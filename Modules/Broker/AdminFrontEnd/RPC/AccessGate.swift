@@ -99,7 +99,7 @@ struct GuardedMethods {
 
 extension NodeHandle {
     fileprivate func access(of client: ClientIdentity) async throws(RPCError) -> ClientAccess {
-        guard identity.settings.accessPolicy != nil || client.proof != .none else {
+        guard hasAuthorizer || client.proof != .none else {
             return ClientAccess(client: client, authorizer: nil)
         }
         let (authorizer, hasEnded) = await ask { $1(($0.authorizer, $0.image.security.hasEnded(loginOf: client))) }

@@ -5,6 +5,7 @@ internal import ClusterControl
 internal import ClusterSecurity
 internal import Metadata
 internal import Primitives
+internal import Shard
 internal import WireProtocol
 
 /// Spreads replicas and leaders over the brokers.

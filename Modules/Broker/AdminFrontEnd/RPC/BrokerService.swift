@@ -61,7 +61,7 @@ struct BrokerService: RPCSubject {
 }
 
 extension Admin.ReplicaState {
-    fileprivate init(_ state: PartitionState) {
+    fileprivate init(_ state: ReplicaFigures) {
         self.init()
         topicID = state.id.topic
         partition = state.id.index

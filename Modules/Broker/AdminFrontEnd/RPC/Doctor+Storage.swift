@@ -87,7 +87,7 @@ extension Doctor {
         return found + [gap]
     }
 
-    private func damaged(_ state: PartitionState) -> Admin.Finding {
+    private func damaged(_ state: ReplicaFigures) -> Admin.Finding {
         let ranges = state.damages.map { "\($0.offsets.lowerBound) to \($0.offsets.upperBound - 1)" }
             .joined(separator: ", ")
         let name = facts.view.place(of: state.id)

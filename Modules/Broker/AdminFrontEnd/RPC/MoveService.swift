@@ -5,6 +5,7 @@ internal import ClusterControl
 internal import KafkaProtocol
 internal import Metadata
 internal import Primitives
+internal import Shard
 internal import WireProtocol
 
 /// Starts, cancels and lists partition reassignments.

@@ -5,6 +5,7 @@ internal import ClusterControl
 internal import ControllerNode
 internal import Metadata
 internal import Primitives
+internal import Settings
 internal import Shard
 internal import Synchronization
 internal import Transport
@@ -15,6 +16,7 @@ final class NodeHandle: Sendable {
     let shards: ShardSet
     let identity: BrokerIdentity
     let peers: PeerBrokers
+    let hasAuthorizer: Bool
     /// Where the RPC server answers, known once it listens.
     let address = Mutex<NetworkAddress?>(nil)
     let portals = Mutex(PortalBoard())
@@ -23,6 +25,7 @@ final class NodeHandle: Sendable {
 
     init(shards: ShardSet, identity: BrokerIdentity, peers: PeerBrokers) {
         (self.shards, self.identity, self.peers) = (shards, identity, peers)
+        hasAuthorizer = identity.settings.accessPolicy != nil
     }
 
     /// Time, chance and new tasks. A service that takes them from elsewhere cannot run in the simulator.

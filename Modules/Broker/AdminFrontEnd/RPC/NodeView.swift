@@ -9,51 +9,6 @@ internal import Shard
 internal import StorageEngine
 internal import WireProtocol
 
-/// What a broker says of one of its replicas.
-struct PartitionState: Sendable {
-    let id: PartitionID
-    let isLeader: Bool
-    let logStartOffset: Offset
-    let highWatermark: Offset
-    let lastStableOffset: Offset
-    let logEndOffset: Offset
-    let byteCount: Int64
-    let bytesInPerSecond: Int64
-    let bytesOutPerSecond: Int64
-    /// Whether the log is out of service until it is opened again.
-    let isFailed: Bool
-    /// The damaged ranges. Always empty for the replicas of other brokers.
-    let damages: [LogDamage]
-
-    init(_ partition: Partition) {
-        id = partition.id
-        isLeader = partition.isLeader
-        logStartOffset = partition.startOffset
-        highWatermark = partition.highWatermark
-        lastStableOffset = partition.lastStableOffset
-        logEndOffset = partition.log.logEndOffset
-        byteCount = partition.log.byteCount
-        bytesInPerSecond = partition.isLeader ? partition.traffic.rates.bytesInPerSecond : 0
-        bytesOutPerSecond = partition.isLeader ? partition.traffic.rates.bytesOutPerSecond : 0
-        damages = partition.log.damages
-        if case .failed = partition.log.state { isFailed = true } else { isFailed = false }
-    }
-
-    init(_ replica: Admin.ReplicaState) {
-        id = PartitionID(topic: replica.topicID, index: replica.partition)
-        isLeader = replica.isLeader
-        logStartOffset = replica.logStartOffset
-        highWatermark = replica.highWatermark
-        lastStableOffset = replica.lastStableOffset
-        logEndOffset = replica.logEndOffset
-        byteCount = replica.byteCount
-        bytesInPerSecond = replica.bytesInPerSecond
-        bytesOutPerSecond = replica.bytesOutPerSecond
-        isFailed = replica.isFailed
-        damages = []
-    }
-}
-
 /// A snapshot of the metadata and of the replicas on this broker, and optionally on the others. Responses that combine
 /// the two are built from it.
 struct NodeView: Sendable {
@@ -64,30 +19,30 @@ struct NodeView: Sendable {
     let directory: DirectoryHealth
     let wallClock: Timestamp
     /// The replicas on this broker.
-    let partitions: [PartitionID: PartitionState]
+    let partitions: [PartitionID: ReplicaFigures]
     /// The answer or error from each other broker. Empty if they were not asked.
     var others: [NodeID: Result<OtherBroker, RPCError>] = [:]
 
-    init(_ shard: BrokerShard, _ states: [PartitionState]) {
+    init(_ shard: BrokerShard, _ partitions: [PartitionID: ReplicaFigures]) {
         node = shard.node
         image = shard.image
         imageOffset = shard.imageOffset
         configs = shard.configs
         directory = shard.directory
         wallClock = shard.wallClock
-        partitions = Dictionary(uniqueKeysWithValues: states.map { ($0.id, $0) })
+        self.partitions = partitions
     }
 }
 
 /// What another broker said of itself.
 struct OtherBroker: Sendable {
     let state: Admin.BrokerStateResponse
-    let partitions: [PartitionID: PartitionState]
+    let partitions: [PartitionID: ReplicaFigures]
 
     init(_ state: Admin.BrokerStateResponse) {
         self.state = state
         partitions = Dictionary(
-            state.partitions.map { PartitionState($0) }.map { ($0.id, $0) }, uniquingKeysWith: { $1 })
+            state.partitions.map { ReplicaFigures($0) }.map { ($0.id, $0) }, uniquingKeysWith: { $1 })
     }
 }
 
@@ -95,15 +50,8 @@ extension NodeHandle {
     /// A view of this broker's replicas of `topics`, or of all topics if that is nil.
     func ownView(of topics: Set<String>? = nil) async -> NodeView {
         await ask { shard, reply in
-            guard topics != [] else { return reply(NodeView(shard, [])) }
-            shard.askAll({ shard, reply in
-                reply(
-                    (topics.map(shard.partitions(ofTopics:)) ?? Array(shard.partitions.values)).map {
-                        PartitionState($0)
-                    })
-            }) { (states: [[PartitionState]]) in
-                reply(NodeView(shard, states.flatMap(\.self)))
-            }
+            guard topics != [] else { return reply(NodeView(shard, [:])) }
+            ReplicaFigures.collect(of: topics, from: shard) { reply(NodeView(shard, $0)) }
         }
     }
 
@@ -134,14 +82,14 @@ extension NodeHandle {
 
 extension NodeView {
     /// What a broker says of a replica, where it said anything.
-    func state(of id: PartitionID, on broker: NodeID) -> PartitionState? {
+    func state(of id: PartitionID, on broker: NodeID) -> ReplicaFigures? {
         if broker == node.id { return partitions[id] }
         guard case .success(let other)? = others[broker] else { return nil }
         return other.partitions[id]
     }
 
     /// What the leader of a partition says of it.
-    func state(of id: PartitionID) -> PartitionState? {
+    func state(of id: PartitionID) -> ReplicaFigures? {
         image.partition(id).flatMap { state(of: id, on: $0.leader) }
     }
 
@@ -215,7 +163,7 @@ extension NodeView {
     }
 
     /// What the leader of each partition of a topic says of it; nil where none answers.
-    func states(of topic: TopicImage) -> [PartitionState?] {
+    func states(of topic: TopicImage) -> [ReplicaFigures?] {
         topic.partitions.indices.map {
             state(of: PartitionID(topic: topic.id, index: PartitionIndex(Int32($0))))
         }

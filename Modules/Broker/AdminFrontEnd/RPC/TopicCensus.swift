@@ -52,7 +52,7 @@ extension NodeHandle {
             if let known = lastSize.withLock({ $0 }), now.milliseconds(since: known.at) < Self.sizeMilliseconds {
                 return reply((known.byteCount, free))
             }
-            shard.askAll({ shard, reply in reply(shard.partitions.values.map { $0.log.byteCount }) }) {
+            shard.askAll({ shard, reply in reply(shard.partitions.values.map { $0.byteCount }) }) {
                 (sizes: [[Int64]]) in
                 let byteCount = sizes.reduce(0) { $1.reduce($0, +) }
                 let isLarge = sizes.reduce(0) { $0 + $1.count } > Self.freshSizeReplicaCountMax

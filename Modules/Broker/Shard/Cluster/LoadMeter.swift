@@ -91,14 +91,18 @@ package struct LoadReporter {
     /// out, because the controller still has the previous leader's figures.
     static func measure(on shard: BrokerShard) -> (loads: [PartitionLoad], closedSegmentCount: Int) {
         let now = shard.now
-        let loads: [PartitionLoad] = shard.partitions.values.filter(\.isLeader).compactMap { partition in
+        var (loads, closedSegmentCount) = ([PartitionLoad](), 0)
+        loads.reserveCapacity(shard.partitions.count)
+        for partition in shard.partitions.values {
+            closedSegmentCount += partition.inspectLog { $0.closedSegmentCount }
+            guard partition.isLeader else { continue }
             partition.traffic.sampleRates(at: now)
-            guard partition.traffic.rates.isKnown else { return nil }
-            return PartitionLoad(
-                partition: partition.id, bytes: partition.inspectLog { $0.byteCount },
-                bytesInPerSecond: partition.traffic.rates.bytesInPerSecond,
-                bytesOutPerSecond: partition.traffic.rates.bytesOutPerSecond)
+            guard case let rates = partition.traffic.rates, rates.isKnown else { continue }
+            loads.append(
+                PartitionLoad(
+                    partition: partition.id, bytes: partition.byteCount, bytesInPerSecond: rates.bytesInPerSecond,
+                    bytesOutPerSecond: rates.bytesOutPerSecond))
         }
-        return (loads, shard.partitions.values.reduce(0) { $0 + $1.inspectLog { $0.closedSegmentCount } })
+        return (loads, closedSegmentCount)
     }
 }

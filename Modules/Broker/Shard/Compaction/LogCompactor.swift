@@ -172,6 +172,9 @@ extension Partition {
 
     /// Nil when the log is not compacted.
     func compactionStatus(at wall: Timestamp) -> CompactionStatus? {
-        compactsLocally && !mirror.awaitsFailback ? log.compactionStatus(at: wall, below: lastStableOffset) : nil
+        guard inspectLog({ $0.configuration.compaction != nil }), compactsLocally, !mirror.awaitsFailback else {
+            return nil
+        }
+        return log.compactionStatus(at: wall, below: lastStableOffset)
     }
 }

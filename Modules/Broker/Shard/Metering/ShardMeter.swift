@@ -48,7 +48,7 @@ package final class ShardMeter {
 
     private func sample(_ partition: Partition, isLast: Bool) {
         let sample = WriteMeter.Sample(
-            highWatermark: partition.highWatermark, byteCount: partition.log.byteCount,
+            highWatermark: partition.highWatermark, byteCount: partition.byteCount,
             tieredByteCount: partition.tier.pointer?.byteCount ?? 0,
             followers: Followers(of: partition, on: shard), now: shard.now)
         if let fact = partition.traffic.meter?.takeFact(sample, isLast: isLast) { add(fact, of: partition) }
