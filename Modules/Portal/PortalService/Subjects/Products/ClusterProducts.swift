@@ -54,14 +54,11 @@ struct ClusterProducts: ClusterPart {
         return try await cluster.within(cluster.ifHealthy(.topicFacts)) {
             async let hasRegistry = cluster.schemas.hasRegistry()
             let described = try await admin.describeTopics(topics.map(\.name)).filter { $0.error?.code != .notFound }
-            return try await withThrowingTaskGroup(of: ProductFacts.Topic.self) {
-                [hasSchemas = try await hasRegistry] in
-                for live in described {
-                    let isExempt = topics.contains { $0.name == live.name && $0.exception != nil }
-                    $0.addTask { try await facts(of: live, isExempt: isExempt, hasSchemas: hasSchemas) }
-                }
-                return try await $0.reduce(into: [:]) { $0[$1.name] = $1 }
+            let found = try await described.mapConcurrently { [hasSchemas = try await hasRegistry] live in
+                let isExempt = topics.contains { $0.name == live.name && $0.exception != nil }
+                return try await facts(of: live, isExempt: isExempt, hasSchemas: hasSchemas)
             }
+            return found.reduce(into: [:]) { $0[$1.name] = $1 }
         }
     }
 

@@ -28,18 +28,14 @@ struct ClusterTerms: ClusterPart {
         try cluster.requireAnswers()
         return try await cluster.within(cluster.ifHealthy(.topicFacts)) {
             let hasRegistry = try await asksRegistry ? cluster.schemas.hasRegistry() : false
-            return try await withThrowingTaskGroup(of: [Promise].self) { group in
-                for (topic, entries) in try await configs(of: topics) {
-                    group.addTask {
-                        var promises = Self.promises(of: topic, in: entries.mapValues { $0.value ?? "" })
-                        for part in RecordPart.allCases where asksRegistry {
-                            promises += try await schema(part, of: topic, against: terms, hasRegistry: hasRegistry)
-                        }
-                        return promises
-                    }
+            let promises = try await configs(of: topics).mapConcurrently { topic, entries in
+                var promises = Self.promises(of: topic, in: entries.mapValues { $0.value ?? "" })
+                for part in RecordPart.allCases where asksRegistry {
+                    promises += try await schema(part, of: topic, against: terms, hasRegistry: hasRegistry)
                 }
-                return try await group.reduce([], +)
+                return promises
             }
+            return promises.flatMap(\.self)
         }
     }
 
