@@ -19,6 +19,13 @@ extension TableRows {
         return try String.fetchAll(database.cachedStatement(sql: sql), arguments: [kind, value])
     }
 
+    /// Ids of the rows of a kind that begin with `prefix`, in order. Unlike a condition, this reads no other id.
+    public func ids(_ kind: String, beginningWith prefix: String) throws -> [String] {
+        // No text in UTF-8 has the byte FF.
+        let sql = "SELECT id FROM rows WHERE kind = ?1 AND id >= ?2 AND id < ?2 || x'FF' ORDER BY id"
+        return try String.fetchAll(database.cachedStatement(sql: sql), arguments: [kind, prefix])
+    }
+
     /// Ids of the rows of a kind that meet a condition.
     public func ids(
         _ kind: String, where condition: RowCondition, in order: RowOrder = .byID, from start: Int = 0,

@@ -89,6 +89,20 @@ struct TableIndexTests {
         }
     }
 
+    @Test("a prefix selects ids whatever follows it")
+    func prefixes() async throws {
+        try await inFolder { settings in
+            let index = try await filled(settings)
+            let rows = ["B", "b%", "b\u{10ffff}x"].map { Self.row($0, "{}", at: 3) }
+            try await index.apply(rows, upTo: Offset(4), isComplete: true, at: Timestamp(Self.hour))
+            let found = try await index.read { rows in
+                try ["", "b", "b%", "d"].map { try rows.ids("thing", beginningWith: $0).count }
+            }
+            #expect(found == [6, 3, 1, 0])
+            try index.close()
+        }
+    }
+
     @Test("conditions select, count and order rows")
     func conditions() async throws {
         try await inFolder { settings in

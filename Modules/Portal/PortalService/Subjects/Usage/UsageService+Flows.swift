@@ -16,9 +16,6 @@ struct FlowPass {
 // The callers of these functions check access.
 
 extension UsageService {
-    /// SQLite limits the depth of an expression.
-    private static let startCountMax = 100
-
     /// The flows of a payer's topics and of its applications, in all environments.
     func flows(ofTenant payer: String, in days: ClosedRange<Day>) async throws -> [TenantFlow] {
         let tenant = Payer.tenantName(of: payer)
@@ -40,8 +37,7 @@ extension UsageService {
             return own + used.filter { !prefixes.contains(where: $0.topic.hasPrefix) && !names.contains($0.topic) }
         }
         let starts = prefixes + adopted.map { "\($0.topic)/" }
-        let own = RowCondition.any(starts.map { .idBegins(with: $0) } + [.member("tenant", is: tenant)])
-        let ofTables = try await tableFlows(of: starts.count > Self.startCountMax ? .always : own, in: days)
+        let ofTables = await self.flows(of: try tableUses(beginningWith: starts, orOf: tenant), in: days)
         return try await attributed(flows.merging(ofTables, uniquingKeysWith: +), known: owned).filter {
             $0.owner == payer || $0.user == payer
         }
@@ -54,7 +50,8 @@ extension UsageService {
         let wanted = environment.name
         var flows = try await sources.flows(in: days) { $0 == wanted ? try $1(selection) : [] }
         if case .topic(let name) = selection {
-            flows[wanted, default: []] += try await tableFlows(of: .idBegins(with: "\(name)/"), in: days)[wanted] ?? []
+            let uses = try await tableUses(beginningWith: ["\(name)/"])
+            flows[wanted, default: []] += await self.flows(of: uses, in: days)[wanted] ?? []
         }
         return try await attributed(flows)
     }
@@ -86,7 +83,7 @@ extension UsageService {
                 }
             }
         }
-        if pass.tables == nil { pass.tables = try await tableUses(.always) }
+        if pass.tables == nil { pass.tables = try await tableUses(beginningWith: [""]) }
         // A table's days follow each other, so most tables come to one run.
         try await add(flows(of: pass.tables ?? [], in: days))
         for day in days { try await add(sources.flows(in: day...day) { try $1(.all) }) }
@@ -97,14 +94,13 @@ extension UsageService {
         }
     }
 
-    /// What the `LakeUse` rows that meet a condition have metered, by environment.
-    private func tableFlows(of wanted: RowCondition, in days: ClosedRange<Day>) async throws -> [String: [Flow]] {
-        await flows(of: try tableUses(wanted), in: days)
-    }
-
-    private func tableUses(_ wanted: RowCondition) async throws -> [LakeUse] {
+    /// - Parameter tenant: Adds the rows of its queries.
+    private func tableUses(beginningWith starts: [String], orOf tenant: String? = nil) async throws -> [LakeUse] {
         try await store.read { rows in
-            try rows.rows.ids(LakeUse.kind, where: wanted).compactMap { try rows.find(LakeUse.self, $0) }
+            var ids = try starts.flatMap { try rows.rows.ids(LakeUse.kind, beginningWith: $0) }
+            if let tenant { ids += try rows.rows.ids(LakeUse.kind, where: "tenant", is: tenant) }
+            var seen = Set<String>()
+            return try ids.filter { seen.insert($0).inserted }.compactMap { try rows.find(LakeUse.self, $0) }
         }
     }
 
