@@ -45,6 +45,7 @@ public struct Account: Row {
     /// An address as people type it, trimmed and with its ASCII letters in lower case. Unicode's rules would turn
     /// another address into this one, such as one with the Kelvin sign into one with a `k`.
     public static func id(of email: String) -> String {
+        if email.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x80 }) { return email.lowercased() }
         let trimmed = email.drop { $0.isWhitespace }.reversed().drop { $0.isWhitespace }.reversed()
         return trimmed.map { $0.isASCII ? $0.lowercased() : String($0) }.joined()
     }

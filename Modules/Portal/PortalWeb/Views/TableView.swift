@@ -33,6 +33,8 @@ struct TableView: PageContent {
         let isCopyable: Bool
         let cellTags: [Tag]
         let cellButton: PostButton?
+        /// Whether it has only its content, which spares the template the other look-ups.
+        let isPlain: Bool
         fileprivate(set) var isFirst = false
         fileprivate(set) var isFigure = false
         /// A narrow window shows it beside the cell.
@@ -45,6 +47,7 @@ struct TableView: PageContent {
             let classes = (isWarning ? ["late"] : []) + (isCode ? ["name"] : [])
             (self.content, self.note, target, self.isCopyable) = (content, note, href, isCopyable)
             (look, cellTags, cellButton) = (classes.isEmpty ? nil : classes.joined(separator: " "), tags, button)
+            isPlain = note == nil && href == nil && classes.isEmpty && !isCopyable && tags.isEmpty && button == nil
         }
     }
 
@@ -81,12 +84,19 @@ extension TableView.Cell {
     /// A page has hundreds of cells, and reflecting them would take a quarter of its time. A missing part is `false`,
     /// so that Mustache does not search the enclosing views for it.
     var templateMembers: [String: Any] {
-        func part(_ value: Any?) -> Any { value.flatMap(TemplateValue.wrapping) ?? false }
-        return [
-            "content": content, "note": part(note), "target": part(target?.description), "look": part(look),
-            "isCopyable": isCopyable, "cellTags": part(cellTags.isEmpty ? nil : cellTags),
-            "cellButton": part(cellButton), "isFirst": isFirst, "isFigure": isFigure, "columnCaption": columnCaption,
+        var members: [String: Any] = [
+            "content": content, "isPlain": isPlain, "isFirst": isFirst, "isFigure": isFigure,
+            "columnCaption": columnCaption,
         ]
+        guard !isPlain else { return members }
+        func add(_ name: String, _ value: Any?) { members[name] = value.flatMap(TemplateValue.wrapping) ?? false }
+        add("note", note)
+        add("target", target?.description)
+        add("look", look)
+        add("isCopyable", isCopyable)
+        add("cellTags", cellTags.isEmpty ? nil : cellTags)
+        add("cellButton", cellButton)
+        return members
     }
 }
 

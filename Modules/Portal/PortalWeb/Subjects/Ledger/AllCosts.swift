@@ -14,12 +14,13 @@ struct AllCosts {
     private let outlook: Outlook?
     private let forecasts: [String: Outlook.Forecast]
     private let sum: Int64
-    /// The company's list, by id.
+    /// The entries of the company's list, by the code as the bills spell it.
     private let listed: [String: CostCentre]
 
     init(_ monthly: Monthly<[Bill]>, _ outlook: Outlook?, _ centres: [CostCentre]) {
-        listed = Dictionary(centres.map { ($0.id, $0) }) { $1 }
         (bills, tariff, self.outlook) = (monthly.value.withUnifiedCostCentres, monthly.tariff, outlook)
+        let byID = Dictionary(centres.map { ($0.id, $0) }) { $1 }
+        listed = bills.reduce(into: [:]) { $0[$1.costCentre] = byID[CostCentre.id(of: $1.costCentre)] }
         forecasts = Dictionary((outlook?.forecasts ?? []).map { ($0.tenant, $0) }) { $1 }
         sum = bills.clampedSum(\.sum)
     }
@@ -72,7 +73,7 @@ struct AllCosts {
         let search = CostCentre.id(of: visit.values["search"])
         var found = bills.filter { bill in
             guard !search.isEmpty, !bill.payerName.contains(search) else { return true }
-            let names = [bill.costCentre, name(ofCentre: bill.costCentre), centre(bill.costCentre)?.name ?? ""]
+            let names = [bill.costCentre, name(ofCentre: bill.costCentre), listed[bill.costCentre]?.name ?? ""]
             return names.contains { $0.lowercased() == search }
         }
         func sort(by amount: (Bill) -> Int64) {
@@ -111,6 +112,5 @@ struct AllCosts {
 
     private func money(_ amount: Int64) -> String { tariff.currency.words(amount) }
 
-    private func centre(_ code: String) -> CostCentre? { listed[CostCentre.id(of: code)] }
-    private func name(ofCentre code: String) -> String { code.isEmpty ? "No cost centre" : centre(code)?.words ?? code }
+    private func name(ofCentre code: String) -> String { code.isEmpty ? "No cost centre" : listed[code]?.words ?? code }
 }
