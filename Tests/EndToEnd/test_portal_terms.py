@@ -2,15 +2,18 @@
 """A product keeps its promises: a loss waits for its notice, a change outside the portal is a breach, and a move cuts nobody off."""
 
 import json
+import time
+from contextlib import closing
 from datetime import UTC, datetime, timedelta
 
 import pytest
 import requests
-from portal import Pages
+from confluent_kafka.admin import AdminClient, NewTopic
+from portal import Pages, Portal
 from tenant_clients import Team, answered
 from test_portal_products import PORTAL_SETTINGS, change, described_topic, grant, is_refused, published  # noqa: F401
 from test_portal_topics import tool
-from waiting import until
+from waiting import briefly, until
 
 WEEK = 7 * 86_400_000
 
@@ -124,6 +127,19 @@ def test_the_tool_names_who_loses_by_a_move_or_an_early_retirement(portal, tmp_p
 
 
 @pytest.mark.long
+@pytest.mark.long
+def test_a_large_quiet_cluster_reviews_its_products_after_each_change():
+    with closing(Portal(**PORTAL_SETTINGS)) as portal:
+        shop, admin = Shop(portal), AdminClient({"bootstrap.servers": portal.node.bootstrap})
+        for future in admin.create_topics([NewTopic(f"filler-{number}", 1) for number in range(1_000)]).values():
+            future.result()
+        for retention, text in ((7_200_000, "2 hours"), (3_600_000, "1 hour")):
+            # The review pauses once a whole round has seen no change.
+            time.sleep(briefly(30))
+            portal.node.myelin("topic", "alter", shop.topic, "--set", f"retention.ms={retention}", "--yes")
+            until(lambda: any(text in notice for notice in shop.told("terms.breached")))
+
+
 def test_a_change_past_the_portal_is_a_breach_and_the_pages_lead_through_a_change(portal, browser):
     shop = Shop(portal)
     portal.node.myelin("topic", "alter", shop.topic, "--set", "retention.ms=3600000", "--yes")

@@ -13,8 +13,12 @@ internal import WireProtocol
 extension Job {
     /// Tells the users of a topic about a schema that breaks them, and masks what it exposes, wherever it was
     /// registered.
-    package static let schemaWatch = Job.inEachEnvironment("schemas", seconds: 3, needs: .account) {
-        try await SchemaWatch(service: $0.service, environment: $1).review()
+    package static let schemaWatch = Job("schemas", seconds: 3, in: .eachEnvironment, needs: .account) {
+        var watch = SchemaWatch(service: $0.service, environment: $1)
+        return { _ in
+            if let end = try await watch.end() { try await watch.review(upTo: end) }
+            return .zero
+        }
     }
     .paced(.vigilant)
 }
@@ -28,9 +32,10 @@ private struct SchemaWatch {
 
     let service: SelfService
     let environment: ClusterEnvironment
+    /// Whether the last round has found the registry's topic.
+    var hasTopic = false
 
-    func review() async throws {
-        guard environment.health.answers, let end = try await end() else { return }
+    func review(upTo end: Offset) async throws {
         let name = environment.name
         while true {
             let seen = try await service.store.read { try $0.find(SchemaBookmark.self, name)?.offset } ?? 0
@@ -54,15 +59,19 @@ private struct SchemaWatch {
 
     private var partition: TopicPartition { TopicPartition(topic: RegistryRecord.topic, partition: PartitionIndex(0)) }
 
-    /// Nil until the registry has stored anything.
-    private func end() async throws -> Offset? {
+    /// Nil until the registry has stored anything, and while the cluster does not answer.
+    mutating func end() async throws -> Offset? {
+        let hadTopic = exchange(&hasTopic, with: false)
+        guard environment.health.answers else { return nil }
         do throws(RPCError) {
-            _ = try await environment.admin.describeTopic(RegistryRecord.topic)
+            if !hadTopic { _ = try await environment.admin.describeTopic(RegistryRecord.topic) }
         } catch {
             guard error.code == .notFound else { throw error }
             return nil
         }
-        return try await environment.end(of: partition)
+        let end = try await environment.end(of: partition)
+        hasTopic = true
+        return end
     }
 
     private func rewind(from seen: Int64) async throws {

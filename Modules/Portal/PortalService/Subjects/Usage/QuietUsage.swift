@@ -4,7 +4,7 @@ internal import Tables
 internal import Usage
 internal import UsageStore
 
-/// Lets a job that adds up the usage of all topics skip its rounds while a large platform has no traffic.
+/// Lets a job that reads the usage of all topics skip its rounds while a large platform has no traffic.
 ///
 /// Brokers go on reporting what each topic stores, so without this every report would cost a pass over all topics.
 struct QuietUsage {
@@ -17,12 +17,15 @@ struct QuietUsage {
     private var done: (mark: [Int64], at: Duration)?
 
     /// Whether the day, the rows and the traffic are those of the last complete round, and that is recent.
-    mutating func maySkipRound(of service: SelfService) async throws -> Bool {
+    ///
+    /// - Parameter versions: Of the round's other inputs, which have to be the same too.
+    mutating func maySkipRound(of service: SelfService, versions: [Int64] = []) async throws -> Bool {
         begun = nil
         let isLarge = service.environments.contains(where: \.isLarge)
         // The first round can begin before the size of the clusters is known.
         guard isLarge || done == nil else { return false }
         var mark = [Int64(service.clock.today.number), try await service.store.read { try $0.rows.position() }]
+        mark += versions
         for environment in service.environments {
             // The job that follows the usage logs why it cannot be read.
             guard let contacts = try? await environment.usage.read({ try $0.span() == nil ? -1 : $0.contactMark() })
