@@ -34,7 +34,7 @@ package struct Deadline: Sendable {
     /// The deletion of a dropped table before that of its topic.
     static let tableEnd = Deadline(seconds: 8)
     /// Any call of a cluster, and so a change, which may still be stored if it is given up earlier.
-    static let call = Deadline(seconds: 10)
+    package static let call = Deadline(seconds: 10)
     /// A test mail or a mailed link.
     static let awaitedMail = Deadline(seconds: 10)
     /// The wait of an SQL query for its turn.

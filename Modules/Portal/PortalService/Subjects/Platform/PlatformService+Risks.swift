@@ -13,34 +13,38 @@ package import Tenancy
 internal import Usage
 internal import WireProtocol
 
-// Overviews of a whole cluster, for platform administrators. Each is nil while its first survey is still running.
+// Overviews of a whole cluster, for platform administrators. Each is nil until a recent survey has ended.
 
 extension PlatformService {
-    package func risks(in name: String?, for account: Account) async throws -> Surveyed<RiskReport>? {
+    package func risks(in name: String?, within deadline: Deadline? = nil, for account: Account) async throws
+        -> Surveyed<RiskReport>?
+    {
         try account.checkIsPlatformAdmin()
         let environment = try environment(name)
         try environment.requireAnswers()
-        return try await environment.survey(\.risks) { try await findRisks(in: environment) }
+        return try await environment.survey(\.risks, within: deadline) { try await findRisks(in: environment) }
     }
 
     /// The topics that were used this month, the most important first.
     package func importantTopics(
-        in name: String?, by order: ImportantTopic.Order, for account: Account
+        in name: String?, by order: ImportantTopic.Order, within deadline: Deadline? = nil, for account: Account
     ) async throws -> Surveyed<[ImportantTopic]>? {
         try account.checkIsPlatformAdmin()
         let environment = try environment(name)
-        let found = try await environment.survey(\.use) {
+        let found = try await environment.survey(\.use, within: deadline) {
             ImportantTopic.rankings(of: try await useOfTopics(in: environment.name))
         }
         return found.map { Surveyed(value: $0.value[order] ?? [], at: $0.at) }
     }
 
     /// The applications whose access rules differ from the portal's rows or were repaired, sorted by name.
-    package func accessDrift(in name: String?, for account: Account) async throws -> Surveyed<[ApplicationRulesView]>? {
+    package func accessDrift(in name: String?, within deadline: Deadline? = nil, for account: Account) async throws
+        -> Surveyed<[ApplicationRulesView]>?
+    {
         try account.checkIsPlatformAdmin()
         let environment = try environment(name)
         try environment.requireAnswers()
-        return try await environment.survey(\.drift) { try await findDrift(in: environment) }
+        return try await environment.survey(\.drift, within: deadline) { try await findDrift(in: environment) }
     }
 
     private func findRisks(in environment: ClusterEnvironment) async throws -> RiskReport {

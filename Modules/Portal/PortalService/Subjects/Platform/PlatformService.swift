@@ -17,10 +17,12 @@ package struct PlatformService: SubjectService {
     package var health: [ClusterHealth] { environments.map(\.health) }
 
     /// Only platform administrators may ask.
-    package func cluster(_ name: String?, for account: Account) async throws -> ClusterView {
+    package func cluster(_ name: String?, within deadline: Deadline? = nil, for account: Account) async throws
+        -> ClusterView
+    {
         try account.checkIsPlatformAdmin()
         let environment = try environment(name)
-        let examination = try await environment.survey(\.findings) { await environment.findings() }
+        let examination = try await environment.survey(\.findings, within: deadline) { await environment.findings() }
         let health = environment.health
         let info = health.info
         return ClusterView(

@@ -31,38 +31,46 @@ extension ClusterEnvironment {
     /// Whether looking at all of its topics takes longer than a page may.
     var isLarge: Bool { health.info.topicCount > 1_000 }
 
-    /// - Returns: nil while the first run takes longer than a request waits.
+    /// - Parameter deadline: How long to wait if there is no recent result. Nil is for a page that fills in by itself.
+    /// - Returns: Nil if there is no recent result by then.
     func survey<Value>(
-        _ survey: KeyPath<Surveys, Survey<Value>>, _ work: @escaping @Sendable () async throws -> Value
+        _ survey: KeyPath<Surveys, Survey<Value>>, within deadline: Deadline?,
+        _ work: @escaping @Sendable () async throws -> Value
     ) async throws -> Surveyed<Value>? {
-        try await surveys[keyPath: survey].latest(
-            within: isLarge ? .zero : clock.duration(of: .freshSurvey), by: clock, work)
+        let moment = isLarge ? .zero : clock.duration(of: .freshSurvey)
+        let patience = isLarge && deadline == nil ? .zero : clock.duration(of: deadline ?? .pagePart)
+        return try await surveys[keyPath: survey].latest(within: moment, orElse: patience, by: clock, work)
     }
 }
 
 /// Work that grows with a cluster, and that only runs while somebody asks for its result.
 ///
 /// A request begins the work anew. In a small cluster it waits a moment and so gets the present state; in a large one
-/// it gets the previous result.
-actor Survey<Value: Sendable> {
+/// it gets the previous result. No request gets one that is a minute old, because it could hide a new risk.
+package actor Survey<Value: Sendable> {
     private static var recentMilliseconds: Int64 { 60_000 }
 
-    private var last: Result<Surveyed<Value>, any Error>?
+    private var last: Surveyed<Result<Value, any Error>>?
     private var running: Task<Void, Never>?
     private var restsUntil = Duration.zero
 
-    /// - Parameter moment: How long to wait if there is a recent result.
-    /// - Throws: The error of the last run.
-    func latest(
-        within moment: Duration, by clock: PortalClock, _ work: @escaping @Sendable () async throws -> Value
+    package init() {}
+
+    /// - Parameters:
+    ///   - moment: How long to wait if there is a recent result.
+    ///   - patience: How long to wait otherwise.
+    /// - Throws: The error of the last run, if that is recent.
+    package func latest(
+        within moment: Duration, orElse patience: Duration, by clock: PortalClock,
+        _ work: @escaping @Sendable () async throws -> Value
     ) async throws -> Surveyed<Value>? {
-        if running == nil, restsUntil <= clock.uptime { running = Task { await run(work, by: clock) } }
+        if let at = last?.at, at.advanced(byMilliseconds: Self.recentMilliseconds) <= clock.now { last = nil }
+        if running == nil, last == nil || restsUntil <= clock.uptime { running = Task { await run(work, by: clock) } }
         if let running {
-            let age = (try? last?.get()).map { clock.now.rawValue - $0.at.rawValue } ?? .max
-            let wait = age < Self.recentMilliseconds ? moment : clock.duration(of: .pagePart)
+            let wait = if case .success? = last?.value { moment } else { patience }
             try await firstToEnd({ await running.value }, { try await clock.sleep(for: wait) })
         }
-        return try last?.get()
+        return try last.map { Surveyed(value: try $0.value.get(), at: $0.at) }
     }
 
     func stop() async {
@@ -72,7 +80,9 @@ actor Survey<Value: Sendable> {
 
     private func run(_ work: @Sendable () async throws -> Value, by clock: PortalClock) async {
         let start = clock.uptime
-        do { last = .success(Surveyed(value: try await work(), at: clock.now)) } catch { last = .failure(error) }
+        let result: Result<Value, any Error>
+        do { result = .success(try await work()) } catch { result = .failure(error) }
+        last = Surveyed(value: result, at: clock.now)
         // Pages that refresh themselves must not keep a large cluster busy.
         restsUntil = clock.uptime + min((clock.uptime - start) * 5, .seconds(20))
         running = nil

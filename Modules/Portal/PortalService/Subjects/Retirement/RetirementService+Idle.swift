@@ -57,7 +57,8 @@ extension RetirementService {
         let look: @Sendable () async throws -> [IdleThing] = {
             try await unusedThings(of: tenants, in: environment, watched: watched)
         }
-        let surveyed = tenants == nil && environment.isLarge ? try await environment.survey(\.unused, look) : nil
+        let isSurveyed = tenants == nil && environment.isLarge
+        let surveyed = isSurveyed ? try await environment.survey(\.unused, within: .call, look) : nil
         let unused = if let surveyed { surveyed.value } else { try await look() }
         let things = unused.filter { $0.idleSeconds >= seconds }
         let unreferenced = try await things.filter { $0.kind == .subject }.mapConcurrently {

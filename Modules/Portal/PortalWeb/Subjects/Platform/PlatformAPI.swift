@@ -14,7 +14,7 @@ struct PlatformAPI: SubjectAPI {
                 .offered(on: PlatformPath.admin, by: "cluster health"),
             Route(
                 .get, "cluster", "Brokers, controllers and what the doctor finds", .platformAdmin, query: [.environment]
-            ) { OK(try await service.platform.cluster($0.query(.environment), for: $0.account)) }
+            ) { OK(try await service.platform.cluster($0.query(.environment), within: .pagePart, for: $0.account)) }
             .offered(on: PlatformPath.admin, by: "cluster brokers", "cluster controllers", "doctor"),
             Route(
                 .get, "risks", "What may go wrong with topics", .platformAdmin,
@@ -55,7 +55,8 @@ struct PlatformAPI: SubjectAPI {
     }
 
     private func risks(_ call: Call) async throws -> OK<List<RiskView>> {
-        let report = try Self.finished(await service.platform.risks(in: call.query(.environment), for: call.account))
+        let report = try Self.finished(
+            await service.platform.risks(in: call.query(.environment), within: .call, for: call.account))
         let kind = try call.choice(RiskView.Kind.self, .riskKind)
         return OK(List(try call.page(of: report.risks(of: kind))) { $0 })
     }
@@ -63,7 +64,7 @@ struct PlatformAPI: SubjectAPI {
     private func importantTopics(_ call: Call) async throws -> OK<List<ImportantTopic>> {
         let order = try call.choice(ImportantTopic.Order.self, .importance) ?? .readers
         let topics = try await service.platform.importantTopics(
-            in: call.query(.environment), by: order, for: call.account)
+            in: call.query(.environment), by: order, within: .call, for: call.account)
         return OK(List(try call.page(of: Self.finished(topics))) { $0 })
     }
 
@@ -83,7 +84,8 @@ struct PlatformAPI: SubjectAPI {
     }
 
     private func accessDrift(_ call: Call) async throws -> OK<List<ApplicationRulesView>> {
-        let drift = try await service.platform.accessDrift(in: call.query(.environment), for: call.account)
+        let drift = try await service.platform.accessDrift(
+            in: call.query(.environment), within: .call, for: call.account)
         return OK(List(try call.page(of: Self.finished(drift))) { $0 })
     }
 

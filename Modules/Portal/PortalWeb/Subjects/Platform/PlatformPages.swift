@@ -17,7 +17,8 @@ struct PlatformPages: SubjectPages {
             cluster.controllersPanel,
         ])
         let source = PlatformPath.admin.inEnvironment(of: visit)
-        return .page(AdminTab.clusters.page([Refreshing(id: "cluster", from: source, everySeconds: 10, parts)]))
+        let part = Refreshing(id: "cluster", from: source, everySeconds: cluster.findings == nil ? 3 : 10, parts)
+        return .page(AdminTab.clusters.page([part]))
     }
 }
 
