@@ -19,6 +19,9 @@ class KafkaReader: PartitionClient {
     /// Tells the fetch that is under way from those before.
     private var fetchCount = 0
     private let rack: String
+    /// Whether it has fetch sessions (KIP-227) like Java's consumer, or sends full fetches like librdkafka.
+    private let isIncremental: Bool
+    private var fetchSessions: [NodeID: SourceSession] = [:]
     /// A replica that the leader sent it to (KIP-392).
     private var preferred: NodeID?
     private static let passing: Set<ErrorCode> = [
@@ -28,6 +31,7 @@ class KafkaReader: PartitionClient {
 
     override init(number: Int64, partition: TopicPartition, scene: BrokersScene) {
         rack = scene.world.streams.workload.chance(1, in: 2) ? "rack\(scene.anyBroker())" : ""
+        isIncremental = !number.isMultiple(of: 2)
         super.init(number: number, partition: partition, scene: scene)
     }
 
@@ -88,6 +92,7 @@ class KafkaReader: PartitionClient {
             partition, from: next, byteCountMax: sips ? world.streams.store.pick([1, 3_000, 20_000]) : 100_000)
         request.rackID = rack
         request.isolationLevel = readsCommitted ? 1 : 0
+        if isIncremental { fetchSessions[broker, default: SourceSession()].shorten(&request) }
         // A replica that is behind does not know of the offset yet.
         let held = log(at: broker).map { $0.logStartOffset..<$0.writtenOffset + 1 } ?? Offset.zero..<Offset.zero
         fetchCount += 1
@@ -95,12 +100,19 @@ class KafkaReader: PartitionClient {
         let session = session(to: broker)
         session.call(request, version: 12) { [weak self] response in
             guard let self else { return }
-            guard let part = response?.responses.first?.partitions.first else { return failed() }
+            guard let part = answer(in: response, of: broker) else { return failed() }
             took(part, at: broker, holding: held)
         }
         process.after(.seconds(3)) { [weak self] in
             if let self, number == fetchCount { session.end() }
         }
+    }
+
+    private func answer(in response: FetchResponse?, of broker: NodeID) -> FetchResponse.PartitionData? {
+        guard isIncremental else { return response?.responses.first?.partitions.first }
+        if let response, let answers = fetchSessions[broker]?.answers(in: response) { return answers.first ?? nil }
+        fetchSessions[broker]?.restart()
+        return nil
     }
 
     /// - Parameter held: The offsets that the broker's own log could serve when the fetch was sent.
