@@ -19,6 +19,13 @@ package final class FetchWatch {
         init(_ wanted: FetchOrder.Wanted, in slot: Int) { (self.wanted, self.slot) = (wanted, slot) }
 
         func unwatch() { if let (partition, id) = watched.take() { partition.unwatch(id) } }
+
+        /// Whether a limit or the end of a segment has cut the read short. Waiting for new records would not help then.
+        func hasBacklog(after outcome: FetchReport.Outcome, for reader: RecordReader) -> Bool {
+            guard case .success(let read) = outcome else { return false }
+            let next = read.records.byteCount > 0 ? read.nextOffset : wanted.target.fetchOffset
+            return next < (reader.readsCommitted ? read.lastStableOffset : read.highWatermark)
+        }
     }
 
     private enum State {
@@ -191,6 +198,7 @@ package final class FetchWatch {
         }
         let isFinal =
             byteCount >= terms.byteCountMin || shard.isDraining || outcomes.contains { $0.outcome.endsLongPoll }
+            || byteCount > 0 && zip(reading, outcomes).contains { $0.hasBacklog(after: $1.outcome, for: terms.reader) }
         for (entry, (_, outcome)) in zip(reading, outcomes) {
             guard case .success(let read) = outcome, !outcome.endsLongPoll else {
                 markDue(entry)

@@ -116,6 +116,19 @@ final class IncrementalFetchTests {
         }
     }
 
+    @Test("waits for fetch.min.bytes only at the end of the log, and not while a limit holds records back")
+    func backlog() throws {
+        for _ in 0..<3 { try write(to: 2) }
+        for isLast in [false, false, true] {
+            var next = request(wait: 60_000, minBytes: 100_000)
+            for index in next.topics[0].partitions.indices { next.topics[0].partitions[index].partitionMaxBytes = 1 }
+            let responses = try consumer.ask(next)
+            #expect(responses.isEmpty == isLast)
+            if !isLast { try take(responses) }
+        }
+        #expect(positions[2] == 2)
+    }
+
     @Test("follows a topic that is deleted and created again")
     func recreated() throws {
         try fetch()
@@ -156,7 +169,7 @@ final class IncrementalFetchTests {
     @Test("serves each offset as asked and misses no record, whatever the client does", arguments: 1...40)
     func anyClient(seed: UInt64) throws {
         var (entropy, ends, isFetching) = (Entropy(seed: seed), [Int64](repeating: 0, count: 6), false)
-        var highWatermarks: [Int64?] = []
+        var highWatermarks: [Int32: Int64] = [:]
         for step in 0..<460 {
             let (isWild, index) = (step < 400, entropy.index(below: 6))
             if isWild, entropy.chance(1, in: 1 + Int(seed % 7)) {
@@ -181,10 +194,11 @@ final class IncrementalFetchTests {
                 let (found, start) = (try offsets(in: data), positions[data.partitionIndex] ?? -1)
                 try #require(data.errorCode == 0 && found == Array(start..<start + Int64(found.count)))
                 if !isWild || entropy.chance(9, in: 10) { positions[data.partitionIndex]? += Int64(found.count) }
+                highWatermarks[data.partitionIndex] = data.highWatermark
             }
-            (isFetching, highWatermarks) = (false, answers.map { $0?.highWatermark })
+            isFetching = false
         }
         #expect(positions.allSatisfy { ends[Int($0.key)] == $0.value })
-        #expect(highWatermarks == positions.keys.sorted().map { ends[Int($0)] })
+        #expect(positions.keys.allSatisfy { highWatermarks[$0] == ends[Int($0)] })
     }
 }
