@@ -243,7 +243,8 @@ def client_throughput(name: str, produce: Callable[[Target], dict[str, float]], 
 
 def client_tail(brokers: int) -> Case:
     def measure(make_server: MakeServer) -> dict[str, float]:
-        with make_server(partitions=clients.PARTITIONS) as target:
+        # Preparing memory can stall the disk, and this load needs none.
+        with make_server(partitions=clients.PARTITIONS, prepares=False) as target:
             report = clients.librdkafka_tail(target, rate=1000)
             cpu = report["processorSeconds"] * 1e6 / report["records"]
             return {"cpu": cpu, "p50": report["p50"], "p99": report["p99"], "late": report["late"]}

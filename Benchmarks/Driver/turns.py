@@ -65,7 +65,7 @@ class Turns:
         while time.monotonic() < end and self.kafka.is_running():
             # A cold JVM can fall too far behind a steady load. A failure that lasts shows in the first measured run.
             with suppress(BenchmarkFailed):
-                case.measure(partial(self.target, "kafka", case.brokers))
+                case.measure(partial(self.ready_target, "kafka", case.brokers, prepares=False))
 
     def end_of_warm_up(self, case: Case) -> float:
         seconds = WARM_UP_SECONDS_PER_BROKER * case.brokers if self.warm_up_seconds is None else self.warm_up_seconds
@@ -109,9 +109,9 @@ class Turns:
         site.rest()
 
     @contextmanager
-    def ready_target(self, server: str, brokers: int, **options: Any) -> Iterator[Target]:
+    def ready_target(self, server: str, brokers: int, prepares: bool = True, **options: Any) -> Iterator[Target]:
         with self.target(server, brokers, **options) as target:
-            if self.prepares:
+            if self.prepares and prepares:
                 machine.prepare()
             yield target
 
