@@ -101,6 +101,8 @@ final class ReplicaWatcher {
             follow(replica, partition, at: broker)
         }
         for damage in partition.log.damages where replica.damages[damage.segment] == nil {
+            // After a failed sync, what only the journal has is unreadable until the next start restores it.
+            if case .failed = partition.log.state, partition.log.journalPosition != nil { break }
             replica.checker.found(damage, at: place.node)
         }
         if replica.durableEnd != partition.log.durableOffset {
