@@ -131,6 +131,10 @@ class Node:
         # The Kafka port stays claimed, because a client that a test has not closed goes on calling it.
         release(self.rpc_port, self.admin_port, self.portal_port, self.registry_port, self.login_port)
 
+    def allocated_kibibytes(self) -> int:
+        """Resident memory without mapped files. A quiet node unmaps its code, and any request brings some of it back."""
+        return int(Path(f"/proc/{self.process.pid}/status").read_text().partition("RssAnon:")[2].split()[0])
+
     def resident_kibibytes(self, at_peak=False):
         for line in Path(f"/proc/{self.process.pid}/status").read_text().splitlines():
             if line.startswith("VmHWM:" if at_peak else "VmRSS:"):

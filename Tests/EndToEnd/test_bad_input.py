@@ -28,13 +28,13 @@ def sturdy(node, topic):
     """A node with a topic, looked at before and after."""
     create(node, topic)
     assert produce(node, topic, ["before"]) == [0]
-    before = node.resident_kibibytes()
+    before = node.allocated_kibibytes()
     yield node
     assert node.process.poll() is None
     # What a request needed is given back when the node is quiet.
     until(
-        lambda: node.resident_kibibytes() - before < GROWTH_KIBIBYTES_MAX, "memory is given back",
-        lambda: f"{node.resident_kibibytes() - before} KiB more")
+        lambda: node.allocated_kibibytes() - before < GROWTH_KIBIBYTES_MAX, "memory is given back",
+        lambda: f"{node.allocated_kibibytes() - before} KiB more")
     end = produce(node, topic, ["after"])[0]
     assert [message.value() for message in consume(node, topic, 1, offset=end)] == [b"after"]
     assert not any("Fatal error" in line for line in node.errors)
@@ -79,13 +79,13 @@ def test_a_request_cut_at_every_byte_ends_the_connection(sturdy, topic):
 
 def test_half_a_frame_costs_only_what_was_sent(sturdy):
     """The promise of 90 MiB makes the node set nothing aside."""
-    before = sturdy.resident_kibibytes()
+    before = sturdy.allocated_kibibytes()
     connections = [wire.Connection(sturdy.kafka_port) for _ in range(50)]
     for connection in connections:
         connection.send(wire.int32(90 << 20) + b"\0\0\0\3" * 100)
     with wire.Connection(sturdy.kafka_port) as healthy:
         assert healthy.ask(wire.API_VERSIONS, 0, b"").int16() == 0
-    assert sturdy.resident_kibibytes() - before < GROWTH_KIBIBYTES_MAX
+    assert sturdy.allocated_kibibytes() - before < GROWTH_KIBIBYTES_MAX
     for connection in connections:
         connection.socket.close()
 
@@ -116,13 +116,13 @@ def test_a_client_that_sends_and_never_reads_is_bounded(sturdy, topic):
     fetch = wire.int32(-1) + wire.int32(100) + wire.int32(1) + wire.int32(50 << 20) + wire.int8(0)
     fetch += wire.array([wire.string(topic) + wire.array([wire.int32(0) + wire.int64(0) + wire.int32(50 << 20)])])
     with wire.Connection(sturdy.kafka_port, seconds=briefly(2)) as connection:
-        before = sturdy.resident_kibibytes()
+        before = sturdy.allocated_kibibytes()
         try:
             for _ in range(5000):
                 connection.send(connection.request(wire.FETCH, 4, fetch))
         except (TimeoutError, ConnectionError):
             pass
-        assert sturdy.resident_kibibytes() - before < GROWTH_KIBIBYTES_MAX
+        assert sturdy.allocated_kibibytes() - before < GROWTH_KIBIBYTES_MAX
 
 
 # MARK: Requests

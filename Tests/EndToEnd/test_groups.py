@@ -248,11 +248,11 @@ def test_a_thousand_groups(own_node, topic):
     with wire.Connection(node.kafka_port) as connection:
         find_coordinator(connection, names[0])
         commit(connection, names[0], topic, 0, 0)
-        before = node.resident_kibibytes()
+        before = node.allocated_kibibytes()
         for number, name in enumerate(names):
             commit(connection, name, topic, 0, number)
     # Measured at some 2 KiB a group.
-    assert node.resident_kibibytes() - before < 20 << 10
+    assert node.allocated_kibibytes() - before < 20 << 10
     node.restart(kill=True)
     admin = AdminClient({"bootstrap.servers": node.bootstrap})
     assert {group.group_id for group in admin.list_consumer_groups().result(PATIENCE).valid} == set(names)
