@@ -27,8 +27,11 @@ final class LinkAudit {
                 for (id, state) in zip(topic.partitionIDs, topic.partitions) {
                     guard let end = cluster.settledEnd(of: id) else { return nil }
                     let partition = TopicPartition(topic: topic.name, partition: id.index)
+                    guard let leaderStart = cluster.replica(id, at: state.leader)?.startOffset else { return nil }
                     for node in state.replicas {
-                        guard let start = cluster.replica(id, at: node)?.startOffset else { return nil }
+                        // A follower's start is too late until it has its leader's pointer into tiered storage.
+                        guard let own = cluster.replica(id, at: node)?.startOffset else { return nil }
+                        let start = min(own, leaderStart)
                         begin.append { ReplicaReading(start..<end, of: partition, at: node, in: cluster, by: client) }
                     }
                 }
