@@ -86,21 +86,6 @@ package final class SelfService: Sendable {
             sql: lake.map(SQLService.State.init))
     }
 
-    private init(_ other: SelfService, store: TenancyStore) {
-        (self.store, environments, messenger) = (store, other.environments, other.messenger)
-        (auditLog, logger, alarms, states) = (other.auditLog, other.logger, other.alarms, other.states)
-    }
-
-    /// A service whose first write has to meet the terms, whichever subject makes it.
-    package func under(_ terms: ChangeTerms) -> SelfService {
-        var store = store
-        store.terms = terms
-        return SelfService(self, store: store)
-    }
-
-    /// The service for a change that a request makes on the side.
-    var withoutTerms: SelfService { SelfService(self, store: provisioner.store) }
-
     package func environment(_ name: String?) throws -> ClusterEnvironment {
         guard let name else { return environments[0] }
         guard let found = environments.first(where: { $0.name == name }) else {

@@ -4,7 +4,7 @@ internal import Logging
 
 /// The operations of one subject. It holds only references, so `SelfService` makes one for each call at no cost.
 protocol SubjectService: Sendable {
-    /// Leads to the other subjects, under the same `ChangeTerms`.
+    /// Leads to the other subjects.
     var service: SelfService { get }
 }
 

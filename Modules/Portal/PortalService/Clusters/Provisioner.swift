@@ -28,7 +28,7 @@ struct Provisioner: Sendable {
     init(store: TenancyStore, environments: [ClusterEnvironment]) {
         self.store = store
         // A request's conditions are for its decision, not for what the portal notes about the clusters before it.
-        self.store.terms = nil
+        self.store.heedsTerms = false
         self.environments = environments
     }
 

@@ -13,33 +13,41 @@ package import Tenancy
 package final class ChangeTerms: Sendable {
     package typealias Decision<Answer> = @Sendable (inout Draft) throws -> Answer
 
+    /// Those of the request that the current task serves.
+    @TaskLocal package static var current: ChangeTerms?
+
     private let key: RequestKey?
-    private let check: Decision<Void>
+    private let check = Mutex<Decision<Void>?>(nil)
     private let isUsed = Atomic(false)
 
-    /// - Parameters:
-    ///   - key: nil if the client sent none; then every repetition of the request is applied.
-    ///   - check: Throws when the rows are not what the client has seen.
-    package init(key: RequestKey? = nil, check: @escaping Decision<Void> = { _ in }) {
-        self.key = key
-        self.check = check
+    /// - Parameter key: nil if the client sent none; then every repetition of the request is applied.
+    package init(key: RequestKey? = nil) { self.key = key }
+
+    /// Runs `serve`, whose first write has to meet the terms, whichever service makes it.
+    package func apply<Answer>(to serve: () async throws -> Answer) async rethrows -> Answer {
+        try await Self.$current.withValue(self, operation: serve)
     }
 
-    /// The terms of a client that has seen one version of a row.
-    package convenience init<R: Tenancy.Row>(key: RequestKey?, _ type: R.Type, _ id: String, hasVersion version: String)
-    {
-        self.init(key: key) { draft in
+    /// Runs a change that a request makes on the side, and that is not its decision.
+    package static func suspended<Answer>(during work: () async throws -> Answer) async rethrows -> Answer {
+        try await $current.withValue(nil, operation: work)
+    }
+
+    /// Refuses the decision unless the row still has the version that the client has seen.
+    package func require<R: Tenancy.Row>(_ type: R.Type, _ id: String, hasVersion version: String) {
+        let compare: Decision<Void> = { draft in
             guard let row = try draft.find(type, id) else { return }
             guard try row.version() == version else { throw StaleVersion() }
         }
+        check.withLock { $0 = compare }
     }
 
     /// Wraps `decide` in these conditions; nil for every write after the request's first.
     func applied<Answer: Sendable>(to decide: @escaping Decision<Answer>) -> Decision<Answer>? {
         guard !isUsed.exchange(true, ordering: .relaxed) else { return nil }
-        return { [key, check] draft in
+        return { [key, check = check.withLock { $0 }] draft in
             if let key, let earlier = try key.answer(Answer.self, in: draft, at: draft.now) { return earlier }
-            try check(&draft)
+            try check?(&draft)
             let answer = try decide(&draft)
             if let key { try key.note(answer, in: &draft) }
             return answer

@@ -15,8 +15,8 @@ package struct TenancyStore: Sendable {
     package let table: Table
     private let monitor: HealthMonitor
     let standing = Standing()
-    /// The request's `Idempotency-Key` and `If-Match` conditions; nil if it has none.
-    var terms: ChangeTerms?
+    /// Whether a change can be the decision of the current request, to which its `ChangeTerms` apply.
+    var heedsTerms = true
 
     /// Begins to follow the table in the environment's cluster, which need not answer yet. If it does, this returns
     /// with the changes that other portals have made while this one was down.
@@ -71,6 +71,7 @@ package struct TenancyStore: Sendable {
         _ decide: @escaping @Sendable (inout Draft) throws -> Answer
     ) async throws -> Answer {
         try standing.check()
+        let terms = heedsTerms ? ChangeTerms.current : nil
         let decide = terms?.applied(to: decide) ?? decide
         let (answer, keys) = try await monitor.whileWritable { [table, standing, clock] in
             try await table.change { rows in

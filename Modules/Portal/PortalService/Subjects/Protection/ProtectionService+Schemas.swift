@@ -49,7 +49,9 @@ extension ProtectionService {
         }
         guard let edit = topic.edit(raisingTo: review.marked) else { return }
         // The request's conditions are for the registration.
-        _ = try await service.withoutTerms.topics.update(topic.name, in: topic.environment, edit, by: account)
+        _ = try await ChangeTerms.suspended {
+            try await service.topics.update(topic.name, in: topic.environment, edit, by: account)
+        }
         let text =
             "\(account.email) registers a schema for \(topic.name): \(review.consequence(for: topic.protection) ?? "")."
         try await provisioner.store.change { try $0.protections.raise(topic.id, to: review.marked, because: text) }

@@ -83,7 +83,7 @@ extension TermsService {
     fileprivate func make(_ change: PendingChange, by account: Account) async throws -> String? {
         var refusal: String?
         do {
-            try await service.withoutTerms.terms.perform(change, by: account)
+            try await ChangeTerms.suspended { try await perform(change, by: account) }
         } catch let error as TenancyRefusal {
             refusal = "\(error.cause)."
         } catch let waiting as AwaitsApproval {
