@@ -10,7 +10,7 @@ from typing import Any
 from urllib.parse import parse_qsl, urlsplit
 
 import requests
-from confluent_kafka import Producer
+from producer import Producer
 from waiting import PATIENCE, until
 
 API = "/api/v1"
@@ -41,12 +41,11 @@ def archive_usage(bootstrap: str, environment: str, day: date, millisecond: int,
     head = [2, environment, "earlier", (day - date(1970, 1, 1)).days, millisecond, millisecond, 0, 0, 0, 1, len(FLOWS)]
     flows = [[topic, user, 0, *(reading if name in moved else 0 for name in READINGS)] for topic, user, moved in FLOWS]
     value = b"".join(text(part) if isinstance(part, str) else count(part) for parts in [head, *flows] for part in parts)
-    errors: list[Any] = []
     producer = Producer({"bootstrap.servers": bootstrap, "log_level": 0})
     until(lambda: "_portal_usage" in producer.list_topics(timeout=PATIENCE).topics)
     key = f"{day}/{hashlib.sha256(value).hexdigest()[:32]}/0"
-    producer.produce("_portal_usage", value, key, on_delivery=lambda error, _: errors.append(error))
-    assert producer.flush(PATIENCE) == 0 and errors == [None], errors
+    producer.produce("_portal_usage", value, key)
+    assert producer.flush(PATIENCE) == 0
 
 
 class Guest:

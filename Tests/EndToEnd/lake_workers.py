@@ -6,7 +6,7 @@ from pathlib import Path
 
 import node as nodes
 import requests
-from confluent_kafka import Producer
+from producer import Producer
 from pyiceberg.catalog import load_catalog
 from tenant_clients import answered
 from waiting import PATIENCE, until

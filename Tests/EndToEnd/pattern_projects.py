@@ -13,13 +13,14 @@ from decimal import Decimal
 from typing import Any
 
 import fastavro
-from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, Producer, TopicPartition
+from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, TopicPartition
 from confluent_kafka.schema_registry import SchemaRegistryClient
 from confluent_kafka.schema_registry.avro import AvroDeserializer, AvroSerializer
 from confluent_kafka.serialization import MessageField, SerializationContext
 from node import BINARIES, clean_environment
 from portal import Portal
 from ports import free_ports
+from producer import Producer
 from tenant_clients import Team, answered
 from waiting import PATIENCE, briefly, turns_until, until
 
@@ -145,12 +146,11 @@ class Project:
     def write(self, suffix, records, key, **more):
         topic = self.name + suffix
         encode = AvroSerializer(self.registry, conf={"auto.register.schemas": False, "use.latest.version": True})
-        producer, errors = Producer(self.config | {"partitioner": "murmur2_random", "enable.idempotence": True}), []
+        producer = Producer(self.config | {"partitioner": "murmur2_random", "enable.idempotence": True})
         for record in records:
             producer.produce(
-                topic, key=record[key], value=encode(record, SerializationContext(topic, MessageField.VALUE)),
-                on_delivery=lambda error, _: error and errors.append(error), **more)
-        assert (producer.flush(PATIENCE), errors) == (0, [])
+                topic, key=record[key], value=encode(record, SerializationContext(topic, MessageField.VALUE)), **more)
+        assert producer.flush(PATIENCE) == 0
 
     def read(self, suffix, isolation="read_committed"):
         """All records of one of the project's topics, or of a topic with a full name."""

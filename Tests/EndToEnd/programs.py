@@ -4,9 +4,10 @@
 import re
 import uuid
 
-from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka import Consumer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 from node import ROOT
+from producer import Producer
 from waiting import PATIENCE
 
 POLICIES = (ROOT / "docs" / "operations" / "policies.md").read_text()

@@ -8,8 +8,9 @@ import uuid
 from typing import Any, NamedTuple
 from urllib.parse import urlsplit
 
-from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaError, KafkaException, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
+from producer import Producer
 from waiting import PATIENCE
 
 MEDIA_TYPE = "application/vnd.schemaregistry.v1+json"
@@ -108,13 +109,12 @@ def write_topic(bootstrap, records):
     def encoded(part):
         return part if part is None or isinstance(part, bytes) else compact(part).encode()
 
-    failures = []
     producer = Producer({
         "bootstrap.servers": bootstrap, "enable.idempotence": True, "queue.buffering.max.messages": 0,
-        "delivery.report.only.error": True, "on_delivery": lambda error, _: failures.append(error)})
+        "delivery.report.only.error": True})
     for key, value in records:
         producer.produce(TOPIC, encoded(value), encoded(key), partition=0)
-    assert producer.flush(PATIENCE) == 0 and not failures, failures[:3]
+    assert producer.flush(PATIENCE) == 0
 
 
 def read_topic(bootstrap):

@@ -3,8 +3,9 @@
 
 import itertools
 
-from confluent_kafka import Consumer, Producer, TopicPartition
-from waiting import PATIENCE, briefly, turns_until
+from confluent_kafka import Consumer, TopicPartition
+from producer import Producer
+from waiting import briefly, turns_until
 
 numbers = itertools.count()
 
@@ -44,12 +45,10 @@ class Application:
 
     def write(self, topic, records):
         """Takes the arguments of `Producer.produce` for each record, and returns the errors."""
-        errors = []
         producer = Producer(self.config)
         for record in records:
-            producer.produce(topic, **record, on_delivery=lambda error, _: error and errors.append(error))
-        assert producer.flush(PATIENCE) == 0
-        return errors
+            producer.produce(topic, **record)
+        return producer.refusals()
 
     def consumer(self, topic, group, partition=None):
         """With a partition, it reads that one and does not join the group."""

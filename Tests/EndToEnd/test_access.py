@@ -7,7 +7,7 @@ import itertools
 import pytest
 from aiokafka import AIOKafkaConsumer, AIOKafkaProducer
 from aiokafka.errors import KafkaError as AsyncKafkaError
-from confluent_kafka import Consumer, KafkaException, Producer, TopicCollection, TopicPartition
+from confluent_kafka import Consumer, KafkaException, TopicCollection, TopicPartition
 from confluent_kafka.admin import (
     AclBinding,
     AclBindingFilter,
@@ -23,6 +23,7 @@ from kafka import KafkaConsumer, KafkaProducer
 from kafka.errors import KafkaError as PythonKafkaError
 from logins import add_user, librdkafka_settings, python_settings
 from node import Node, free_ports
+from producer import Producer
 from waiting import PATIENCE, PATIENCE_MS
 
 TOPIC_REFUSED, GROUP_REFUSED, CLUSTER_REFUSED, TRANSACTION_REFUSED = 29, 30, 31, 53
@@ -86,10 +87,8 @@ def refusal(future):
 
 def send(producer, topic, value=b"x"):
     """The error that a record is answered with; 0 for none."""
-    codes = []
-    producer.produce(topic, value, on_delivery=lambda error, _: codes.append(error.code() if error else 0))
-    assert producer.flush(PATIENCE) == 0
-    return codes[0]
+    producer.produce(topic, value)
+    return next((error.code() for error in producer.refusals()), 0)
 
 
 def receive(consumer):

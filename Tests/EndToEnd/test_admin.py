@@ -222,7 +222,8 @@ def test_configs_change_one_at_a_time(node, admin, topic):
     # What was changed takes effect without a restart.
     alter("cleanup.policy", "delete", AlterConfigOpType.SET)
     alter("max.message.bytes", "200", AlterConfigOpType.SET)
-    assert produce(node, topic, ["x" * 1000]) == [KafkaError.MSG_SIZE_TOO_LARGE]
+    with pytest.raises(KafkaException, match="Broker: Message size too large"):
+        produce(node, topic, ["x" * 1000])
 
 
 def test_altering_all_configs_forgets_those_not_named(node, admin, topic):

@@ -10,7 +10,6 @@ from confluent_kafka import (
     ConsumerGroupTopicPartitions,
     KafkaError,
     KafkaException,
-    Producer,
     TopicPartition,
 )
 from confluent_kafka.admin import (
@@ -24,6 +23,7 @@ from confluent_kafka.admin import (
 )
 from logins import Librdkafka, add_user, librdkafka_settings
 from node import Node, free_ports
+from producer import Producer
 from waiting import PATIENCE, until
 
 SECRET = "canary-secret"
@@ -188,11 +188,9 @@ def test_clients_read_the_audit_with_the_right_rule(audited):
 
 
 def test_nobody_writes_trims_or_deletes_the_audit(audited):
-    errors = []
     producer = Producer({"bootstrap.servers": audited.node.settings["listeners"].split(",")[0][12:]})
-    producer.produce("__audit", b"{}", on_delivery=lambda error, _: errors.append(error))
-    producer.flush(PATIENCE)
-    assert errors[0] is not None
+    producer.produce("__audit", b"{}")
+    assert producer.refusals()
     assert refusal(audited.admin.delete_topics(["__audit"]))
     assert refusal(audited.admin.delete_records([TopicPartition("__audit", 0, 1)]))
     assert audited.node.myelin("topic", "delete", "__audit", "--yes", check=False).returncode == 1

@@ -8,11 +8,12 @@ import struct
 
 import pytest
 import wire
-from confluent_kafka import KafkaError, Producer
+from confluent_kafka import KafkaError
 from kafka.codec import snappy_encode
+from producer import Producer
 from test_clients import create
 from test_records import consume, produce
-from waiting import PATIENCE, PATIENCE_MS, briefly, until
+from waiting import PATIENCE_MS, briefly, until
 
 CORRUPT_MESSAGE, UNKNOWN_TOPIC_OR_PARTITION, MESSAGE_TOO_LARGE, INVALID_RECORD = 2, 3, 10, 87
 INVALID_REQUIRED_ACKS, OUT_OF_ORDER_SEQUENCE, UNSUPPORTED_VERSION, INVALID_TIMESTAMP = 21, 45, 35, 32
@@ -310,7 +311,7 @@ def test_every_record_without_a_key_is_named(sturdy, topic):
         producer.produce(
             topic + "-compacted", b"x", key=b"k" if number % 2 else None,
             on_delivery=lambda error, _, number=number: told.update({number: error}))
-    assert producer.flush(PATIENCE) == 0
+    assert len(producer.refusals()) == 5
     innocent = [number for number, error in told.items() if error.code() == KafkaError._INVALID_DIFFERENT_RECORD]
     assert innocent == [1, 3], told
 

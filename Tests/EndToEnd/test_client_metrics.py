@@ -6,7 +6,8 @@ import urllib.request
 
 import pytest
 import wire
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer
+from producer import Producer
 from test_clients import create
 from waiting import PATIENCE, briefly, until
 
@@ -86,8 +87,8 @@ def test_librdkafka_pushes_what_a_subscription_asks_for(node, topic, subscribe):
     assert any('metric="org.apache.kafka.producer.' in line for line in exported(node, client))
     assert any('metric="org.apache.kafka.consumer.' in line for line in exported(node, f"{client}-reader"))
     assert exported(node, f"{topic}-silent") == []
-    producer.flush(PATIENCE)
-    other.flush(PATIENCE)
+    assert producer.flush(PATIENCE) == 0
+    assert other.flush(PATIENCE) == 0
     consumer.close()
 
 

@@ -6,9 +6,10 @@ import subprocess
 import sys
 
 import pytest
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer
 from confluent_kafka.admin import AdminClient, NewTopic
 from kafka import KafkaConsumer, KafkaProducer, TopicPartition
+from producer import Producer
 from waiting import PATIENCE, PATIENCE_MS
 
 CODECS = ["none", "gzip", "snappy", "lz4", "zstd"]
@@ -65,9 +66,9 @@ def test_kafka_python(node, topic, codec, acks):
     create(node, topic)
     producer = KafkaProducer(
         bootstrap_servers=node.bootstrap, acks=acks, compression_type=None if codec == "none" else codec, linger_ms=5)
-    for key, value in RECORDS:
-        producer.send(topic, key=key, value=value, headers=[("h", b"1")], timestamp_ms=1_700_000_000_000)
-    producer.flush(PATIENCE)
+    sent = [producer.send(topic, value, key, headers=[("h", b"1")], timestamp_ms=1_700_000_000_000) for key, value in RECORDS]
+    for future in sent:
+        future.get(PATIENCE)
     producer.close()
     consumer = KafkaConsumer(
         bootstrap_servers=node.bootstrap, auto_offset_reset="earliest", consumer_timeout_ms=PATIENCE_MS)
@@ -88,8 +89,7 @@ async def aiokafka_round_trip(bootstrap: str, topic: str, records: list[tuple[by
 
     producer = AIOKafkaProducer(bootstrap_servers=bootstrap, enable_idempotence=True, **options)
     await producer.start()
-    for key, value in records:
-        await producer.send(topic, value, key)
+    await asyncio.gather(*[await producer.send(topic, value, key) for key, value in records])
     await producer.stop()
     consumer = AIOKafkaConsumer(topic, bootstrap_servers=bootstrap, group_id=topic, auto_offset_reset="earliest")
     await consumer.start()
@@ -114,7 +114,7 @@ def test_librdkafka_says_nothing_unasked(node, topic):
 import sys, time
 from confluent_kafka import Producer
 producer = Producer({"bootstrap.servers": sys.argv[1]})
-producer.produce(sys.argv[2], b"x")
+producer.produce(sys.argv[2], b"x", on_delivery=lambda error, _: error and print(error, file=sys.stderr))
 assert producer.flush(30) == 0
 time.sleep(1)
 """

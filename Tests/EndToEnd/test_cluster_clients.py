@@ -7,9 +7,10 @@ import base64
 import cluster_wire
 import pytest
 import wire
-from confluent_kafka import Consumer, KafkaError, Producer, TopicCollection, TopicPartition
+from confluent_kafka import Consumer, KafkaError, TopicCollection, TopicPartition
 from confluent_kafka.admin import AdminClient
 from kafka import KafkaConsumer, KafkaProducer
+from producer import Producer
 from test_clients import aiokafka_round_trip
 from waiting import PATIENCE, PATIENCE_MS, briefly, turns_until, until
 
@@ -23,8 +24,7 @@ def produce(cluster, topic, count, byte_count=1, **settings):
         "bootstrap.servers": cluster.bootstrap, "acks": "all", "enable.idempotence": True, "retry.backoff.ms": 50,
         "reconnect.backoff.max.ms": 500, "message.timeout.ms": PATIENCE_MS, **settings})
 
-    def acknowledge(error, message):
-        assert error is None, error
+    def acknowledge(_, message):
         told[int(message.value())] = (message.partition(), message.offset())
 
     partitions = len(cluster.partitions(topic))
@@ -72,9 +72,8 @@ def test_confluent_kafka(cluster, topic):
 def test_kafka_python(cluster, topic):
     cluster.create(topic, PARTITIONS)
     producer = KafkaProducer(bootstrap_servers=cluster.bootstrap, acks="all")
-    for key, value in RECORDS:
-        producer.send(topic, key=key, value=value)
-    producer.flush(PATIENCE)
+    for future in [producer.send(topic, key=key, value=value) for key, value in RECORDS]:
+        future.get(PATIENCE)
     producer.close()
     consumer = KafkaConsumer(
         topic, bootstrap_servers=cluster.bootstrap, auto_offset_reset="earliest", consumer_timeout_ms=PATIENCE_MS)
@@ -255,12 +254,11 @@ def test_without_enough_replicas_nothing_is_acknowledged_and_later_everything(cl
         answer = cluster_wire.fetch(connection, topic, 0, 0)
         assert answer.error == 0 and answer.high_watermark == 10
 
-    errors = []
     impatient = Producer({
         "bootstrap.servers": cluster.bootstrap, "acks": "all", "retries": 0, "message.timeout.ms": briefly(8000)})
-    impatient.produce(topic, b"x", on_delivery=lambda error, _: errors.append(error.code()))
-    impatient.flush(PATIENCE)
-    assert errors and errors[0] in (
+    impatient.produce(topic, b"x")
+    (error,) = impatient.refusals()
+    assert error.code() in (
         KafkaError.NOT_ENOUGH_REPLICAS, KafkaError.NOT_ENOUGH_REPLICAS_AFTER_APPEND, KafkaError._MSG_TIMED_OUT)
 
     for number in followers:

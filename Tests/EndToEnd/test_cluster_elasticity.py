@@ -5,8 +5,8 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 from cluster import total
-from confluent_kafka import Producer
 from confluent_kafka.admin import AdminClient, ConfigResource, NewTopic
+from producer import Producer
 from test_cluster_admin import told
 from test_cluster_clients import produce
 from waiting import PATIENCE, until

@@ -4,8 +4,9 @@
 import random
 import time
 
-from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka import Consumer, TopicPartition
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic, OffsetSpec
+from producer import Producer
 from waiting import PATIENCE, briefly, until
 
 # A pass every moment, small segments, and tombstones that stay until a test is over.
@@ -20,14 +21,10 @@ def produce(bootstrap, topic, records, codec="none"):
     """Writes pairs, None for a tombstone, and returns when all are acknowledged."""
     producer = Producer({
         "bootstrap.servers": bootstrap, "enable.idempotence": True, "compression.type": codec, "linger.ms": 5})
-    failures = []
     for key, value in records:
-        producer.produce(
-            topic, key=key, value=value, partition=0,
-            on_delivery=lambda error, _: failures.append(error) if error else None)
+        producer.produce(topic, key=key, value=value, partition=0)
         producer.poll(0)
     assert producer.flush(PATIENCE) == 0
-    assert not failures, failures[:3]
 
 
 def messages(bootstrap, topic, start=0, isolation="read_committed"):
@@ -153,21 +150,15 @@ def test_an_idempotent_producer_goes_on_after_its_records_are_compacted_away(own
     settings = [f"--set={name}={value}" for name, value in TOPIC.items()]
     node.myelin("topic", "create", topic, *settings)
     producer = Producer({"bootstrap.servers": node.bootstrap, "enable.idempotence": True})
-    failures = []
     for number in range(20):
-        producer.produce(
-            topic, key="mine", value=str(number), partition=0,
-            on_delivery=lambda error, _: failures.append(error) if error else None)
+        producer.produce(topic, key="mine", value=str(number), partition=0)
         assert producer.flush(PATIENCE) == 0
     produce(node.bootstrap, topic, [("mine", b"others'")])
     close_segment(node.bootstrap, topic)
     until_small(node.bootstrap, topic, 2)
     node.restart(kill=True)
-    producer.produce(
-        topic, key="mine", value="20", partition=0,
-        on_delivery=lambda error, _: failures.append(error) if error else None)
+    producer.produce(topic, key="mine", value="20", partition=0)
     assert producer.flush(PATIENCE) == 0
-    assert not failures
     assert table(read(node.bootstrap, topic))["mine"] == b"20"
 
 
@@ -209,7 +200,7 @@ def test_a_transactional_log_is_compacted_to_what_was_committed(own_node, topic)
             producer.begin_transaction()
             if part % 2 == 1:
                 write(producer, topic, aborted(records))
-                producer.flush(PATIENCE)
+                assert producer.flush(PATIENCE) == 0
                 producer.abort_transaction(PATIENCE)
             else:
                 write(producer, topic, records)

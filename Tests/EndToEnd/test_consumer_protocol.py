@@ -11,7 +11,6 @@ from confluent_kafka import (
     ConsumerGroupType,
     KafkaError,
     KafkaException,
-    Producer,
     TopicPartition,
 )
 from confluent_kafka.admin import (
@@ -26,6 +25,7 @@ from confluent_kafka.admin import (
 )
 from logins import add_user, librdkafka_settings
 from node import Node, free_ports
+from producer import Producer
 from waiting import PATIENCE, briefly, turns_until
 
 MEMBERS_MAX = 3

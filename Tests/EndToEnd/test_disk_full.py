@@ -8,9 +8,10 @@ from contextlib import closing
 import needs
 import pytest
 import wire
-from confluent_kafka import OFFSET_END, Producer, TopicPartition
+from confluent_kafka import OFFSET_END, TopicPartition
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource
 from node import Node
+from producer import Producer
 from test_clients import create
 from test_durability import read_all
 from test_records import produce

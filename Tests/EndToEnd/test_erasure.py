@@ -14,8 +14,8 @@ import cramjam
 import links
 import pytest
 import requests
-from confluent_kafka import Producer
 from links import Site, dump, tool
+from producer import Producer
 from test_share_groups import LETTERS, REJECT, Queue
 from waiting import PATIENCE, until
 
@@ -120,7 +120,7 @@ def test_no_file_has_the_canary_and_all_else_is_unchanged(site, topic, canary):
     for end in (producer.abort_transaction, producer.commit_transaction, None):
         producer.begin_transaction()
         producer.produce(topic, b"opens the transaction", canary, partition=0)
-        producer.flush(PATIENCE)
+        assert producer.flush(PATIENCE) == 0
         write(producer, topic, canary)
         if end:
             end(PATIENCE)

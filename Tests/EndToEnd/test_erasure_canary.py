@@ -9,8 +9,8 @@ from pathlib import Path
 
 import links
 import pytest
-from confluent_kafka import Producer
 from links import Site, dump, tool
+from producer import Producer
 from test_erasure import CODECS, certified, holders
 from waiting import PATIENCE, until
 

@@ -19,8 +19,8 @@ import pytest
 import requests
 import wire
 from admin_wire import ROOT, Field, Operation, RPCConnection, kafka_admin_apis, kafka_bytes
-from confluent_kafka import Producer
 from node import Node
+from producer import Producer
 from waiting import PATIENCE, until
 
 SEED, MIX_COUNT = int(os.environ.get("EXTREME_SEED", "1")), int(os.environ.get("EXTREME_MIXES", "6"))

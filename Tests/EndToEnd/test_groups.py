@@ -5,8 +5,9 @@ import multiprocessing
 
 import pytest
 import wire
-from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, Producer, TopicPartition
+from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, TopicPartition
 from confluent_kafka.admin import AdminClient
+from producer import Producer
 from test_clients import create
 from waiting import PATIENCE, briefly, turns_until, until
 

@@ -15,7 +15,8 @@ from pathlib import Path
 import hostile
 import needs
 import pytest
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer
+from producer import Producer
 from test_clients import create
 from waiting import PATIENCE, briefly, until
 
@@ -165,17 +166,16 @@ def metric(node, name):
 def write_much(bootstrap, topic, producer_count, record_count):
     """Writes records of 1 KiB with many producers in turn; how many were not stored."""
     producers = [Producer({"bootstrap.servers": bootstrap, "acks": "all"}) for _ in range(producer_count)]
-    failures = []
     for index in range(record_count):
         producer = producers[index // 50 % producer_count]
         while True:
             try:
-                producer.produce(topic, b"x" * 1_024, on_delivery=lambda error, _: error and failures.append(error))
+                producer.produce(topic, b"x" * 1_024)
                 break
             except BufferError:
                 producer.poll(briefly(0.01))
         producer.poll(0)
-    return len(failures) + sum(producer.flush(PATIENCE) for producer in producers)
+    return sum(len(producer.refusals()) for producer in producers)
 
 
 @pytest.mark.long

@@ -5,8 +5,9 @@ import json
 import re
 import urllib.request
 
-from confluent_kafka import ConsumerGroupTopicPartitions, Producer, TopicPartition
+from confluent_kafka import ConsumerGroupTopicPartitions, TopicPartition
 from confluent_kafka.admin import AdminClient
+from producer import Producer
 from test_clients import create
 from test_compaction import SETTINGS, TOPIC, close_segment, produce, until_small
 from waiting import PATIENCE, until
@@ -62,7 +63,7 @@ def test_markers_and_aborted_records_are_no_lag(node, topic):
         producer.begin_transaction()
         for value in "abc":
             producer.produce(topic, value)
-        producer.flush(PATIENCE)
+        assert producer.flush(PATIENCE) == 0
         end(PATIENCE)
 
     transaction(producer.commit_transaction)
@@ -73,7 +74,7 @@ def test_markers_and_aborted_records_are_no_lag(node, topic):
     # What an open transaction has written is there, and is waited for.
     producer.begin_transaction()
     producer.produce(topic, "d")
-    producer.flush(PATIENCE)
+    assert producer.flush(PATIENCE) == 0
     assert lag(node, topic)["recordLag"] == 1
     producer.abort_transaction(PATIENCE)
     assert lag(node, topic)["recordLag"] == 0

@@ -12,11 +12,11 @@ from xml.etree import ElementTree
 import links
 import pyarrow.parquet
 import pytest
-from confluent_kafka import Producer
 from confluent_kafka.admin import AdminClient
 from lake_workers import Table, Worker, samples
 from links import tool
 from portal import Portal
+from producer import Producer
 from registry import Registry, record
 from tenant_clients import Team, answered
 from test_cluster_restore import QUICK, TIERED, Platform
@@ -48,13 +48,12 @@ def rows(table, *columns):
 def write(node, topic, *people, timestamp=0):
     """Avro records whose keys are their customers."""
     schema = Registry(node.registry).register(f"{topic}-value", record("Sale", "customer", "card"))
-    errors = []
-    producer = Producer({"bootstrap.servers": node.bootstrap, "on_delivery": lambda error, _: errors.append(error)})
+    producer = Producer({"bootstrap.servers": node.bootstrap})
     for person in people:
         fields = b"".join(bytes([2 * len(text)]) + text.encode() for text in (person, f"card of {person}"))
         value, headers = b"\0" + schema.to_bytes(4) + fields, {"paid": f"card of {person}"}
         producer.produce(topic, value, person, headers=headers, timestamp=timestamp)
-    assert producer.flush(PATIENCE) == 0 and errors == [None] * len(people)
+    assert producer.flush(PATIENCE) == 0
 
 
 def filled(node, team, *people, **more):

@@ -12,11 +12,11 @@ from contextlib import ExitStack, closing
 from datetime import UTC, datetime, timedelta
 
 import pytest
-from confluent_kafka import Producer
 from lake_workers import PROMPT, Table, Worker, produce, samples
 from node import DUCKDB
 from object_store import CREDENTIALS, KEY_ID, REGION, SECRET_KEY, Bucket
 from portal import Account, Portal
+from producer import Producer
 from tenant_clients import Team, answered
 from test_released_data import clock_at
 from waiting import PATIENCE, briefly, turns_until, until
@@ -59,7 +59,7 @@ def test_a_table_follows_its_topic_and_leaves_nothing_behind(portal):
     producer = transactional(node, "till")
     producer.begin_transaction()
     producer.produce(topic, "aborted")
-    producer.flush(PATIENCE)
+    assert producer.flush(PATIENCE) == 0
     produce(node.bootstrap, topic, [10])
     node.myelin("topic", "alter", topic, "--partitions", "2", "--yes")
     produce(node.bootstrap, topic, [11], partition=1, timestamp=86_400_000)
@@ -112,7 +112,7 @@ def test_workers_that_are_killed_lose_nothing_and_repeat_nothing():
                     values[producer] = list(itertools.islice(numbers, 12))
                     for value in values[producer]:
                         producer.produce(topic, str(value), partition=value % 3)
-                    producer.flush(PATIENCE)
+                    assert producer.flush(PATIENCE) == 0
                 elif not values:
                     return committed.append(None)
         writer = threading.Thread(target=transact)

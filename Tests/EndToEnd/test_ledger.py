@@ -15,8 +15,9 @@ from pathlib import Path
 
 import needs
 import pytest
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer
 from portal import Portal
+from producer import Producer
 from waiting import PATIENCE, briefly, until
 
 NOW = datetime.now(UTC)

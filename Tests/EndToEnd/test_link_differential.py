@@ -16,7 +16,7 @@ from typing import Any
 import kafka_broker
 import links
 import pytest
-from confluent_kafka import Consumer, KafkaError, Producer, ShareConsumer, TopicPartition
+from confluent_kafka import Consumer, KafkaError, ShareConsumer, TopicPartition
 from confluent_kafka.admin import (
     AclBinding,
     AdminClient,
@@ -31,6 +31,7 @@ from confluent_kafka.admin import (
 )
 from node import Node
 from ports import free_ports
+from producer import Producer
 from waiting import PATIENCE, briefly, turns_until, until
 
 DAY = 86_400_000
@@ -94,7 +95,9 @@ class Side:
         done(self.admin.create_topics([NewTopic(name, 1, config=settings) for name, settings in topics.items()]))
         until(lambda: all(links.ends(self, name) for name in topics), "the topics have leaders")
 
-    def write(self, topic: str, numbers: Iterable[int], user: str | None = None, **fields: Any) -> list[int | str]:
+    def write(
+        self, topic: str, numbers: Iterable[int], user: str | None = None, may_be_refused: bool = False, **fields: Any,
+    ) -> list[int | str]:
         """Writes a record for each number. Returns their offsets, or the names of their errors."""
         producer, answers = Producer(self.config(user)), []
         for number in numbers:
@@ -103,7 +106,8 @@ class Side:
             producer.produce(
                 topic, partition=0, **record | fields,
                 on_delivery=lambda error, sent: answers.append(error.name() if error else sent.offset()))
-        assert producer.flush(PATIENCE) == 0
+        refusals = producer.refusals()
+        assert may_be_refused or not refusals, refusals
         return answers
 
     def consumer(self, group: str, user: str | None = None, **settings: Any) -> Consumer:
@@ -262,7 +266,7 @@ def permissions(side: Side) -> tuple[Any, bool]:
     found = {}
     for topic in ("shop.guarded", "shop.new"):
         for user in USERS:
-            written = side.write(topic, [0], user)
+            written = side.write(topic, [0], user, may_be_refused=True)
             with closing(side.consumer(f"{topic}-{user}", user)) as consumer:
                 consumer.subscribe([topic])
                 found[topic, user] = outcomes(written + read_to_end(consumer)[-1:])
@@ -275,7 +279,7 @@ def oversized_and_late_records(side: Side) -> tuple[Any, bool]:
         ("shop.trimmed", {"value": bytes(150_000)}), ("shop.limited", {"timestamp": START - 2 * DAY}),
         ("shop.limited", {"timestamp": START + 2 * DAY}), ("shop.limited", {"timestamp": START + DAY // 2}),
         ("shop.history", {"key": None})]
-    found = outcomes([answer for topic, fields in cases for answer in side.write(topic, [0], **fields)])
+    found = outcomes([answer for topic, fields in cases for answer in side.write(topic, [0], may_be_refused=True, **fields)])
     return found, found == ["MSG_SIZE_TOO_LARGE", "INVALID_TIMESTAMP", "INVALID_TIMESTAMP", "ok", "INVALID_RECORD"]
 
 

@@ -5,17 +5,19 @@ import json
 import threading
 import urllib.error
 import urllib.request
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 
 import links
 import pytest
 from cluster import Cluster
-from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, Producer, TopicPartition
+from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, TopicPartition
 from confluent_kafka.admin import AclBindingFilter, AclOperation, AclPermissionType, AdminClient, ConfigResource, NewPartitions
 from confluent_kafka.admin import ResourcePatternType as Pattern
 from confluent_kafka.admin import ResourceType as Resource
 from links import Site
 from logins import Librdkafka
+from producer import Producer
 from waiting import PATIENCE, briefly, until
 
 
@@ -203,14 +205,13 @@ def test_offsets_advance_and_a_drill_passes_under_constant_traffic(source, targe
         consumer, count = Consumer({**links.quiet(source), "group.id": "c.worker"}), 0
         while not stop.wait(briefly(0.01)):
             producer.produce("c.busy", b"x")
-            producer.flush(PATIENCE)
+            assert producer.flush(PATIENCE) == 0
             count += 1
             consumer.commit(offsets=[TopicPartition("c.busy", 0, count)], asynchronous=False)
         consumer.close()
 
-    worker = threading.Thread(target=work)
     source.proxy.round_trip = 0.08
-    worker.start()
+    worker = ThreadPoolExecutor().submit(work)
     try:
         first = until(lambda: links.committed(target, "c.worker", "c.busy"), "an offset arrives")[0]
         later = until(lambda: (found := links.committed(target, "c.worker", "c.busy")[0]) > first and found, "it advances")
@@ -218,8 +219,8 @@ def test_offsets_advance_and_a_drill_passes_under_constant_traffic(source, targe
         assert flaws(drill(target, "busy")) == []
     finally:
         stop.set()
-        worker.join()
         source.proxy.round_trip = 0
+        worker.result(PATIENCE)
     target.myelin("link", "pause", "busy")
 
 

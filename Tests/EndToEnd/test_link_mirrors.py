@@ -8,8 +8,9 @@ from contextlib import closing, contextmanager
 import links
 import pytest
 from cluster import Cluster
-from confluent_kafka import KafkaException, Producer
+from confluent_kafka import KafkaException
 from links import Site, assert_same, until_trouble
+from producer import Producer
 from waiting import PATIENCE, briefly, until
 
 

@@ -10,7 +10,8 @@ from contextlib import closing
 import links
 import pytest
 from cluster import Cluster
-from confluent_kafka import KafkaError, KafkaException, Producer
+from confluent_kafka import KafkaError, KafkaException
+from producer import Producer
 from waiting import PATIENCE, briefly, until
 
 
@@ -58,7 +59,7 @@ def test_a_promotion_under_load_loses_and_repeats_nothing(source, target):
             number += 1
             producer.produce("busy", b"%d" % number, partition=number % 4, on_delivery=note)
             producer.poll(briefly(0.002))
-        producer.flush(PATIENCE)
+        producer.refusals()
 
     writer = threading.Thread(target=write, daemon=True)
     writer.start()

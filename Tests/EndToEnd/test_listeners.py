@@ -4,9 +4,9 @@
 import socket
 
 import pytest
-from confluent_kafka import Producer
 from confluent_kafka.admin import AdminClient
 from node import Node, free_ports
+from producer import Producer
 from test_process import assert_refused, run
 from waiting import PATIENCE
 
@@ -30,11 +30,9 @@ def test_a_client_is_told_the_address_of_its_listener(listening, topic):
         bootstrap = f"127.0.0.1:{port}"
         brokers = AdminClient({"bootstrap.servers": bootstrap}).list_topics(timeout=PATIENCE).brokers
         assert [(broker.host, broker.port) for broker in brokers.values()] == [(host, port)]
-        told = []
         producer = Producer({"bootstrap.servers": bootstrap})
-        producer.produce(topic, host, on_delivery=lambda error, _, told=told: told.append(error))
+        producer.produce(topic, host)
         assert producer.flush(PATIENCE) == 0
-        assert told == [None]
 
 
 def test_limits_count_the_connections_of_all_listeners_together(listening):

@@ -9,7 +9,6 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 import requests
 import wire
-from confluent_kafka import Producer
 from confluent_kafka.admin import (
     AdminClient,
     ScramCredentialInfo,
@@ -20,6 +19,7 @@ from confluent_kafka.admin import (
 from kafka.net.sasl import get_sasl_mechanism
 from logins import CLIENTS, TOKEN, Librdkafka, kafka_python, kcat, librdkafka_settings
 from node import PATIENT, Node, free_ports
+from producer import Producer
 from tokens import KeyServer, Provider
 from waiting import PATIENCE, PROMISED, briefly, turns_for, turns_until, until
 

@@ -16,7 +16,7 @@ from dataclasses import dataclass
 import pytest
 from aiokafka import AIOKafkaProducer
 from aiokafka import TopicPartition as AsyncTopicPartition
-from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaException, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 from kafka import KafkaProducer
 from kafka.structs import OffsetAndMetadata
@@ -24,6 +24,7 @@ from kafka.structs import TopicPartition as PythonTopicPartition
 from lossy_proxy import (
     ADD_OFFSETS, ADD_PARTITIONS, END_TXN, INIT_PRODUCER_ID, PRODUCE, TXN_OFFSET_COMMIT, LossyProxy)
 from node import Node, free_ports
+from producer import Producer
 from waiting import PATIENCE, briefly, until
 
 REQUESTS = {

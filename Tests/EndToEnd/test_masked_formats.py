@@ -19,7 +19,7 @@ import fastavro.utils
 import jsonschema
 import pytest
 from avro.errors import AvroException
-from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaError, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 from confluent_kafka.schema_registry import SchemaRegistryClient, header_schema_id_serializer
 from confluent_kafka.schema_registry.avro import AvroDeserializer, AvroSerializer
@@ -30,6 +30,7 @@ from google.protobuf import descriptor_pool, message_factory
 from logins import librdkafka_settings
 from node import Node
 from ports import free_ports
+from producer import Producer  # noqa: E402
 from registry import Registry
 from waiting import PATIENCE, briefly, turns_until
 

@@ -15,7 +15,7 @@ import key_wire
 import links
 import logins
 import pytest
-from confluent_kafka import Consumer, KafkaError, Producer, ShareConsumer, TopicCollection, TopicPartition
+from confluent_kafka import Consumer, KafkaError, ShareConsumer, TopicCollection, TopicPartition
 from confluent_kafka.admin import (
     AclBindingFilter, AclOperation, AclPermissionType, AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource,
     ResourcePatternType, ResourceType)
@@ -30,6 +30,7 @@ from kafka.admin import ResourceType as PythonResource
 from links import PASSWORD
 from node import Node
 from ports import free_ports
+from producer import Producer
 from share_wire import REJECT, Member
 from waiting import PATIENCE, briefly, turns_until, until
 

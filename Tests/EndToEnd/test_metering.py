@@ -16,8 +16,9 @@ from pathlib import Path
 import pytest
 import requests
 from cluster import Cluster
-from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka import Consumer, TopicPartition
 from portal import Account, Portal
+from producer import Producer
 from waiting import PATIENCE, briefly, turns_for, turns_until, until
 
 SECONDS = float(os.environ.get("METERING_SECONDS", "12"))
@@ -155,7 +156,7 @@ class Traffic:
                 producer.produce(self.topic, os.urandom(self.sent * 37 % 200), partition=self.sent % self.partitions)
                 self.sent += 1
             producer.poll(0)
-        producer.flush(PATIENCE)
+        assert producer.flush(PATIENCE) == 0
 
     def consume(self):
         consumer = Consumer({

@@ -9,6 +9,7 @@ import confluent_kafka
 import pytest
 
 from node import BINARIES
+from producer import Producer
 from test_clients import create
 from waiting import PATIENCE, briefly, turns_until, until
 
@@ -95,7 +96,7 @@ def test_two_members_of_different_libraries_share_a_group(node, topic):
 
 def test_a_large_topic_comes_through_the_credit_of_a_session(node, topic):
     create(node, topic, 1)
-    producer = confluent_kafka.Producer({"bootstrap.servers": node.bootstrap, "linger.ms": 20})
+    producer = Producer({"bootstrap.servers": node.bootstrap, "linger.ms": 20})
     for number in range(60_000):
         producer.produce(topic, b"x" * 1000, key=f"customer-{number % 100}")
         producer.poll(0)

@@ -6,8 +6,8 @@ import signal
 import threading
 import time
 
-from confluent_kafka import Producer
-from waiting import PATIENCE, briefly
+from producer import Producer
+from waiting import briefly
 
 
 def epochs(node, topic):
@@ -25,9 +25,8 @@ def test_a_lone_node_keeps_its_leaders_while_the_disk_owes_it_something(own_node
         """Somebody always waits for the disk, so that the pause falls into a synchronize."""
         while not done.is_set():
             for partition in range(4):
-                producer.produce(
-                    topic, b"x", partition=partition, on_delivery=lambda error, _: error and refusals.append(str(error)))
-            producer.flush(PATIENCE)
+                producer.produce(topic, b"x", partition=partition)
+            refusals.extend(producer.refusals())
 
     writer = threading.Thread(target=write)
     writer.start()

@@ -12,9 +12,10 @@ import needs
 import pytest
 from browser import Browser
 from cluster import Cluster
-from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaError, KafkaException, TopicPartition
 from confluent_kafka.admin import AdminClient
 from portal import Account
+from producer import Producer
 from test_portal_pages import register, run, snippet, start
 from waiting import PATIENCE, PROMISED, briefly, until
 
@@ -59,11 +60,9 @@ def made(answer):
 
 def write(config, topic, text):
     """Returns when all replicas in sync have it."""
-    told = []
     producer = Producer(config)
-    producer.produce(topic, text, on_delivery=lambda error, _: told.append(error))
-    # Comparing a KafkaError with None raises inside the client, so only identity is asked.
-    assert producer.flush(PATIENCE) == 0 and len(told) == 1 and told[0] is None, told
+    producer.produce(topic, text)
+    assert producer.flush(PATIENCE) == 0
 
 
 def reader(config, topic, partitions):

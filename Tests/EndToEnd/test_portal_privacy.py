@@ -10,9 +10,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from confluent_kafka import Producer
 from portal import Account, Pages
 from portal_regions import LinkedPortal, notices, until_copied
+from producer import Producer
 from tenant_clients import Team, answered
 from waiting import PATIENCE, until
 
@@ -57,7 +57,7 @@ def test_find_export_and_erase_agree_and_a_possible_hit_keeps_the_certificate_ba
     aborting.init_transactions(PATIENCE)
     aborting.begin_transaction()
     aborting.produce(orders, key="canary-2", value="never paid")
-    aborting.flush(PATIENCE)
+    assert aborting.flush(PATIENCE) == 0
     aborting.abort_transaction(PATIENCE)
     assert not till.write(notes, [{"value": '{"about": "canary-2"}'}]) + till.write(weather, [{"key": "canary-1", "value": "1"}])
     shop.grant(daily, orders)

@@ -8,10 +8,10 @@ from typing import Any
 
 import links
 import pytest
-from confluent_kafka import Producer
 from confluent_kafka.admin import AdminClient, NewTopic
 from links import Site
 from portal import Account, Portal
+from producer import Producer
 from tenant_clients import answered
 from waiting import PATIENCE, until
 
@@ -84,11 +84,11 @@ def test_a_person_is_found_and_erased_among_ten_thousand_topics(portal: Portal) 
         batch = [NewTopic(name, 1, config=BY_KEY if name in named else {}) for name in names[start:start + 500]]
         for made in admin.create_topics(batch, request_timeout=PATIENCE, operation_timeout=PATIENCE).values():
             made.result()
-    producer, refusals = Producer(links.quiet(node)), []
+    producer = Producer(links.quiet(node))
     for name in named:
         for key in ("canary", "bob"):
-            producer.produce(name, key, key, on_delivery=lambda error, _: refusals.append(error))
-    assert producer.flush(PATIENCE) == 0 and not any(refusals)
+            producer.produce(name, key, key)
+    assert producer.flush(PATIENCE) == 0
 
     for kind, result in (("find", "found: subject 1 (1 record)"), ("erase", "erased: subject 1"), ("find", "nothing found")):
         request = carry_out(officer, kind, seconds=10 * PATIENCE)

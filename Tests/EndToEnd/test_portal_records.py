@@ -11,9 +11,9 @@ import sys
 import pytest
 import requests
 from browser import Browser
-from confluent_kafka import Producer
 from node import BINARIES
 from portal import Pages, Portal
+from producer import Producer
 from test_portal_api import problem
 from test_portal_contracts import registry
 from test_portal_pages import run, sign_in, snippet
@@ -149,7 +149,7 @@ def test_odd_records_show_sensibly_and_uncommitted_ones_not_at_all(portal):
     team = Team(portal)
     huge = "é" * 300_000
     for key, value in ((b"\0\0\0\7", b"\xff\0order"), (b"gone", None), (None, huge)):
-        assert team.produce(value, key=key) is None
+        team.produce(value, key=key)
     producer = Producer(team.key["clientConfig"] | {"transactional.id": f"{team.name}.tx"})
     producer.init_transactions(PATIENCE)
     for value, end in (("aborted", producer.abort_transaction), ("committed", producer.commit_transaction), ("open", None)):
@@ -212,7 +212,7 @@ def test_a_masked_value_is_in_no_page_download_hit_or_answer(portal):
     send(team, order(1, secret), key=secret, headers={"mail": secret, "user": json.dumps({"mail": secret})})
     send(team, order(2, secret, city="Oslo"), key="order-2")
     for value in (order(3, secret), f"mail to {secret}", b"\xff" + secret.encode()):
-        assert team.produce(value, headers={"raw": b"\xff" + secret.encode()}) is None
+        team.produce(value, headers={"raw": b"\xff" + secret.encode()})
     pages, records = Pages(portal.address, team.account), f"topics/{team.topic}/records"
     paths = [records, f"{records}?form=plain", f"{records}/download", f"{records}/download?format=csv", *(f"{records}/0/{offset}" for offset in range(5))]
     texts = [team.account.get(path).text for path in paths] + [pages.text(f"/{path}") for path in [*paths, f"{records}?live=1"]]
@@ -241,7 +241,7 @@ def test_protobuf_does_not_tell_that_a_masked_field_is_zero(portal):
     team = Team(portal, maskedFields=["debt"])
     schema = team.register('syntax = "proto3"; message Loan { int64 id = 1; int32 debt = 2; bool paid = 3; }', format="PROTOBUF")
     for debt in (b"", b"\x10\x05"):
-        assert team.produce(tag(schema) + b"\0\x08\x07" + debt) is None
+        team.produce(tag(schema) + b"\0\x08\x07" + debt)
     assert [item["value"] for item in found(team)] == 2 * ['{"id":"7","debt":"•••"}']
     assert [item["value"] for item in found(team, form="plain", field="paid = false")] == 2 * ['{"id":7,"debt":"•••","paid":false}']
 
@@ -251,7 +251,7 @@ def test_a_dead_letter_has_the_masks_of_its_original_topic(portal):
     origin = team.create("people", maskedFields=["email"])
     failure = {"__connect.errors.topic": origin, "__connect.errors.exception.message": "bad address planted"}
     for value, headers in (({"id": 1, "email": "planted"}, failure), ({"id": 2, "email": "public"}, {})):
-        assert team.produce(json.dumps(value), headers=headers) is None
+        team.produce(json.dumps(value), headers=headers)
     text = team.account.get(f"topics/{team.topic}/records/download").text
     assert "planted" not in text and "public" in text
     assert (numbers(team, contains="planted"), numbers(team, field="id=1")) == ([], [1])
@@ -357,7 +357,7 @@ def test_ask_a_question_of_the_table_and_take_the_answer_along(portal, browse):
     # A record with another field arrives.
     browser.click("=Records")
     browser.click("=Follow live")
-    assert team.produce('{"coupon": "SPRING", "id": 9}') is None
+    team.produce('{"coupon": "SPRING", "id": 9}')
     browser.wait_for("#records thead", "coupon")
     cells = browser.run("[...document.querySelectorAll('.record-row')].map(row => [3, 9].map(place => row.cells[place].innerText))")
     assert cells == [["9", "SPRING"], ["2", ""], ["1", ""], ["0", ""]] and not browser.errors
@@ -398,7 +398,7 @@ def test_see_whom_a_schema_change_or_deletion_breaks(portal, browse):
     owner.let_in(reader, "read")
     reader.commit(owner.topic, f"{reader.name}.nightly")
     owner.register(record(ID, EMAIL))
-    assert owner.produce(b"only ever written") is None
+    owner.produce(b"only ever written")
     until(lambda: len(owner.check(record(ID))["breaksReaders"]["applications"]) == 1)
     browser = browse(owner, "/schemas/value")
     browser.check()
@@ -464,6 +464,6 @@ def test_a_field_is_masked_under_each_name_that_the_brokers_know(portal, way):
         # Another subject has the schema too, without its history.
         add(f"{team.topic}-value", person("contact", "1"))
         portal.node.myelin("topic", "alter", team.topic, "--set", f"myelin.copy.of=dead-letters:{team.name}.people")
-    assert team.produce(value) is None
+    team.produce(value)
     (shown,) = team.account.get(f"topics/{team.topic}/records").json()["items"]
     assert shown["value"].startswith("{") and "planted" not in json.dumps(shown)

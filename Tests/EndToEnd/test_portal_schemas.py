@@ -9,8 +9,9 @@ from pathlib import Path
 import pytest
 import requests
 from browser import Browser
-from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaException, TopicPartition
 from confluent_kafka.schema_registry import Schema, SchemaRegistryClient
+from producer import Producer
 from test_portal_api import new_key, problem, tenant_of
 from test_portal_pages import sign_in
 from waiting import PATIENCE, until
@@ -59,11 +60,9 @@ class Team:
         assert self.account.post(f"requests/{request}/approve").status_code == 200
 
     def produce(self, value, **more):
-        """Returns the broker's error, if any."""
-        producer, errors = Producer(self.key["clientConfig"]), []
-        producer.produce(self.topic, value, on_delivery=lambda error, _: errors.append(error), **more)
+        producer = Producer(self.key["clientConfig"])
+        producer.produce(self.topic, value, **more)
         assert producer.flush(PATIENCE) == 0
-        return errors[0]
 
     def commit(self, topic, group):
         consumer = Consumer(self.key["clientConfig"] | {"group.id": group})
@@ -224,7 +223,7 @@ def test_a_refusal_quotes_no_schema_of_another_team(portal):
     alias = requests.put(f"{portal.node.registry}/config/{other.topic}-value", json={"alias": f"{owner.topic}-value"},
                          auth=login, timeout=PATIENCE)
     assert alias.status_code == 200
-    assert other.produce(tag(version) + b"\x7e") is None
+    other.produce(tag(version) + b"\x7e")
     letters = portal.node.myelin("topic", "consume", f"{other.name}.dead", "--raw", "--format", "%h").stdout
     assert "may not read schema" in letters and "margin" not in letters
 
@@ -236,8 +235,9 @@ def test_a_team_has_the_brokers_validate_its_topic(portal):
     team.register('"string"', part="key")
     assert problem(team.set("key", validation="payload"), 422)["validValue"] == "id"
     assert team.set(validation="payload").json()["validation"] == "payload"
-    assert team.produce(tag(version) + b"\x0e") is None
-    assert team.produce(tag(version)).code() == KafkaError.INVALID_RECORD
+    team.produce(tag(version) + b"\x0e")
+    with pytest.raises(KafkaException, match="INVALID_RECORD"):
+        team.produce(tag(version))
 
     foreign = {"settings": {DEAD_LETTERS: other.topic}}
     for answer in (
@@ -248,11 +248,12 @@ def test_a_team_has_the_brokers_validate_its_topic(portal):
     assert team.account.post(f"topics/{team.topic}/check", foreign).json()["violations"][0]["field"] == DEAD_LETTERS
     invalid = team.create("invalid")
     assert team.set(deadLetterTopic=invalid).json()["deadLetterTopic"] == invalid
-    assert team.produce(b"no schema") is None
+    team.produce(b"no schema")
     until(lambda: team.account.get(f"topics/{invalid}/records").json()["items"])
 
     assert team.set(validation="off", deadLetterTopic="").json()["validation"] == "off"
-    assert team.produce(b"no schema") is None and team.records()[-1]["value"] == "no schema"
+    team.produce(b"no schema")
+    assert team.records()[-1]["value"] == "no schema"
 
 
 def test_a_key_opens_the_registry(portal):

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 import requests
-from confluent_kafka import Producer
 from portal import Pages
+from producer import Producer
 from test_portal_api import problem
 from test_portal_pages import sign_in
 from test_portal_schemas import EMAIL, ID, NOTE, Team, record, tag
@@ -43,12 +43,11 @@ FORMATS = {
 
 
 def write(team, records, **settings):
-    """Each record is a value, or the arguments of `produce`. Returns the broker's errors, in order."""
-    producer, errors = Producer(team.key["clientConfig"] | {"linger.ms": 1} | settings), []
+    """Each record is a value, or the arguments of `produce`."""
+    producer = Producer(team.key["clientConfig"] | {"linger.ms": 1} | settings)
     for one in records:
-        producer.produce(team.topic, on_delivery=lambda error, _: errors.append(error), **one if type(one) is dict else {"value": one})
+        producer.produce(team.topic, **one if type(one) is dict else {"value": one})
     assert producer.flush(PATIENCE) == 0
-    return errors
 
 
 def ask(team, part="value", account=None, **wish):
@@ -81,7 +80,7 @@ def test_a_trial_fails_the_records_that_the_brokers_then_refuse(portal, strategy
     records = [
         tag(own) + encode(5, "a"), {"value": encode(5, "a"), "headers": guid}, {"key": b"k", "value": None}, b"text",
         tag({"id": 1 << 30}), tag(foreign) + b"\2", tag(own) + b"\2", tag(own) + encode(-5, "a")]
-    assert not any(write(team, records))
+    write(team, records)
     dead = team.create("dead")
 
     wishes = [{"validation": "id"}, {"validation": "payload"}, {"checksRules": True}]
@@ -91,7 +90,7 @@ def test_a_trial_fails_the_records_that_the_brokers_then_refuse(portal, strategy
     expected = []
     for wish, tried in zip(wishes, trials, strict=True):
         assert team.set(deadLetterTopic=dead, **wish).status_code == 200
-        assert not any(write(team, records))
+        write(team, records)
         expected += [cause["kind"] for cause in tried["causes"] for _ in range(cause["records"])]
     letters = team.account.get(f"topics/{dead}/records").json()["items"]
     assert sorted(letter["headers"]["myelin.dead.letter.error"] for letter in letters) == sorted(expected)

@@ -18,8 +18,8 @@ from pathlib import Path
 import needs
 import pytest
 import wire
-from confluent_kafka import Producer
 from node import BINARIES, PATIENT, ROOT, Node, clean_environment, free_ports
+from producer import Producer
 from test_clients import create
 from test_records import consume, produce
 from waiting import PATIENCE
@@ -164,13 +164,11 @@ def limited(flag, count):
 
 
 def write_to_all(node, topics, partitions):
-    producer, errors = Producer({"bootstrap.servers": node.bootstrap}), []
+    producer = Producer({"bootstrap.servers": node.bootstrap})
     for topic in topics:
         for partition in range(partitions):
-            producer.produce(
-                topic, b"x", partition=partition, on_delivery=lambda error, _: error and errors.append(error))
+            producer.produce(topic, b"x", partition=partition)
     assert producer.flush(PATIENCE) == 0
-    assert errors == []
 
 
 def test_a_low_soft_limit_of_open_files_does_not_bound_partitions(own_node):

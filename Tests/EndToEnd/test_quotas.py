@@ -7,9 +7,10 @@ import time
 import cluster_wire
 import pytest
 import wire
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer
 from kafka import KafkaAdminClient
 from kafka.protocol.admin.client_quotas import AlterClientQuotasRequest, DescribeClientQuotasRequest
+from producer import Producer
 from test_clients import create
 from waiting import PATIENCE, briefly, turns_until, until
 
@@ -87,15 +88,13 @@ def test_a_producer_is_told_to_wait_and_slowed_to_its_rate(node, topic, quotas):
     producer = Producer({
         "bootstrap.servers": node.bootstrap, "client.id": "heavy", "throttle_cb": throttles, "linger.ms": 5,
         "batch.size": 50_000, "enable.idempotence": True})
-    failed = []
     start = time.monotonic()
     # Ten seconds' worth is free, the rest takes its time.
     for _ in range(1_300):
-        producer.produce(topic, b"x" * 1_000, on_delivery=lambda error, _: error and failed.append(error))
+        producer.produce(topic, b"x" * 1_000)
         producer.poll(0)
     assert producer.flush(PATIENCE) == 0
     seconds = time.monotonic() - start
-    assert not failed
     assert max(throttles.milliseconds) > 0
     # 1.3 MB at 100 KB a second, of which a megabyte is free: whatever the machine, it cannot be faster.
     assert seconds > 1.5

@@ -11,12 +11,12 @@ from confluent_kafka import (
     Consumer,
     KafkaError,
     KafkaException,
-    Producer,
     TopicPartition,
 )
 from confluent_kafka.admin import AdminClient, ConfigResource, OffsetSpec
 from kafka import KafkaConsumer
 from kafka import TopicPartition as Place
+from producer import Producer
 from test_clients import create
 from waiting import PATIENCE, PATIENCE_MS, briefly, turns_until
 
@@ -24,16 +24,14 @@ NEW_YEAR_2020 = 1_577_836_800_000
 
 
 def produce(node, topic, values, partition=0, **settings):
-    """The offset or the error of each value, in order."""
-    outcomes = []
+    """Returns the offset of each value, or raises the first refusal."""
+    offsets = []
     producer = Producer({"bootstrap.servers": node.bootstrap, **settings})
     for value in values:
-        producer.produce(
-            topic, value, partition=partition,
-            on_delivery=lambda error, message: outcomes.append(error.code() if error else message.offset()))
+        producer.produce(topic, value, partition=partition, on_delivery=lambda _, message: offsets.append(message.offset()))
         producer.poll(0)
     assert producer.flush(PATIENCE) == 0
-    return outcomes
+    return offsets
 
 
 def consume(node, topic, count, partition=0, offset=0, **settings):
@@ -118,7 +116,8 @@ def test_a_record_as_large_as_the_limit_is_taken_and_a_larger_one_refused(node, 
     # A batch of one record: 61 bytes of header, then length, attributes, deltas, key length, value length, header count.
     overhead = 61 + 3 + 1 + 1 + 1 + 1 + 3 + 1
     assert produce(node, topic, [b"v" * (limit - overhead)]) == [0]
-    assert produce(node, topic, [b"v" * (limit - overhead + 1)]) == [KafkaError.MSG_SIZE_TOO_LARGE]
+    with pytest.raises(KafkaException, match="Broker: Message size too large"):
+        produce(node, topic, [b"v" * (limit - overhead + 1)])
     assert produce(node, topic, [b"after"]) == [1]
     # A consumer whose limits are below the size of the first batch gets it all the same (KIP-74).
     first, second = consume(
@@ -325,9 +324,8 @@ def test_kcat_lists_the_cluster(node, topic):
 def test_a_topic_is_made_by_its_first_record_only_where_that_is_allowed(node, own_node, topic):
     assert produce(node, topic, ["a"]) == [0]
     strict = own_node(settings={"auto.create.topics.enable": "false"})
-    outcomes = produce(strict, topic, ["a"], **{
-        "message.timeout.ms": briefly(5000), "topic.metadata.propagation.max.ms": 500})
-    assert outcomes == [KafkaError._UNKNOWN_TOPIC] or outcomes == [KafkaError.UNKNOWN_TOPIC_OR_PART]
+    with pytest.raises(KafkaException, match="UNKNOWN_TOPIC"):
+        produce(strict, topic, ["a"], **{"message.timeout.ms": briefly(5000), "topic.metadata.propagation.max.ms": 500})
     with pytest.raises(KafkaException) as refused:
         admin = AdminClient({"bootstrap.servers": strict.bootstrap})
         for future in admin.describe_configs([ConfigResource("topic", topic)]).values():

@@ -12,12 +12,13 @@ import uuid
 from typing import Any, NamedTuple
 
 import pytest
-from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka import Consumer, TopicPartition
 from confluent_kafka import schema_registry as sr
 from confluent_kafka.schema_registry import Schema, SchemaReference, SchemaRegistryError, avro, json_schema, protobuf
 from confluent_kafka.serialization import MessageField, SerializationContext, SerializationError
 from google.protobuf import descriptor_pb2
 from grpc_tools import protoc
+from producer import Producer
 from registry import Registry, compact, guid, record
 from waiting import PATIENCE
 
@@ -75,7 +76,7 @@ class Library:
         producer.produce(
             "orders", partition=0, headers=headers, on_delivery=lambda *result: delivered.extend(result),
             **{field.value: data})
-        assert producer.flush(PATIENCE) == 0 and delivered[0] is None, delivered
+        assert producer.flush(PATIENCE) == 0
         consumer = Consumer({
             "bootstrap.servers": self.node.bootstrap, "group.id": "nobody", "enable.auto.commit": False,
             "fetch.wait.max.ms": 10})

@@ -6,9 +6,10 @@ import random
 from contextlib import closing
 
 import requests
-from confluent_kafka import KafkaError, Producer
+from confluent_kafka import KafkaError
 from confluent_kafka.admin import AdminClient
 from portal import Portal
+from producer import Producer
 from tenant_clients import Team, answered, values
 from waiting import PATIENCE, briefly, until
 
@@ -156,7 +157,7 @@ def test_an_unused_topic_is_archived_deleted_and_restored(portal):
         producer.begin_transaction()
         for record in records:
             producer.produce(old.topic, **{"partition": 0} | record)
-        producer.flush(PATIENCE)
+        assert producer.flush(PATIENCE) == 0
         end(PATIENCE)
     old.await_writes(1_003)
     # The records have no schema ids, so they would be refused on their way back.

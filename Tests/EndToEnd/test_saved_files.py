@@ -4,8 +4,8 @@
 import json
 
 import pytest
-from confluent_kafka import Producer
 from node import Node
+from producer import Producer
 from waiting import PATIENCE
 
 SETTINGS = """\

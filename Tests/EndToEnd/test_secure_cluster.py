@@ -13,9 +13,10 @@ from contextlib import closing
 import needs
 import pytest
 from cluster import Cluster
-from confluent_kafka import Consumer, KafkaError, Producer
+from confluent_kafka import Consumer, KafkaError
 from confluent_kafka.admin import AdminClient
 from node import ROOT
+from producer import Producer
 from waiting import PATIENCE, PATIENCE_MS, briefly, turns_until, until
 
 MANUAL = ROOT / "docs" / "operations" / "security.md"
@@ -38,11 +39,9 @@ def log_in(cluster, user, password):
 
 def produce(settings, topic):
     """The code of the error that a record comes back with; None when it is stored."""
-    told = []
     producer = Producer(settings | {"message.timeout.ms": PATIENCE_MS})
-    producer.produce(topic, "hello", on_delivery=lambda error, _: told.append(error and error.code()))
-    assert producer.flush(PATIENCE) == 0
-    return told[0]
+    producer.produce(topic, "hello")
+    return next((error.code() for error in producer.refusals()), None)
 
 
 def records(cluster, topic):
@@ -100,7 +99,7 @@ def test_rights_and_passwords_end_on_open_connections_of_every_broker(secure, to
             producer.produce(
                 topic, "hello", partition=number,
                 on_delivery=lambda error, record: told.update({record.partition(): error and error.code()}))
-        assert producer.flush(PATIENCE) == 0
+        producer.refusals()
         return set(told.values())
 
     assert answers() == {None}
@@ -183,7 +182,7 @@ class Load:
             producer.produce(self.topic, str(self.sent), on_delivery=self.told)
             self.sent += 1
             producer.poll(briefly(0.005))
-        producer.flush(PATIENCE)
+        assert producer.flush(PATIENCE) == 0
 
     def consume(self):
         consumer = Consumer(self.settings | {"group.id": self.group, "auto.offset.reset": "earliest"})

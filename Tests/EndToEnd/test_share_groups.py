@@ -9,8 +9,9 @@ import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from confluent_kafka import AcknowledgeType, Consumer, Producer, ShareConsumer, TopicCollection, TopicPartition
+from confluent_kafka import AcknowledgeType, Consumer, ShareConsumer, TopicCollection, TopicPartition
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic, ResourceType
+from producer import Producer
 from share_wire import ACCEPT, REJECT, RELEASE, RENEW, Member
 from waiting import PATIENCE, briefly, until
 

@@ -10,10 +10,11 @@ from contextlib import closing
 import pytest
 import requests
 from cluster import Cluster
-from confluent_kafka import Consumer, KafkaError, KafkaException, Producer
+from confluent_kafka import Consumer, KafkaError, KafkaException
 from confluent_kafka.admin import AdminClient, NewPartitions, NewTopic
 from node import BINARIES, clean_environment
 from portal import Portal
+from producer import Producer
 from test_quotas import Quotas
 from waiting import PATIENCE, briefly, until
 
@@ -40,13 +41,10 @@ def application(cluster, user):
 
 def produce(settings, topic, count, partitions=(0, 1, 2)):
     """Writes `count` kilobytes to the partitions in turn, and returns the errors."""
-    errors = []
     producer = Producer(settings | {"batch.size": 20_000})
     for number in range(count):
-        producer.produce(topic, b"x" * 1_000, partition=partitions[number % len(partitions)],
-                         on_delivery=lambda error, _: error and errors.append(error))
-    assert producer.flush(PATIENCE) == 0
-    return errors
+        producer.produce(topic, b"x" * 1_000, partition=partitions[number % len(partitions)])
+    return producer.refusals()
 
 
 def consume(settings, topic, count):
@@ -88,7 +86,8 @@ def test_rates_hold_for_all_brokers_together(secure):
     writer, reader = application(secure, "shop.writer"), application(secure, "shop.reader")
     # Ten seconds' worth. With the quota on each of the three brokers it would take about three. The rest of the margin
     # is for the burst, and for the two seconds in which the brokers find their shares.
-    assert seconds_of(lambda: produce(writer, "shop.orders", 3_000)) > 5
+    refusals = []
+    assert seconds_of(lambda: refusals.extend(produce(writer, "shop.orders", 3_000))) > 5 and not refusals
     assert seconds_of(lambda: consume(reader | {"max.partition.fetch.bytes": 20_000}, "shop.orders", 3_000)) > 5
     for quota in ("producer_byte_rate", "consumer_byte_rate"):
         assert sum(numbers(secure, "throttle_seconds_total", "shop", quota).values()) > 0
@@ -114,7 +113,7 @@ def test_writing_stops_over_the_storage_quota_and_resumes_by_itself(secure):
     assert produce(settings, "logs.raw", 150) == []
     until(lambda: listed(secure, "logs").get("used", {}).get("storage_bytes", 0) > 150_000, "the use is known")
     assert produce(settings, "logs.small", 3) == []
-    produce(settings, "logs.raw", 150)
+    assert {error.code() for error in produce(settings, "logs.raw", 150)} <= {KafkaError.POLICY_VIOLATION}
     until(lambda: len(produce(settings, "logs.small", 3)) == 3, "every broker refuses")
     assert {error.code() for error in produce(settings, "logs.raw", 3)} == {KafkaError.POLICY_VIOLATION}
     refused = secure.myelin("topic", "produce", "logs.small", input="one more\n", check=False)

@@ -9,9 +9,10 @@ import struct
 from contextlib import closing
 
 import pytest
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic, ResourceType
 from node import Node
+from producer import Producer
 from test_released_data import RELEASES, everything, read, unpack
 from waiting import PATIENCE, until
 
@@ -52,10 +53,9 @@ def value(number):
 def write(node, topic, numbers, producer=None, timestamp=0):
     """Writes the records with these numbers, in batches of three."""
     producer = producer or Producer(CLIENT | {"bootstrap.servers": node.bootstrap, "batch.size": 100_000})
-    failures = []
     for number in numbers:
-        producer.produce(topic, value(number), timestamp=timestamp, on_delivery=lambda error, _: failures.append(error))
-    assert producer.flush(PATIENCE) == 0 and not any(failures)
+        producer.produce(topic, value(number), timestamp=timestamp)
+    assert producer.flush(PATIENCE) == 0
 
 
 def numbers_in(node, topic, level="read_committed"):

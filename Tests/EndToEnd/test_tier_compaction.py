@@ -6,8 +6,8 @@ import time
 from contextlib import closing
 
 import pytest
-from confluent_kafka import Producer
 from node import Node
+from producer import Producer
 from test_compaction import last_values, produce, random_records, read, table
 from test_tier import CLIENT, QUICK, alter, create, local_start
 from waiting import PATIENCE, briefly, until
@@ -66,7 +66,7 @@ def test_aborted_records_hide_nothing_and_go(node, topic):
         producer.begin_transaction()
         for key in keys:
             producer.produce(topic, content, key)
-        producer.flush(PATIENCE)
+        assert producer.flush(PATIENCE) == 0
         (producer.abort_transaction if content == b"aborted" else producer.commit_transaction)(PATIENCE)
         node.myelin("tier", "flush", topic)
     found = compacted(node, topic, lambda found: len(found) == 2, "read_uncommitted")

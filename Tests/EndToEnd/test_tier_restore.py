@@ -7,8 +7,9 @@ from contextlib import closing
 from pathlib import Path
 
 import pytest
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer
 from node import Node
+from producer import Producer
 from test_released_data import read
 from waiting import PATIENCE, until
 
@@ -58,10 +59,9 @@ def write(node, topic, values, timestamp=0):
     """Writes to partition 0, as a new idempotent producer."""
     producer = Producer({"bootstrap.servers": node.bootstrap, "enable.idempotence": True, "batch.num.messages": 3})
     producer.list_topics(topic, PATIENCE)
-    failures = []
     for value in values:
-        producer.produce(topic, value, partition=0, timestamp=timestamp, on_delivery=lambda error, _: failures.append(error))
-    assert producer.flush(PATIENCE) == 0 and not any(failures)
+        producer.produce(topic, value, partition=0, timestamp=timestamp)
+    assert producer.flush(PATIENCE) == 0
 
 
 def fill(node, topic, values, *options, timestamp=0):

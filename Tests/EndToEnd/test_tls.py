@@ -20,13 +20,14 @@ import pytest
 from aiokafka import AIOKafkaConsumer, AIOKafkaProducer
 from aiokafka.errors import KafkaError as AsyncKafkaError
 from aiokafka.helpers import create_ssl_context
-from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka import Consumer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 from kafka import KafkaConsumer, KafkaProducer
 from kafka import TopicPartition as PythonPartition
 from kafka.errors import KafkaError as PythonKafkaError
 from logins import add_user
 from node import Node, free_ports
+from producer import Producer
 from test_process import assert_refused, run
 from waiting import PATIENCE, PATIENCE_MS, PROMISED, briefly, turns_until, until
 

@@ -15,6 +15,7 @@ from kafka.protocol.producer.transaction import (
     TxnOffsetCommitRequest, TxnOffsetCommitResponse, WriteTxnMarkersRequest, WriteTxnMarkersResponse)
 
 import wire
+from producer import Producer
 from test_clients import create
 from waiting import PATIENCE, PATIENCE_MS, briefly, turns_until, until
 
@@ -228,13 +229,13 @@ def consume(node, topic, count, isolation="read_committed"):
 
 
 def test_a_reader_of_committed_records_sees_whole_transactions_only(node, connection, topic):
-    producer = confluent_kafka.Producer({"bootstrap.servers": node.bootstrap, "transactional.id": f"{topic}-tx"})
+    producer = Producer({"bootstrap.servers": node.bootstrap, "transactional.id": f"{topic}-tx"})
     producer.init_transactions(PATIENCE)
     for number in range(6):
         producer.begin_transaction()
         for place in range(10):
             producer.produce(topic, f"{number}-{place}")
-        producer.flush(PATIENCE)
+        assert producer.flush(PATIENCE) == 0
         producer.commit_transaction(PATIENCE) if number % 2 == 0 else producer.abort_transaction(PATIENCE)
     assert consume(node, topic, 30) == [f"{number}-{place}" for number in (0, 2, 4) for place in range(10)]
     assert len(consume(node, topic, 60, "read_uncommitted")) == 60
@@ -252,7 +253,7 @@ def test_offsets_of_a_transaction_count_with_it(node, connection, topic):
         message = consumer.poll(PATIENCE)
         assert message is not None and message.error() is None
         seen.append(message)
-    producer = confluent_kafka.Producer({"bootstrap.servers": node.bootstrap, "transactional.id": f"{topic}-job"})
+    producer = Producer({"bootstrap.servers": node.bootstrap, "transactional.id": f"{topic}-job"})
     producer.init_transactions(PATIENCE)
     for offset, commits in ((4, False), (7, True)):
         producer.begin_transaction()

@@ -10,13 +10,14 @@ from collections import Counter
 import cluster_wire
 import pytest
 import wire
-from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaError, KafkaException, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 from kafka import KafkaProducer
 from kafka.protocol.producer import ProduceRequest, ProduceResponse
 from kafka.protocol.producer.transaction import (
     EndTxnRequest, EndTxnResponse, InitProducerIdRequest, InitProducerIdResponse)
 from kafka.record.default_records import DefaultRecordBatchBuilder
+from producer import Producer
 from waiting import PATIENCE, PATIENCE_MS, briefly, turns_until, until
 
 PARTITIONS = 3
@@ -149,7 +150,8 @@ def test_a_transaction_that_takes_too_long_is_aborted(broker):
     slow = transactional(broker, topic, **{"transaction.timeout.ms": briefly(2000), "message.timeout.ms": briefly(2000)})
     slow.begin_transaction()
     send(slow, topic, ["slow"])
-    assert slow.flush(PATIENCE) == 0
+    # On a busy machine the time is up before the record is stored.
+    slow.refusals()
     other = Producer({"bootstrap.servers": broker.bootstrap})
     other.produce(topic, "after", partition=0)
     assert other.flush(PATIENCE) == 0

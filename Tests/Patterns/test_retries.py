@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Each payment ends once among the results or the dead letters, however often the worker is killed."""
 
-from confluent_kafka import Producer
+from producer import Producer
 from waiting import PATIENCE
 
 PATTERN = "retries"

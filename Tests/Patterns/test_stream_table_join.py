@@ -5,9 +5,9 @@ import shutil
 import time
 from collections.abc import Callable
 
-from confluent_kafka import Producer
 from pattern_projects import LATER_SALE, Project, Source, sale
 from portal import Portal
+from producer import Producer
 from tenant_clients import Team
 from waiting import PATIENCE
 
