@@ -18,13 +18,14 @@ import pytest
 import requests
 from cluster import Cluster
 from confluent_kafka import (
-    AcknowledgeType, Consumer, ConsumerGroupTopicPartitions, KafkaError, KafkaException, Message, Producer, ShareConsumer,
+    AcknowledgeType, Consumer, ConsumerGroupTopicPartitions, KafkaError, KafkaException, Message, ShareConsumer,
     TopicPartition)
 from confluent_kafka.admin import (
     AclBinding, AclBindingFilter, AclOperation, AclPermissionType, AdminClient, ResourcePatternType, ResourceType)
 from logins import add_user
 from node import Node
 from portal import Account
+from producer import Producer
 from registry import Registry
 from waiting import PATIENCE, briefly, turns_until, until
 
@@ -37,6 +38,9 @@ WITH_PORTAL, WRITTEN_AT = RELEASED / "84dffe06", datetime(2026, 12, 26, 12, tzin
 AUDITED_AT = datetime(2026, 12, 26, 15, tzinfo=UTC)
 # The release that wrote tiered topics, newer groups and products, and a time shortly afterwards.
 WITH_TIER, TIERED_AT = RELEASED / "074d8dba", datetime(2026, 12, 29, 9, tzinfo=UTC)
+# The release that wrote a table, a masked grant and a privacy request, and a time shortly afterwards.
+WITH_TABLE = RELEASED / "0b8326e5"
+TABLE_WRITTEN_AT = datetime(2026, 12, 31, 8, tzinfo=UTC)
 
 
 def text(value: bytes | None) -> str | None:
@@ -315,11 +319,16 @@ def unfinished_jobs(node: Node) -> list[int]:
     return sorted(offsets)
 
 
+def signed_in(node: Node, name: str) -> Account:
+    account = Account(f"http://127.0.0.1:{node.portal_port}")
+    login = {"email": f"{name}@example.org", "password": "a made-up test password"}
+    token = until(lambda: account.post("tokens", login).json().get("token"), "the portal has read its rows")
+    account.session.headers["authorization"] = f"Bearer {token}"
+    return account
+
+
 def stored_products(node: Node) -> dict[str, object]:
-    shop = Account(f"http://127.0.0.1:{node.portal_port}")
-    login = {"email": "shop@example.org", "password": "a made-up test password"}
-    token = until(lambda: shop.post("tokens", login).json().get("token"), "the portal has read its rows")
-    shop.session.headers["authorization"] = f"Bearer {token}"
+    shop = signed_in(node, "shop")
     (post,) = shop.get("posts").json()["items"]
     paths = {"product": "products/shop.sales", "use case": "use-cases/shop.checkout", "post": f"posts/{post['id']}"}
     terms = until(lambda: (found := shop.get("products/shop.sales/terms").json())["isCurrent"] and found, "the product's first terms")
@@ -342,3 +351,49 @@ def test_the_tier_mirrors_erasures_queues_and_products_of_a_release_are_whole(ow
         "certificate": tool("erase", "certificate", order["id"]), "unfinished jobs": unfinished_jobs(node)}
     for name, stored in json.loads((tmp_path / "expected.json").read_text()).items():
         assert without_additions(found[name], stored) == stored, name
+
+
+def stored_sales(key: dict[str, str], group: str) -> list[object]:
+    """How many sales the key reads, how many of them show a card, and the digest of all."""
+    settings = key | {"group.id": group, "enable.auto.commit": False, "enable.partition.eof": True}
+    with contextlib.closing(Consumer(settings)) as consumer:
+        sales = [(one.offset(), one.value()) for one in read(consumer, "shop.sales", 0)]
+    return [len(sales), sum(b"CARD" in value for _, value in sales), hashlib.sha256(repr(sales).encode()).hexdigest()]
+
+
+def sums_of_sales(analyst: Account, row_count: int) -> list[int]:
+    """The table's rows and cents, once it has at least `row_count` rows."""
+    def ask() -> requests.Response:
+        return analyst.post("sql", {"query": "select count(*), sum(cents) from shop.sales"})
+
+    def sums() -> list[int] | None:
+        rows = ask().json().get("rows")
+        return list(map(int, rows[0])) if rows and int(rows[0][0]) >= row_count else None
+    return until(sums, f"the table has {row_count} rows", lambda: ask().text)
+
+
+def test_the_table_masks_privacy_request_and_terms_of_a_release_are_whole(own_node: Any, tmp_path: Path) -> None:
+    unpack(WITH_TABLE / "standalone.tar.zst", tmp_path)
+    expected = json.loads((tmp_path / "expected.json").read_text())
+    logins = expected["logins"]
+    # At a later date the analyst's access would have ended.
+    node = own_node(data=tmp_path / "data", environment=clock_at(TABLE_WRITTEN_AT, tmp_path))
+    address = {"bootstrap.servers": f"127.0.0.1:{node.login_port}"}
+    analyst = signed_in(node, "analyst")
+    shop = signed_in(node, "shop")
+    found = {
+        "sums": sums_of_sales(analyst, 1),
+        "in full": stored_sales(logins["shop"] | address, "shop.dump"),
+        "masked": stored_sales(logins["ads"] | address, "ads.dump"),
+        "certificate": signed_in(node, "platform").get(f"privacy-requests/{logins['request']}/report").json(),
+        "terms": until(lambda: (terms := shop.get("products/shop.till/terms").json())["isCurrent"] and terms)}
+    for name, stored in expected["values"].items():
+        assert without_additions(found[name], stored) == stored, name
+
+    # In Avro, 7 cents and the card `CARD`. The broker refuses a timestamp that is an hour ahead of its own clock.
+    sale = b"\0" + logins["schema"].to_bytes(4) + b"\x0e\x08CARD"
+    producer = Producer(logins["shop"] | address)
+    producer.produce("shop.sales", sale, "p0", timestamp=int(TABLE_WRITTEN_AT.timestamp()) * 1_000)
+    assert producer.flush(PATIENCE) == 0
+    row_count, cents = found["sums"]
+    assert sums_of_sales(analyst, row_count + 1) == [row_count + 1, cents + 7]
