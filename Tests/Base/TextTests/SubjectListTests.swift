@@ -44,13 +44,37 @@ struct SubjectListTests {
     }
 
     @Test(
+        "a row that does not fit its header is refused with its line, also as verbatim",
+        arguments: [
+            ("name,ticket,customer\nExample, Inc.,10115,20001", "customer", "line 2 has 4 cells, but line 1 has 3"),
+            ("name,ticket,customer,note\nExample, Inc.,10115,20001,", "customer", "line 2 has 5 cells"),
+            ("name,ticket,customer,\nExample, Inc.,10115,20001", "customer", "line 2 has a cell behind the last title"),
+            ("name;customer;ticket\nAnn;20001;7\n20002;10116", "customer", "line 3 has 2 cells"),
+            ("Sample,10116,20002\nExample, Inc.,10115,20001", "3", "line 2 has 4 cells"),
+            ("ticket,customer\n1,2\ncustomer,ticket\n3,4", "customer", "line 3 has the titles in another order"),
+        ])
+    func shiftedRow(table: String, column: String, problem: String) throws {
+        for isVerbatim in [false, true] {
+            let refusal = try #require(self.refusal(table, .init(isVerbatim: isVerbatim, column: column)))
+            #expect(refusal.problem.hasPrefix(problem) && refusal.wayOut == nil)
+        }
+    }
+
+    @Test("a separator inside quotation marks is a part of its cell")
+    func quotedSeparator() throws {
+        let table = "name,ticket,customer\n\"Example, Inc.\",10115,20001"
+        #expect(try SubjectList(table, .init(column: "customer")).subjects == ["20001"])
+    }
+
+    @Test(
         "a mangled key is refused with its line and cause, but never quoted, and passes as verbatim",
         arguments: [
             ("4.00638E+12", "exponent"), ("4E+12", "exponent"), ("\"4,00638E+12\"", "exponent"), ("4711.0", "decimal"),
             ("\"4,711\"", "thousands"), ("1.234.567", "thousands"), ("ann\u{200b}@x.org", "U+200B"),
             ("\u{202a}4711\u{202c}", "U+202A"), ("J\u{fffd}rg", "U+FFFD"), ("3-Mar", "date"), ("01/02/2024", "date"),
             ("2024-02-01", "date"), ("'004711", "apostrophe"), ("#N/A", "error"), ("ann bob", "blank"),
-            ("\"ann", "quotation"),
+            ("\"ann", "quotation"), ("Total", "sum"), ("NULL", "missing value"), ("\\N", "missing value"),
+            ("------", "neither"), ("[", "neither"), ("<a@example.org>", "mail program"), ("1001|a", "bars"),
         ])
     func mangled(key: String, cause: String) throws {
         let refusal = try #require(self.refusal("c-1\n\(key)"))

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Recognizes keys that a spreadsheet or a paste has changed.
+/// Recognizes keys that a spreadsheet or a paste has changed, and entries that came along with the keys.
 enum MangledSubjects {
     private typealias Refusal = SubjectList.Refusal
 
@@ -9,6 +9,11 @@ enum MangledSubjects {
         "jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec",
     ]
     private static let errors: Set = ["#N/A", "#VALUE!", "#REF!", "#NAME?", "#NUM!", "#DIV/0!", "#NULL!"]
+    /// What reports and databases write for a sum or for a missing value.
+    private static let placeholders: Set = [
+        "total", "totals", "subtotal", "grand total", "sum", "count", "null", "nil", "none", "nan", "n/a", "\\n",
+        "undefined", "unknown", "blank", "empty", "tbd",
+    ]
     /// A spreadsheet keeps 15 digits of a number, and writes zeros for the rest.
     private static let keptDigitCount = 15
 
@@ -51,7 +56,26 @@ enum MangledSubjects {
         if errors.contains(text) || text.allSatisfy({ $0 == "#" }) || text.hasPrefix("=") {
             return ("is a formula or an error of a spreadsheet", "replace it with the key")
         }
-        return numberForm(of: text).map { ("looks like \($0) that a spreadsheet has made of a key", asText) }
+        let number = numberForm(of: text).map { ("looks like \($0) that a spreadsheet has made of a key", asText) }
+        return number ?? doubt(aboutEntry: text)
+    }
+
+    /// Questions what a report, a database's shell or a mail program puts around the keys.
+    private static func doubt(aboutEntry text: String) -> (cause: String, remedy: String)? {
+        if placeholders.contains(text.lowercased().filter { !"()<>[]:".contains($0) }) {
+            return ("looks like the label of a sum or of a missing value", "remove it if it is not a person's key")
+        }
+        if text.allSatisfy({ $0.isASCII && !$0.isLetter && !$0.isNumber }) {
+            return ("has neither a letter nor a digit", "remove it if it is not a person's key")
+        }
+        if text.hasSuffix(">") && text.contains("<") || text.lowercased().hasPrefix("mailto:") {
+            return ("looks like an address as a mail program copies it", "keep only the address itself")
+        }
+        // In a key such as auth0|4711, the name of a provider stands before the bar.
+        if let bar = text.firstIndex(of: "|"), !text[..<bar].contains(where: \.isLetter) || text[..<bar].contains("@") {
+            return ("looks like several cells between bars", "put one key on each line")
+        }
+        return nil
     }
 
     private static func numberForm(of text: String) -> String? {

@@ -141,8 +141,10 @@ struct SubjectTable {
         func isNamed(_ cell: SubjectCell) -> Bool { cell.text.lowercased() == name.lowercased() }
         var rows = rows[...]
         let index: Int
+        let header: [SubjectCell]
         if let number = Int(name), number >= 1 {
             index = number - 1
+            header = rows.first ?? []
         } else {
             // A heading may stand above the titles.
             guard let titles = rows.firstIndex(where: { $0.contains(where: isNamed) }),
@@ -153,7 +155,14 @@ struct SubjectTable {
                     remedy: "check the title, or give the column's number")
             }
             notes.append("the keys begin below the titles in line \(rows[titles][0].line)")
-            (index, rows) = (found, rows[(titles + 1)...].filter { !($0.count > found && isNamed($0[found])) }[...])
+            index = found
+            header = rows[titles]
+            // Files that were joined repeat their titles.
+            rows = rows[(titles + 1)...].filter { !($0.count > found && isNamed($0[found])) }[...]
+            if let moved = rows.first(where: { $0.contains(where: isNamed) && Self.hasTitles(of: header, $0) }) {
+                throw Refusal(
+                    "line \(moved[0].line) has the titles in another order", remedy: "give each table as its own list")
+            }
         }
         // Such a row may be a person's whose key has slipped into another column.
         if let short = rows.first(where: { $0.count <= index || $0[index].text.isEmpty }) {
@@ -161,10 +170,36 @@ struct SubjectTable {
                 "line \(short[0].line) has nothing in that column", remedy: "fill in the key, or remove the line")
         }
         var cells = rows.map { $0[index] }
-        if Int(name) != nil, cells.count > 1, Self.isTitle(cells[0].text) {
+        let beginsWithTitles = Int(name) != nil && cells.count > 1 && Self.isTitle(cells[0].text)
+        try Self.check(rows, fit: header, isTitled: Int(name) == nil || beginsWithTitles)
+        if beginsWithTitles {
             notes.append("line \(cells.removeFirst().line) is taken as a title, and left out")
         }
         return cells
+    }
+
+    /// A separator in a name, or a missing cell, moves another value into the column of the keys. That value may be
+    /// another person's key, so no option lets such a row pass.
+    private static func check(_ rows: ArraySlice<[SubjectCell]>, fit header: [SubjectCell], isTitled: Bool)
+        throws(Refusal)
+    {
+        let remedy = "put a cell that contains the separator in double quotes, and give every row all its cells"
+        // A spreadsheet that has saved such a row has padded the titles with an empty cell.
+        let titledCount = isTitled ? (header.lastIndex { !$0.text.isEmpty } ?? -1) + 1 : header.count
+        for row in rows {
+            guard row.count == header.count else {
+                throw Refusal(
+                    "line \(row[0].line) has \(row.count) cell\(row.count == 1 ? "" : "s"), "
+                        + "but line \(header[0].line) has \(header.count)", remedy: remedy)
+            }
+            guard row[titledCount...].allSatisfy(\.text.isEmpty) else {
+                throw Refusal("line \(row[0].line) has a cell behind the last title", remedy: remedy)
+            }
+        }
+    }
+
+    private static func hasTitles(of header: [SubjectCell], _ row: [SubjectCell]) -> Bool {
+        Set(header.map { $0.text.lowercased() }) == Set(row.map { $0.text.lowercased() })
     }
 
     /// A line such as `ann bob` would match no record.
