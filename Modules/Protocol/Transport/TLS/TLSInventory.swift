@@ -98,6 +98,6 @@ package final class TLSInventory: Sendable {
 extension TLSMaterial {
     /// Inline texts share one name, so only the subject tells them apart.
     fileprivate func replaces(_ old: TLSMaterial) -> Bool {
-        file == old.file && kind == old.kind && (subject == old.subject || !file.hasPrefix("the inline "))
+        file == old.file && kind == old.kind && (subject == old.subject || !isInline)
     }
 }

@@ -60,11 +60,17 @@ package struct TLSMaterial: Hashable, Sendable {
             guard let file else { return [] }
             return certificates.map { TLSMaterial(kind, in: file, $0.subject.description, endsAt: $0.endsAt) }
         }
-        let ownFile = settings.inline.certificate == nil ? settings.certificatePath : "the inline certificate"
-        let trustFile = settings.inline.trust == nil ? settings.trustPath : "the inline list of authorities"
+        let ownFile = settings.inline.certificate == nil ? settings.certificatePath : inlineCertificate
+        let trustFile = settings.inline.trust == nil ? settings.trustPath : inlineAuthorities
         let revocations = lists.map {
             TLSMaterial(.revocations, in: settings.revocationPath ?? "", $0.issuer, endsAt: $0.nextUpdate)
         }
         return items(.certificate, own, in: ownFile) + items(.authority, authorities, in: trustFile) + revocations
     }
+
+    /// What stands in `file` for material that a setting holds as text.
+    private static let inlineCertificate = "the inline certificate"
+    private static let inlineAuthorities = "the inline list of authorities"
+
+    var isInline: Bool { file == Self.inlineCertificate || file == Self.inlineAuthorities }
 }
