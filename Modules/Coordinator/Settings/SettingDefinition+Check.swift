@@ -26,6 +26,9 @@ extension SettingDefinition {
             guard let number = Double(plain), number.isFinite else { throw malformed(value) }
             guard allowed != .fraction || (0...1).contains(number) else { throw notAllowed(value) }
             return plain
+        case .string where allowed == .shareOffsetReset:
+            guard let stored = ShareOffsetReset.stored(text) else { throw notAllowed(value) }
+            return stored
         case .string, .password:
             try checkText(text, value)
             if case .oneOfInAnyCase = allowed { return text.lowercased() }
@@ -50,7 +53,6 @@ extension SettingDefinition {
             switch allowed {
             case .oneOf(let values): values.contains(text)
             case .oneOfInAnyCase(let values): values.contains(text.lowercased())
-            case .shareOffsetReset: ShareOffsetReset.read(text) != nil
             case .region: Residency.isRegion(text)
             case .erasureSubject: ErasureSubject.read(text) != nil
             case .nonEmpty: !text.isEmpty

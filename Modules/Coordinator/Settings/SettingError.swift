@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
+
 /// Why a setting was refused. The description is one line for the user and says what would be valid.
 public enum SettingError: Error, Hashable, Sendable, Codable {
     /// No setting has this name; `nearest` is one that looks like it.
@@ -32,8 +34,9 @@ extension SettingError: CustomStringConvertible {
         switch self {
         case .unknown(let name, nil): "unknown setting '\(name)'"
         case .unknown(let name, .some(let nearest)): "unknown setting '\(name)'; did you mean '\(nearest)'?"
-        case .malformed(let name, let value, let kind):
-            "\(name): '\(value)' is not \(kind.article) \(kind)\(Self.example(of: name))"
+        case .malformed(let name, let value, let kind): "\(name): '\(value)' \(Self.fault(of: value, name, kind))"
+        case .notAllowed(let name, let value, .shareOffsetReset) where ShareOffsetReset.ambiguity(of: value) != nil:
+            "\(name): the duration in '\(value)' \(ShareOffsetReset.ambiguity(of: value) ?? .malformed)"
         case .notAllowed(let name, let value, let allowed): "\(name): '\(value)' is not allowed; allowed: \(allowed)"
         case .readOnly(let name): "\(name) is read at start only; set it in the configuration file and restart"
         case .notAList(let name): "\(name) is not a list: it can be set or removed, not appended to or subtracted from"
@@ -58,11 +61,13 @@ extension SettingError: CustomStringConvertible {
 
 extension SettingError {
     /// The end of an error message, showing the unit suffixes that the setting accepts.
-    private static func example(of name: String) -> String {
-        switch (SettingsTable.topic[name] ?? SettingsTable.broker[name] ?? SettingsTable.group[name])?.unit {
-        case .milliseconds, .seconds, .minutes, .hours: ", nor a time such as 7d or 1h30m"
-        case .bytes: ", nor a size such as 64MiB"
-        case .some(.none), .count, nil: ""
+    private static func fault(of value: String, _ name: String, _ kind: SettingKind) -> String {
+        let fault = "is not \(kind.article) \(kind)"
+        return switch (SettingsTable.topic[name] ?? SettingsTable.broker[name] ?? SettingsTable.group[name])?.unit {
+        case .milliseconds, .seconds, .minutes, .hours:
+            DurationText.ambiguity(of: value)?.description ?? "\(fault), nor a time such as 7d or 1h30m"
+        case .bytes: "\(fault), nor a size such as 64MiB"
+        case .some(.none), .count, nil: fault
         }
     }
 }

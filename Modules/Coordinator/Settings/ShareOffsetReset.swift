@@ -8,37 +8,32 @@ public enum ShareOffsetReset: Hashable, SettingReadable {
     /// At the first record that is at most this old (KIP-1106).
     case byDuration(milliseconds: Int64)
 
-    /// Reads `earliest`, `latest`, or `by_duration:` with a duration of ISO 8601 (`PT1H30M`) or of Myelin (`1h30m`).
+    private static let prefix = "by_duration:"
+
+    /// Reads a stored value: `earliest`, `latest`, or `by_duration:` with a duration such as `PT1H30M` or `1h30m`.
     public static func read(_ text: String?) -> ShareOffsetReset? {
         guard let text = text?.lowercased() else { return nil }
         if text == "earliest" { return .earliest }
         if text == "latest" { return .latest }
-        let prefix = "by_duration:"
-        guard text.hasPrefix(prefix) else { return nil }
-        let duration = text.dropFirst(prefix.count)
-        guard let milliseconds = isoMilliseconds(duration) ?? DurationText.parse(String(duration)), milliseconds >= 0
-        else { return nil }
-        return .byDuration(milliseconds: milliseconds)
+        // Java reads `PT1.S`, so a stored value may have that form.
+        let duration = duration(in: text)?.replacing(".s", with: "s")
+        return duration.flatMap(DurationText.parse).map { .byDuration(milliseconds: $0) }
     }
 
-    /// Reads `pndtnhnmn.ns`, the part of ISO 8601 that Java's `Duration` has. Any of the four numbers may be missing.
-    private static func isoMilliseconds(_ text: Substring) -> Int64? {
-        guard text.first == "p", text.count > 1, text.last != "t" else { return nil }
-        var rest = text.dropFirst()
-        var total = 0.0
-        func take(_ unit: Character, milliseconds: Double) {
-            let digits = rest.prefix { $0.isASCII && $0.isNumber || $0 == "." && unit == "s" }
-            guard rest.dropFirst(digits.count).first == unit, let number = Double(digits) else { return }
-            total += number * milliseconds
-            rest = rest.dropFirst(digits.count + 1)
-        }
-        take("d", milliseconds: 86_400_000)
-        if rest.first == "t" {
-            rest = rest.dropFirst()
-            take("h", milliseconds: 3_600_000)
-            take("m", milliseconds: 60_000)
-            take("s", milliseconds: 1_000)
-        }
-        return rest.isEmpty ? Int64(exactly: total.rounded()) : nil
+    /// The text to store for a typed value; nil if it is refused. A duration that brokers of earlier releases cannot
+    /// read is stored in milliseconds.
+    static func stored(_ text: String) -> String? {
+        guard let reset = read(text), ambiguity(of: text) == nil else { return nil }
+        guard case .byDuration(let milliseconds) = reset else { return text }
+        let released = /by_duration:(p(\d+d)?(t(\d+h)?(\d+m)?([\d.]+s)?)?|(\d+(ms|[smhdw]))+)/
+        return text.lowercased().wholeMatch(of: released) == nil ? "\(prefix)\(milliseconds)ms" : text
+    }
+
+    static func ambiguity(of text: String) -> DurationText.Refusal? {
+        duration(in: text).flatMap(DurationText.ambiguity)
+    }
+
+    private static func duration(in text: String) -> String? {
+        text.lowercased().hasPrefix(prefix) ? String(text.dropFirst(prefix.count)) : nil
     }
 }

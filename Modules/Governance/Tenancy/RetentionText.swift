@@ -4,46 +4,49 @@ internal import Primitives
 
 /// `retention.ms` as people read and type it: `7 days`, `36 hours`, `for ever`.
 public enum RetentionText {
-    private static let units: [(word: String, spellings: [String], milliseconds: Int64)] = [
-        ("year", ["y"], 365 * 86_400_000), ("week", ["w"], 7 * 86_400_000), ("day", ["d", ""], 86_400_000),
-        ("hour", ["h"], 3_600_000), ("minute", ["m", "min"], 60_000), ("second", ["s"], 1_000),
-        ("millisecond", ["ms"], 1),
-    ]
     private static let forEver = "forever"
     private static let yearsMax: Int64 = 100
 
     /// Exact, in the largest unit up to days that divides the time.
     public static func text(milliseconds: Int64) -> String {
         guard milliseconds >= 0 else { return forEver }
-        let unit = units.dropFirst(2).first { milliseconds.isMultiple(of: $0.milliseconds) } ?? units[units.count - 1]
-        let count = milliseconds / unit.milliseconds
-        return "\(count) \(unit.word)\(count == 1 ? "" : "s")"
+        let units: [DurationText.Unit] = [.day, .hour, .minute, .second]
+        let unit = units.first { milliseconds.isMultiple(of: $0.rawValue) } ?? .millisecond
+        let count = milliseconds / unit.rawValue
+        return "\(count) \(unit)\(count == 1 ? "" : "s")"
     }
 
-    /// Reads a whole number and its unit. A number alone counts days.
+    /// Whether a retention is written as one without an end.
+    public static func isUnlimited(_ typed: String) -> Bool {
+        [forEver, "-1", "−1", "unlimited", "infinite", "indefinite"]
+            .contains(typed.lowercased().filter { !$0.isWhitespace })
+    }
+
+    /// Reads a duration. A number alone counts days.
     ///
     /// - Returns: Milliseconds; -1 for "for ever".
     public static func milliseconds(_ typed: String) throws(TenancyRefusal) -> Int64 {
-        func refusal(_ rule: String, _ valid: String) -> TenancyRefusal {
+        func refusal(_ rule: String, _ valid: String = "") -> TenancyRefusal {
             .invalid(field: "retention.ms", rule, validValue: valid)
         }
-        let text = typed.lowercased().filter { !$0.isWhitespace }
-        if ["forever", "-1", "−1", "unlimited", "infinite"].contains(text) { return -1 }
-        let digits = text.prefix { $0.isASCII && $0.isNumber }
-        let name = String(text.dropFirst(digits.count))
-        guard name != "m" || !typed.contains("M") else {
-            throw refusal("M could mean months or minutes: write days or minutes, such as 30 days", "")
+        if isUnlimited(typed) { return -1 }
+        let tooLong = refusal("is more than \(yearsMax) years", forEver)
+        let milliseconds: Int64
+        do throws(DurationText.Refusal) {
+            milliseconds = try DurationText.read(typed, plainUnit: .day)
+        } catch {
+            switch error {
+            case .ambiguous: throw refusal(error.description)
+            case .tooLong: throw tooLong
+            case .malformed, .lacksUnit:
+                throw refusal("has to be a number with its unit, such as 7 days or 36 hours, or “forever”")
+            }
         }
-        guard !digits.isEmpty,
-            let unit = units.first(where: { ($0.spellings + [$0.word, $0.word + "s"]).contains(name) })
-        else { throw refusal("has to be a whole number with its unit, such as 7 days or 36 hours, or “forever”", "") }
-        guard let count = Int64(digits), count <= yearsMax * units[0].milliseconds / unit.milliseconds else {
-            throw refusal("is more than \(yearsMax) years", forEver)
+        guard milliseconds <= yearsMax * DurationText.Unit.year.rawValue else { throw tooLong }
+        guard milliseconds > 0 else {
+            throw refusal("zero would delete records at once: name a time, or write “forever”")
         }
-        guard count > 0 else {
-            throw refusal("zero would delete records at once: name a time, or write “forever”", "")
-        }
-        return count * unit.milliseconds
+        return milliseconds
     }
 
     /// Rewrites what a policy says of the setting: `retention.ms is 365d; use 30d or less` gives

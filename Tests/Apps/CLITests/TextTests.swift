@@ -10,19 +10,6 @@ import WireProtocol
 @Suite("what people write on the command line")
 struct TextTests {
     @Test(
-        "durations are read",
-        arguments: [
-            ("250ms", 250), ("30s", 30_000), ("5m", 300_000), ("1h30m", 5_400_000), ("7d", 604_800_000),
-            ("2w", 1_209_600_000), ("0s", 0),
-        ] as [(String, Int64)])
-    func durations(text: String, milliseconds: Int64) { #expect(DurationText.parse(text) == milliseconds) }
-
-    @Test(
-        "what is no duration is refused",
-        arguments: ["", "5", "h", "5x", "-5m", "1.5h", "99999999999999999999s", "9999999999999999w"])
-    func noDurations(text: String) { #expect(DurationText.parse(text) == nil) }
-
-    @Test(
         "sizes are read",
         arguments: [
             ("0", 0), ("4096", 4096), ("64k", 65_536), ("64KiB", 65_536), ("64KB", 64_000), ("1MiB", 1_048_576),

@@ -18,9 +18,19 @@ struct GroupSettingTests {
 
     @Test(
         "an age that is negative, incomplete, out of order or too large is refused",
-        arguments: ["", "P", "PT", "P1DT", "-PT1H", "PT-1H", "P1M", "PT1S1H", "PT1.5H", "P99999999999999999999D"])
+        arguments: ["", "P", "PT", "P1DT", "-PT1H", "PT-1H", "PT1S1H", "P99999999999999999999D"])
     func badAge(text: String) {
         #expect(ShareOffsetReset.read("by_duration:\(text)") == nil)
+    }
+
+    @Test("an age is stored in a form that earlier releases read, and a stored 6M keeps its meaning")
+    func storedAge() throws {
+        let setting = try #require(SettingsTable.group["share.auto.offset.reset"])
+        #expect(try setting.checked("by_duration:PT6M") == "by_duration:PT6M")
+        #expect(try setting.checked("by_duration:1.5 hours") == "by_duration:5400000ms")
+        let refusal = #expect(throws: SettingError.self) { try setting.checked("by_duration:6M") }
+        #expect(refusal?.description.contains("'6 months' or '6 minutes'") == true)
+        #expect(ShareOffsetReset.read("by_duration:6M") == .byDuration(milliseconds: 360_000))
     }
 
     @Test("a broker does not start with heartbeats that are rarer than its sessions are long")

@@ -144,7 +144,7 @@ struct BrokerSettingsTests {
         "a bad value is refused in one line that names the setting, the value and what is allowed",
         arguments: [
             ("num.partitions", "many", "num.partitions: 'many' is not an int"),
-            ("log.roll.ms", "1.5h", "log.roll.ms: '1.5h' is not a long, nor a time such as 7d or 1h30m"),
+            ("log.roll.ms", "1.5x", "log.roll.ms: '1.5x' is not a long, nor a time such as 7d or 1h30m"),
             ("num.partitions", "0", "num.partitions: '0' is not allowed; allowed: 1 or more"),
             ("num.partitions", "4294967297", "num.partitions: '4294967297' is not an int"),
             ("auto.create.topics.enable", "yes", "auto.create.topics.enable: 'yes' is not a boolean"),

@@ -182,7 +182,8 @@ struct ContractTermsTests {
         "a retention that could mean two things is refused",
         arguments: [
             (["property": "retention", "value": 3], "needs a 'unit'"),
-            (["property": "retention", "value": 3, "unit": "m"], "write min"),
+            (["property": "retention", "value": 3, "unit": "m"], "'3 months' or '3 minutes'"),
+            (["property": "retention", "value": "1y6m"], "'6 months' or '6 minutes'"),
         ] as [(JSONValue, String)])
     func ambiguous(level: JSONValue, cause: String) {
         #expect(refusal { try topic(in: file(levels: [level])) }.contains(cause))

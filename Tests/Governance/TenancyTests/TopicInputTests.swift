@@ -12,7 +12,8 @@ struct TopicInputTests {
     func retention() throws {
         let cases: [(String, Int64)] = [
             ("7", 7 * Self.day), (" 7 Days ", 7 * Self.day), ("2w", 14 * Self.day), ("36 hours", 129_600_000),
-            ("1 year", 365 * Self.day), ("250ms", 250), ("-1", -1), ("For ever", -1),
+            ("1 year", 365 * Self.day), ("250ms", 250), ("-1", -1), ("For ever", -1), ("1.5 days", 129_600_000),
+            ("3 months", 93 * Self.day),
         ]
         for (text, milliseconds) in cases {
             #expect(try RetentionText.milliseconds(text) == milliseconds, "\(text)")
@@ -22,7 +23,7 @@ struct TopicInputTests {
 
     @Test(
         "no retention is guessed",
-        arguments: ["0", "-2", "1.5 days", "999999", "99999999999999999999", "soon", "3 months", "1M"])
+        arguments: ["0", "-2", "1,095 days", "1.095", "999999", "99999999999999999999", "soon", "1M"])
     func badRetention(text: String) {
         #expect(throws: TenancyRefusal.self) { try RetentionText.milliseconds(text) }
     }

@@ -76,7 +76,7 @@ public struct PolicyRule: Hashable, Sendable {
             constraint = .required
         } else if let dots = text.firstRange(of: "..") {
             let ends = [text[..<dots.lowerBound], text[dots.upperBound...]].map { String($0) }
-            let numbers = ends.map { subject.number(in: $0) }
+            let numbers = try ends.map(subject.bound)
             guard zip(ends, numbers).allSatisfy({ $0.isEmpty || $1 != nil }), numbers != [nil, nil],
                 numbers[0] ?? .min <= numbers[1] ?? .max
             else { throw .notARange(subject.text, text) }
@@ -87,7 +87,7 @@ public struct PolicyRule: Hashable, Sendable {
         } else {
             let values = text.split(separator: "|", omittingEmptySubsequences: false).map { String($0) }
             guard !values.contains("") else { throw .emptyValue(subject.text) }
-            let numbers = values.map { subject.number(in: $0) }
+            let numbers = try values.map(subject.bound)
             guard subject.isSetting || !numbers.contains(nil) else { throw .notARange(subject.text, text) }
             constraint = .oneOf(zip(values, numbers).map { value, number in number.map { String($0) } ?? value })
         }
@@ -153,6 +153,7 @@ public enum PolicyRuleProblem: Error, Hashable, Sendable, CustomStringConvertibl
     case notAPattern(String)
     case notARange(String, String)
     case emptyValue(String)
+    case ambiguousTime(String, String, readings: String)
 
     public var description: String {
         switch self {
@@ -161,6 +162,7 @@ public enum PolicyRuleProblem: Error, Hashable, Sendable, CustomStringConvertibl
         case .notARange(let subject, let text):
             "\(subject): '\(text)' is neither a number nor a range such as 1..12, 2.. or ..12"
         case .emptyValue(let subject): "\(subject): a value is empty; write 'required', 'a|b' or '1..12'"
+        case .ambiguousTime(let subject, let text, let readings): "\(subject): '\(text)' \(readings)"
         }
     }
 }

@@ -12,6 +12,14 @@ extension PolicySubject {
         Int64(text) ?? (isTime ? DurationText.parse(text) : isSize ? SizeText.parse(text) : nil)
     }
 
+    /// Reads a bound of a rule, and refuses a time that has two readings.
+    func bound(in text: String) throws(PolicyRuleProblem) -> Int64? {
+        if isTime, let refusal = DurationText.ambiguity(of: text) {
+            throw .ambiguousTime(self.text, text, readings: refusal.description)
+        }
+        return number(in: text)
+    }
+
     /// The value as a comparable number. A negative time or size means unlimited and becomes `Int64.max`.
     func quantity(of value: String) -> Int64? {
         number(in: value).map { (isTime || isSize) && $0 < 0 ? .max : $0 }
