@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package enum SQLEndpoints {
+    package static let run = Endpoint<NewQuery, QueryAnswer>(
+        .post(retry: .safe), "sql", "Run one SELECT on the tables that I may read", .account,
+        query: [.environment, .answerFormat, .maxBytes])
+}
+
+package enum AnswerFormat: String, Choice { case json, csv }
+
+extension Parameter {
+    package static let answerFormat = Parameter("format", AnswerFormat.self, meaning: "Absent: json")
+}

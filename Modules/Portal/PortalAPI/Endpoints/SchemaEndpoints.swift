@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package enum SchemaEndpoints {
+    package static let subject = Endpoint<NoContent, SubjectBody>(
+        .get, "topics/{topic}/schemas/{part}", "The schema of a topic's values or keys, with versions and rules",
+        .account, query: [.environment, .limit])
+    package static let editRules = Endpoint<SchemaRules, SubjectBody>(
+        .patch(retry: .repeated), "topics/{topic}/schemas/{part}",
+        "Set the compatibility level, and what the brokers validate", .developer, query: [.environment])
+    package static let version = Endpoint<NoContent, VersionBody>(
+        .get, "topics/{topic}/schemas/{part}/versions/{version}", "One version of a schema, or `latest`", .account,
+        query: [.environment])
+    package static let diff = Endpoint<NoContent, DiffBody>(
+        .get, "topics/{topic}/schemas/{part}/diff", "The difference between two versions of a schema", .account,
+        query: [.environment, .olderVersion, .newerVersion])
+    package static let check = Endpoint<SchemaProposal, CheckBody>(
+        .dryRun, "topics/{topic}/schemas/{part}/check",
+        "Whether a schema is allowed and whom it would break; nothing is registered", .developer, query: [.environment])
+    package static let trial = Endpoint<TrialWish, TrialBody>(
+        .dryRun, "topics/{topic}/schemas/{part}/traffic/check",
+        "Try a schema, rules or a validation level on recent records; nothing changes", .developer,
+        query: [.environment])
+    package static let register = Endpoint<SchemaProposal, VersionItem>(
+        .post(retry: .repeated), "topics/{topic}/schemas/{part}/versions", "Register a schema as the next version",
+        .developer, query: [.environment])
+}
+
+extension Parameter {
+    package static let olderVersion = Parameter(name: "from", meaning: "The older version; absent: the one before `to`")
+    package static let newerVersion = Parameter(name: "to", meaning: "The newer version; absent: the latest")
+}

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// What the portal does when a client sends a request again with its `Idempotency-Key`.
+///
+/// If the first attempt has completed, the client gets the stored response and no handler runs. The rules differ in what
+/// happens after an attempt that was interrupted (docs/decisions/0052-retries.md).
+package enum RetryRule: String, Sendable {
+    /// The route changes nothing, so every attempt runs and the key is ignored.
+    case safe
+    /// The handler's first write of rows is its decision, and is stored with the key in one change. A retry gets that
+    /// decision back and finishes the work. A plain hash of the body is stored, so it must hold no guessable secret.
+    case resumed
+    /// The handler brings about a state, so it runs again from its start.
+    case repeated
+    /// The effect lies outside the portal's rows and must not happen twice, such as a record or a mail. The key is
+    /// stored before the handler runs, and a retry learns that the outcome is unknown.
+    case atMostOnce = "at-most-once"
+    /// The caller has no account under which a key could be kept.
+    case unprotected
+
+    package var takesKey: Bool { self != .safe && self != .unprotected }
+}
