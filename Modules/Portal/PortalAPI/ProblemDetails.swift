@@ -2,7 +2,8 @@
 
 /// The body of an error response (RFC 9457).
 package struct ProblemDetails: APIBody {
-    package var type = "about:blank"
+    /// The `ProblemCode`, as a URI.
+    package var type: String
     package var title: String
     package var status: Int
     /// A sentence for people.
@@ -17,13 +18,17 @@ package struct ProblemDetails: APIBody {
     package var request: String?
     /// The product whose readers get notice first, and the id of the change that is proposed for it.
     package var product, change: String?
+    /// The kind of thing that is missing or exists already, such as `tenant`.
+    package var resource: String?
+
+    package var code: ProblemCode { ProblemCode(type: type, status: status) }
 
     package init(
-        type: String = "about:blank", title: String, status: Int, detail: String, field: String? = nil,
+        _ code: ProblemCode, title: String, status: Int, detail: String, field: String? = nil,
         rule: String? = nil, validValue: String? = nil, request: String? = nil, product: String? = nil,
-        change: String? = nil
+        change: String? = nil, resource: String? = nil
     ) {
-        self.type = type
+        type = code.type
         self.title = title
         self.status = status
         self.detail = detail
@@ -33,11 +38,12 @@ package struct ProblemDetails: APIBody {
         self.request = request
         self.product = product
         self.change = change
+        self.resource = resource
     }
 
     package static let example = ProblemDetails(
-        title: "Unprocessable Content", status: 422, detail: "'partitions' has to be from 1 to 10000",
+        .invalidValue, title: "Unprocessable Content", status: 422, detail: "'partitions' has to be from 1 to 10000",
         field: "partitions", rule: "has to be from 1 to 10000", validValue: "6", request: "fJ2bx7Kq",
-        product: "payments.sales", change: "Qm4Tz8Lw")
+        product: "payments.sales", change: "Qm4Tz8Lw", resource: "topic")
     package static let schemaName = "Problem"
 }

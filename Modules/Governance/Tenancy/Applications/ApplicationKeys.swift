@@ -73,6 +73,16 @@ extension ClientApplication {
         }
         return NewKey(number: ring.issuedCount + 1, replacesOthers: keys.isEmpty)
     }
+
+    /// The key that an interrupted request has issued, so that its retry can give it a password that the client knows.
+    ///
+    /// - Parameter earlier: The application as that request has left it.
+    public func lastKey(issuedTo earlier: ClientApplication) throws(TenancyRefusal) -> NewKey {
+        guard let key = keys.last, keys == earlier.keys else {
+            throw .conflict("the keys of application '\(user)' have changed since this request issued one")
+        }
+        return NewKey(number: key.number, replacesOthers: key.label.isEmpty)
+    }
 }
 
 extension Applications<Draft> {

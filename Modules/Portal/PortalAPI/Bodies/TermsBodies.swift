@@ -161,6 +161,11 @@ package struct Restriction: APIBody {
     /// Announces it to a product's reader, and waits for the product's notice period. Absent: at once.
     package var afterNotice: Bool?
 
+    package init(reason: String?, afterNotice: Bool?) {
+        self.reason = reason
+        self.afterNotice = afterNotice
+    }
+
     package static let example = Restriction(reason: "Agreed with Ann", afterNotice: false)
     package static let rules = Decision.rules
 }

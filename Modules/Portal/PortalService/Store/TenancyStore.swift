@@ -83,7 +83,7 @@ package struct TenancyStore: Sendable {
                 return (try TableChange(draft.changes), (answer, Array(draft.changes.keys)))
             }
         }
-        RequestTrail.note { $0.rows += keys }
+        RequestTrail.note { $0.rows += keys.filter { $0.kind != KeyedRequest.kind } }
         return answer
     }
 

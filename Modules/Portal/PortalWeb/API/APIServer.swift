@@ -4,6 +4,7 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import Logging
 internal import NIOCore
+internal import PortalAPI
 internal import PortalService
 internal import Tenancy
 
@@ -16,10 +17,12 @@ struct APIServer: Sendable {
     let identity: Identity
     /// Far above the needs of people and pipelines; it only stops runaway clients.
     private let uses = UseLimit(perSecond: 1_000, burst: 10_000)
+    private let retries: RetryGuard
 
     init(service: SelfService, identity: Identity) {
         self.service = service
         self.identity = identity
+        retries = RetryGuard(receipts: service.receipts, logger: service.logger)
     }
 
     /// All that the API does.
@@ -30,7 +33,7 @@ struct APIServer: Sendable {
     private var documentRoutes: [Route] {
         let document = Lazy { OpenAPIDocument(routes, pages: PageFrame(service: service, identity: identity).routes) }
         return [
-            Route(.get, "openapi.json", "This document", .anybody) { _ in document.value }
+            Route(DocumentEndpoints.openAPI) { _ in document.value }
                 .offered(gap: "It describes the API itself.")
         ]
     }
@@ -40,7 +43,7 @@ struct APIServer: Sendable {
         router.add(middleware: IcebergCatalog(api: self))
         router.add(middleware: APIProblems(routes: routes, logger: service.logger))
         for route in routes {
-            router.on(RouterPath(Self.prefix + route.path), method: route.method) { request, context in
+            router.on(RouterPath(Self.prefix + route.path), method: route.httpMethod) { request, context in
                 let caller = route.access == .anybody ? nil : try await caller(request)
                 return try await answer(route, request, context, for: caller).response()
             }
@@ -58,10 +61,19 @@ struct APIServer: Sendable {
         guard caller?.isReadOnly != true || route.changesNothing && !route.isDisclosure else {
             throw TenancyRefusal.forbidden(needs: "a token that is not limited to reading")
         }
-        RequestTrail.note { ($0.isDryRun, $0.isDisclosure) = (route.isDryRun, route.isDisclosure) }
-        let body = try await request.body.collect(upTo: .max)
-        return try await route.answer(
-            Call(request, body: Array(buffer: body), context, service: service, by: caller?.account))
+        RequestTrail.note {
+            $0.isDryRun = route.method == .dryRun
+            $0.isDisclosure = route.isDisclosure
+        }
+        let body = Array(buffer: try await request.body.collect(upTo: .max))
+        let call = Call(request: request, body: body, context: context, caller: caller?.account)
+        guard route.retry.takesKey, let caller, let text = call.idempotencyKey else {
+            return try await ChangeTerms().apply { try await route.answer(call) }
+        }
+        let key = try RequestKey(
+            text, of: caller.account, credential: caller.credential,
+            request: Array("\(request.method) \(request.uri) ".utf8) + body, rule: route.retry)
+        return try await retries.answer(key) { try await route.answer(call) }
     }
 
     /// Programs send a bearer token. Scripts of the portal's own pages use the browser's session, and add its CSRF
@@ -70,7 +82,7 @@ struct APIServer: Sendable {
         if request.headers[.authorization] == nil, let session = try await identity.signedIn(request) {
             let token = HTTPField.Name("x-csrf-token").flatMap { request.headers[$0] }
             if request.isSafe || identity.isGenuine(request, csrfToken: token, in: session) {
-                return Caller(account: session.account, isReadOnly: false)
+                return Caller(account: session.account, isReadOnly: false, credential: session.cookie)
             }
         }
         return try await bearer(of: request)
@@ -86,7 +98,7 @@ struct APIServer: Sendable {
                 "this needs a valid token: 'Authorization: Bearer TOKEN'; POST \(Self.prefix)tokens gives one",
                 headers: ["www-authenticate": "Bearer"])
         }
-        return Caller(account: account, isReadOnly: token.isReadOnly == true)
+        return Caller(account: account, isReadOnly: token.isReadOnly == true, credential: String(parts[1]))
     }
 }
 
@@ -94,6 +106,8 @@ struct APIServer: Sendable {
 struct Caller: Sendable {
     let account: Account
     let isReadOnly: Bool
+    /// The token or the session's cookie, of which the portal stores only a hash.
+    let credential: String
 }
 
 /// Turns errors of API routes into problem details.
@@ -122,9 +136,11 @@ private struct APIProblems: RouterMiddleware {
         let methods = routes.filter { route in
             let steps = route.path.split(separator: "/")
             return steps.count == path.count && zip(steps, path).allSatisfy { $0 == $1 || $0.hasPrefix("{") }
-        }.map(\.method.rawValue)
+        }.map(\.operation.method.name)
         guard !methods.isEmpty else {
-            return Problem(.notFound, "there is no such page: \(APIServer.prefix)openapi.json tells what there is")
+            return Problem(
+                .notFound, code: .noSuchRoute,
+                "there is no such page: \(APIServer.prefix)openapi.json tells what there is")
         }
         let known = methods.joined(separator: ", ")
         return Problem(.methodNotAllowed, "this page knows \(known)", headers: ["allow": known])

@@ -3,6 +3,7 @@
 internal import FoundationEssentials
 internal import HTTPTypes
 internal import Hummingbird
+internal import PortalAPI
 internal import PortalService
 internal import Tenancy
 internal import Text
@@ -10,39 +11,12 @@ internal import Transport
 
 /// One request to the API.
 struct Call: Sendable {
-    private static let keyLengthMax = 255
-
     let request: Request
     /// The complete request body.
     let body: [UInt8]
-    private let context: PortalContext
-    /// Applies a change only once if the client repeats it with the same `Idempotency-Key`.
-    let service: SelfService
-    private let caller: Account?
-    private let key: RequestKey?
-
-    /// - Parameter caller: nil only for routes that need no authentication.
-    init(
-        _ request: Request, body: [UInt8], _ context: PortalContext, service: SelfService, by caller: Account?
-    ) throws {
-        self.request = request
-        self.body = body
-        self.context = context
-        self.caller = caller
-        key = try caller.flatMap { caller in
-            guard [.post, .patch].contains(request.method), let name = HTTPField.Name("idempotency-key"),
-                let key = request.headers[name]
-            else { return nil }
-            guard (1...Self.keyLengthMax).contains(key.utf8.count) else {
-                throw Problem(
-                    field: "Idempotency-Key", "has to have 1 to \(Self.keyLengthMax) characters",
-                    validValue: "6f1c0f2e")
-            }
-            let line = "\(request.method) \(request.uri) "
-            return RequestKey(key, of: caller, request: Array(line.utf8) + body)
-        }
-        self.service = key.map { service.under(ChangeTerms(key: $0)) } ?? service
-    }
+    let context: PortalContext
+    /// nil only for routes that need no authentication.
+    let caller: Account?
 
     var account: Account {
         guard let caller else { preconditionFailure("a route for everybody asks for an account") }
@@ -54,18 +28,15 @@ struct Call: Sendable {
     /// Where the client reaches the portal.
     var origin: String { context.origin }
 
-    /// A service that refuses the edit if the row's version differs from the client's `If-Match`.
-    func editing<R: Tenancy.Row>(_ type: R.Type, _ id: String) -> SelfService {
-        guard let version = request.headers[.ifMatch], version != "*" else { return service }
-        return service.under(
-            ChangeTerms(key: key, type, id, hasVersion: version.filter { $0 != "\"" }))
-    }
+    var idempotencyKey: String? { HTTPField.Name("idempotency-key").flatMap { request.headers[$0] } }
 
-    /// The stored result of an earlier request with the same `Idempotency-Key`; nil for a first attempt. Routes use it
-    /// where running the checks again would fail because the first attempt succeeded.
-    func repeated<R: Tenancy.Row>(_ type: R.Type) async throws -> R? {
-        guard let key else { return nil }
-        return try await service.earlierAnswer(type, to: key)
+    /// Refuses the request's change if the row's version differs from the client's `If-Match`.
+    func requireVersion<R: Tenancy.Row>(of type: R.Type, _ id: String) {
+        guard let version = request.headers[.ifMatch], version != "*" else { return }
+        guard let terms = ChangeTerms.current else {
+            preconditionFailure("\(request.uri.path) is served without terms")
+        }
+        terms.require(type, id, hasVersion: version.filter { $0 != "\"" })
     }
 
     // MARK: Path and query
@@ -77,8 +48,29 @@ struct Call: Sendable {
         return try decoded.checked(asStep: name)
     }
 
-    func query(_ parameter: Parameter) -> String? {
-        request.uri.queryParameters[parameter.name[...]].flatMap { $0.isEmpty ? nil : String($0) }
+    func query(_ parameter: Parameter) -> String? { query(named: parameter.name) }
+
+    func query(named name: String) -> String? {
+        request.uri.queryParameters[name[...]].flatMap { $0.isEmpty ? nil : String($0) }
+    }
+
+    /// The word of a parameter that takes a `Choice`, in any letter case; nil if the parameter is absent.
+    func choice<Value: Choice>(_ type: Value.Type, _ parameter: Parameter) throws -> Value? {
+        guard let word = request.uri.queryParameters[parameter.name[...]]?.lowercased() else { return nil }
+        guard let value = Value.allCases.first(where: { $0.rawValue.lowercased() == word }) else {
+            let words = Value.allCases.map(\.rawValue)
+            throw Problem(
+                field: parameter.name, "has to be one of \(words.joined(separator: ", "))", validValue: words.last)
+        }
+        return value
+    }
+
+    /// False if the query does not have the parameter.
+    func flag(_ parameter: Parameter) throws -> Bool {
+        guard let flag = Bool(query(parameter)?.lowercased() ?? "false") else {
+            throw Problem(field: parameter.name, "has to be true or false", validValue: "true")
+        }
+        return flag
     }
 
     /// The page that the `cursor` and `limit` parameters select.

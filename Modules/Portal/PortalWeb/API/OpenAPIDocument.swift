@@ -18,7 +18,7 @@ struct OpenAPIDocument: Reply {
     init(_ routes: [Route], pages: [PageRoute]) {
         var paths: OrderedDictionary<String, [(String, JSONValue)]> = [:]
         for route in routes {
-            paths["/\(route.path)", default: []].append((route.method.rawValue.lowercased(), route.operation))
+            paths["/\(route.path)", default: []].append((route.method.name.lowercased(), route.document))
         }
         let requests = routes.compactMap(\.body).map { ($0.schemaName, JSONValue.request($0).showing($0)) }
         let answers = (routes.flatMap(\.replies).compactMap(\.body) + [ProblemDetails.self])
@@ -70,32 +70,38 @@ extension JSONValue {
 }
 
 extension Route {
-    fileprivate var operation: JSONValue {
-        var operation: [(String, JSONValue)] = [
-            ("operationId", .string(name)), ("summary", .string(summary)), ("x-myelin-role", .string(access.rawValue)),
+    fileprivate var document: JSONValue {
+        var members: [(String, JSONValue)] = [
+            ("operationId", .string(operation.name)), ("summary", .string(operation.summary)),
+            ("x-myelin-role", .string(operation.access.rawValue)),
+            ("x-myelin-retry", .string(operation.retry.rawValue)),
         ]
-        operation.append(("x-myelin-counterparts", counterparts.document))
-        if access == .anybody { operation.append(("security", [])) }
-        if !parameters.isEmpty { operation.append(("parameters", .array(parameters))) }
+        members.append(("x-myelin-counterparts", counterparts.document))
+        if operation.access == .anybody { members.append(("security", [])) }
+        if !operation.parameters.isEmpty { members.append(("parameters", .array(operation.parameters))) }
         if let body {
             let content: JSONValue = ["application/json": ["schema": .reference(body)]]
-            operation.append(("requestBody", ["required": .boolean(!body.isOptional), "content": content]))
+            members.append(("requestBody", ["required": .boolean(!body.isOptional), "content": content]))
         }
-        let problems = problems.map { ("\($0.code)", ["$ref": "#/components/responses/Problem"] as JSONValue) }
+        let problems = operation.problems(hasBody: body != nil).map {
+            ("\($0.code)", ["$ref": "#/components/responses/Problem"] as JSONValue)
+        }
         let answers = OrderedDictionary(grouping: replies, by: \.status).map { ("\($0.code)", ReplyKind.document($1)) }
-        operation.append(("responses", JSONValue(answers + problems)))
-        return JSONValue(operation)
+        members.append(("responses", JSONValue(answers + problems)))
+        return JSONValue(members)
     }
+}
 
+extension APIOperation {
     /// `getTopicsByTopic`: unique, as the path is.
-    private var name: String {
-        method.rawValue.lowercased()
+    fileprivate var name: String {
+        method.name.lowercased()
             + path.split { "/.-".contains($0) }.map { step in
                 step.hasPrefix("{") ? "By\(step.dropFirst().dropLast().capitalized)" : "\(step)".capitalized
             }.joined()
     }
 
-    private var parameters: [JSONValue] {
+    fileprivate var parameters: [JSONValue] {
         var parameters: [JSONValue] = pathParameters.map { step in
             let rule: JSONValue = step == "part" ? ["enum": .array(RecordPart.words)] : ["minLength": 1]
             return ["name": .string(step), "in": "path", "required": true, "schema": rule.adding(["type": "string"])]
@@ -103,7 +109,7 @@ extension Route {
         parameters += query.map {
             ["name": .string($0.name), "in": "query", "description": .string($0.meaning), "schema": $0.schema]
         }
-        if heedsKey {
+        if retry.takesKey {
             parameters.append([
                 "name": "Idempotency-Key", "in": "header",
                 "schema": ["type": "string", "minLength": 1, "maxLength": 255],
@@ -119,14 +125,12 @@ extension Route {
         return parameters
     }
 
-    private var heedsKey: Bool { access != .anybody && [.post, .patch].contains(method) }
-
     /// The error statuses that the route can return.
-    private var problems: [HTTPTypes.HTTPResponse.Status] {
+    fileprivate func problems(hasBody: Bool) -> [HTTPTypes.HTTPResponse.Status] {
         var problems: [HTTPTypes.HTTPResponse.Status] = []
-        if body != nil { problems += [.badRequest, .contentTooLarge, .unsupportedMediaType] }
-        if access != .anybody || body != nil { problems += [.unauthorized, .forbidden] }
-        if path.contains("{") || !query.isEmpty || body != nil { problems.append(.notFound) }
+        if hasBody { problems += [.badRequest, .contentTooLarge, .unsupportedMediaType] }
+        if access != .anybody || hasBody { problems += [.unauthorized, .forbidden] }
+        if path.contains("{") || !query.isEmpty || hasBody { problems.append(.notFound) }
         if method != .get || access != .anybody { problems.append(.conflict) }
         if isVersioned { problems.append(.preconditionFailed) }
         if method != .get || !query.isEmpty || path.contains("{month}") { problems.append(.unprocessableContent) }

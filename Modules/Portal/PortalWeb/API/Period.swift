@@ -6,15 +6,6 @@ internal import Primitives
 internal import Tenancy
 internal import Usage
 
-extension Parameter {
-    static let firstDay = Parameter(
-        name: "from",
-        meaning: "The first day, as a date, a month, an ISO time or epoch milliseconds. Usage has whole UTC days, "
-            + "so a time selects its day. Absent: the start of the month")
-    static let lastDay = Parameter(
-        name: "to", meaning: "The last day, which is included; written as `from`. Absent: today")
-}
-
 extension Call {
     /// The days that the `from` and `to` parameters select.
     func days() throws -> ClosedRange<Day> { try ClosedRange(from: query(.firstDay), to: query(.lastDay)) }

@@ -20,8 +20,13 @@ struct Problem: Error {
     private(set) var details: ProblemDetails
     private let headers: [String: String]
 
-    init(_ status: HTTPTypes.HTTPResponse.Status, _ detail: String, headers: [String: String] = [:]) {
-        details = ProblemDetails(title: status.reasonPhrase, status: status.code, detail: detail)
+    /// - Parameter code: By default, that of the status.
+    init(
+        _ status: HTTPTypes.HTTPResponse.Status, code: ProblemCode? = nil, _ detail: String,
+        headers: [String: String] = [:]
+    ) {
+        details = ProblemDetails(
+            code ?? ProblemCode(status: status.code), title: status.reasonPhrase, status: status.code, detail: detail)
         self.headers = headers
     }
 
@@ -39,13 +44,14 @@ struct Problem: Error {
         return Transport.HTTPResponse(status: status, contentType: "application/problem+json", body: Array(body))
     }
 
+    /// Whether the portal has stored a request or a pending change in place of what was asked for.
+    var hasProposedChange: Bool { details.code == .awaitsApproval || details.code == .awaitsNotice }
+
     func response() throws -> Response {
         var response = Response(
             status: .init(code: details.status), headers: [.contentType: "application/problem+json"],
             body: ResponseBody(byteBuffer: ByteBuffer(bytes: try details.json())))
-        for (name, value) in headers {
-            if let name = HTTPField.Name(name) { response.headers[name] = value }
-        }
+        response.add(headers)
         return response
     }
 }
@@ -58,10 +64,10 @@ extension Problem {
         case let problem as Problem: self = problem
         case let refusal as TenancyRefusal: self.init(refusal)
         case let waiting as AwaitsApproval:
-            self.init(.conflict, "\(waiting)")
+            self.init(.conflict, code: .awaitsApproval, "\(waiting)")
             details.request = waiting.request.id
         case let waiting as AwaitsNotice:
-            self.init(.conflict, "\(waiting)")
+            self.init(.conflict, code: .awaitsNotice, "\(waiting)")
             (details.product, details.change) = (waiting.product, waiting.change.id)
         case let refusal as TooManyUses:
             self.init(
@@ -72,15 +78,14 @@ extension Problem {
                 .serviceUnavailable, "too many people sign in at this moment: try again in \(refusal.seconds) s",
                 headers: ["retry-after": "\(refusal.seconds)"])
         case let refusal as WorkRefusal where refusal.isPermanent:
-            self.init(.unprocessableContent, "this is too large: \(refusal)")
+            self.init(.unprocessableContent, code: .tooLarge, "this is too large: \(refusal)")
         case let refusal as WorkRefusal:
             self.init(.serviceUnavailable, "the portal cannot do it now: \(refusal)", headers: ["retry-after": "5"])
         case is StaleVersion:
             self.init(.preconditionFailed, "it was changed meanwhile: read it again, and send the new ETag as If-Match")
-        case is ReusedKey:
-            self.init(
-                .unprocessableContent, "another request was sent with this Idempotency-Key: take a new one for each")
-        case let hold as StandingBy: self.init(.serviceUnavailable, "\(hold)", headers: ["retry-after": "5"])
+        case let refusal as RetryRefusal: self.init(refusal)
+        case let hold as StandingBy:
+            self.init(.serviceUnavailable, code: .standingBy, "\(hold)", headers: ["retry-after": "5"])
         case let trouble as ClusterTrouble:
             self.init(.serviceUnavailable, "\(trouble)", headers: ["retry-after": "5"])
         case let refusal as RegistryRefusal where refusal.status == 404: self.init(.notFound, refusal.message)
@@ -99,19 +104,43 @@ extension Problem {
             self.init(.serviceUnavailable, "the cluster does not answer: \(error)", headers: ["retry-after": "5"])
         case let error as ClientError where error.isRetriable || error.reason == .timedOut:
             self.init(.serviceUnavailable, "the cluster does not answer: \(error)", headers: ["retry-after": "5"])
-        case let error as HTTPError: self.init(error.status, error.body ?? error.status.reasonPhrase)
+        case let error as HTTPError:
+            let isUnrouted = error.status == .notFound && error.body == nil
+            self.init(error.status, code: isUnrouted ? .noSuchRoute : nil, error.body ?? error.status.reasonPhrase)
         default: return nil
         }
     }
 
     private init(_ refusal: TenancyRefusal) {
         switch refusal {
-        case .notFound(let what, let name): self.init(.notFound, "there is no \(what) '\(name)'")
-        case .alreadyExists(let what, let name): self.init(.conflict, "there is \(what) '\(name)' already")
+        case .notFound(let what, let name):
+            self.init(.notFound, "there is no \(what) '\(name)'")
+            details.resource = what
+        case .alreadyExists(let what, let name):
+            self.init(.conflict, code: .alreadyExists, "there is \(what) '\(name)' already")
+            details.resource = what
         case .forbidden(let needed): self.init(.forbidden, "this needs \(needed)")
         case .invalid(let field, let message, let validValue):
             self.init(field: field, message, validValue: validValue)
         case .conflict(let message): self.init(.conflict, message)
+        }
+    }
+
+    private init(_ refusal: RetryRefusal) {
+        switch refusal {
+        case .reusedKey:
+            self.init(
+                .unprocessableContent, code: .reusedKey,
+                "another request was sent with this Idempotency-Key: take a new one for each")
+        case .outcomeUnknown:
+            self.init(
+                .conflict, code: .outcomeUnknown,
+                "the first request with this Idempotency-Key is still running or was interrupted: "
+                    + "check whether it has taken effect before you send it with a new key")
+        case .alreadyDone:
+            self.init(
+                .conflict, code: ProblemCode(.alreadyDone),
+                "the request with this Idempotency-Key was carried out, but its response cannot be given again")
         }
     }
 }

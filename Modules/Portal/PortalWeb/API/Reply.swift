@@ -8,6 +8,9 @@ internal import PortalService
 
 /// What a handler gives back: a status and, mostly, a body.
 protocol Reply: Sendable {
+    /// What the endpoint declares as its answer.
+    associatedtype Answer = RawContent
+
     /// Every status and body that this type can produce, for the OpenAPI document.
     static var kinds: [ReplyKind] { get }
     /// The body, if it is JSON.
@@ -26,6 +29,12 @@ struct ReplyKind: Sendable {
 }
 
 extension Response {
+    mutating func add(_ fields: [String: String]) {
+        for (name, value) in fields {
+            if let name = HTTPField.Name(name) { headers[name] = value }
+        }
+    }
+
     fileprivate init(_ status: HTTPResponse.Status, _ body: some APIBody, version: String? = nil) throws {
         self.init(
             status: status, headers: [.contentType: "application/json", .cacheControl: "no-store"],
@@ -41,6 +50,8 @@ extension Response {
 }
 
 struct OK<Body: APIBody>: Reply {
+    typealias Answer = Body
+
     let body: Body
     /// Sent as the ETag, which a later edit can pass in `If-Match`.
     let version: String?
@@ -53,6 +64,8 @@ struct OK<Body: APIBody>: Reply {
 }
 
 struct Created<Body: APIBody>: Reply {
+    typealias Answer = Body
+
     let body: Body
     init(_ body: Body) { self.body = body }
 
@@ -63,6 +76,8 @@ struct Created<Body: APIBody>: Reply {
 
 /// The request is stored, but waits for an approval or for the cluster.
 struct Accepted<Body: APIBody>: Reply {
+    typealias Answer = Body
+
     let body: Body
     init(_ body: Body) { self.body = body }
 
@@ -72,6 +87,8 @@ struct Accepted<Body: APIBody>: Reply {
 }
 
 struct Done: Reply {
+    typealias Answer = NoContent
+
     static let kinds = [ReplyKind(status: .noContent, body: nil)]
     func response() -> Response { Response(status: .noContent) }
 }
@@ -100,6 +117,8 @@ struct MetricsText: Reply {
 }
 
 enum Either<First: Reply, Second: Reply>: Reply {
+    typealias Answer = First.Answer
+
     case first(First)
     case second(Second)
 

@@ -116,7 +116,7 @@ struct TroublePages: RouterMiddleware {
             default: "This cannot be done"
             }
         let explanation =
-            details.detail == "Not Found" ? "The address may have a slip." : Words.sentence(details.detail)
+            details.code == .noSuchRoute ? "The address may have a slip." : Words.sentence(details.detail)
         return (HTTPResponse.Status(code: details.status), Trouble(heading, explanation))
     }
 }

@@ -12,6 +12,7 @@ struct Session: Sendable {
     let account: Account
     /// Id of the token that the browser's cookie has.
     let token: String
+    let cookie: String
     /// Every form sends it back in its field `csrf`, so that no other site can send one. Its end differs for each
     /// page, by which `Submissions` tells a form that is sent twice from two forms with the same values.
     let csrfToken: String
@@ -37,7 +38,7 @@ struct Identity: Sendable {
             let (token, account) = try await service.accounts.holder(of: cookie, .session)
         else { return nil }
         let csrfToken = Self.csrfToken(cookie) + Secret.random(count: Self.pageMarkLength)
-        return Session(account: account, token: token.id, csrfToken: csrfToken)
+        return Session(account: account, token: token.id, cookie: cookie, csrfToken: csrfToken)
     }
 
     /// The cookie of a new session; nil when the email is unknown or the password wrong.

@@ -37,7 +37,7 @@ struct PrivacyJobTests {
             let wish = PrivacyWish(kind: .export, subjects: ["nobody", "ann"], isEverywhere: true)
             let id = try await portal.service.privacy.open(wish, key: "once", by: root).id
             #expect(try await portal.service.privacy.open(wish, key: "once", by: root).id == id)
-            await #expect(throws: ReusedKey.self) {
+            await #expect(throws: RetryRefusal.reusedKey) {
                 try await portal.service.privacy.open(
                     PrivacyWish(kind: .export, subjects: ["a", "b"]), key: "once", by: root)
             }

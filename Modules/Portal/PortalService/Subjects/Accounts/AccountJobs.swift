@@ -8,9 +8,9 @@ extension Job {
     package static let tokenExpiry = Job.repeating("expiry", seconds: 1) { worker in
         try await worker.store.expire(AccessToken.self, where: "expiresAt", upTo: worker.clock.now)
         try await worker.store.expire(OneTimeLink.self, where: "expiresAt", upTo: worker.clock.now)
-        try await RequestKey.expire(in: worker.store)
+        try await RequestReceipts(store: worker.store).expire()
     }
-    .woken(by: [.due(AccessToken.self, "expiresAt"), .due(OneTimeLink.self, "expiresAt"), RequestKey.expiry])
+    .woken(by: [.due(AccessToken.self, "expiresAt"), .due(OneTimeLink.self, "expiresAt"), RequestReceipts.expiry])
 
     package static let tokenUses = Job.repeating("token uses", seconds: 1) {
         try await $0.service.accounts.state.tokenUses.save(in: $0.store)

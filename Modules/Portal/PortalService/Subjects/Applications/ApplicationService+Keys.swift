@@ -18,7 +18,9 @@ extension ApplicationService {
         to user: String, in environment: String? = nil, by account: Account
     ) async throws -> ReadySettings {
         let application = try await keyHolder(user, in: environment, for: account)
-        return try await issue(try application.additionalKey(), to: application, by: account)
+        let earlier = try await RequestReceipts(store: store).earlierDecision(ClientApplication.self)
+        let key = try earlier.map { try application.lastKey(issuedTo: $0) } ?? application.additionalKey()
+        return try await issue(key, to: application, by: account)
     }
 
     /// Ends one key of an application, and the connections that logged in with it.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import PortalAPI
 internal import Primitives
 internal import Tables
 package import Tenancy
@@ -23,23 +24,11 @@ package struct Conversation: Sendable {
 
 /// Which posts a caller wants.
 package struct PostQuery: Sendable {
-    package enum Selection: String, CaseIterable, Sendable {
-        /// All but the hidden ones.
-        case latest
-        /// Questions without an accepted answer.
-        case unanswered
-        /// Events that have yet to begin, the next one first.
-        case upcoming
-        case pinned
-        /// Empty for all but platform administrators.
-        case hidden
-    }
-
-    package var selection: Selection
+    package var selection: PostSelection
     package var kind: Post.Kind?
     package var about: Reference?
 
-    package init(_ selection: Selection = .latest, kind: Post.Kind? = nil, about: Reference? = nil) {
+    package init(_ selection: PostSelection = .latest, kind: Post.Kind? = nil, about: Reference? = nil) {
         (self.selection, self.kind, self.about) = (selection, kind, about)
     }
 }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HTTPTypes
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
@@ -9,34 +8,21 @@ internal import Tenancy
 extension AccountAPI {
     var linkRoutes: [Route] {
         [
-            Route(
-                .post, "accounts/{account}/password-link", "Create a link that sets a forgotten password, once",
-                .platformAdmin, use: makePasswordLink
-            ).offered(on: AccountPath.passwordLink(of: ":account"), by: "portal password-link"),
-            Route(
-                .post, "forgotten-passwords", "Have such a link mailed, if the address has an account", .anybody,
-                use: requestPasswordLink
-            )
-            .offered(on: AccountPath.forgottenPassword, by: "portal forgot-password"),
-            Route(
-                .post, "password-resets", "Set a password with the code of such a link; ends the account's sessions",
-                .anybody, use: resetPassword
-            ).offered(on: AccountPath.resetPassword, by: "portal reset-password"),
-            Route(
-                .post, "tenants/{tenant}/members/{account}/invitation",
-                "Create a link by which a member proves the address to this tenant, once", .admin,
-                use: makeInvitationLink
-            ).offered(on: AccountPath.invitationLink(":team"), by: "portal invite"),
-            Route(
-                .post, "tenants/{tenant}/members/{account}/invitation/mail", "Mail such a link to the member", .admin,
-                use: mailInvitation
-            )
-            .offered(on: AccountPath.invitationMail(":team"), by: "portal invite"),
-            Route(.post, "me/memberships", "Accept an invitation with the code of its link", .account, use: accept)
+            Route(AccountEndpoints.makePasswordLink, use: makePasswordLink)
+                .offered(on: AccountPath.passwordLink(of: ":account"), by: "portal password-link"),
+            Route(AccountEndpoints.requestPasswordLink, use: requestPasswordLink)
+                .offered(on: AccountPath.forgottenPassword, by: "portal forgot-password"),
+            Route(AccountEndpoints.resetPassword, use: resetPassword)
+                .offered(on: AccountPath.resetPassword, by: "portal reset-password"),
+            Route(AccountEndpoints.makeInvitationLink, use: makeInvitationLink)
+                .offered(on: AccountPath.invitationLink(":team"), by: "portal invite"),
+            Route(AccountEndpoints.mailInvitation, use: mailInvitation)
+                .offered(on: AccountPath.invitationMail(":team"), by: "portal invite"),
+            Route(AccountEndpoints.accept, use: accept)
                 .offered(on: AccountPath.invitation, by: "portal accept"),
-            Route(.post, "me/proof/mail", "Mail me a link that proves my address", .account, use: mailProofLink)
+            Route(AccountEndpoints.mailProofLink, use: mailProofLink)
                 .offered(on: AccountPath.proofMail, by: "portal prove"),
-            Route(.post, "me/proof", "Prove my address with the code of such a link", .account, use: prove)
+            Route(AccountEndpoints.prove, use: prove)
                 .offered(on: AccountPath.proof, by: "portal prove"),
         ]
     }
@@ -58,7 +44,7 @@ extension AccountAPI {
     }
 
     private func accept(_ call: Call, _ link: InvitationCode) async throws -> Created<Membership> {
-        let invitation = try await call.service.accounts.acceptInvitation(code: link.code, by: call.account)
+        let invitation = try await service.accounts.acceptInvitation(code: link.code, by: call.account)
         return Created(Membership(tenant: invitation.tenant, role: invitation.role))
     }
 

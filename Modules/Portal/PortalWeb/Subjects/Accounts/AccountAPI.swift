@@ -12,41 +12,29 @@ struct AccountAPI: SubjectAPI {
 
     private var accountRoutes: [Route] {
         [
-            Route(.post, "accounts", "Register", .anybody, use: register).offered(
-                on: AccountPath.register, by: "portal register"),
-            Route(.get, "accounts", "All accounts", .platformAdmin, query: [.words] + .paging, use: accounts)
+            Route(AccountEndpoints.register, use: register)
+                .offered(on: AccountPath.register, by: "portal register"),
+            Route(AccountEndpoints.accounts, use: accounts)
                 .offered(on: AccountPath.list, by: "portal accounts"),
-            Route(
-                .get, "accounts/{account}",
-                "An account's tenants, tokens and keys, and what it would leave without an administrator",
-                .platformAdmin, use: holdings
-            )
-            .offered(on: AccountPath.person(":account"), by: "portal account"),
-            Route(
-                .patch, "accounts/{account}",
-                "Shut an account out, or make it an administrator, a cost viewer or a privacy officer",
-                .platformAdmin,
-                use: editAccount
-            ).offered(on: AccountPath.person(":account"), by: "portal accounts"),
-            Route(
-                .delete, "accounts/{account}", "Delete my account, or as a platform administrator another one",
-                .account, use: deleteAccount
-            ).offered(on: AccountPath.deleteOwnAccount, AccountPath.delete(":account"), by: "portal delete-account"),
-            Route(.post, "tokens", "Create a token for a program", .anybody, use: makeToken).offered(
-                on: AccountPath.newToken, AccountPath.signIn, by: "portal token", "portal login"),
-            Route(.get, "tokens", "My tokens", .account, query: .paging, use: tokens).offered(
-                on: AccountPath.page, by: "portal tokens"),
-            Route(.delete, "tokens/{token}", "Revoke a token", .account, use: revokeToken)
+            Route(AccountEndpoints.holdings, use: holdings)
+                .offered(on: AccountPath.person(":account"), by: "portal account"),
+            Route(AccountEndpoints.editAccount, use: editAccount)
+                .offered(on: AccountPath.person(":account"), by: "portal accounts"),
+            Route(AccountEndpoints.deleteAccount, use: deleteAccount)
+                .offered(on: AccountPath.deleteOwnAccount, AccountPath.delete(":account"), by: "portal delete-account"),
+            Route(AccountEndpoints.makeToken, use: makeToken)
+                .offered(on: AccountPath.newToken, AccountPath.signIn, by: "portal token", "portal login"),
+            Route(AccountEndpoints.tokens, use: tokens)
+                .offered(on: AccountPath.page, by: "portal tokens"),
+            Route(AccountEndpoints.revokeToken, use: revokeToken)
                 .offered(
                     on: AccountPath.revokeToken(":token"), AccountPath.revokeToken(":token", of: ":account"),
                     by: "portal tokens"),
-            Route(.get, "me", "Who I am, and where I belong", .account, use: me).offered(
-                on: AccountPath.page, by: "tenant list"),
-            Route(
-                .put, "me/password", "Change my password; ends my sessions in browsers", .account, use: changePassword
-            )
-            .offered(on: AccountPath.changePassword, by: "portal change-password"),
-            Route(.get, "environments", "The clusters that this portal knows", .account, use: environments)
+            Route(AccountEndpoints.me, use: me)
+                .offered(on: AccountPath.page, by: "tenant list"),
+            Route(AccountEndpoints.changePassword, use: changePassword)
+                .offered(on: AccountPath.changePassword, by: "portal change-password"),
+            Route(AccountEndpoints.environments, use: environments)
                 .offered(on: ApplicationPath.new, by: "export"),
         ]
     }
@@ -81,7 +69,7 @@ struct AccountAPI: SubjectAPI {
     }
 
     private func editAccount(_ call: Call, _ edit: AccountEdit) async throws -> OK<AccountView> {
-        let account = try await call.service.accounts.edit(
+        let account = try await service.accounts.edit(
             call.path("account"), isDisabled: edit.isDisabled, isPlatformAdmin: edit.isPlatformAdmin,
             isCostViewer: edit.isCostViewer, isPrivacyOfficer: edit.isPrivacyOfficer, by: call.account)
         return OK(AccountView(account))
@@ -134,8 +122,4 @@ struct AccountAPI: SubjectAPI {
     private func environments(_ call: Call) -> OK<List<EnvironmentView>> {
         OK(List(items: service.environments.map { EnvironmentView(name: $0.name, hasObjectStore: $0.tier.hasStore) }))
     }
-}
-
-extension Parameter {
-    static let words = Parameter(name: "search", meaning: "Words that begin the names or addresses")
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Adoption
-internal import HTTPTypes
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
@@ -11,21 +10,15 @@ struct AdoptionAPI: SubjectAPI {
 
     var routes: [Route] {
         [
-            Route(.get, "adoption", "The stages, the network of tenants, readiness and goals", .account, use: adoption)
+            Route(AdoptionEndpoints.adoption, use: adoption)
                 .offered(on: AdoptionPath.page, by: "adoption show"),
-            Route(
-                .get, "adoption/figures/{figure}", "The facts behind a figure that the caller may see", .account,
-                query: .paging, use: factsOfFigure
-            )
-            .offered(on: AdoptionPath.figure(":figure"), by: "adoption facts"),
-            Route(
-                .get, "adoption/checks/{check}", "The facts behind a readiness check that the caller may see",
-                .account, query: .paging, use: factsOfCheck
-            )
-            .offered(on: AdoptionPath.check(":check"), by: "adoption facts"),
-            Route(.put, "adoption/goals/{figure}", "Bind a goal to a figure", .platformAdmin, use: setGoal)
+            Route(AdoptionEndpoints.factsOfFigure, use: factsOfFigure)
+                .offered(on: AdoptionPath.figure(":figure"), by: "adoption facts"),
+            Route(AdoptionEndpoints.factsOfCheck, use: factsOfCheck)
+                .offered(on: AdoptionPath.check(":check"), by: "adoption facts"),
+            Route(AdoptionEndpoints.setGoal, use: setGoal)
                 .offered(on: AdoptionPath.goal(":figure"), by: "adoption set-goal"),
-            Route(.delete, "adoption/goals/{figure}", "Remove the goal of a figure", .platformAdmin, use: deleteGoal)
+            Route(AdoptionEndpoints.deleteGoal, use: deleteGoal)
                 .offered(on: AdoptionPath.removeGoal(":figure"), by: "adoption remove-goal"),
         ]
     }

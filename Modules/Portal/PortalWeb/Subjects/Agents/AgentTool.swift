@@ -60,7 +60,7 @@ struct AgentTool: Sendable {
         let hints: JSONValue = [
             "readOnlyHint": .boolean(route.changesNothing), "destructiveHint": false, "openWorldHint": false,
         ]
-        let call = JSONValue.string("\(route.method.rawValue) /\(route.path)")
+        let call = JSONValue.string(route.line)
         return [
             "name": .string(name), "description": .string(description), "inputSchema": schema, "annotations": hints,
             "_meta": ["myelin/route": call],
@@ -94,7 +94,8 @@ struct AgentTool: Sendable {
             }
         }
         let members = arguments.filter { !(route.pathParameters + names).contains($0.name) }
-        let head = HTTPRequest(method: route.method, scheme: nil, authority: nil, path: "\(path)?\(query.formEncoded)")
+        let head = HTTPRequest(
+            method: route.httpMethod, scheme: nil, authority: nil, path: "\(path)?\(query.formEncoded)")
         return (
             Request(head: head, body: RequestBody(buffer: ByteBuffer(string: JSONValue.object(members).text))), context
         )

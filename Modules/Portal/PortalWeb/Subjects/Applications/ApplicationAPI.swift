@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HTTPTypes
 internal import Metering
 internal import PortalAPI
 internal import PortalService
@@ -12,61 +11,34 @@ struct ApplicationAPI: SubjectAPI {
 
     var routes: [Route] {
         [
-            Route(
-                .get, "applications", "The applications of my tenants; for a platform administrator, of all", .account,
-                query: [.words] + .paging, use: findApplications
-            )
-            .offered(on: ApplicationPath.list, by: "app list"),
-            Route(
-                .get, "applications/{application}/activity", "Its last use, and its traffic of two weeks", .viewer,
-                query: [.environment], use: activity
-            )
-            .offered(on: ApplicationPath.page(":application"), by: "app activity"),
-            Route(
-                .get, "tenants/{tenant}/applications", "The applications of a tenant", .viewer, query: .paging,
-                use: applications
-            ).offered(on: TenantPath.page(":team"), by: "app list"),
-            Route(
-                .post, "tenants/{tenant}/applications", "Create an application, and get what its client needs",
-                .developer, use: createApplication
-            ).offered(on: ApplicationPath.new, HomePath.start, by: "app create"),
-            Route(
-                .get, "applications/{application}", "One application", .viewer, query: [.environment], use: application
-            ).offered(on: ApplicationPath.page(":application"), by: "app key list"),
-            Route(
-                .patch, "applications/{application}", "Say which program an application is", .developer,
-                query: [.environment], use: changeApplication
-            ).offered(on: ApplicationPath.program(of: ":application"), by: "app set"),
-            Route(
-                .get, "applications/{application}/settings", "What its client needs, without the password", .viewer,
-                query: [.environment], use: applicationSettings
-            ).offered(
-                on: ApplicationPath.page(":application"), ApplicationPath.program(of: ":application"),
-                by: "app settings"),
-            Route(
-                .delete, "applications/{application}", "Delete an application with its access", .admin,
-                query: [.environment], use: deleteApplication
-            ).offered(on: ApplicationPath.delete(":application"), by: "app delete"),
-            Route(
-                .post, "applications/{application}/key", "Give an application a new key in place of all that it has",
-                .developer, query: [.environment], use: rotateKey
-            ).offered(on: ApplicationPath.rotateKey(of: ":application"), by: "app rotate"),
-            Route(
-                .delete, "applications/{application}/key", "End all keys of an application", .developer,
-                query: [.environment], use: revokeKey
-            ).offered(on: ApplicationPath.revokeKey(of: ":application"), by: "app revoke"),
-            Route(
-                .post, "applications/{application}/keys", "Give an application a second key", .developer,
-                query: [.environment], use: addKey
-            ).offered(on: ApplicationPath.addKey(to: ":application"), by: "app key add"),
-            Route(
-                .get, "applications/{application}/keys/{key}", "When a key was issued", .viewer, query: [.environment],
-                use: keyEntry
-            ).offered(on: ApplicationPath.page(":application"), by: "app key list"),
-            Route(
-                .delete, "applications/{application}/keys/{key}", "End one key, by its number", .developer,
-                query: [.environment], use: endKey
-            ).offered(on: ApplicationPath.endKey(":key", of: ":application"), by: "app key end"),
+            Route(ApplicationEndpoints.findApplications, use: findApplications)
+                .offered(on: ApplicationPath.list, by: "app list"),
+            Route(ApplicationEndpoints.activity, use: activity)
+                .offered(on: ApplicationPath.page(":application"), by: "app activity"),
+            Route(ApplicationEndpoints.applications, use: applications)
+                .offered(on: TenantPath.page(":team"), by: "app list"),
+            Route(ApplicationEndpoints.createApplication, use: createApplication)
+                .offered(on: ApplicationPath.new, HomePath.start, by: "app create"),
+            Route(ApplicationEndpoints.application, use: application)
+                .offered(on: ApplicationPath.page(":application"), by: "app key list"),
+            Route(ApplicationEndpoints.changeApplication, use: changeApplication)
+                .offered(on: ApplicationPath.program(of: ":application"), by: "app set"),
+            Route(ApplicationEndpoints.applicationSettings, use: applicationSettings)
+                .offered(
+                    on: ApplicationPath.page(":application"), ApplicationPath.program(of: ":application"),
+                    by: "app settings"),
+            Route(ApplicationEndpoints.deleteApplication, use: deleteApplication)
+                .offered(on: ApplicationPath.delete(":application"), by: "app delete"),
+            Route(ApplicationEndpoints.rotateKey, use: rotateKey)
+                .offered(on: ApplicationPath.rotateKey(of: ":application"), by: "app rotate"),
+            Route(ApplicationEndpoints.revokeKey, use: revokeKey)
+                .offered(on: ApplicationPath.revokeKey(of: ":application"), by: "app revoke"),
+            Route(ApplicationEndpoints.addKey, use: addKey)
+                .offered(on: ApplicationPath.addKey(to: ":application"), by: "app key add"),
+            Route(ApplicationEndpoints.keyEntry, use: keyEntry)
+                .offered(on: ApplicationPath.page(":application"), by: "app key list"),
+            Route(ApplicationEndpoints.endKey, use: endKey)
+                .offered(on: ApplicationPath.endKey(":key", of: ":application"), by: "app key end"),
         ]
     }
 
@@ -92,13 +64,13 @@ struct ApplicationAPI: SubjectAPI {
     }
 
     private func createApplication(_ call: Call, _ new: NewApplication) async throws -> Created<ApplicationKey> {
-        let settings = try await call.service.applications.create(
+        let settings = try await service.applications.create(
             new.name, of: call.path("tenant"), in: new.environment, as: new.program ?? .client, by: call.account)
         return Created(try await key(with: settings))
     }
 
     private func changeApplication(_ call: Call, _ change: ApplicationChange) async throws -> OK<ApplicationView> {
-        let application = try await call.service.applications.setProgram(
+        let application = try await service.applications.setProgram(
             change.program, of: call.path("application"), in: call.query(.environment), by: call.account)
         return OK(ApplicationView(application))
     }

@@ -6,58 +6,44 @@ internal import PortalAPI
 internal import PortalService
 internal import Tenancy
 
-extension PostQuery.Selection: Choice {}
-
-extension Parameter {
-    fileprivate static let postKind = Parameter("kind", Post.Kind.self, meaning: "Only posts of this kind")
-    fileprivate static let selection = Parameter("show", PostQuery.Selection.self, meaning: "Absent: the latest")
-    fileprivate static let aboutKind = Parameter("about", Reference.Kind.self, meaning: "What `name` is the name of")
-    fileprivate static let aboutName = Parameter(name: "name", meaning: "Only posts about this thing")
-}
-
 struct CommunityAPI: SubjectAPI {
     let service: SelfService
 
     var routes: [Route] {
-        let filters: [Parameter] = [.postKind, .selection, .aboutKind, .aboutName, .environment]
-        let follow = "me/follows/{kind}/{name}"
-        return [
-            Route(.get, "posts", "Posts, by their latest activity", .account, query: filters + .paging, use: posts)
+        [
+            Route(CommunityEndpoints.posts, use: posts)
                 .offered(on: CommunityPath.page, by: "post list"),
-            Route(.post, "posts", "Write a post", .account, use: createPost)
+            Route(CommunityEndpoints.createPost, use: createPost)
                 .offered(on: CommunityPath.newPost, by: "post create"),
-            Route(.get, "posts/{post}", "A post with its replies", .account, use: post)
+            Route(CommunityEndpoints.post, use: post)
                 .offered(on: CommunityPath.post(":post"), by: "post show"),
-            Route(.patch, "posts/{post}", "Edit my post", .account, use: editPost)
+            Route(CommunityEndpoints.editPost, use: editPost)
                 .offered(on: CommunityPath.post(":post", "edit"), by: "post edit"),
-            Route(.delete, "posts/{post}", "Delete my post with its replies", .account, use: deletePost)
+            Route(CommunityEndpoints.deletePost, use: deletePost)
                 .offered(on: CommunityPath.post(":post", "delete"), by: "post delete"),
-            Route(.post, "posts/{post}/replies", "Reply to a post", .account, use: reply)
+            Route(CommunityEndpoints.reply, use: reply)
                 .offered(on: CommunityPath.post(":post", "replies"), by: "post reply"),
-            Route(.patch, "posts/{post}/replies/{reply}", "Edit my reply", .account, use: editReply)
+            Route(CommunityEndpoints.editReply, use: editReply)
                 .offered(on: CommunityPath.reply(":reply", to: ":post"), by: "post edit"),
-            Route(.delete, "posts/{post}/replies/{reply}", "Delete my reply", .account, use: deleteReply)
+            Route(CommunityEndpoints.deleteReply, use: deleteReply)
                 .offered(on: CommunityPath.deleteReply(":reply", to: ":post"), by: "post delete"),
-            Route(.post, "posts/{post}/accept", "Accept a reply as the answer to my question", .account, use: accept)
+            Route(CommunityEndpoints.accept, use: accept)
                 .offered(on: CommunityPath.post(":post", "accept"), by: "post accept"),
-            Route(.delete, "posts/{post}/accept", "Leave my question without an answer", .account, use: unaccept)
+            Route(CommunityEndpoints.unaccept, use: unaccept)
                 .offered(on: CommunityPath.post(":post", "accept"), by: "post accept"),
-            Route(.post, "posts/{post}/moderate", "Pin or hide a post, or undo that", .platformAdmin, use: moderate)
+            Route(CommunityEndpoints.moderate, use: moderate)
                 .offered(on: CommunityPath.post(":post", "moderate"), by: "post moderate"),
-            Route(.get, "me/follows", "What the caller follows", .account, query: .paging, use: follows)
+            Route(CommunityEndpoints.follows, use: follows)
                 .offered(on: CommunityPath.following, by: "post following"),
-            Route(
-                .put, follow, "Get notices of the posts about a thing", .account, query: [.environment],
-                use: setFollowing
-            )
-            .offered(on: CommunityPath.following, by: "post follow"),
-            Route(.delete, follow, "Stop following a thing", .account, query: [.environment], use: setFollowing)
+            Route(CommunityEndpoints.follow, use: setFollowing)
+                .offered(on: CommunityPath.following, by: "post follow"),
+            Route(CommunityEndpoints.unfollow, use: setFollowing)
                 .offered(on: CommunityPath.following, by: "post follow"),
         ]
     }
 
     private func posts(_ call: Call) async throws -> OK<List<PostView>> {
-        var query = PostQuery(try call.choice(PostQuery.Selection.self, .selection) ?? .latest)
+        var query = PostQuery(try call.choice(PostSelection.self, .postSelection) ?? .latest)
         query.kind = try call.choice(Post.Kind.self, .postKind)
         switch (try call.choice(Reference.Kind.self, .aboutKind), call.query(.aboutName)) {
         case (let kind?, let name?):
@@ -73,7 +59,7 @@ struct CommunityAPI: SubjectAPI {
     private func createPost(_ call: Call, _ new: NewPost) async throws -> Created<PostView> {
         let edit = PostEdit(title: new.title, body: new.body, startsAt: new.startsAt?.timestamp, place: new.place)
         let about = try new.about.map { try service.community.reference($0.kind, $0.name, in: $0.environment) }
-        let entry = try await call.service.community.createPost(new.kind, edit, about: about, by: call.account)
+        let entry = try await service.community.createPost(new.kind, edit, about: about, by: call.account)
         return Created(PostView(entry.post, by: entry.author, replies: []))
     }
 
@@ -85,7 +71,7 @@ struct CommunityAPI: SubjectAPI {
 
     private func editPost(_ call: Call, _ new: PostChange) async throws -> OK<PostView> {
         let edit = PostEdit(title: new.title, body: new.body, startsAt: new.startsAt?.timestamp, place: new.place)
-        try await call.service.community.editPost(call.path("post"), edit, by: call.account)
+        try await service.community.editPost(call.path("post"), edit, by: call.account)
         return try await post(call)
     }
 
@@ -95,12 +81,12 @@ struct CommunityAPI: SubjectAPI {
     }
 
     private func reply(_ call: Call, _ new: ReplyText) async throws -> Created<ReplyView> {
-        let reply = try await call.service.community.reply(to: call.path("post"), body: new.body, by: call.account)
+        let reply = try await service.community.reply(to: call.path("post"), body: new.body, by: call.account)
         return Created(ReplyView(reply, by: call.account))
     }
 
     private func editReply(_ call: Call, _ new: ReplyText) async throws -> OK<ReplyView> {
-        let reply = try await call.service.community.editReply(
+        let reply = try await service.community.editReply(
             call.path("reply"), to: call.path("post"), body: new.body, by: call.account)
         return OK(ReplyView(reply, by: call.account))
     }
@@ -111,7 +97,7 @@ struct CommunityAPI: SubjectAPI {
     }
 
     private func accept(_ call: Call, _ answer: AcceptedAnswer) async throws -> OK<PostView> {
-        try await call.service.community.accept(answer.reply, for: call.path("post"), by: call.account)
+        try await service.community.accept(answer.reply, for: call.path("post"), by: call.account)
         return try await post(call)
     }
 
@@ -121,7 +107,7 @@ struct CommunityAPI: SubjectAPI {
     }
 
     private func moderate(_ call: Call, _ wish: Moderation) async throws -> OK<PostView> {
-        try await call.service.community.moderatePost(
+        try await service.community.moderatePost(
             call.path("post"), isPinned: wish.pinned, isHidden: wish.hidden, by: call.account)
         return try await post(call)
     }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalAPI
 internal import PortalService
 internal import Tenancy
 
@@ -51,7 +52,7 @@ struct CommunityPages: SubjectPages {
 
     @Sendable private func showCommunity(_ visit: Visit) async throws -> PageAnswer {
         let (account, start) = (visit.account, ListQuery(visit).start)
-        let selection = PostQuery.Selection(rawValue: visit.values["show"]) ?? .latest
+        let selection = PostSelection(rawValue: visit.values["show"]) ?? .latest
         let query = PostQuery(selection, kind: Post.Kind(rawValue: visit.values["kind"]), about: try reference(visit))
         let page = try await service.community.posts(query, from: start, atMost: Self.pageCount, for: account)
         var entries = page.items

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HTTPTypes
 internal import PortalAPI
 internal import PortalService
 
@@ -9,22 +8,14 @@ struct CompletenessAPI: SubjectAPI {
 
     var routes: [Route] {
         [
-            Route(
-                .get, "topics/{topic}/completeness", "Whether what was written is stored and read, and how fresh it is",
-                .viewer, query: [.environment, .periodStart, .periodEnd], use: completeness
-            ).offered(on: CompletenessPath.page(of: ":topic"), by: "completeness"),
-            Route(
-                .get, "completeness", "Whether the hops of a pipeline agree", .account,
-                query: [.pipeline, .environment, .periodStart, .periodEnd], use: pipeline
-            ).offered(on: CompletenessPath.pipeline, by: "completeness"),
-            Route(
-                .get, "topics/{topic}/objectives", "A topic's SLOs and their error budgets", .viewer,
-                query: [.environment], use: objectives
-            ).offered(on: CompletenessPath.page(of: ":topic"), by: "objective show"),
-            Route(
-                .put, "topics/{topic}/objectives", "Replace a topic's SLOs; an absent one is removed", .developer,
-                query: [.environment], use: setObjectives
-            ).offered(on: CompletenessPath.objectives(of: ":topic"), by: "objective set"),
+            Route(CompletenessEndpoints.completeness, use: completeness)
+                .offered(on: CompletenessPath.page(of: ":topic"), by: "completeness"),
+            Route(CompletenessEndpoints.pipeline, use: pipeline)
+                .offered(on: CompletenessPath.pipeline, by: "completeness"),
+            Route(CompletenessEndpoints.objectives, use: objectives)
+                .offered(on: CompletenessPath.page(of: ":topic"), by: "objective show"),
+            Route(CompletenessEndpoints.setObjectives, use: setObjectives)
+                .offered(on: CompletenessPath.objectives(of: ":topic"), by: "objective set"),
         ]
     }
 
@@ -54,12 +45,4 @@ struct CompletenessAPI: SubjectAPI {
             freshness: new.freshness?.target(), by: call.account)
         return OK(ObjectivesStatus(row))
     }
-}
-
-extension Parameter {
-    fileprivate static let periodStart = Parameter(
-        name: "from", meaning: "A date, a time, or an age such as 90m, 24h or 7d; absent: 24 hours before `to`")
-    fileprivate static let periodEnd = Parameter(name: "to", meaning: "A date, a time or an age; absent: now")
-    fileprivate static let pipeline = Parameter(
-        name: "topics", meaning: "2 to 10 topics in the order of the flow, separated by commas")
 }

@@ -11,32 +11,23 @@ internal import Tenancy
 struct ContractAPI: SubjectAPI {
     let service: SelfService
 
-    private static let format = Parameter("format", ContractFormat.self, meaning: "The standard; absent: odcs")
-
     var routes: [Route] {
         [
-            Route(
-                .get, "products/{product}/contract", "A product's contract, as ODCS 3.1 or AsyncAPI 3.0", .account,
-                query: [Self.format], use: contract
-            ).offered(on: ContractPath.page(of: ":product"), by: "product export"),
-            Route(
-                .post, "contracts", "Create or change a product and its topics from an ODCS file", .developer,
-                query: [.environment], use: importContract
-            ).offered(on: ContractPath.importContract, by: "product import"),
-            Route(
-                .post, "contracts/check", "What importing an ODCS file would do; nothing is changed", .developer,
-                query: [.environment], use: planImport
-            ).offered(on: ContractPath.importContract, by: "product import"),
+            Route(ContractEndpoints.contract, use: contract)
+                .offered(on: ContractPath.page(of: ":product"), by: "product export"),
+            Route(ContractEndpoints.importContract, use: importContract)
+                .offered(on: ContractPath.importContract, by: "product import"),
+            Route(ContractEndpoints.planImport, use: planImport)
+                .offered(on: ContractPath.importContract, by: "product import"),
         ]
     }
 
     private func contract(_ call: Call) async throws -> ContractDownload {
-        let (name, format) = (try call.path("product"), try call.choice(ContractFormat.self, Self.format) ?? .odcs)
+        let (name, format) = (try call.path("product"), try call.choice(ContractFormat.self, .contractFormat) ?? .odcs)
         let contract = try await service.contracts.contract(ofProduct: name, for: call.account)
         return ContractDownload(name: "\(name).\(format.rawValue).yaml", text: try await format.text(of: contract))
     }
 
-    /// An import makes many changes and can be repeated, so it takes the service without an idempotency key.
     private func importContract(_ call: Call, _ body: ContractImport) async throws -> OK<ContractPlanView> {
         let plan = try await service.contracts.importContract(
             body.contract, into: body.tenant, in: call.query(.environment),

@@ -12,35 +12,28 @@ struct ErasureAPI: SubjectAPI {
 
     var routes: [Route] {
         [
-            Route(.post, "erasures", "Erase people's records from a topic", .admin, query: [.environment], use: erase)
+            Route(ErasureEndpoints.erase, use: erase)
                 .offered(on: ErasurePath.list, by: "topic erase"),
-            Route(.post, "erasures/check", "What an erasure would cover", .admin, query: [.environment]) {
+            Route(ErasureEndpoints.checkErasure) {
                 (call: Call, wish: ErasureWish) in
                 OK(try await service.erasure.preview(wish, in: call.query(.environment), by: call.account))
             }.offered(on: ErasurePath.list, by: "topic erase"),
-            Route(
-                .get, "erasures", "The erasures of my tenants, or all for a privacy officer; the newest first",
-                .account,
-                query: [.erasedTopic, .environment] + .paging, use: erasures
-            ).offered(on: ErasurePath.list, ErasurePath.page(of: ":topic"), by: "topic erasures"),
-            Route(
-                .get, "erasures/{erasure}", "One erasure, and what holds it back", .erasureViewer, query: [.environment]
-            ) {
+            Route(ErasureEndpoints.erasures, use: erasures)
+                .offered(on: ErasurePath.list, ErasurePath.page(of: ":topic"), by: "topic erasures"),
+            Route(ErasureEndpoints.erasure) {
                 OK(
                     try await service.erasure.erasure($0.path("erasure"), in: $0.query(.environment), for: $0.account)
                         .item)
             }.offered(on: ErasurePath.page(":erasure"), by: "topic erase"),
-            Route(
-                .get, "erasures/{erasure}/certificate", "The certificate of an erasure", .erasureViewer,
-                query: [.environment, .textFormat], use: certificate
-            ).offered(on: ErasurePath.page(":erasure"), by: "topic certificate"),
+            Route(ErasureEndpoints.certificate, use: certificate)
+                .offered(on: ErasurePath.page(":erasure"), by: "topic certificate"),
         ]
     }
 
     private func erase(_ call: Call, _ wish: ErasureWish) async throws -> Accepted<ErasureItem> {
         Accepted(
             try await service.erasure.erase(
-                wish, in: call.query(.environment), key: call.keyForSubjects, by: call.account))
+                wish, in: call.query(.environment), key: call.idempotencyKey, by: call.account))
     }
 
     private func erasures(_ call: Call) async throws -> OK<List<ErasureItem>> {
@@ -64,19 +57,7 @@ struct ErasureAPI: SubjectAPI {
     }
 }
 
-private enum CertificateFormat: String, Choice { case json, text }
-
-extension Parameter {
-    fileprivate static let erasedTopic = Parameter(name: "topic", meaning: "Only those of this topic")
-    static let textFormat = Parameter(
-        "format", CertificateFormat.self, meaning: "`text` gives the file that has the hash")
-}
-
 extension Call {
-    /// The `Idempotency-Key` of a call that names people. `service` would store a hash of the body under it, from which
-    /// a person's key could be guessed.
-    var keyForSubjects: String? { HTTPField.Name("idempotency-key").flatMap { request.headers[$0] } }
-
     var wantsText: Bool { get throws { try choice(CertificateFormat.self, .textFormat) == .text } }
 }
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HTTPTypes
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
@@ -8,16 +7,10 @@ internal import Tenancy
 extension GroupAPI {
     var deadLetterRoutes: [Route] {
         [
-            Route(
-                .get, "topics/{topic}/dead-letters",
-                "The records of a dead-letter topic with their reasons, newest first",
-                .viewer, query: [.letterCursor, .environment], use: deadLetters
-            ).offered(on: GroupPath.deadLetters(in: ":topic"), by: "dead-letter list"),
-            Route(
-                .post, "topics/{topic}/dead-letters/resend",
-                "Send dead letters to their original topics, each only once",
-                .developer, query: [.environment], use: resend
-            ).offered(on: GroupPath.deadLetters(in: ":topic"), by: "dead-letter resend"),
+            Route(GroupEndpoints.deadLetters, use: deadLetters)
+                .offered(on: GroupPath.deadLetters(in: ":topic"), by: "dead-letter list"),
+            Route(GroupEndpoints.resend, use: resend)
+                .offered(on: GroupPath.deadLetters(in: ":topic"), by: "dead-letter resend"),
         ]
     }
 
@@ -40,11 +33,6 @@ extension GroupAPI {
                 sent: outcome.sent.map(reference), skipped: outcome.skipped.map(reference),
                 failed: outcome.failed.map { .init(partition: $0.partition, offset: $0.offset, reason: $1) }))
     }
-}
-
-extension Parameter {
-    fileprivate static let letterCursor = Parameter(
-        name: "cursor", meaning: "`next` of the part before; absent: the newest letters")
 }
 
 extension DeadLetterView {

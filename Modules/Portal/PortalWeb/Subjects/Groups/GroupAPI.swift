@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HTTPTypes
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
@@ -12,26 +11,16 @@ struct GroupAPI: SubjectAPI {
 
     private var groupRoutes: [Route] {
         [
-            Route(
-                .get, "groups", "The consumer groups of the caller's tenants, or of a topic, with their lag", .account,
-                query: [.groupTopic, .tenant, .environment] + .paging, use: groups
-            ).offered(on: GroupPath.list, GroupPath.consumers(of: ":topic"), by: "group list", "group lag"),
-            Route(
-                .get, "groups/{group}", "A consumer group: its members, its lag by partition, and the likely cause",
-                .viewer, query: [.environment], use: group
-            ).offered(on: GroupPath.page(":group"), by: "group describe", "group lag"),
-            Route(
-                .get, "groups/{group}/history", "A group's lag in the last hour or day, as this portal has seen it",
-                .viewer, query: [.lagPeriod, .environment], use: history
-            ).offered(on: GroupPath.page(":group"), by: "group history"),
-            Route(
-                .post, "groups/{group}/reset", "Move the offsets of a group that has no members, to replay or skip",
-                .developer, query: [.environment], use: reset
-            ).offered(on: GroupPath.replay(of: ":group"), by: "group reset-offsets"),
-            Route(
-                .delete, "groups/{group}", "Delete a group that has no members, with its offsets", .developer,
-                query: [.environment], use: delete
-            ).offered(on: GroupPath.delete(":group"), by: "group delete"),
+            Route(GroupEndpoints.groups, use: groups)
+                .offered(on: GroupPath.list, GroupPath.consumers(of: ":topic"), by: "group list", "group lag"),
+            Route(GroupEndpoints.group, use: group)
+                .offered(on: GroupPath.page(":group"), by: "group describe", "group lag"),
+            Route(GroupEndpoints.history, use: history)
+                .offered(on: GroupPath.page(":group"), by: "group history"),
+            Route(GroupEndpoints.reset, use: reset)
+                .offered(on: GroupPath.replay(of: ":group"), by: "group reset-offsets"),
+            Route(GroupEndpoints.delete, use: delete)
+                .offered(on: GroupPath.delete(":group"), by: "group delete"),
         ]
     }
 
@@ -81,18 +70,8 @@ struct GroupAPI: SubjectAPI {
     }
 }
 
-/// How far back a history of lag goes.
-enum LagPeriod: String, Choice {
-    case hour, day
-
+extension LagPeriod {
     func history(of topic: TopicLag) -> LagHistory { self == .hour ? topic.hour : topic.day }
-}
-
-extension Parameter {
-    fileprivate static let groupTopic = Parameter(
-        name: "topic", meaning: "Only the groups that read this topic, each with its lag in this topic alone")
-    fileprivate static let lagPeriod = Parameter(
-        "period", LagPeriod.self, meaning: "An hour in steps of a minute, or a day in steps of 15; absent: an hour")
 }
 
 extension GroupBody {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy

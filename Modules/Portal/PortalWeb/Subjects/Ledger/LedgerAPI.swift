@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HTTPTypes
 internal import Ledger
 internal import PortalAPI
 internal import PortalService
@@ -12,44 +11,36 @@ struct LedgerAPI: SubjectAPI {
 
     private var statementRoutes: [Route] {
         [
-            Route(
-                .get, "tenants/{tenant}/statements", "The sums of a tenant's statements, the newest first", .costViewer,
-                query: .paging, use: bills
-            ).offered(on: UsagePath.costs(of: ":team"), by: "statement list"),
-            Route(
-                .get, "tenants/{tenant}/statements/{month}", "A tenant's statement of a month, such as 2027-12",
-                .costViewer, query: [.format, .grouping], use: statement
-            ).offered(on: LedgerPath.statement(of: ":team", in: ":month"), by: "statement show"),
-            Route(
-                .post, "tenants/{tenant}/corrections", "Add an amount to the running month, or take one off",
-                .platformAdmin, use: correct
-            ).offered(on: LedgerPath.correction(of: ":team"), by: "statement correct"),
-            Route(
-                .get, "statements/{month}", "The statements of all tenants, by cost centre", .finance,
-                query: [.format], use: allStatements
-            ).offered(on: UsagePath.costs, by: "statement all"),
-            Route(.get, "outlook", "Forecasts and budgets of all tenants, and their reuse", .finance, use: outlook)
+            Route(LedgerEndpoints.bills, use: bills)
+                .offered(on: UsagePath.costs(of: ":team"), by: "statement list"),
+            Route(LedgerEndpoints.statement, use: statement)
+                .offered(on: LedgerPath.statement(of: ":team", in: ":month"), by: "statement show"),
+            Route(LedgerEndpoints.correct, use: correct)
+                .offered(on: LedgerPath.correction(of: ":team"), by: "statement correct"),
+            Route(LedgerEndpoints.allStatements, use: allStatements)
+                .offered(on: UsagePath.costs, by: "statement all"),
+            Route(LedgerEndpoints.outlook, use: outlook)
                 .offered(on: UsagePath.costs, by: "statement outlook"),
-            Route(.get, "journal/{month}", "The journal entries of a month", .finance, query: .paging, use: journal)
+            Route(LedgerEndpoints.journal, use: journal)
                 .offered(gap: "Accounting systems import it. People read its sums, the trial balance."),
-            Route(.get, "trial-balance/{month}", "The balance of each account", .finance, use: trialBalance)
+            Route(LedgerEndpoints.trialBalance, use: trialBalance)
                 .offered(on: LedgerPath.trialBalance, by: "statement balance"),
-            Route(.get, "metrics", "Cost and budget of each tenant, for Prometheus", .finance, use: metrics)
+            Route(LedgerEndpoints.metrics, use: metrics)
                 .offered(gap: "Prometheus scrapes it. People read the outlook."),
         ]
     }
 
     private var priceRoutes: [Route] {
         [
-            Route(.get, "prices", "The price book", .account, use: prices)
+            Route(LedgerEndpoints.prices, use: prices)
                 .offered(on: LedgerPath.prices, LedgerPath.priceBook, by: "price show", "price list"),
-            Route(.patch, "prices", "Set the currency, or switch chargeback on or off", .platformAdmin, use: setBooks)
+            Route(LedgerEndpoints.setBooks, use: setBooks)
                 .offered(on: LedgerPath.books, by: "price currency", "price chargeback"),
-            Route(.put, "prices/{month}", "Set the prices from a month on", .platformAdmin, use: setPrices)
+            Route(LedgerEndpoints.setPrices, use: setPrices)
                 .offered(on: LedgerPath.plan, LedgerPath.planRemoval, by: "price set"),
-            Route(.delete, "prices/{month}", "Remove a version of the prices", .platformAdmin, use: removePrices)
+            Route(LedgerEndpoints.removePrices, use: removePrices)
                 .offered(on: LedgerPath.priceRemoval, by: "price remove"),
-            Route(.put, "tenants/{tenant}/plan", "Put a tenant on a plan", .platformAdmin, use: assignPlan)
+            Route(LedgerEndpoints.assignPlan, use: assignPlan)
                 .offered(on: LedgerPath.plan(of: ":team"), by: "price plan"),
         ]
     }
@@ -85,7 +76,7 @@ struct LedgerAPI: SubjectAPI {
     }
 
     private func correct(_ call: Call, _ new: NewCorrection) async throws -> Created<CorrectionView> {
-        let correction = try await call.service.ledger.correct(
+        let correction = try await service.ledger.correct(
             call.path("tenant"), by: new.amount, corrects: new.corrects, reason: new.reason, by: call.account)
         return Created(CorrectionView(correction))
     }
@@ -114,7 +105,7 @@ struct LedgerAPI: SubjectAPI {
     }
 
     private func setBooks(_ call: Call, _ edit: PriceBookEdit) async throws -> OK<PriceBookView> {
-        try await call.service.ledger.setBooks(currency: edit.currency, mode: edit.mode, by: call.account)
+        try await service.ledger.setBooks(currency: edit.currency, mode: edit.mode, by: call.account)
         return try await prices(call)
     }
 
@@ -135,17 +126,10 @@ struct LedgerAPI: SubjectAPI {
     }
 }
 
-extension Parameter {
-    fileprivate static let format = Parameter(
-        "format", StatementFormat.self, meaning: "`csv` gives a plain CSV file, and `focus` one in FOCUS 1.2")
-    fileprivate static let grouping = Parameter(
-        "by", Statement.Grouping.self, meaning: "How `groups` sums the lines up; absent: by application")
-}
-
 extension Call {
     /// Nil for JSON.
     fileprivate func export() throws -> StatementExport? {
-        try choice(StatementFormat.self, .format).flatMap { StatementExport(rawValue: $0.rawValue) }
+        try choice(StatementFormat.self, .statementFormat).flatMap { StatementExport(rawValue: $0.rawValue) }
     }
 }
 

@@ -15,26 +15,17 @@ struct LineageAPI: SubjectAPI {
     let service: SelfService
 
     var routes: [Route] {
-        let exporting: [Parameter] = [.environment, .lineageDays, .datasetNamespace] + .paging
         let forCatalogues = "Data catalogues read it, not people."
         return [
-            Route(
-                .get, "topics/{topic}/lineage", "Who was seen writing and reading a topic, and the graph around it",
-                .viewer, query: [.environment, .lineageDays, .lineageDepth], use: lineage
-            ).offered(on: LineagePath.page(of: ":topic"), by: "lineage"),
-            Route(
-                .get, "topics/{topic}/impact", "Who breaks if a topic goes", .viewer,
-                query: [.environment, .lineageDays], use: impact
-            ).offered(on: LineagePath.page(of: ":topic"), TopicPath.edit(":topic"), by: "lineage"),
-            Route(
-                .get, "topics/{topic}/places", "Where a topic's records are, and how each place is protected", .account,
-                query: [.environment], use: places
-            ).offered(on: TopicPath.page(":topic"), by: "topic places"),
-            Route(
-                .get, "tenants/{tenant}/openlineage", "A tenant's applications as OpenLineage events", .viewer,
-                query: exporting
-            ) { try await openLineage($0, of: $0.path("tenant")) }.offered(by: "lineage", gap: forCatalogues),
-            Route(.get, "openlineage", "All applications as OpenLineage events", .platformAdmin, query: exporting) {
+            Route(LineageEndpoints.lineage, use: lineage)
+                .offered(on: LineagePath.page(of: ":topic"), by: "lineage"),
+            Route(LineageEndpoints.impact, use: impact)
+                .offered(on: LineagePath.page(of: ":topic"), TopicPath.edit(":topic"), by: "lineage"),
+            Route(LineageEndpoints.places, use: places)
+                .offered(on: TopicPath.page(":topic"), by: "topic places"),
+            Route(LineageEndpoints.tenantEvents) { try await openLineage($0, of: $0.path("tenant")) }.offered(
+                by: "lineage", gap: forCatalogues),
+            Route(LineageEndpoints.allEvents) {
                 try await openLineage($0, of: nil)
             }.offered(by: "lineage", gap: forCatalogues),
         ]
@@ -66,17 +57,6 @@ struct LineageAPI: SubjectAPI {
             namespace: call.query(.datasetNamespace), for: call.account)
         return OpenLineagePage(page: try call.page(of: events))
     }
-}
-
-extension Parameter {
-    fileprivate static let lineageDays = Parameter(
-        name: "days", meaning: "The period, in days of UTC up to and including today",
-        schema: ["type": "integer", "minimum": 1, "maximum": 400, "default": 30])
-    fileprivate static let lineageDepth = Parameter(
-        name: "depth", meaning: "How many applications in a row the graph follows, upstream and downstream",
-        schema: ["type": "integer", "minimum": 1, "maximum": 10, "default": 2])
-    fileprivate static let datasetNamespace = Parameter(
-        name: "namespace", meaning: "The namespace of the datasets; absent: kafka://host:port of the first broker")
 }
 
 extension Call {

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HTTPTypes
 internal import PortalAPI
 internal import PortalService
 internal import Primitives
@@ -11,13 +10,13 @@ struct NoticeAPI: SubjectAPI {
 
     var routes: [Route] {
         [
-            Route(.get, "notices", "What the caller should know", .account, query: .paging, use: notices)
+            Route(NoticeEndpoints.notices, use: notices)
                 .offered(on: NoticePath.list, by: "notice list"),
-            Route(.get, "me/mail", "Whether the caller gets notices by mail", .account, use: mail)
+            Route(NoticeEndpoints.mail, use: mail)
                 .offered(on: NoticePath.list, by: "notice mail"),
-            Route(.put, "me/mail", "Switch notices by mail on or off", .account, use: setMail)
+            Route(NoticeEndpoints.setMail, use: setMail)
                 .offered(on: NoticePath.mail, by: "notice mail"),
-            Route(.post, "me/mail/test", "Send the caller a test mail", .account, use: testMail)
+            Route(NoticeEndpoints.testMail, use: testMail)
                 .offered(on: NoticePath.testMail, by: "notice test"),
         ]
     }
@@ -36,7 +35,7 @@ struct NoticeAPI: SubjectAPI {
     }
 
     private func setMail(_ call: Call, _ choice: MailChoice) async throws -> OK<MailView> {
-        try await call.service.notices.setMail(isOn: choice.on, for: call.account)
+        try await service.notices.setMail(isOn: choice.on, for: call.account)
         return try await mail(call)
     }
 

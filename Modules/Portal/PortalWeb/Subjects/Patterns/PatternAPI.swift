@@ -12,34 +12,23 @@ struct PatternAPI: SubjectAPI {
 
     var routes: [Route] {
         [
-            Route(.get, "patterns", "The patterns that teams can start from", .account, query: .paging, use: patterns)
+            Route(PatternEndpoints.patterns, use: patterns)
                 .offered(on: PatternPath.list, by: "pattern list"),
-            Route(.get, "patterns/{pattern}", "One pattern, with its files", .account, use: pattern)
+            Route(PatternEndpoints.pattern, use: pattern)
                 .offered(
                     on: PatternPath.page(":pattern"), PatternPath.files(ofPattern: ":pattern"), by: "pattern show"),
-            Route(.put, "patterns/{pattern}", "Add a pattern, or replace it", .platformAdmin, use: putPattern)
+            Route(PatternEndpoints.putPattern, use: putPattern)
                 .offered(on: PatternPath.new, PatternPath.edit(":pattern"), by: "pattern add"),
-            Route(.delete, "patterns/{pattern}", "Remove a pattern that was added", .platformAdmin, use: removePattern)
+            Route(PatternEndpoints.removePattern, use: removePattern)
                 .offered(on: PatternPath.remove(":pattern"), by: "pattern remove"),
-            Route(
-                .post, "tenants/{tenant}/patterns/{pattern}/check", "What the use of a pattern would create",
-                .developer,
-                use: planProject
-            ).offered(on: PatternPath.use(":pattern"), by: "pattern use"),
-            Route(
-                .post, "tenants/{tenant}/patterns/{pattern}",
-                "Create the topics, schemas and applications of a pattern, or those of them that are missing",
-                .developer, use: createProject
-            ).offered(on: PatternPath.use(":pattern"), by: "pattern use"),
-            Route(
-                .get, "tenants/{tenant}/projects", "What a tenant has made from patterns", .viewer, query: .paging,
-                use: projects
-            ).offered(on: PatternPath.page(":pattern"), by: "pattern projects"),
-            Route(
-                .get, "tenants/{tenant}/projects/{project}/archive", "The files of a project, without a secret",
-                .viewer,
-                query: [.environment], use: projectArchive
-            ).offered(on: PatternPath.page(":pattern"), by: "pattern download"),
+            Route(PatternEndpoints.planProject, use: planProject)
+                .offered(on: PatternPath.use(":pattern"), by: "pattern use"),
+            Route(PatternEndpoints.createProject, use: createProject)
+                .offered(on: PatternPath.use(":pattern"), by: "pattern use"),
+            Route(PatternEndpoints.projects, use: projects)
+                .offered(on: PatternPath.page(":pattern"), by: "pattern projects"),
+            Route(PatternEndpoints.projectArchive, use: projectArchive)
+                .offered(on: PatternPath.page(":pattern"), by: "pattern download"),
         ]
     }
 
@@ -73,7 +62,7 @@ struct PatternAPI: SubjectAPI {
     private func createProject(_ call: Call, _ new: NewProject) async throws -> Created<ProjectView> {
         let plan = try await plan(call, new)
         var (view, keys) = (ProjectView(plan.project, steps: plan.steps, call), [ApplicationKey]())
-        let outcome = try await call.service.patterns.create(plan, by: call.account)
+        let outcome = try await service.patterns.create(plan, by: call.account)
         for settings in outcome.keys {
             keys.append(try await ApplicationAPI(service: service).key(with: settings))
         }

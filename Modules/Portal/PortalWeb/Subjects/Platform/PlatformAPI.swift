@@ -10,43 +10,26 @@ struct PlatformAPI: SubjectAPI {
 
     var routes: [Route] {
         [
-            Route(.get, "health", "Whether each environment is healthy", .account, use: health)
+            Route(PlatformEndpoints.health, use: health)
                 .offered(on: PlatformPath.admin, by: "cluster health"),
-            Route(
-                .get, "cluster", "Brokers, controllers and what the doctor finds", .platformAdmin, query: [.environment]
-            ) { OK(try await service.platform.cluster($0.query(.environment), within: .pagePart, for: $0.account)) }
+            Route(PlatformEndpoints.cluster) {
+                OK(try await service.platform.cluster($0.query(.environment), within: .pagePart, for: $0.account))
+            }
             .offered(on: PlatformPath.admin, by: "cluster brokers", "cluster controllers", "doctor"),
-            Route(
-                .get, "risks", "What may go wrong with topics", .platformAdmin,
-                query: [.environment, .riskKind] + .paging,
-                use: risks
-            ).offered(on: PlatformPath.risks, by: "risks"),
-            Route(
-                .get, "important-topics", "The topics that were used most this month", .platformAdmin,
-                query: [.environment, .importance] + .paging, use: importantTopics
-            ).offered(on: PlatformPath.risks, by: "ranking"),
-            Route(
-                .get, "policies", "What topics must be like", .account, query: [.environment] + .paging, use: policies
-            )
-            .offered(on: PlatformPath.policies, by: "policy list"),
-            Route(
-                .put, "policies/{policy}", "Add or replace a policy", .platformAdmin, query: [.environment],
-                use: setPolicy
-            )
-            .offered(on: PlatformPath.newPolicy, PlatformPath.editPolicy(":policy"), by: "policy set"),
-            Route(
-                .delete, "policies/{policy}", "Remove a policy", .platformAdmin, query: [.environment],
-                use: removePolicy
-            )
-            .offered(on: PlatformPath.removePolicy(":policy"), by: "policy remove"),
-            Route(
-                .get, "access-drift", "The applications whose ACLs differ or were repaired", .platformAdmin,
-                query: [.environment] + .paging, use: accessDrift
-            ).offered(on: PlatformPath.accessRules, by: "tenant rules"),
-            Route(
-                .get, "audit", "Search the audit log, the newest first; a page may be empty and still have a next one",
-                .privacy, query: .audit + .paging, use: audit
-            ).offered(on: PlatformPath.auditLog, by: "audit search", "privacy audit"),
+            Route(PlatformEndpoints.risks, use: risks)
+                .offered(on: PlatformPath.risks, by: "risks"),
+            Route(PlatformEndpoints.importantTopics, use: importantTopics)
+                .offered(on: PlatformPath.risks, by: "ranking"),
+            Route(PlatformEndpoints.policies, use: policies)
+                .offered(on: PlatformPath.policies, by: "policy list"),
+            Route(PlatformEndpoints.setPolicy, use: setPolicy)
+                .offered(on: PlatformPath.newPolicy, PlatformPath.editPolicy(":policy"), by: "policy set"),
+            Route(PlatformEndpoints.removePolicy, use: removePolicy)
+                .offered(on: PlatformPath.removePolicy(":policy"), by: "policy remove"),
+            Route(PlatformEndpoints.accessDrift, use: accessDrift)
+                .offered(on: PlatformPath.accessRules, by: "tenant rules"),
+            Route(PlatformEndpoints.audit, use: audit)
+                .offered(on: PlatformPath.auditLog, by: "audit search", "privacy audit"),
         ]
     }
 
@@ -92,7 +75,7 @@ struct PlatformAPI: SubjectAPI {
     private func audit(_ call: Call) async throws -> OK<List<AuditRecordView>> {
         // An offset of the log may be larger than other cursors.
         let page = try await service.platform.auditRecords(
-            AuditQuery { call.query(Parameter(name: $0, meaning: "")) }, in: call.query(.environment),
+            AuditQuery { call.query(named: $0) }, in: call.query(.environment),
             before: call.number(.cursor, in: 0...Int.max), atMost: call.number(.limit, in: 1...500) ?? 50,
             for: call.account)
         guard let page else { throw TenancyRefusal.conflict("the cluster keeps no audit log: set myelin.audit.enable") }
@@ -105,23 +88,4 @@ struct PlatformAPI: SubjectAPI {
         }
         return survey.value
     }
-}
-
-extension Parameter {
-    fileprivate static let riskKind = Parameter("kind", RiskView.Kind.self, meaning: "Only risks of this kind")
-    fileprivate static let importance = Parameter(
-        "by", ImportantTopic.Order.self, meaning: "The order; absent: readers")
-}
-
-extension [Parameter] {
-    fileprivate static let audit: [Parameter] = [
-        .environment,
-        Parameter(name: "user", meaning: "An address, a user or an `accountID`; `*` and `?` match any text"),
-        Parameter(name: "resource", meaning: "Such as `orders`, `topic:orders` or `group:*`"),
-        Parameter(name: "action", meaning: "A part of the action's name"),
-        Parameter(name: "outcome", meaning: "`done`, `denied`, `failed` or `waived`"),
-        Parameter(name: "source", meaning: "`portal`: only what people did in the portal"),
-        Parameter(name: "since", meaning: "The first day or time, in ISO 8601"),
-        Parameter(name: "until", meaning: "The last day or time, in ISO 8601"),
-    ]
 }

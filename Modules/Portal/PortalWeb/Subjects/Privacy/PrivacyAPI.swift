@@ -13,42 +13,36 @@ struct PrivacyAPI: SubjectAPI {
     var routes: [Route] {
         let page = PrivacyPath.page(":privacy")
         return [
-            Route(.post, "privacy-requests", "Find, export or erase people in all topics", .privacy, use: open)
+            Route(PrivacyEndpoints.open, use: open)
                 .offered(on: PrivacyPath.new, by: "privacy find", "privacy export", "privacy erase"),
-            Route(.post, "privacy-requests/check", "Check a privacy request without making it", .privacy) {
+            Route(PrivacyEndpoints.check) {
                 (call: Call, wish: PrivacyWish) in
                 OK(try await service.privacy.check(wish, by: call.account))
             }.offered(on: PrivacyPath.new, by: "privacy erase"),
-            Route(
-                .get, "privacy-requests", "The privacy requests, the newest first", .privacy,
-                query: [.requestState] + .paging, use: list
-            ).offered(on: PrivacyPath.list, by: "privacy list"),
-            Route(.get, "privacy-requests/{privacy}", "One privacy request, with its progress or verdict", .privacy) {
+            Route(PrivacyEndpoints.list, use: list)
+                .offered(on: PrivacyPath.list, by: "privacy list"),
+            Route(PrivacyEndpoints.request) {
                 OK(try await service.privacy.request($0.path("privacy"), for: $0.account))
             }.offered(on: page, by: "privacy show"),
-            Route(
-                .get, "privacy-requests/{privacy}/places", "What a privacy request has come to in each topic", .privacy,
-                query: .paging, use: places
-            ).offered(on: page, by: "privacy show"),
-            Route(
-                .get, "privacy-requests/{privacy}/report", "The certificate or report of a privacy request", .privacy,
-                query: [.textFormat], use: report
-            ).offered(on: page, by: "privacy report"),
-            Route(.get, "privacy-requests/{privacy}/export", "The records of an export, unmasked", .privacy) { call in
+            Route(PrivacyEndpoints.places, use: places)
+                .offered(on: page, by: "privacy show"),
+            Route(PrivacyEndpoints.report, use: report)
+                .offered(on: page, by: "privacy report"),
+            Route(PrivacyEndpoints.export) { call in
                 let id = try call.path("privacy")
                 return ExportFile(request: id, export: try await service.privacy.export(id, for: call.account))
-            }.disclosing.offered(on: page, by: "privacy download"),
-            Route(.post, "privacy-requests/{privacy}/repeat", "Run an incomplete privacy request again", .privacy) {
-                Accepted(try await $0.service.privacy.repeat($0.path("privacy"), by: $0.account))
+            }.offered(on: page, by: "privacy download"),
+            Route(PrivacyEndpoints.runAgain) {
+                Accepted(try await service.privacy.repeat($0.path("privacy"), by: $0.account))
             }.offered(on: PrivacyPath.repeat(":privacy"), by: "privacy repeat"),
-            Route(.post, "privacy-requests/{privacy}/close", "Give an open privacy request up", .privacy) {
-                Accepted(try await $0.service.privacy.close($0.path("privacy"), by: $0.account))
+            Route(PrivacyEndpoints.close) {
+                Accepted(try await service.privacy.close($0.path("privacy"), by: $0.account))
             }.offered(on: PrivacyPath.close(":privacy"), by: "privacy close"),
         ]
     }
 
     private func open(_ call: Call, _ wish: PrivacyWish) async throws -> Accepted<PrivacyItem> {
-        Accepted(try await service.privacy.open(wish, key: call.keyForSubjects, by: call.account))
+        Accepted(try await service.privacy.open(wish, key: call.idempotencyKey, by: call.account))
     }
 
     private func list(_ call: Call) async throws -> OK<List<PrivacyItem>> {
@@ -71,11 +65,6 @@ struct PrivacyAPI: SubjectAPI {
         return try call.wantsText
             ? .second(CertificateFile(name: "privacy-request-\(id)", text: report.text)) : .first(OK(report))
     }
-}
-
-extension Parameter {
-    fileprivate static let requestState = Parameter(
-        "state", PrivacyRequest.State.self, meaning: "Only those in this state")
 }
 
 /// JSON lines that are read from the topics while they are sent.

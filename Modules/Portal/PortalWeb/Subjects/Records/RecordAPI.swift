@@ -14,22 +14,14 @@ struct RecordAPI: SubjectAPI {
 
     var routes: [Route] {
         [
-            Route(
-                .get, "topics/{topic}/records", "Browse or search committed records, decoded and masked", .viewer,
-                query: [.environment, .limit, .maxBytes, .recordForm] + .recordQuery, use: records
-            ).offered(on: RecordPath.list(of: ":topic"), by: "record search"),
-            Route(
-                .get, "topics/{topic}/records/download", "The records of a search as JSON lines or CSV, whole", .viewer,
-                query: [.environment, .recordFileFormat, .recordForm] + .recordQuery, use: download
-            ).offered(on: RecordPath.download(of: ":topic"), by: "record search"),
-            Route(
-                .get, "topics/{topic}/records/{partition}/{offset}", "One record, whole", .viewer,
-                query: [.environment, .recordForm], use: record
-            ).offered(on: RecordPath.page(of: ":topic", ":partition", ":offset"), by: "record show"),
-            Route(
-                .post, "topics/{topic}/records", "Send a record, encoded by the topic's schemas", .developer,
-                query: [.environment], use: send
-            ).offered(on: RecordPath.new(in: ":topic"), by: "record send"),
+            Route(RecordEndpoints.records, use: records)
+                .offered(on: RecordPath.list(of: ":topic"), by: "record search"),
+            Route(RecordEndpoints.download, use: download)
+                .offered(on: RecordPath.download(of: ":topic"), by: "record search"),
+            Route(RecordEndpoints.record, use: record)
+                .offered(on: RecordPath.page(of: ":topic", ":partition", ":offset"), by: "record show"),
+            Route(RecordEndpoints.send, use: send)
+                .offered(on: RecordPath.new(in: ":topic"), by: "record send"),
         ]
     }
 

@@ -7,51 +7,6 @@ internal import Tenancy
 internal import Text
 internal import Transport
 
-/// How the API writes a key or a value that a schema has decoded.
-enum RecordForm: String, Choice {
-    case encoded, plain
-}
-
-enum RecordFileFormat: String, Choice {
-    case jsonl, csv
-}
-
-extension Parameter {
-    static let recordForm = Parameter(
-        "form", RecordForm.self,
-        meaning: "`plain` gives an optional value of Avro without its type around it, and all fields of a Protobuf "
-            + "message. Absent: `encoded`, the JSON encoding of the format")
-    static let recordFileFormat = Parameter(
-        "format", RecordFileFormat.self, meaning: "`csv` gives a column for each field. Absent: `jsonl`")
-    static let maxBytes = Parameter(
-        name: "maxBytes", meaning: "Ends the part before its records take more bytes of JSON",
-        schema: ["type": "integer", "minimum": 1_000, "maximum": 16_000_000])
-}
-
-extension [Parameter] {
-    /// What selects records, in the API and in the addresses of pages.
-    static let recordQuery: [Parameter] = [
-        Parameter(name: "key", meaning: "The whole key"),
-        Parameter(name: "contains", meaning: "A part of the key, the value or a header's value, in any letter case"),
-        Parameter(
-            name: "field",
-            meaning:
-                "Comparisons of the value's fields by = != < <= > >=, joined by `and` or `or`: `customer.city = Rome`, "
-                + "`cents > 2500 and soldAt >= 2027-01-31`, `coupon != null`"),
-        Parameter(name: "header", meaning: "A header, as `name` or `name=value`"),
-        Parameter(
-            name: "from", meaning: "The earliest timestamp: an ISO time, a date, epoch milliseconds, or an age as `2h`"),
-        Parameter(name: "to", meaning: "The latest timestamp, which is included; written as `from`"),
-        Parameter(name: "partition", meaning: "Only this partition", schema: ["type": "integer", "minimum": 0]),
-        Parameter(name: "offset", meaning: "The offset to begin at", schema: ["type": "integer", "minimum": 0]),
-        Parameter(
-            "order", RecordOrder.self,
-            meaning: "Which come first. Absent: the oldest with `from`, `offset` or `after`, and else the newest"),
-        Parameter(name: "after", meaning: "`end` of an earlier answer: only what has arrived since"),
-        Parameter(name: "cursor", meaning: "`next` of the part before, with the same other parameters"),
-    ]
-}
-
 extension RecordQuery {
     /// - Parameter text: Gives a parameter by its name; nil if it is absent or empty.
     init(reading text: (String) -> String?) throws {

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HTTPTypes
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
@@ -10,14 +9,10 @@ struct RegionAPI: SubjectAPI {
 
     var routes: [Route] {
         [
-            Route(
-                .get, "topics/{topic}/copies", "A topic's copies in other clusters, with their lag", .account,
-                query: [.environment], use: copies
-            ).offered(on: RegionPath.copies(of: ":topic"), by: "topic copies"),
-            Route(
-                .post, "topics/{topic}/copies", "Ask for a copy of a topic in another region", .developer,
-                query: [.environment], use: requestCopy
-            ).offered(on: RegionPath.copies(of: ":topic"), by: "request copy"),
+            Route(RegionEndpoints.copies, use: copies)
+                .offered(on: RegionPath.copies(of: ":topic"), by: "topic copies"),
+            Route(RegionEndpoints.requestCopy, use: requestCopy)
+                .offered(on: RegionPath.copies(of: ":topic"), by: "request copy"),
         ]
     }
 
@@ -32,8 +27,10 @@ struct RegionAPI: SubjectAPI {
     }
 
     private func requestCopy(_ call: Call, _ wish: CopyWish) async throws -> Accepted<RequestState> {
-        if let earlier = try await call.repeated(ApprovalRequest.self) { return Accepted(RequestState(earlier)) }
-        let request = try await call.service.regions.requestCopy(
+        if let earlier = try await service.receipts.earlierDecision(ApprovalRequest.self) {
+            return Accepted(RequestState(earlier))
+        }
+        let request = try await service.regions.requestCopy(
             of: call.path("topic"), in: call.query(.environment), to: wish.region, purpose: wish.purpose,
             by: call.account)
         return Accepted(RequestState(request))

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HTTPTypes
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
@@ -11,46 +10,36 @@ struct RequestAPI: SubjectAPI {
 
     var routes: [Route] {
         [
-            Route(
-                .post, "topics/{topic}/access", "Ask for access to a topic, for an application or for oneself",
-                .developer,
-                query: [.environment], use: requestAccess
-            ).offered(on: TopicPath.access(to: ":topic"), by: "request access", "apply"),
-            Route(
-                .get, "requests", "My requests, and those that I decide", .account,
-                query: [.tenant, .open] + .paging, use: requests
-            ).offered(on: RequestPath.list, by: "request list"),
-            Route(.get, "requests/{request}", "One request", .viewer, use: request).offered(
-                on: RequestPath.page(":request"), by: "request describe"),
-            Route(
-                .post, "requests/{request}/approve", "Grant what was asked for, masked or in full", .admin, use: approve
-            ).offered(
-                on: RequestPath.approve(":request"), by: "request approve"),
-            Route(.post, "requests/{request}/mask", "Turn a full grant into a masked one", .admin, use: mask).offered(
-                on: RequestPath.mask(":request"), by: "request mask"),
-            Route(.post, "requests/{request}/reject", "Refuse what was asked for", .admin, use: reject).offered(
-                on: RequestPath.reject(":request"), by: "request reject"),
-            Route(
-                .post, "requests/{request}/revoke", "Revoke access, end a copy, or withdraw a request", .developer,
-                use: revoke
-            )
-            .offered(on: RequestPath.revoke(":request"), by: "request revoke"),
+            Route(RequestEndpoints.requestAccess, use: requestAccess)
+                .offered(on: TopicPath.access(to: ":topic"), by: "request access", "apply"),
+            Route(RequestEndpoints.requests, use: requests)
+                .offered(on: RequestPath.list, by: "request list"),
+            Route(RequestEndpoints.request, use: request)
+                .offered(on: RequestPath.page(":request"), by: "request describe"),
+            Route(RequestEndpoints.approve, use: approve)
+                .offered(on: RequestPath.approve(":request"), by: "request approve"),
+            Route(RequestEndpoints.mask, use: mask)
+                .offered(on: RequestPath.mask(":request"), by: "request mask"),
+            Route(RequestEndpoints.reject, use: reject)
+                .offered(on: RequestPath.reject(":request"), by: "request reject"),
+            Route(RequestEndpoints.revoke, use: revoke)
+                .offered(on: RequestPath.revoke(":request"), by: "request revoke"),
         ]
     }
 
     private func requestAccess(_ call: Call, _ wish: AccessWish) async throws -> Accepted<RequestState> {
         if wish.application == nil, wish.masked == false { throw TopicAccess.onlyMaskedReads }
-        let request = try await call.service.requests.requestAccess(
+        let request = try await service.requests.requestAccess(
             to: call.path("topic"), for: wish.application, wish.operation ?? .read, isMasked: wish.masked ?? false,
             in: call.query(.environment),
             purpose: wish.purpose, expiresAt: wish.expires?.timestamp, by: call.account)
-        return Accepted(try await call.state(of: request))
+        return Accepted(try await service.grants.state(of: request, for: call.account))
     }
 
     private func requests(_ call: Call) async throws -> OK<List<RequestView>> {
         let (start, count) = try call.page()
         let page = try await service.requests.requestsToShow(
-            of: call.query(.tenant), isOpen: call.flag(.open), from: start, atMost: count, for: call.account)
+            of: call.query(.tenant), isOpen: call.flag(.onlyOpen), from: start, atMost: count, for: call.account)
         return OK(List(page, RequestView.init))
     }
 
@@ -66,43 +55,38 @@ struct RequestAPI: SubjectAPI {
     }
 
     private func approve(_ call: Call, _ approval: Approval) async throws -> OK<RequestState> {
-        let request = try await call.service.requests.approve(
+        let request = try await service.requests.approve(
             call.path("request"), isMasked: approval.masked, reason: approval.reason, by: call.account)
-        return OK(try await call.state(of: request))
+        return OK(try await service.grants.state(of: request, for: call.account))
     }
 
     private func mask(_ call: Call, _ decision: Restriction) async throws -> OK<RequestState> {
-        let request = try await call.service.grants.mask(
+        let request = try await service.grants.mask(
             request: call.path("request"), reason: decision.reason, afterNotice: decision.afterNotice ?? false,
             by: call.account)
-        return OK(try await call.state(of: request))
+        return OK(try await service.grants.state(of: request, for: call.account))
     }
 
     private func reject(_ call: Call, _ decision: Decision) async throws -> OK<RequestState> {
-        let request = try await call.service.requests.reject(
+        let request = try await service.requests.reject(
             call.path("request"), reason: decision.reason, by: call.account)
         return OK(RequestState(request))
     }
 
     private func revoke(_ call: Call, _ decision: Restriction) async throws -> OK<RequestState> {
-        let request = try await call.service.requests.revoke(
+        let request = try await service.requests.revoke(
             call.path("request"), reason: decision.reason, afterNotice: decision.afterNotice ?? false, by: call.account)
         return OK(RequestState(request))
     }
 }
 
-extension Call {
+extension GrantService {
     /// The state of a request, with a warning if it is for a masked grant that hides nothing.
-    func state(of request: ApprovalRequest) async throws -> RequestState {
+    func state(of request: ApprovalRequest, for account: Account) async throws -> RequestState {
         var state = RequestState(request)
-        if state.masked == true, let warnings = try await service.grants.review(of: request, for: account)?.warnings {
+        if state.masked == true, let warnings = try await review(of: request, for: account)?.warnings {
             state.warnings = warnings.isEmpty ? nil : warnings
         }
         return state
     }
-}
-
-extension Parameter {
-    fileprivate static let open = Parameter(
-        name: "open", meaning: "Only those that wait for a decision", schema: ["type": "boolean"])
 }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HTTPTypes
 internal import PortalAPI
 internal import PortalService
 internal import Primitives
@@ -11,14 +10,11 @@ struct ResidencyAPI: SubjectAPI {
 
     var routes: [Route] {
         [
-            Route(.get, "personal-data-rule", "The residency that topics of personal data need", .account) { _ in
+            Route(ResidencyEndpoints.personalDataRule) { _ in
                 OK(try await service.residency.personalDataRule())
             }.offered(on: ResidencyPath.personalData, by: "policy personal-data"),
-            Route(
-                .put, "personal-data-rule", "Demand a residency of topics of personal data, or end that",
-                .platformAdmin,
-                use: setPersonalDataRule
-            ).offered(on: ResidencyPath.personalData, by: "policy personal-data"),
+            Route(ResidencyEndpoints.setPersonalDataRule, use: setPersonalDataRule)
+                .offered(on: ResidencyPath.personalData, by: "policy personal-data"),
         ]
     }
 

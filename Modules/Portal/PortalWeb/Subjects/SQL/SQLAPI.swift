@@ -1,29 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HTTPTypes
 internal import PortalAPI
 internal import PortalService
 internal import RecordSearch
 internal import Tenancy
 
 struct SQLAPI: SubjectAPI {
-    private enum Format: String, Choice { case json, csv }
-
-    private static let format = Parameter("format", Format.self, meaning: "Absent: json")
-
     let service: SelfService
 
     var routes: [Route] {
         [
-            Route(
-                .post, "sql", "Run one SELECT on the tables that I may read", .account,
-                query: [.environment, Self.format, .maxBytes], use: run
-            ).offered(on: SQLPath.page, by: "sql")
+            Route(SQLEndpoints.run, use: run)
+                .offered(on: SQLPath.page, by: "sql")
         ]
     }
 
     private func run(_ call: Call, _ query: NewQuery) async throws -> Either<OK<QueryAnswer>, CSVFile> {
-        let format = try call.choice(Format.self, Self.format)
+        let format = try call.choice(AnswerFormat.self, .answerFormat)
         do {
             let answer = try await service.sql.answer(
                 query, in: call.query(.environment),

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HTTPTypes
 internal import PortalAPI
 internal import PortalService
 internal import SchemaRegistry
@@ -12,39 +11,22 @@ struct SchemaAPI: SubjectAPI {
     var routes: [Route] {
         let (page, change) = (SchemaPath.page(of: ":topic", ":part"), SchemaPath.change(of: ":topic", ":part"))
         return [
-            Route(
-                .get, "topics/{topic}/schemas/{part}",
-                "The schema of a topic's values or keys, with versions and rules",
-                .account, query: [.environment, .limit], use: subject
-            ).offered(on: page, by: "schema get", "schema list"),
-            Route(
-                .patch, "topics/{topic}/schemas/{part}", "Set the compatibility level, and what the brokers validate",
-                .developer, query: [.environment], use: editRules
-            ).offered(on: SchemaPath.rules(of: ":topic", ":part"), by: "schema config"),
-            Route(
-                .get, "topics/{topic}/schemas/{part}/versions/{version}", "One version of a schema, or `latest`",
-                .account, query: [.environment], use: version
-            ).offered(on: page, by: "schema get"),
-            Route(
-                .get, "topics/{topic}/schemas/{part}/diff", "The difference between two versions of a schema", .account,
-                query: [.environment, .from, .to], use: diff
-            ).offered(on: page, by: "schema diff"),
-            Route(
-                .post, "topics/{topic}/schemas/{part}/check",
-                "Whether a schema is allowed and whom it would break; nothing is registered", .developer,
-                query: [.environment], use: check
-            ).offered(on: change, by: "schema check"),
-            Route(
-                .post, "topics/{topic}/schemas/{part}/traffic/check",
-                "Try a schema, rules or a validation level on recent records; nothing changes", .developer,
-                query: [.environment], use: trial
-            ).offered(
-                on: change, SchemaPath.rules(of: ":topic", ":part"),
-                gap: "The schema commands talk to the registry, which knows no masks. A pipeline calls this route."),
-            Route(
-                .post, "topics/{topic}/schemas/{part}/versions", "Register a schema as the next version", .developer,
-                query: [.environment], use: register
-            ).offered(on: change, by: "schema register"),
+            Route(SchemaEndpoints.subject, use: subject)
+                .offered(on: page, by: "schema get", "schema list"),
+            Route(SchemaEndpoints.editRules, use: editRules)
+                .offered(on: SchemaPath.rules(of: ":topic", ":part"), by: "schema config"),
+            Route(SchemaEndpoints.version, use: version)
+                .offered(on: page, by: "schema get"),
+            Route(SchemaEndpoints.diff, use: diff)
+                .offered(on: page, by: "schema diff"),
+            Route(SchemaEndpoints.check, use: check)
+                .offered(on: change, by: "schema check"),
+            Route(SchemaEndpoints.trial, use: trial)
+                .offered(
+                    on: change, SchemaPath.rules(of: ":topic", ":part"),
+                    gap: "The schema commands talk to the registry, which knows no masks. A pipeline calls this route."),
+            Route(SchemaEndpoints.register, use: register)
+                .offered(on: change, by: "schema register"),
         ]
     }
 
@@ -71,11 +53,11 @@ struct SchemaAPI: SubjectAPI {
     }
 
     private func diff(_ call: Call) async throws -> OK<DiffBody> {
-        let new = try await fetch(call.version(.to) ?? SchemaVersion.latest, call)
+        let new = try await fetch(call.version(.newerVersion) ?? SchemaVersion.latest, call)
         let (registry, topic) = try await registry(call)
         let numbers = try await registry.subject(call.part, of: topic, recent: 0).numbers
         var old: SchemaVersion?
-        if let number = try call.version(.from) ?? numbers.last(where: { $0 < new.number }) {
+        if let number = try call.version(.olderVersion) ?? numbers.last(where: { $0 < new.number }) {
             old = try await fetch(number, call)
         }
         let diff = try await SchemaDiff.between(old?.definition, new.definition)
@@ -135,11 +117,6 @@ struct SchemaAPI: SubjectAPI {
         let (registry, topic) = try await registry(call)
         return try await registry.version(VersionKey(call.part.subject(of: topic), number))
     }
-}
-
-extension Parameter {
-    fileprivate static let from = Parameter(name: "from", meaning: "The older version; absent: the one before `to`")
-    fileprivate static let to = Parameter(name: "to", meaning: "The newer version; absent: the latest")
 }
 
 extension Call {

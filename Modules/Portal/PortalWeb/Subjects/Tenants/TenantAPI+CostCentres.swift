@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HTTPTypes
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
@@ -8,21 +7,12 @@ internal import Tenancy
 extension TenantAPI {
     var costCentreRoutes: [Route] {
         [
-            Route(
-                .get, "cost-centres", "The list from which tenants choose their cost centre", .account, query: .paging,
-                use: costCentres
-            )
-            .offered(on: TenantPath.costCentres, by: "cost-centre list"),
-            Route(
-                .put, "cost-centres/{code}", "Add, rename, close or open a cost centre", .platformAdmin,
-                use: setCostCentre
-            )
-            .offered(on: TenantPath.costCentres, by: "cost-centre set"),
-            Route(
-                .delete, "cost-centres/{code}", "Take a cost centre off the list; tenants keep it as free text",
-                .platformAdmin, use: deleteCostCentre
-            )
-            .offered(on: TenantPath.removeCostCentre, by: "cost-centre delete"),
+            Route(TenantEndpoints.costCentres, use: costCentres)
+                .offered(on: TenantPath.costCentres, by: "cost-centre list"),
+            Route(TenantEndpoints.setCostCentre, use: setCostCentre)
+                .offered(on: TenantPath.costCentres, by: "cost-centre set"),
+            Route(TenantEndpoints.deleteCostCentre, use: deleteCostCentre)
+                .offered(on: TenantPath.removeCostCentre, by: "cost-centre delete"),
         ]
     }
 

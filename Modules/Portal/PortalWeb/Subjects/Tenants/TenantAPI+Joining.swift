@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HTTPTypes
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
@@ -9,23 +8,14 @@ internal import Tenancy
 extension TenantAPI {
     var joiningRoutes: [Route] {
         [
-            Route(
-                .get, "tenant-profiles", "What everybody may know of each tenant", .account, query: [.words] + .paging,
-                use: profiles
-            )
-            .offered(on: TenantPath.list, by: "tenant find"),
-            Route(.post, "tenants/{tenant}/join-requests", "Ask to join a tenant", .account, use: askToJoin)
+            Route(TenantEndpoints.profiles, use: profiles)
+                .offered(on: TenantPath.list, by: "tenant find"),
+            Route(TenantEndpoints.askToJoin, use: askToJoin)
                 .offered(on: TenantPath.join(":team"), by: "tenant join"),
-            Route(
-                .get, "tenants/{tenant}/join-requests", "Who asks to join a tenant", .admin, query: .paging,
-                use: joinRequests
-            )
-            .offered(on: TenantPath.page(":team"), by: "tenant join-requests"),
-            Route(
-                .delete, "tenants/{tenant}/join-requests/{account}",
-                "Withdraw my request, or as the tenant's administrator decline one", .account, use: deleteJoinRequest
-            )
-            .offered(on: TenantPath.endJoinRequest(to: ":team"), by: "tenant join", "tenant join-requests"),
+            Route(TenantEndpoints.joinRequests, use: joinRequests)
+                .offered(on: TenantPath.page(":team"), by: "tenant join-requests"),
+            Route(TenantEndpoints.deleteJoinRequest, use: deleteJoinRequest)
+                .offered(on: TenantPath.endJoinRequest(to: ":team"), by: "tenant join", "tenant join-requests"),
         ]
     }
 
@@ -39,7 +29,7 @@ extension TenantAPI {
     private func askToJoin(_ call: Call, _ new: NewJoinRequest) async throws -> Created<JoinRequestView> {
         Created(
             JoinRequestView(
-                try await call.service.tenants.askToJoin(call.path("tenant"), note: new.note ?? "", by: call.account)))
+                try await service.tenants.askToJoin(call.path("tenant"), note: new.note ?? "", by: call.account)))
     }
 
     private func joinRequests(_ call: Call) async throws -> OK<List<JoinRequestView>> {

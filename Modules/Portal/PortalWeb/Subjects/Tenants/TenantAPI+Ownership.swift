@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HTTPTypes
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
@@ -8,28 +7,17 @@ internal import Tenancy
 extension TenantAPI {
     var ownershipRoutes: [Route] {
         [
-            Route(
-                .post, "tenant-names/check", "What stands against a tenant; nothing is created", .account,
-                use: checkTenant
-            ).offered(on: HomePath.start, by: "plan"),
-            Route(
-                .get, "deleted-tenants", "The deleted tenants that I can bring back", .account, query: .paging,
-                use: deletedTenants
-            ).offered(on: TenantPath.list, by: "tenant deleted"),
-            Route(.get, "deleted-tenants/{name}", "One deleted tenant", .platformAdmin, use: deletedTenant).offered(
-                on: TenantPath.list, by: "tenant free"),
-            Route(
-                .delete, "deleted-tenants/{name}", "Delete a deleted tenant's groups and schemas, and free its name",
-                .platformAdmin, use: freeName
-            ).offered(on: TenantPath.freeName(":team"), by: "tenant free"),
-            Route(
-                .get, "tenants/{tenant}/access-rules", "Compare the cluster's rules for a tenant's applications",
-                .viewer, query: [.environment]
-            ) { try await accessRules($0, repairs: false) }.offered(on: AdminTab.accessRules.path, by: "tenant rules"),
-            Route(
-                .post, "tenants/{tenant}/access-rules/repair", "Repair the cluster's rules for a tenant's applications",
-                .developer, query: [.environment]
-            ) { try await accessRules($0, repairs: true) }.offered(
+            Route(TenantEndpoints.checkTenant, use: checkTenant)
+                .offered(on: HomePath.start, by: "plan"),
+            Route(TenantEndpoints.deletedTenants, use: deletedTenants)
+                .offered(on: TenantPath.list, by: "tenant deleted"),
+            Route(TenantEndpoints.deletedTenant, use: deletedTenant)
+                .offered(on: TenantPath.list, by: "tenant free"),
+            Route(TenantEndpoints.freeName, use: freeName)
+                .offered(on: TenantPath.freeName(":team"), by: "tenant free"),
+            Route(TenantEndpoints.accessRules) { try await accessRules($0, repairs: false) }.offered(
+                on: AdminTab.accessRules.path, by: "tenant rules"),
+            Route(TenantEndpoints.repairAccessRules) { try await accessRules($0, repairs: true) }.offered(
                 on: PlatformPath.repairRules(of: ":team"), by: "tenant rules"),
         ]
     }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HTTPTypes
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
@@ -12,45 +11,36 @@ struct TenantAPI: SubjectAPI {
 
     private var tenantRoutes: [Route] {
         [
-            Route(.post, "tenants", "Create a tenant, and become its administrator", .account, use: createTenant)
-                .offered(
-                    on: TenantPath.new, TenantPath.revive(":team"), HomePath.start, by: "tenant create"),
-            Route(.get, "tenants", "The tenants that I belong to", .account, query: .paging, use: tenants).offered(
-                on: TenantPath.list, by: "tenant list"),
-            Route(.get, "tenants/{tenant}", "One tenant", .viewer, use: tenant).offered(
-                on: TenantPath.page(":team"), by: "tenant describe"),
-            Route(
-                .patch, "tenants/{tenant}", "Change what people know of a tenant", .admin, isVersioned: true,
-                use: editTenant
-            ).offered(on: TenantPath.edit(":team"), by: "tenant alter"),
-            Route(
-                .delete, "tenants/{tenant}", "Delete a tenant that owns nothing", .admin, isVersioned: true,
-                use: deleteTenant
-            ).offered(on: TenantPath.delete(":team"), by: "tenant delete"),
-            Route(.put, "tenants/{tenant}/quota", "Replace the quota of a tenant", .platformAdmin, use: setQuota)
+            Route(TenantEndpoints.createTenant, use: createTenant)
+                .offered(on: TenantPath.new, TenantPath.revive(":team"), HomePath.start, by: "tenant create"),
+            Route(TenantEndpoints.tenants, use: tenants)
+                .offered(on: TenantPath.list, by: "tenant list"),
+            Route(TenantEndpoints.tenant, use: tenant)
+                .offered(on: TenantPath.page(":team"), by: "tenant describe"),
+            Route(TenantEndpoints.editTenant, use: editTenant)
+                .offered(on: TenantPath.edit(":team"), by: "tenant alter"),
+            Route(TenantEndpoints.deleteTenant, use: deleteTenant)
+                .offered(on: TenantPath.delete(":team"), by: "tenant delete"),
+            Route(TenantEndpoints.setQuota, use: setQuota)
                 .offered(on: PlatformPath.quota(of: ":team"), by: "tenant quota"),
-            Route(.get, "default-quota", "The quota that new tenants begin with", .account, use: defaultQuota).offered(
-                on: AdminTab.teams.path, by: "tenant default-quota"),
-            Route(
-                .put, "default-quota", "Replace the quota that new tenants begin with", .platformAdmin,
-                use: setDefaultQuota
-            ).offered(on: PlatformPath.defaultQuota, by: "tenant default-quota"),
-            Route(.get, "tenants/{tenant}/members", "Who belongs to a tenant", .viewer, query: .paging, use: members)
+            Route(TenantEndpoints.defaultQuota, use: defaultQuota)
+                .offered(on: AdminTab.teams.path, by: "tenant default-quota"),
+            Route(TenantEndpoints.setDefaultQuota, use: setDefaultQuota)
+                .offered(on: PlatformPath.defaultQuota, by: "tenant default-quota"),
+            Route(TenantEndpoints.members, use: members)
                 .offered(on: TenantPath.page(":team"), by: "tenant members"),
-            Route(.put, "tenants/{tenant}/members/{account}", "Assign a role to a member", .admin, use: setRole)
-                .offered(
-                    on: TenantPath.members(of: ":team"), by: "tenant members"),
-            Route(
-                .delete, "tenants/{tenant}/members/{account}", "Remove a member's role", .admin, use: removeMember
-            ).offered(on: TenantPath.removeMember(of: ":team"), by: "tenant members"),
+            Route(TenantEndpoints.setRole, use: setRole)
+                .offered(on: TenantPath.members(of: ":team"), by: "tenant members"),
+            Route(TenantEndpoints.removeMember, use: removeMember)
+                .offered(on: TenantPath.removeMember(of: ":team"), by: "tenant members"),
         ]
     }
 
     // MARK: Tenants
 
     private func createTenant(_ call: Call, _ new: NewTenant) async throws -> Created<TenantView> {
-        if let tenant = try await call.repeated(Tenant.self) { return Created(TenantView(tenant)) }
-        let tenant = try await call.service.tenants.create(
+        if let tenant = try await service.receipts.earlierDecision(Tenant.self) { return Created(TenantView(tenant)) }
+        let tenant = try await service.tenants.create(
             new.name, costCentre: new.costCentre ?? "", contact: new.contact ?? "", by: call.account)
         return Created(TenantView(tenant))
     }
@@ -66,14 +56,16 @@ struct TenantAPI: SubjectAPI {
 
     private func editTenant(_ call: Call, _ edit: TenantEdit) async throws -> OK<TenantView> {
         let name = try call.path("tenant")
-        let tenant = try await call.editing(Tenant.self, name).tenants.update(
+        call.requireVersion(of: Tenant.self, name)
+        let tenant = try await service.tenants.update(
             name, costCentre: edit.costCentre, contact: edit.contact, by: call.account)
         return OK(TenantView(tenant), version: try tenant.version())
     }
 
     private func deleteTenant(_ call: Call) async throws -> Done {
         let name = try call.path("tenant")
-        try await call.editing(Tenant.self, name).tenants.delete(name, by: call.account)
+        call.requireVersion(of: Tenant.self, name)
+        try await service.tenants.delete(name, by: call.account)
         return Done()
     }
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HTTPTypes
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
@@ -11,41 +10,23 @@ struct TermsAPI: SubjectAPI {
     var routes: [Route] {
         let (tab, handover) = (TermsPath.terms(of: ":product"), TermsPath.handover(from: ":team"))
         return [
-            Route(
-                .get, "products/{product}/terms", "What a product promises, its breaches and its pending changes",
-                .account, use: terms
-            ).offered(on: tab, by: "product terms"),
-            Route(
-                .get, "products/{product}/history", "The versions of a product's terms and what led to them", .account,
-                query: .paging, use: history
-            ).offered(on: tab, by: "product history"),
-            Route(
-                .post, "products/{product}/terms", "Make what is in force the terms; the product's owner may, too",
-                .admin,
-                use: accept
-            ).offered(on: tab, by: "product accept"),
-            Route(
-                .post, "products/{product}/changes/{change}/announce",
-                "Tell the readers of a proposed change; the product's owner may, too", .admin, use: announce
-            ).offered(on: TermsPath.change(":change", of: ":product", "announce"), by: "product announce"),
-            Route(
-                .delete, "products/{product}/changes/{change}",
-                "Withdraw a change; its author and the product's owner may, too", .admin, use: withdraw
-            ).offered(on: TermsPath.change(":change", of: ":product", "withdraw"), by: "product withdraw"),
-            Route(
-                .get, "topics/{topic}/owner/applications",
-                "The applications that lose a topic if another tenant gets it",
-                .platformAdmin, query: [.environment] + .paging, use: losingApplications
-            ).offered(on: handover, by: "product move"),
-            Route(
-                .put, "products/{product}/owner", "Give a product to another tenant, with its topics and readers",
-                .platformAdmin, use: moveProduct
-            ).offered(on: handover, by: "product move"),
-            Route(
-                .put, "applications/{application}/owner", "Give another tenant the successor of an application",
-                .platformAdmin, query: [.environment], use: moveApplication
-            ).offered(on: handover, by: "app move"),
-            Route(.put, "use-cases/{name}/owner", "Give a use case to another tenant", .platformAdmin, use: moveUseCase)
+            Route(TermsEndpoints.terms, use: terms)
+                .offered(on: tab, by: "product terms"),
+            Route(TermsEndpoints.history, use: history)
+                .offered(on: tab, by: "product history"),
+            Route(TermsEndpoints.accept, use: accept)
+                .offered(on: tab, by: "product accept"),
+            Route(TermsEndpoints.announce, use: announce)
+                .offered(on: TermsPath.change(":change", of: ":product", "announce"), by: "product announce"),
+            Route(TermsEndpoints.withdraw, use: withdraw)
+                .offered(on: TermsPath.change(":change", of: ":product", "withdraw"), by: "product withdraw"),
+            Route(TermsEndpoints.losingApplications, use: losingApplications)
+                .offered(on: handover, by: "product move"),
+            Route(TermsEndpoints.moveProduct, use: moveProduct)
+                .offered(on: handover, by: "product move"),
+            Route(TermsEndpoints.moveApplication, use: moveApplication)
+                .offered(on: handover, by: "app move"),
+            Route(TermsEndpoints.moveUseCase, use: moveUseCase)
                 .offered(on: handover, by: "use-case move"),
         ]
     }
@@ -66,19 +47,19 @@ struct TermsAPI: SubjectAPI {
     }
 
     private func accept(_ call: Call, _ decision: Decision) async throws -> OK<TermsView> {
-        try await call.service.terms.accept(termsOf: call.path("product"), reason: decision.reason, by: call.account)
+        try await service.terms.accept(termsOf: call.path("product"), reason: decision.reason, by: call.account)
         return try await terms(call)
     }
 
     private func announce(_ call: Call, _ wish: ChangeAnnouncement) async throws -> OK<AnnouncedChange> {
-        let change = try await call.service.terms.announce(
+        let change = try await service.terms.announce(
             call.path("change"), of: call.path("product"), reason: wish.reason, isEarly: wish.now ?? false,
             by: call.account)
         return OK(AnnouncedChange(id: change.id, due: change.dueAt.map(Moment.init)))
     }
 
     private func withdraw(_ call: Call) async throws -> Done {
-        try await call.service.terms.withdraw(call.path("change"), of: call.path("product"), by: call.account)
+        try await service.terms.withdraw(call.path("change"), of: call.path("product"), by: call.account)
         return Done()
     }
 

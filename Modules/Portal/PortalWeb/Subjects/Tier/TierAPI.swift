@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HTTPTypes
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
@@ -10,14 +9,10 @@ struct TierAPI: SubjectAPI {
 
     var routes: [Route] {
         [
-            Route(
-                .get, "deleted-topics", "Deleted topics that can be restored from the object store", .account,
-                query: [.environment, .tenant] + .paging, use: deletedTopics
-            ).offered(on: TierPath.deletedTopics, by: "topic deleted"),
-            Route(
-                .post, "topics/{topic}/undelete", "Restore a deleted topic from the object store", .admin,
-                query: [.environment, .deletedID], use: undeleteTopic
-            ).offered(on: TierPath.undelete(":topic"), by: "topic undelete"),
+            Route(TierEndpoints.deletedTopics, use: deletedTopics)
+                .offered(on: TierPath.deletedTopics, by: "topic deleted"),
+            Route(TierEndpoints.undeleteTopic, use: undeleteTopic)
+                .offered(on: TierPath.undelete(":topic"), by: "topic undelete"),
         ]
     }
 
@@ -28,16 +23,11 @@ struct TierAPI: SubjectAPI {
     }
 
     private func undeleteTopic(_ call: Call) async throws -> OK<CreatedTopic> {
-        if let earlier = try await call.repeated(OwnedTopic.self) {
+        if let earlier = try await service.receipts.earlierDecision(OwnedTopic.self) {
             return OK(CreatedTopic(name: earlier.name, state: try await service.topics.settled(earlier).state))
         }
-        let topic = try await call.service.tier.undeleteTopic(
+        let topic = try await service.tier.undeleteTopic(
             call.path("topic"), id: call.query(.deletedID), in: call.query(.environment), by: call.account)
         return OK(CreatedTopic(name: topic.name, state: topic.state))
     }
-}
-
-extension Parameter {
-    fileprivate static let deletedID = Parameter(
-        name: "id", meaning: "Chooses among deleted topics of this name; absent: the one deleted last")
 }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HTTPTypes
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
@@ -11,49 +10,28 @@ struct TopicAPI: SubjectAPI {
 
     var routes: [Route] {
         [
-            Route(
-                .get, "topics", "The catalogue of topics", .account,
-                query: [.search, .tenant, .mine, .classification, .onlyEnvironment, .topicOrder] + .paging,
-                use: topics
-            ).offered(on: TopicPath.list, by: "topic search"),
-            Route(
-                .post, "tenants/{tenant}/topics", "Create a topic, or ask for one outside the guardrails", .developer,
-                use: createTopic
-            ).offered(on: TopicPath.new, by: "apply"),
-            Route(
-                .post, "tenants/{tenant}/topics/check", "What stands against a topic; nothing is created", .developer,
-                use: checkTopic
-            ).offered(on: TopicPath.new, by: "plan"),
-            Route(
-                .get, "topics/{topic}", "One topic, as people and its cluster know it", .account, query: [.environment],
-                use: topic
-            ).offered(
-                on: TopicPath.page(":topic"), TopicPath.edit(":topic"), TopicPath.access(to: ":topic"), by: "export"),
-            Route(
-                .patch, "topics/{topic}", "Change a topic", .developer, query: [.environment], isVersioned: true,
-                use: editTopic
-            ).offered(on: TopicPath.edit(":topic"), ErasurePath.page(of: ":topic"), by: "apply", "topic keep"),
-            Route(
-                .post, "topics/{topic}/check", "What stands against a change of a topic; nothing is changed",
-                .developer,
-                query: [.environment], use: checkEdit
-            ).offered(on: TopicPath.edit(":topic"), by: "plan", "topic keep"),
-            Route(
-                .post, "topics/{topic}/promotion", "Bring a topic and its schemas to another environment", .developer,
-                query: [.environment], use: promote
-            ).offered(on: TopicPath.promotion(of: ":topic"), by: "topic promote"),
-            Route(
-                .post, "topics/{topic}/promotion/check", "What a promotion would do; nothing is changed", .developer,
-                query: [.environment], use: checkPromotion
-            ).offered(on: TopicPath.promotion(of: ":topic"), by: "topic promote"),
-            Route(
-                .put, "topics/{topic}/owner", "Say whose a topic is that the cluster has", .platformAdmin,
-                query: [.environment], use: adoptTopic
-            ).offered(on: TopicPath.owner(of: ":topic"), by: "apply"),
-            Route(
-                .delete, "topics/{topic}", "Delete a topic with its records", .admin, query: [.environment],
-                isVersioned: true, use: deleteTopic
-            ).offered(on: TopicPath.delete(":topic"), by: "topic delete"),
+            Route(TopicEndpoints.topics, use: topics)
+                .offered(on: TopicPath.list, by: "topic search"),
+            Route(TopicEndpoints.createTopic, use: createTopic)
+                .offered(on: TopicPath.new, by: "apply"),
+            Route(TopicEndpoints.checkTopic, use: checkTopic)
+                .offered(on: TopicPath.new, by: "plan"),
+            Route(TopicEndpoints.topic, use: topic)
+                .offered(
+                    on: TopicPath.page(":topic"), TopicPath.edit(":topic"), TopicPath.access(to: ":topic"), by: "export"
+                ),
+            Route(TopicEndpoints.editTopic, use: editTopic)
+                .offered(on: TopicPath.edit(":topic"), ErasurePath.page(of: ":topic"), by: "apply", "topic keep"),
+            Route(TopicEndpoints.checkEdit, use: checkEdit)
+                .offered(on: TopicPath.edit(":topic"), by: "plan", "topic keep"),
+            Route(TopicEndpoints.promote, use: promote)
+                .offered(on: TopicPath.promotion(of: ":topic"), by: "topic promote"),
+            Route(TopicEndpoints.checkPromotion, use: checkPromotion)
+                .offered(on: TopicPath.promotion(of: ":topic"), by: "topic promote"),
+            Route(TopicEndpoints.adoptTopic, use: adoptTopic)
+                .offered(on: TopicPath.owner(of: ":topic"), by: "apply"),
+            Route(TopicEndpoints.deleteTopic, use: deleteTopic)
+                .offered(on: TopicPath.delete(":topic"), by: "topic delete"),
         ]
     }
 
@@ -72,14 +50,16 @@ struct TopicAPI: SubjectAPI {
     private func createTopic(
         _ call: Call, _ new: NewTopic
     ) async throws -> Either<Created<CreatedTopic>, Accepted<AskedTopic>> {
-        if let topic = try await call.repeated(OwnedTopic.self) {
+        if let topic = try await service.receipts.earlierDecision(OwnedTopic.self) {
             return .first(Created(CreatedTopic(try await service.topics.settled(topic))))
         }
-        if let request = try await call.repeated(ApprovalRequest.self), case .topic(let topic, _) = request.subject {
+        if let request = try await service.receipts.earlierDecision(ApprovalRequest.self),
+            case .topic(let topic, _) = request.subject
+        {
             guard request.state == .approved else { return .second(Accepted(AskedTopic(request: request.id))) }
             return .first(Created(CreatedTopic(try await service.topics.settled(topic))))
         }
-        switch try await call.service.topics.create(
+        switch try await service.topics.create(
             new.plan(), of: call.path("tenant"), in: new.environment, by: call.account)
         {
         case .created(let topic): return .first(Created(CreatedTopic(topic)))
@@ -116,7 +96,8 @@ struct TopicAPI: SubjectAPI {
     ) async throws -> Either<OK<TopicItem>, Accepted<AskedTopic>> {
         let (name, environment) = (try call.path("topic"), try service.environment(call.query(.environment)).name)
         do {
-            let topic = try await call.editing(OwnedTopic.self, OwnedTopic.id(environment, name)).topics.update(
+            call.requireVersion(of: OwnedTopic.self, OwnedTopic.id(environment, name))
+            let topic = try await service.topics.update(
                 name, in: environment, try await self.edit(edit, for: call), reason: edit.reason, by: call.account)
             var item = TopicItem(topic)
             if edit.maskedFields != nil { item.unmatchedMaskedFields = await unmatchedMasks(of: topic, for: call) }
@@ -172,7 +153,6 @@ struct TopicAPI: SubjectAPI {
     private func promote(_ call: Call, _ wish: PromotionWish) async throws -> Either<
         OK<PromotionView>, Accepted<PromotionView>
     > {
-        // A promotion makes several changes and can be repeated as it is, so it takes no idempotency key.
         let (preview, request) = try await service.topics.promote(
             call.path("topic"), in: call.query(.environment), to: wish.to, reason: wish.reason, by: call.account)
         let view = PromotionView(preview, request: request?.id)
@@ -186,7 +166,7 @@ struct TopicAPI: SubjectAPI {
     }
 
     private func adoptTopic(_ call: Call, _ adoption: Adoption) async throws -> OK<TopicItem> {
-        let topic = try await call.service.topics.adopt(
+        let topic = try await service.topics.adopt(
             call.path("topic"), of: adoption.tenant, in: call.query(.environment), by: call.account)
         var item = TopicItem(topic)
         item.exposure = topic.exposure(to: topic.tenant)
@@ -195,30 +175,10 @@ struct TopicAPI: SubjectAPI {
 
     private func deleteTopic(_ call: Call) async throws -> Done {
         let (name, environment) = (try call.path("topic"), try await service.environmentName(call.query(.environment)))
-        try await call.editing(OwnedTopic.self, OwnedTopic.id(environment, name)).topics.delete(
+        call.requireVersion(of: OwnedTopic.self, OwnedTopic.id(environment, name))
+        try await service.topics.delete(
             name, in: environment, by: call.account)
         return Done()
-    }
-}
-
-extension Parameter {
-    fileprivate static let mine = Parameter(
-        name: "mine", meaning: "Only what my tenants own", schema: ["type": "boolean"])
-    fileprivate static let classification = Parameter(
-        "classification", OwnedTopic.Classification.self, meaning: "Only topics of this classification")
-    fileprivate static let onlyEnvironment = Parameter(
-        name: "environment", meaning: "Only topics of this cluster; absent: of all")
-    fileprivate static let topicOrder = Parameter(
-        "sort", TopicOrder.self, meaning: "By name, or with the highest rate, size or time of the last write first")
-}
-
-extension Call {
-    /// False if the query does not have the parameter.
-    func flag(_ parameter: Parameter) throws -> Bool {
-        guard let flag = Bool(query(parameter)?.lowercased() ?? "false") else {
-            throw Problem(field: parameter.name, "has to be true or false", validValue: "true")
-        }
-        return flag
     }
 }
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HTTPTypes
 internal import Ledger
 internal import PortalAPI
 internal import PortalService
@@ -14,25 +13,19 @@ struct UsageAPI: SubjectAPI {
 
     var routes: [Route] {
         [
-            Route(
-                .get, "tenants/{tenant}/usage", "What a tenant used, by topic and application", .costViewer,
-                query: [.firstDay, .lastDay, .usageSplit, .usageScope, .cursor], use: usage
-            ).offered(on: UsagePath.costs(of: ":team"), by: "usage"),
-            Route(
-                .get, "tenants/{tenant}/costs", "A tenant's cost by day, and the topics whose cost changed most",
-                .costViewer, query: [.firstDay, .lastDay], use: costs
-            ).offered(on: UsagePath.costs(of: ":team"), by: "usage"),
-            Route(
-                .get, "topics/{topic}/costs", "What a topic costs in a month, and which applications it serves",
-                .costViewer, query: [.month, .environment], use: topicCosts
-            ).offered(
-                on: TopicPath.page(":topic"),
-                gap: "The tool shows the cost of topics in a statement: statement show --by topic."),
-            Route(.get, "tenants/{tenant}/budget", "A tenant's budget, cost and forecast", .costViewer, use: budget)
+            Route(UsageEndpoints.usage, use: usage)
+                .offered(on: UsagePath.costs(of: ":team"), by: "usage"),
+            Route(UsageEndpoints.costs, use: costs)
+                .offered(on: UsagePath.costs(of: ":team"), by: "usage"),
+            Route(UsageEndpoints.topicCosts, use: topicCosts)
+                .offered(
+                    on: TopicPath.page(":topic"),
+                    gap: "The tool shows the cost of topics in a statement: statement show --by topic."),
+            Route(UsageEndpoints.budget, use: budget)
                 .offered(on: UsagePath.costs(of: ":team"), by: "budget show"),
-            Route(.put, "tenants/{tenant}/budget", "Set what a tenant may spend in a month", .admin, use: setBudget)
+            Route(UsageEndpoints.setBudget, use: setBudget)
                 .offered(on: UsagePath.budget(of: ":team"), by: "budget set"),
-            Route(.delete, "tenants/{tenant}/budget", "Remove a tenant's budget", .admin, use: removeBudget)
+            Route(UsageEndpoints.removeBudget, use: removeBudget)
                 .offered(on: UsagePath.budget(of: ":team"), by: "budget remove"),
         ]
     }
@@ -109,14 +102,6 @@ struct UsageAPI: SubjectAPI {
         try await service.ledger.setBudget(nil, of: call.path("tenant"), by: call.account)
         return Done()
     }
-}
-
-extension Parameter {
-    fileprivate static let month = Parameter(name: "month", meaning: "Such as 2027-12; absent: the running month")
-    fileprivate static let usageSplit = Parameter(
-        "by", UsageSplit.self, meaning: "`day` gives one item for each day, topic and application")
-    fileprivate static let usageScope = Parameter(
-        "include", UsageScope.self, meaning: "`others` adds what other tenants did with this tenant's topics")
 }
 
 extension UsageItem {

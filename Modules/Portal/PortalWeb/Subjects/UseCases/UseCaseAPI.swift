@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Adoption
-internal import HTTPTypes
 internal import Ledger
 internal import PortalAPI
 internal import PortalService
@@ -12,33 +11,25 @@ struct UseCaseAPI: SubjectAPI {
 
     var routes: [Route] {
         [
-            Route(.post, "tenants/{tenant}/use-cases", "Describe a use case", .developer, use: createUseCase)
+            Route(UseCaseEndpoints.createUseCase, use: createUseCase)
                 .offered(on: UseCasePath.new, by: "use-case create"),
-            Route(
-                .get, "use-cases", "The portfolio: running use cases by value, then ideas by rank, then ended ones",
-                .account, query: [.tenant, .useCaseStage] + .paging, use: useCases
-            )
-            .offered(on: UseCasePath.list, by: "use-case list"),
-            Route(
-                .get, "use-cases/{name}", "A use case, with the products it reads and its cost", .account, use: useCase
-            )
-            .offered(on: UseCasePath.page(":name"), by: "use-case describe"),
-            Route(.patch, "use-cases/{name}", "Change a use case", .developer, isVersioned: true, use: updateUseCase)
+            Route(UseCaseEndpoints.useCases, use: useCases)
+                .offered(on: UseCasePath.list, by: "use-case list"),
+            Route(UseCaseEndpoints.useCase, use: useCase)
+                .offered(on: UseCasePath.page(":name"), by: "use-case describe"),
+            Route(UseCaseEndpoints.updateUseCase, use: updateUseCase)
                 .offered(on: UseCasePath.edit(":name"), by: "use-case update"),
-            Route(.delete, "use-cases/{name}", "Delete a use case", .developer, use: deleteUseCase)
+            Route(UseCaseEndpoints.deleteUseCase, use: deleteUseCase)
                 .offered(on: UseCasePath.delete(":name"), by: "use-case delete"),
-            Route(
-                .put, "use-cases/{name}/confirmation", "Confirm the value that somebody else has stated", .finance,
-                use: confirm
-            )
-            .offered(on: UseCasePath.confirm(":name"), by: "use-case confirm"),
-            Route(.delete, "use-cases/{name}/confirmation", "Withdraw the confirmation", .finance, use: unconfirm)
+            Route(UseCaseEndpoints.confirm, use: confirm)
+                .offered(on: UseCasePath.confirm(":name"), by: "use-case confirm"),
+            Route(UseCaseEndpoints.unconfirm, use: unconfirm)
                 .offered(on: UseCasePath.unconfirm(":name"), by: "use-case unconfirm"),
         ]
     }
 
     private func createUseCase(_ call: Call, _ body: NewUseCase) async throws -> Created<UseCaseView> {
-        let useCase = try await call.service.useCases.create(
+        let useCase = try await service.useCases.create(
             body.name, of: call.path("tenant"), body.edit, by: call.account)
         return Created(UseCaseView(useCase, in: try await service.useCases.currency()))
     }
@@ -59,7 +50,8 @@ struct UseCaseAPI: SubjectAPI {
 
     private func updateUseCase(_ call: Call, _ body: UseCaseChange) async throws -> OK<UseCaseView> {
         let name = try call.path("name")
-        let useCase = try await call.editing(UseCase.self, name).useCases.update(name, body.edit, by: call.account)
+        call.requireVersion(of: UseCase.self, name)
+        let useCase = try await service.useCases.update(name, body.edit, by: call.account)
         return OK(UseCaseView(useCase, in: try await service.useCases.currency()), version: try useCase.version())
     }
 
@@ -77,10 +69,6 @@ struct UseCaseAPI: SubjectAPI {
         try await service.useCases.delete(call.path("name"), by: call.account)
         return Done()
     }
-}
-
-extension Parameter {
-    fileprivate static let useCaseStage = Parameter("stage", UseCase.Stage.self, meaning: "Only those at this stage")
 }
 
 extension UseCaseView {

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HTTPTypes
 internal import PortalAPI
 internal import PortalService
 internal import Primitives
@@ -11,13 +10,13 @@ struct WebhookAPI: SubjectAPI {
 
     var routes: [Route] {
         [
-            Route(.get, "tenants/{tenant}/webhooks", "List the webhooks", .admin, query: .paging, use: webhooks)
+            Route(WebhookEndpoints.webhooks, use: webhooks)
                 .offered(on: WebhookPath.list(of: ":team"), by: "webhook list"),
-            Route(.post, "tenants/{tenant}/webhooks", "Add a webhook", .admin, use: addWebhook)
+            Route(WebhookEndpoints.addWebhook, use: addWebhook)
                 .offered(on: WebhookPath.list(of: ":team"), by: "webhook add"),
-            Route(.post, "webhooks/{webhook}/test", "Send a test to a webhook", .admin, use: testWebhook)
+            Route(WebhookEndpoints.testWebhook, use: testWebhook)
                 .offered(on: WebhookPath.test(of: ":team", ":webhook"), by: "webhook test"),
-            Route(.delete, "webhooks/{webhook}", "Remove a webhook", .admin, use: removeWebhook)
+            Route(WebhookEndpoints.removeWebhook, use: removeWebhook)
                 .offered(on: WebhookPath.remove(of: ":team", ":webhook"), by: "webhook remove"),
         ]
     }
@@ -28,7 +27,7 @@ struct WebhookAPI: SubjectAPI {
     }
 
     private func addWebhook(_ call: Call, _ new: NewWebhook) async throws -> Created<CreatedWebhook> {
-        let webhook = try await call.service.webhooks.add(
+        let webhook = try await service.webhooks.add(
             new.url, format: new.format, of: call.path("tenant"), by: call.account)
         return Created(
             CreatedWebhook(id: webhook.id, url: webhook.url, secret: webhook.secret, trouble: webhook.trouble))

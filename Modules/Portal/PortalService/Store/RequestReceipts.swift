@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalAPI
+internal import Primitives
+package import Tenancy
+
+/// Remembers for a day what has become of the requests that have an `Idempotency-Key`, for all portals.
+package struct RequestReceipts: Sendable {
+    /// Leaves room for the decision in the same row.
+    private static let responseByteCountMax = 256 << 10
+
+    static let expiry = JobTrigger.due(KeyedRequest.self, "createdAt", milliseconds: KeyedRequest.lifeMilliseconds)
+
+    let store: TenancyStore
+
+    /// Returns the response of an earlier attempt, or nil if the handler has to run.
+    ///
+    /// - Throws: `RetryRefusal` if the handler must not run and there is no response to give.
+    package func begin(_ key: RequestKey) async throws -> StoredResponse? {
+        guard key.rule == .atMostOnce else {
+            return try await store.read { try key.receipt(in: $0, at: $0.now).flatMap(key.response) }
+        }
+        return try await store.change { draft -> StoredResponse? in
+            guard let receipt = try key.receipt(in: draft, at: draft.now) else {
+                draft.put(key.newReceipt(at: draft.now))
+                return nil
+            }
+            if let response = try key.response(in: receipt) { return response }
+            throw receipt.response == nil ? RetryRefusal.outcomeUnknown : RetryRefusal.alreadyDone
+        }
+    }
+
+    package func complete(_ key: RequestKey, with response: StoredResponse) async throws {
+        let text = try key.encrypt(response)
+        try await store.change { draft in
+            var receipt = try key.receipt(in: draft, at: draft.now) ?? key.newReceipt(at: draft.now)
+            receipt.response = text.utf8.count <= Self.responseByteCountMax ? text : ""
+            draft.put(receipt)
+        }
+    }
+
+    /// Frees the key of a request that was refused, so that the client can try again.
+    package func release(_ key: RequestKey) async throws {
+        guard key.rule == .atMostOnce else { return }
+        try await store.change { $0.delete(key.newReceipt(at: $0.now)) }
+    }
+
+    /// The decision of an interrupted attempt at the current request; nil if there was none. A handler asks for it
+    /// where running its checks again would fail because that decision was stored.
+    package func earlierDecision<R: Tenancy.Row>(_ type: R.Type) async throws -> R? {
+        guard let key = ChangeTerms.current?.key else { return nil }
+        return try await store.read { try key.decision(type, in: $0, at: $0.now) }
+    }
+
+    /// Deletes some of the receipts whose time is up.
+    func expire() async throws {
+        let limit = store.clock.now.advanced(byMilliseconds: -KeyedRequest.lifeMilliseconds)
+        try await store.expire(KeyedRequest.self, where: "createdAt", upTo: limit)
+    }
+}
+
+package struct StoredResponse: Codable, Sendable {
+    package let status: Int
+    package let headers: [String: String]
+    package let body: String
+
+    package init(status: Int, headers: [String: String], body: String) {
+        self.status = status
+        self.headers = headers
+        self.body = body
+    }
+}
+
+/// Why a request with a known key is neither run nor answered as before.
+package enum RetryRefusal: Error {
+    /// The key came with a different request.
+    case reusedKey
+    /// The first attempt was interrupted, or another portal still serves it.
+    case outcomeUnknown
+    /// The first attempt has completed, but its response was too large to keep or was for another token.
+    case alreadyDone
+}
+
+extension SelfService {
+    package var receipts: RequestReceipts { RequestReceipts(store: store) }
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import FoundationEssentials
+internal import HTTPTypes
+internal import Hummingbird
+internal import Logging
+internal import NIOCore
+internal import PortalAPI
+internal import PortalService
+
+/// Applies `Idempotency-Key` around the handlers of all routes, by the `RetryRule` of each.
+actor RetryGuard {
+    typealias Handler = @Sendable () async throws -> any Reply
+
+    private let receipts: RequestReceipts
+    private let logger: Logger
+    /// By the id of the key. Each entry has a request that waits for it, so the listener's limits bound them.
+    private var running: [String: Task<any Reply, any Error>] = [:]
+
+    init(receipts: RequestReceipts, logger: Logger) {
+        self.receipts = receipts
+        self.logger = logger
+    }
+
+    /// A retry that arrives while this portal still serves the first attempt waits for it.
+    func answer(_ key: RequestKey, with handle: @escaping Handler) async throws -> any Reply {
+        while let earlier = running[key.id] { _ = await earlier.result }
+        try Task.checkCancellation()
+        // A client that gives up cancels its request. This task continues, so that the retry finds a response.
+        let task = Task {
+            defer { running[key.id] = nil }
+            return try await attempt(key, handle)
+        }
+        running[key.id] = task
+        return try await task.value
+    }
+
+    private nonisolated func attempt(_ key: RequestKey, _ handle: Handler) async throws -> any Reply {
+        if let response = try await receipts.begin(key) {
+            RequestTrail.note { $0.fields = ["replayed"] }
+            return ReplayedReply(stored: response)
+        }
+        do {
+            let reply = try await ChangeTerms(key: key.rule == .resumed ? key : nil).apply(to: handle)
+            await record { try await receipts.complete(key, with: .init(reply.response(), body: reply.content)) }
+            return reply
+        } catch {
+            // After a failure of the portal or a cluster, the request may have taken effect.
+            guard let problem = Problem(error), problem.details.status < 500 else { throw error }
+            if problem.hasProposedChange {
+                await record {
+                    try await receipts.complete(key, with: .init(problem.response(), body: problem.details))
+                }
+            } else {
+                await record { try await receipts.release(key) }
+            }
+            throw error
+        }
+    }
+
+    /// The client gets its answer even if the outcome cannot be stored. A retry then finds an interrupted attempt.
+    private nonisolated func record(_ store: () async throws -> Void) async {
+        do {
+            try await store()
+        } catch {
+            logger.warning("the outcome of a request with an Idempotency-Key was not stored: \(error)")
+        }
+    }
+}
+
+extension StoredResponse {
+    /// - Parameter body: Every route that changes something answers with JSON, or without a body.
+    fileprivate init(_ response: Response, body: (any APIBody)?) throws {
+        let headers = response.headers.map { ($0.name.canonicalName, $0.value) }
+        self.init(
+            status: response.status.code, headers: Dictionary(headers) { $1 },
+            body: String(decoding: try body?.json() ?? Data(), as: UTF8.self))
+    }
+}
+
+private struct ReplayedReply: Reply {
+    static let kinds: [ReplyKind] = []
+
+    let stored: StoredResponse
+
+    func response() -> Response {
+        var response = Response(status: .init(code: stored.status))
+        if !stored.body.isEmpty { response.body = ResponseBody(byteBuffer: ByteBuffer(string: stored.body)) }
+        response.add(stored.headers)
+        response.add(["idempotent-replayed": "true"])
+        return response
+    }
+}
