@@ -555,7 +555,7 @@ let apps: [Target] = [
         "RemoteCalls", in: "Apps",
         [
             "Primitives", "Tenancy", "SchemaRegistry", "Transport", "HTTPCalls", "ObjectStorage", "RegistryClient",
-            "KafkaClient", "KafkaFrontEnd", "PortalService", "CommandLineTool", "TestServer", "Logging",
+            "KafkaClient", "KafkaFrontEnd", "PortalAPI", "PortalService", "CommandLineTool", "TestServer", "Logging",
         ]),
     tests(
         "CLI", in: "Apps",

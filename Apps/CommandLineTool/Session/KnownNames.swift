@@ -69,9 +69,9 @@ struct KnownNames: Sendable {
     private mutating func addPortal(of arguments: [String], in context: CommandEnvironment) async throws {
         var portal = try PortalOptions.parse([]).session(Self.connection(in: arguments), in: context)
         (portal.client.milliseconds, portal.client.retries) = (context.completionMilliseconds, false)
-        tenants = try await portal.list("tenants", of: TenantView.self).map(\.name)
+        tenants = try await portal.list(TenantEndpoints.tenants).map(\.name)
         for tenant in tenants {
-            applications += try await portal.list("tenants", tenant, "applications", of: ApplicationView.self).map(
+            applications += try await portal.list(ApplicationEndpoints.applications, tenant).map(
                 \.name)
         }
     }

@@ -7,6 +7,7 @@ import KafkaClient
 import KafkaFrontEnd
 import Logging
 import ObjectStorage
+import PortalAPI
 import PortalService
 import Primitives
 import RegistryClient
@@ -111,7 +112,7 @@ struct Caller: Sendable, CustomTestStringConvertible {
         Caller(testDescription: "the tool's portal session", body: #"{"items": []}"#) { setup in
             var session = try PortalSession(setup.url, token: nil, ca: nil)
             session.client = try setup.client()
-            return { _ = try await session.list("tenants", of: String.self) }
+            return { _ = try await session.list(TenantEndpoints.tenants) }
         },
         Caller(testDescription: "a webhook", isScheduled: true) { setup in
             let messenger = Messenger(

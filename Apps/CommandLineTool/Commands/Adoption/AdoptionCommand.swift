@@ -29,7 +29,7 @@ struct AdoptionShow: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let adoption: Verbatim<AdoptionView> = try await portal.call(PortalCall(.get, "adoption"))
+        let adoption = try await portal.verbatim(PortalCall(AdoptionEndpoints.adoption))
         try context.show(adoption, as: common.output)
     }
 }
@@ -50,9 +50,10 @@ struct AdoptionFactList: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let name = name.lowercased()
-        let kind = AdoptionFigure(rawValue: name) == nil ? "checks" : "figures"
+        let facts =
+            AdoptionFigure(rawValue: name) == nil ? AdoptionEndpoints.factsOfCheck : AdoptionEndpoints.factsOfFigure
         let listing = Listing<EvidenceView>(
-            name: "facts", rows: try await portal.list("adoption", kind, name), whenEmpty: "no facts that you may see")
+            name: "facts", rows: try await portal.verbatimList(facts, name), whenEmpty: "no facts that you may see")
         try context.show(listing, as: common.output)
     }
 }
@@ -97,8 +98,7 @@ struct AdoptionSetGoal: ParsableCommand, PortalCommand {
                 "'\(target)' is not \(figure.unit == .seconds ? "a time such as 4h" : "a whole number")")
         }
         let body = NewGoal(target: number, by: by, purpose: purpose)
-        let goal: Verbatim<GoalView> = try await portal.call(
-            PortalCall(.put, "adoption", "goals", figure.rawValue, body: body))
+        let goal = try await portal.verbatim(PortalCall(AdoptionEndpoints.setGoal, figure.rawValue, body: body))
         try context.show(
             Sentence("set the goal of \(figure.rawValue): \(goal.state.rawValue)", goal.document),
             as: common.output)
@@ -122,7 +122,7 @@ struct AdoptionRemoveGoal: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         try await PortalChange(
             verb: ("remove", "removed"), object: "the goal of \(figure.rawValue)",
-            call: PortalCall(.delete, "adoption", "goals", figure.rawValue),
+            call: PortalCall(AdoptionEndpoints.deleteGoal, figure.rawValue),
             fields: ["figure": .string(figure.rawValue)]
         ).perform(confirmation, at: portal, as: common.output, in: context)
     }

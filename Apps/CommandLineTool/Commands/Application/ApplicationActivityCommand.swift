@@ -17,8 +17,8 @@ struct ApplicationActivityCommand: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let activity: ApplicationActivityView = try await portal.call(
-            PortalCall(.get, "applications", application.name, "activity", query: application.environment.query))
+        let activity = try await portal.call(
+            PortalCall(ApplicationEndpoints.activity, application.name, query: application.environment.query))
         let use = activity.lastUsedAt.map { "last used at \($0.text)" } ?? "never used"
         let traffic =
             "wrote \(activity.writtenBytes) bytes and read \(activity.readBytes) bytes in \(activity.days) days"

@@ -119,7 +119,7 @@ struct ApplicationCreate: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         guard let name = ApplicationName(application.name) else { return }
-        let key: ApplicationKey = try await portal.call(
+        let key = try await portal.call(
             .create(name, in: application.environment.environment, as: program))
         try settings.show(key, "created application", as: common.output, in: context)
     }
@@ -137,12 +137,12 @@ struct ApplicationName: Hashable, Sendable, CustomStringConvertible {
     }
 }
 
-extension PortalCall {
+extension PortalCall<ApplicationKey> {
     static func create(_ application: ApplicationName, in environment: String?, as program: Program? = nil)
-        -> PortalCall
+        -> Self
     {
         PortalCall(
-            .post, "tenants", application.tenant, "applications",
+            ApplicationEndpoints.createApplication, application.tenant,
             body: NewApplication(name: application.name, environment: environment, program: program))
     }
 }
@@ -163,8 +163,8 @@ struct ApplicationRotate: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let key: ApplicationKey = try await portal.call(
-            PortalCall(.post, "applications", application.name, "key", query: application.environment.query))
+        let key = try await portal.call(
+            PortalCall(ApplicationEndpoints.rotateKey, application.name, query: application.environment.query))
         try settings.show(key, "new password for", as: common.output, in: context)
     }
 }
@@ -187,8 +187,8 @@ struct ApplicationRevoke: ParsableCommand, PortalCommand {
         let revocation = Destruction(
             verb: "revoke", subject: "the password of \(name)", name: name,
             loss: "\(name) cannot log in any more until it gets a new password.",
-            existing: PortalCall(.get, "applications", name, query: query),
-            call: PortalCall(.delete, "applications", name, "key", query: query))
+            existing: PortalCall(ApplicationEndpoints.application, name, query: query),
+            call: PortalCall(ApplicationEndpoints.revokeKey, name, query: query))
         try await revocation.perform(confirmation, at: portal, as: common.output, in: context)
     }
 }
@@ -213,8 +213,8 @@ struct ApplicationDelete: ParsableCommand, PortalCommand {
         let deletion = Destruction(
             verb: "delete", subject: "application \(name)", name: name,
             loss: "This ends every login of \(name), and its access to topics of others.",
-            existing: PortalCall(.get, "applications", name, query: query),
-            call: PortalCall(.delete, "applications", name, query: query))
+            existing: PortalCall(ApplicationEndpoints.application, name, query: query),
+            call: PortalCall(ApplicationEndpoints.deleteApplication, name, query: query))
         try await deletion.perform(confirmation, at: portal, as: common.output, in: context)
     }
 }

@@ -29,8 +29,8 @@ struct ApplicationKeyList: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let view: ApplicationView = try await portal.call(
-            PortalCall(.get, "applications", application.name, query: application.environment.query))
+        let view = try await portal.call(
+            PortalCall(ApplicationEndpoints.application, application.name, query: application.environment.query))
         // An older portal knows one key at most, and gives only its date.
         let keys = view.keys ?? view.keyedAt.map { [KeyEntry(number: 1, issuedAt: $0)] } ?? []
         try context.show(KeyListReport(application: view.name, keys: keys), as: common.output)
@@ -66,8 +66,8 @@ struct ApplicationKeyAdd: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let key: ApplicationKey = try await portal.call(
-            PortalCall(.post, "applications", application.name, "keys", query: application.environment.query))
+        let key = try await portal.call(
+            PortalCall(ApplicationEndpoints.addKey, application.name, query: application.environment.query))
         try settings.show(key, "added a key to", as: common.output, in: context)
     }
 }
@@ -95,8 +95,8 @@ struct ApplicationKeyEnd: ParsableCommand, PortalCommand {
         let ending = Destruction(
             verb: "revoke", subject: "key \(number) of \(name)", name: name,
             loss: "Whatever still logs in with key \(number) of \(name) is cut off.",
-            existing: PortalCall(.get, "applications", name, "keys", "\(number)", query: query),
-            call: PortalCall(.delete, "applications", name, "keys", "\(number)", query: query))
+            existing: PortalCall(ApplicationEndpoints.keyEntry, name, "\(number)", query: query),
+            call: PortalCall(ApplicationEndpoints.endKey, name, "\(number)", query: query))
         try await ending.perform(confirmation, at: portal, as: common.output, in: context)
     }
 }

@@ -23,10 +23,11 @@ struct ApplicationList: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        var applications: [ApplicationView] = all && tenant == nil ? try await portal.list("applications") : []
-        let mine = tenant == nil && !all ? try await portal.list("tenants", of: TenantView.self).map(\.name) : []
+        var applications: [ApplicationView] =
+            all && tenant == nil ? try await portal.list(ApplicationEndpoints.findApplications) : []
+        let mine = tenant == nil && !all ? try await portal.list(TenantEndpoints.tenants).map(\.name) : []
         for tenant in tenant.map({ [$0] }) ?? mine {
-            applications += try await portal.list("tenants", tenant, "applications")
+            applications += try await portal.list(ApplicationEndpoints.applications, tenant)
         }
         try context.show(ApplicationListReport(applications: applications), as: common.output)
     }

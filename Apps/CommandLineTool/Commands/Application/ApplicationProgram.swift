@@ -30,7 +30,7 @@ struct ApplicationSet: ParsableCommand, PortalCommand {
         let name = application.name
         try await portal.perform(
             PortalCall(
-                .patch, "applications", name, query: application.environment.query,
+                ApplicationEndpoints.changeApplication, name, query: application.environment.query,
                 body: ApplicationChange(program: program)))
         try context.show(
             Sentence(
@@ -54,8 +54,9 @@ struct ApplicationSettings: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        var key: ApplicationKey = try await portal.call(
-            PortalCall(.get, "applications", application.name, "settings", query: application.environment.query))
+        var key = try await portal.call(
+            PortalCall(ApplicationEndpoints.applicationSettings, application.name, query: application.environment.query)
+        )
         key.clientConfig["sasl.password"] = ProgramSettings.passwordPlaceholder
         try settings.show(key, "left out the password of", as: common.output, in: context)
     }

@@ -33,16 +33,17 @@ struct CompletenessCommand: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let topics = topics.flatMap { $0.split { $0 == "," || $0.isWhitespace } }.map(String.init)
-        let query = [("environment", environment.environment), ("from", from), ("to", to)]
+        let query: KeyValuePairs = ["environment": environment.environment, "from": from, "to": to]
         let verdicts: [Completeness.Verdict]
         if topics.count == 1 {
-            let audit: Verbatim<TopicCompleteness> = try await portal.call(
-                PortalCall(.get, ["topics", topics[0], "completeness"], query: query))
+            let audit = try await portal.verbatim(
+                PortalCall(CompletenessEndpoints.completeness, topics[0], query: query))
             try context.show(audit, as: common.output)
             verdicts = [audit.verdict]
         } else {
-            let audit: Verbatim<PipelineCompleteness> = try await portal.call(
-                PortalCall(.get, ["completeness"], query: query + [("topics", topics.joined(separator: ","))]))
+            let audit = try await portal.verbatim(
+                PortalCall(CompletenessEndpoints.pipeline, query: query).adding("topics", topics.joined(separator: ","))
+            )
             try context.show(audit, as: common.output)
             verdicts = audit.hops.map(\.verdict)
         }

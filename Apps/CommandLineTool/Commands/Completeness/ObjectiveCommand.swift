@@ -27,7 +27,7 @@ struct ObjectiveShow: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let objectives: Verbatim<ObjectivesStatus> = try await portal.call(topic.call(.get, "objectives"))
+        let objectives = try await portal.verbatim(topic.call(CompletenessEndpoints.objectives))
         try context.show(objectives, as: common.output)
     }
 }
@@ -81,7 +81,7 @@ struct ObjectiveSet: ParsableCommand, PortalCommand {
     }
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let old: ObjectivesStatus = try await portal.call(topic.call(.get, "objectives"))
+        let old = try await portal.call(topic.call(CompletenessEndpoints.objectives))
         var new = NewObjectives(
             completeness: old.completeness.map { .init(percent: $0.percent, group: $0.group) },
             freshness: old.freshness.map {
@@ -100,7 +100,7 @@ struct ObjectiveSet: ParsableCommand, PortalCommand {
         let change = PortalChange(
             verb: ("set", "set"), object: "the SLOs of \(topic.name)",
             consequences: removed.map { "This removes the SLO for \($0) and the history of its error budget." },
-            call: topic.call(.put, "objectives", body: new),
+            call: topic.call(CompletenessEndpoints.setObjectives, body: new),
             fields: ["topic": .string(topic.name)])
         try await change.perform(confirmation, at: portal, as: common.output, in: context)
     }

@@ -30,11 +30,11 @@ struct Change: Sendable {
     let subject: String
     var fields: [Field] = []
     /// The calls to make, in order.
-    var calls: [PortalCall]
+    var calls: [any PortalRequest]
     /// A call that reports what would prevent the change.
-    var check: PortalCall?
+    var check: PortalCall<TopicCheck>?
     /// Takes the place of the last call if that would weaken a topic's protection: the same edit, with a reason.
-    var asking: PortalCall?
+    var asking: (any PortalRequest)?
     /// The topic that it takes from another tenant.
     var takenTopic: String?
     /// Where it is declared.
@@ -46,7 +46,10 @@ struct Change: Sendable {
 }
 
 extension Change {
-    init(action: Action, subject: String, fields: [Field] = [], call: PortalCall, place: String, notes: [String] = []) {
+    init(
+        action: Action, subject: String, fields: [Field] = [], call: any PortalRequest, place: String,
+        notes: [String] = []
+    ) {
         self.init(action: action, subject: subject, fields: fields, calls: [call], place: place, notes: notes)
     }
 

@@ -13,7 +13,7 @@ extension Comparison {
             let change = Change(
                 action: .create, subject: "application \(name)",
                 fields: program.map { [Change.Field("program", from: nil, to: $0.rawValue)] } ?? [],
-                call: .create(name, in: known.environment, as: program), place: place,
+                call: PortalCall.create(name, in: known.environment, as: program), place: place,
                 notes: ["gets its key by: myelin app rotate \(name)"])
             return try rehearsed(change) {
                 try $0.createApplication(name.name, of: name.tenant, as: program ?? .client)
@@ -26,7 +26,7 @@ extension Comparison {
             action: .change, subject: "application \(name)",
             fields: [Change.Field("program", from: old.rawValue, to: program.rawValue)],
             call: PortalCall(
-                .patch, "applications", "\(name)", query: ["environment": known.environment],
+                ApplicationEndpoints.changeApplication, "\(name)", query: ["environment": known.environment],
                 body: ApplicationChange(program: program)), place: place)
     }
 
@@ -65,7 +65,7 @@ extension Comparison {
             return Change(
                 action: .change, subject: "access rules of \(name)",
                 call: PortalCall(
-                    .post, "tenants", name.tenant, "access-rules", "repair", query: ["environment": known.environment]),
+                    TenantEndpoints.repairAccessRules, name.tenant, query: ["environment": known.environment]),
                 place: place, notes: rules.missing.map { "add: \($0)" } + rules.surplus.map { "remove: \($0)" })
         }
     }
@@ -92,7 +92,7 @@ extension Comparison {
         let decides = role(in: owner) == .admin
         var change = Change(
             action: decides ? .create : .ask, subject: "\(access)", fields: fields(of: access),
-            call: .access(
+            call: PortalCall.access(
                 of: "\(access.application)", to: access.topic, access.operation, isMasked: access.isMasked ?? false,
                 purpose: access.purpose,
                 expires: access.expires, in: known.environment), place: access.place,

@@ -28,7 +28,7 @@ extension Comparison {
             changes.append(
                 Change(
                     action: .change, subject: subject, fields: [Change.Field("state", from: "draft", to: "published")],
-                    call: PortalCall(.post, "products", product.name, "publish"), place: product.place,
+                    call: PortalCall(ProductEndpoints.publishProduct, product.name), place: product.place,
                     notes: ["fails unless the product has the factors that publishing needs"]))
         }
         if !changes.isEmpty { try check(.developer, in: product.tenant, at: product.place) }
@@ -49,12 +49,13 @@ extension Comparison {
             throw impossible(product.place, "the owner '\(owner)' is not a member of tenant '\(product.tenant)'")
         }
         let creation = PortalCall(
-            .post, "tenants", product.tenant, "products", query: ["environment": known.environment],
+            ProductEndpoints.createProduct, product.tenant, query: ["environment": known.environment],
             body: NewProduct(name: product.name, edit))
         let lost = found?.topics.filter { edit.topics?.contains($0) == false } ?? []
         let change = Change(
             action: found == nil ? .create : .change, subject: "product \(product.name)", fields: fields,
-            call: found == nil ? creation : PortalCall(.patch, "products", product.name, body: ProductChange(edit)),
+            call: found == nil
+                ? creation : PortalCall(ProductEndpoints.editProduct, product.name, body: ProductChange(edit)),
             place: product.place,
             notes: lost.isEmpty || found?.state == .draft
                 ? [] : ["its readers get notice that they lose \(lost.joined(separator: ", "))"])
@@ -106,7 +107,7 @@ extension Comparison {
             application: "\(access.application)", purpose: access.purpose, masked: access.isMasked == true ? true : nil)
         var change = Change(
             action: decides ? .create : .ask, subject: "\(access)", fields: fields(of: access),
-            call: PortalCall(.post, "products", name, "access", body: wish)
+            call: PortalCall(ProductEndpoints.requestProduct, name, body: wish)
                 .adding(unchecked: ["expires": .optional(access.expires)]), place: access.place,
             notes: decides ? [] : ["the administrators of \(owner) decide"])
         if state == .draft { change.prerequisites = planned.map(newTopics) ?? [] }
@@ -143,8 +144,8 @@ extension Comparison {
         let change = Change(
             action: found == nil ? .create : .change, subject: "use case \(name)", fields: fields,
             call: found == nil
-                ? PortalCall(.post, "tenants", tenant, "use-cases", body: NewUseCase(name: name, edit))
-                : PortalCall(.patch, "use-cases", name, body: UseCaseChange(edit)), place: useCase.place)
+                ? PortalCall(UseCaseEndpoints.createUseCase, tenant, body: NewUseCase(name: name, edit))
+                : PortalCall(UseCaseEndpoints.updateUseCase, name, body: UseCaseChange(edit)), place: useCase.place)
         return try rehearsed(change) { try $0.createUseCase(name, of: tenant, edit) }
     }
 }

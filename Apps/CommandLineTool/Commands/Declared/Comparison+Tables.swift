@@ -66,10 +66,13 @@ extension Comparison {
             name: fields.changed("name", found?.name, wish.name) { $0 })
         guard found == nil || !fields.isEmpty else { return nil }
         try check(.developer, in: tenant, at: table.place)
-        let query: KeyValuePairs<String, String?> = ["environment": kind == "topic" ? known.environment : nil]
+        let call: any PortalRequest =
+            kind == "topic"
+            ? PortalCall(LakeEndpoints.switchOn, name, query: ["environment": known.environment], body: body)
+            : PortalCall(LakeEndpoints.switchAllOn, name, body: ProductTablesWish(lagSeconds: body.lagSeconds))
         var change = Change(
             action: found == nil ? .create : .change, subject: "table of \(kind) \(name)", fields: fields,
-            call: PortalCall(.put, "\(kind)s", name, "table", query: query, body: body), place: table.place)
+            call: call, place: table.place)
         let isNew = kind == "topic" && known.topics[name] == nil
         change.prerequisites = isNew ? ["topic \(name)"] : topics
         return change

@@ -55,9 +55,10 @@ extension Comparison {
             action: facts == nil ? .create : .change, subject: "tenant \(tenant.name)", fields: fields,
             call: facts == nil
                 ? PortalCall(
-                    .post, "tenants", body: NewTenant(name: tenant.name, costCentre: costCentre, contact: contact))
+                    TenantEndpoints.createTenant,
+                    body: NewTenant(name: tenant.name, costCentre: costCentre, contact: contact))
                 : PortalCall(
-                    .patch, "tenants", tenant.name, body: TenantEdit(costCentre: costCentre, contact: contact)),
+                    TenantEndpoints.editTenant, tenant.name, body: TenantEdit(costCentre: costCentre, contact: contact)),
             place: tenant.place)
         if let violation = known.newTenants[tenant.name]?.violations.first { throw change.refusal(violation) }
         return try rehearsed(change) { rehearsal in
@@ -79,7 +80,7 @@ extension Comparison {
         let change = Change(
             action: old == nil ? .create : .change, subject: "member \(member.name) of \(tenant.name)",
             fields: [Change.Field("role", from: old?.rawValue, to: member.role.rawValue)],
-            call: PortalCall(.put, "tenants", tenant.name, "members", member.name, body: RoleChange(role: member.role)),
+            call: PortalCall(TenantEndpoints.setRole, tenant.name, member.name, body: RoleChange(role: member.role)),
             place: member.place)
         return try rehearsed(change) { try $0.admit(member.name, as: member.role) }
     }

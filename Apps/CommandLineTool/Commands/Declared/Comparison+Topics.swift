@@ -54,16 +54,16 @@ extension Comparison {
         if !edit.fields.isEmpty {
             try check(.developer, in: topic.owner, at: topic.place)
             let query: KeyValuePairs<String, String?> = ["environment": known.environment]
-            change.calls.append(PortalCall(.patch, "topics", topic.name, query: query, body: edit.body))
-            change.check = PortalCall(.post, "topics", topic.name, "check", query: query, body: edit.body)
+            change.calls.append(PortalCall(TopicEndpoints.editTopic, topic.name, query: query, body: edit.body))
+            change.check = PortalCall(TopicEndpoints.checkEdit, topic.name, query: query, body: edit.body)
             var asking = edit.body
             asking.reason = topic.reason ?? "\(topic.place) declares it."
-            change.asking = PortalCall(.patch, "topics", topic.name, query: query, body: asking)
+            change.asking = PortalCall(TopicEndpoints.editTopic, topic.name, query: query, body: asking)
         }
         return change.calls.isEmpty ? nil : change
     }
 
-    private func adoption(of topic: DeclaredState.Topic, _ change: inout Change) throws -> PortalCall {
+    private func adoption(of topic: DeclaredState.Topic, _ change: inout Change) throws -> any PortalRequest {
         let owner = known.topics[topic.name]?.tenant ?? ""
         guard known.account.isPlatformAdmin else {
             throw impossible(
@@ -87,7 +87,7 @@ extension Comparison {
         if !owner.isEmpty { change.takenTopic = topic.name }
         change.fields.insert(Change.Field("owner", from: owner, to: topic.owner), at: 0)
         return PortalCall(
-            .put, "topics", topic.name, "owner", query: ["environment": known.environment],
+            TopicEndpoints.adoptTopic, topic.name, query: ["environment": known.environment],
             body: Adoption(tenant: topic.owner))
     }
 
@@ -110,8 +110,8 @@ extension Comparison {
             expectedBytesPerDay: topic.expectedBytesPerDay)
         return Change(
             action: .create, subject: "topic \(topic.name)", fields: edit.fields,
-            calls: [PortalCall(.post, "tenants", topic.owner, "topics", body: body)],
-            check: PortalCall(.post, "tenants", topic.owner, "topics", "check", body: body), place: topic.place)
+            calls: [PortalCall(TopicEndpoints.createTopic, topic.owner, body: body)],
+            check: PortalCall(TopicEndpoints.checkTopic, topic.owner, body: body), place: topic.place)
     }
 }
 

@@ -23,7 +23,7 @@ struct ExportCommand: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let names = tenants.isEmpty ? try await portal.list("tenants", of: TenantView.self).map(\.name) : tenants
+        let names = tenants.isEmpty ? try await portal.list(TenantEndpoints.tenants).map(\.name) : tenants
         let export = try await portal.export(names, in: portal.environment(environment.environment))
         // JSON is YAML, too.
         try context.show(export, as: common.output == .json ? .json : .yaml)

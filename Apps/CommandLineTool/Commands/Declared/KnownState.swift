@@ -54,7 +54,7 @@ extension PortalSession {
 
     /// The cluster of this name; nil means the portal's first.
     func environment(_ name: String?) async throws -> String {
-        let names = try await list("environments", of: EnvironmentView.self).map(\.name)
+        let names = try await list(AccountEndpoints.environments).map(\.name)
         guard let found = name == nil ? names.first : names.first(where: { $0 == name }) else {
             throw Failure.usage(
                 "the portal knows no cluster '\(name ?? "")'", advice: ["There are \(names.joined(separator: ", "))."])
@@ -64,14 +64,14 @@ extension PortalSession {
 
     func known(of declared: DeclaredState, in environment: String?) async throws -> KnownState {
         let environment = try await self.environment(environment)
-        var known = KnownState(account: try await call(PortalCall(.get, "me")), environment: environment)
+        var known = KnownState(account: try await call(PortalCall(AccountEndpoints.me)), environment: environment)
         let names =
             declared.tenants.map(\.name) + declared.applications.map(\.name.tenant) + declared.topics.map(\.owner)
             + declared.access.map(\.application.tenant)
         let offering = declared.products.map(\.tenant) + declared.useCases.map(\.tenant)
         known.tenants = try await found(names + offering) { try await tenant($0, in: environment) }
         known.newTenants = try await found(declared.tenants.map(\.name).filter { known.tenants[$0] == nil }) {
-            try await callIfServed(PortalCall(.post, "tenant-names", "check", body: NewTenant(name: $0)))
+            try await callIfServed(PortalCall(TenantEndpoints.checkTenant, body: NewTenant(name: $0)))
                 ?? TenantCheck(violations: [])
         }
         let limited = Set(declared.topics.map(\.owner)).filter { known.partitionQuota(of: $0) != nil }
@@ -81,7 +81,7 @@ extension PortalSession {
         // The topics come first: when the portal finds one gone, it ends the grants for it.
         known.topics = try await found(topics) { try await topic($0, in: environment) }
         known.products = try await found(declared.products.map(\.name) + declared.access.compactMap(\.product)) {
-            try await find(PortalCall(.get, "products", $0), as: ProductView.self)
+            try await find(PortalCall(ProductEndpoints.product, $0))
         }
         let requests = try await requests(of: known.tenants.keys.sorted(), in: environment)
         // A topic that was approved and deleted may have been asked for again.
@@ -95,40 +95,43 @@ extension PortalSession {
     ) async throws -> [String: ApplicationRulesView] {
         let views = try await found(tenants) { tenant -> AccessRulesView? in
             try await callIfServed(
-                PortalCall(.get, "tenants", tenant, "access-rules", query: ["environment": environment]))
+                PortalCall(TenantEndpoints.accessRules, tenant, query: ["environment": environment]))
         }
         return Dictionary(views.values.flatMap(\.applications).map { ($0.application, $0) }) { first, _ in first }
     }
 
     func tenant(_ name: String, in environment: String) async throws -> KnownState.Tenant? {
-        guard let facts: TenantView = try await find(PortalCall(.get, "tenants", name)) else { return nil }
-        let applications: [ApplicationView] = try await list("tenants", name, "applications")
-        let topics: [TopicItem] = try await list("topics", query: ["tenant": name])
-        let products: [ProductView] = try await listIfServed("products", of: name)
+        guard let facts = try await find(PortalCall(TenantEndpoints.tenant, name)) else { return nil }
+        let applications = try await list(ApplicationEndpoints.applications, name)
+        let topics = try await list(TopicEndpoints.topics, query: ["tenant": name])
+        let products: [ProductView] = try await listIfServed(ProductEndpoints.products, of: name)
         return KnownState.Tenant(
-            facts: facts, members: try await list("tenants", name, "members"),
+            facts: facts, members: try await list(TenantEndpoints.members, name),
             applications: Dictionary(applications.filter { $0.environment == environment }.map { ($0.name, $0) }) {
                 $1
             },
             topics: topics.filter { $0.environment == environment }.map(\.name),
             products: products.filter { $0.environment == environment && $0.state != .retired },
-            useCases: try await listIfServed("use-cases", of: name), applicationNames: applications.map(\.name))
+            useCases: try await listIfServed(UseCaseEndpoints.useCases, of: name),
+            applicationNames: applications.map(\.name))
     }
 
     /// A tenant's part of a list; empty if the portal is too old to have the route.
-    private func listIfServed<Item: APIBody>(_ path: String, of tenant: String) async throws -> [Item] {
-        let first: List<Item>? = try await callIfServed(PortalCall(.get, path, query: ["tenant": tenant]))
-        return first?.next == nil ? first?.items ?? [] : try await list(path, query: ["tenant": tenant])
+    private func listIfServed<Item>(_ endpoint: Endpoint<NoContent, List<Item>>, of tenant: String) async throws
+        -> [Item]
+    {
+        let first = try await callIfServed(PortalCall(endpoint, query: ["tenant": tenant]))
+        return first?.next == nil ? first?.items ?? [] : try await list(endpoint, query: ["tenant": tenant])
     }
 
     func requests(of tenants: [String], in environment: String) async throws -> [RequestView] {
         var requests: [RequestView] = []
-        for tenant in tenants { requests += try await list("requests", query: ["tenant": tenant]) }
+        for tenant in tenants { requests += try await list(RequestEndpoints.requests, query: ["tenant": tenant]) }
         return requests.filter { $0.environment == environment && [.open, .approved].contains($0.state) }
     }
 
     func topic(_ name: String, in environment: String) async throws -> TopicDetails? {
-        try await find(PortalCall(.get, "topics", name, query: ["environment": environment]))
+        try await find(PortalCall(TopicEndpoints.topic, name, query: ["environment": environment]))
     }
 
     /// What `find` finds for each key, some at a time.

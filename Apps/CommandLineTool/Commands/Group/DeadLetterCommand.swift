@@ -83,7 +83,7 @@ struct DeadLetterResend: ParsableCommand, PortalCommand {
         var outcome = ResentLetters(sent: [], skipped: [], failed: [])
         for start in stride(from: 0, to: chosen.count, by: Self.batchCount) {
             let body = LettersToResend(letters: Array(chosen[start...].prefix(Self.batchCount)))
-            let part: ResentLetters = try await portal.call(topic.call(.post, "dead-letters", "resend", body: body))
+            let part = try await portal.call(topic.call(GroupEndpoints.resend, body: body))
             outcome = ResentLetters(
                 sent: outcome.sent + part.sent, skipped: outcome.skipped + part.skipped,
                 failed: outcome.failed + part.failed)
@@ -117,7 +117,8 @@ extension PortalSession {
         var cursor: String?
         repeat {
             let query: KeyValuePairs = ["environment": topic.environment.environment, "cursor": cursor]
-            let page: LetterPage = try await call(PortalCall(.get, "topics", topic.name, "dead-letters", query: query))
+            let page = try await call(
+                PortalCall(GroupEndpoints.deadLetters, topic.name, query: query), as: LetterPage.self)
             cursor = visit(page.items) ? page.next : nil
         } while cursor != nil
     }

@@ -22,8 +22,8 @@ struct GroupHistory: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let samples: [Verbatim<LagSample>] = try await portal.list(
-            "groups", id, "history", query: ["environment": environment.environment, "period": day ? "day" : nil])
+        let samples = try await portal.verbatimList(
+            GroupEndpoints.history, id, query: ["environment": environment.environment, "period": day ? "day" : nil])
         try context.show(Listing(name: "samples", rows: samples, whenEmpty: "no samples"), as: common.output)
     }
 }

@@ -24,13 +24,6 @@ struct TableTarget: ParsableArguments {
     var product = false
 
     @OptionGroup var environment: EnvironmentOptions
-
-    func call(_ method: PortalCall.Method, isConfirmed: Bool = false, body: (any APIBody)? = nil) -> PortalCall {
-        PortalCall(
-            method, product ? "products" : "topics", target, "table",
-            query: ["environment": product ? nil : environment.environment, "confirm": isConfirmed ? "true" : nil],
-            body: body)
-    }
 }
 
 struct TableCreate: ParsableCommand, PortalCommand {
@@ -61,11 +54,15 @@ struct TableCreate: ParsableCommand, PortalCommand {
     }
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let call = target.call(.put, body: TableWish(lagSeconds: lag.map { Int($0.milliseconds / 1_000) }, name: name))
+        let seconds = lag.map { Int($0.milliseconds / 1_000) }
         if target.product {
-            try context.show(try await portal.call(call) as Verbatim<ProductTablesView>, as: common.output)
+            let call = PortalCall(
+                LakeEndpoints.switchAllOn, target.target, body: ProductTablesWish(lagSeconds: seconds))
+            try context.show(try await portal.verbatim(call), as: common.output)
         } else {
-            try context.show(try await portal.call(call) as Verbatim<LakeTableView>, as: common.output)
+            let wish = TableWish(lagSeconds: seconds, name: name)
+            let call = PortalCall(LakeEndpoints.switchOn, target.target, query: target.environment.query, body: wish)
+            try context.show(try await portal.verbatim(call), as: common.output)
         }
     }
 }
@@ -87,11 +84,10 @@ struct TableList: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         if let product {
-            let all: Verbatim<ProductTablesView> = try await portal.call(PortalCall(.get, "products", product, "table"))
+            let all = try await portal.verbatim(PortalCall(LakeEndpoints.productTables, product))
             return try context.show(all, as: common.output)
         }
-        let rows: [Verbatim<LakeTableView>] = try await portal.list(
-            "tables", query: ["environment": environment.environment])
+        let rows = try await portal.verbatimList(LakeEndpoints.tables, query: ["environment": environment.environment])
         try context.show(Listing(name: "tables", rows: rows, whenEmpty: "no tables"), as: common.output)
     }
 }
@@ -108,7 +104,7 @@ struct TableDescribe: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        try context.show(try await portal.call(topic.call(.get, "table")) as Verbatim<LakeTableView>, as: common.output)
+        try context.show(try await portal.verbatim(topic.call(LakeEndpoints.table)), as: common.output)
     }
 }
 
@@ -125,12 +121,12 @@ struct TableRebuild: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let table: LakeTableView = try await portal.call(topic.call(.get, "table"))
+        let table = try await portal.call(topic.call(LakeEndpoints.table))
         let query: KeyValuePairs<String, String?> = ["environment": table.environment, "confirm": "true"]
         try await Destruction(
             verb: "replace", subject: "table \(table.fullName)", name: table.fullName, loss: [table].loss,
-            existing: topic.call(.get, "table"),
-            call: PortalCall(.post, "topics", topic.name, "table", "rebuild", query: query)
+            existing: topic.call(LakeEndpoints.table),
+            call: PortalCall(LakeEndpoints.rebuild, topic.name, query: query)
         ).perform(confirmation, at: portal, as: common.output, in: context)
     }
 }
@@ -151,16 +147,17 @@ struct TableDelete: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let tables: [LakeTableView]
-        if target.product {
-            tables = (try await portal.call(target.call(.get)) as ProductTablesView).tables
-        } else {
-            tables = [try await portal.call(target.call(.get))]
-        }
+        let ofProduct = PortalCall(LakeEndpoints.productTables, target.target)
+        let ofTopic = PortalCall(LakeEndpoints.table, target.target, query: target.environment.query)
+        let tables = try await target.product ? portal.call(ofProduct).tables : [portal.call(ofTopic)]
+        let deletion =
+            target.product
+            ? PortalCall(LakeEndpoints.switchAllOff, target.target)
+            : PortalCall(LakeEndpoints.switchOff, target.target, query: target.environment.query)
         try await Destruction(
             verb: "delete", subject: "the \(target.product ? "tables" : "table") of \(target.target)",
-            name: target.target, loss: tables.loss, existing: target.call(.get),
-            call: target.call(.delete, isConfirmed: true)
+            name: target.target, loss: tables.loss, existing: target.product ? ofProduct : ofTopic,
+            call: deletion.adding("confirm", "true")
         ).perform(confirmation, at: portal, as: common.output, in: context)
     }
 }

@@ -87,7 +87,7 @@ struct BudgetSet: ParsableCommand, PortalCommand {
         let budget = NewBudget(amount: amount, warningPercent: warnAt ?? old.warningPercent, slowToBytesPerSecond: rate)
         var change = PortalChange(
             verb: ("set", "set"), object: "the budget of \(tenant) to \(old.money.text(amount)) a month",
-            call: PortalCall(.put, "tenants", tenant, "budget", body: budget),
+            call: PortalCall(UsageEndpoints.setBudget, tenant, body: budget),
             fields: ["tenant": .string(tenant), "amount": .integer(amount), "currency": .string("\(old.currency)")])
         if let rate, old.spent > amount, !old.isSlowed {
             change.consequences = [
@@ -123,14 +123,14 @@ struct BudgetRemove: ParsableCommand, PortalCommand {
         let change = PortalChange(
             verb: ("remove", "removed"), object: "the budget of \(tenant)",
             consequences: ["Tenant \(tenant) is no longer warned or throttled at \(old.money.text(amount))."],
-            call: PortalCall(.delete, "tenants", tenant, "budget"), fields: ["tenant": .string(tenant)])
+            call: PortalCall(UsageEndpoints.removeBudget, tenant), fields: ["tenant": .string(tenant)])
         try await change.perform(confirmation, at: portal, as: common.output, in: context)
     }
 }
 
 extension PortalSession {
     fileprivate func budget(of tenant: String) async throws -> Verbatim<BudgetView> {
-        try await call(PortalCall(.get, "tenants", tenant, "budget"))
+        try await verbatim(PortalCall(UsageEndpoints.budget, tenant))
     }
 }
 

@@ -38,13 +38,13 @@ extension PriceBookView: Tabular, Priced {
 
 extension PortalSession {
     /// The currency in which the portal takes amounts.
-    func money() async throws -> Money { try await call(PortalCall(.get, "prices"), as: PriceBookView.self).money }
+    func money() async throws -> Money { try await call(PortalCall(LedgerEndpoints.prices)).money }
 
     /// Refuses accounts that may not change the books, so that they learn it before a question and in a dry run.
     func priceBookToChange() async throws -> PriceBookView {
-        guard try await call(PortalCall(.get, "me"), as: Me.self).isPlatformAdmin else {
+        guard try await call(PortalCall(AccountEndpoints.me)).isPlatformAdmin else {
             throw Failure("only a platform administrator may change prices, plans and statements")
         }
-        return try await call(PortalCall(.get, "prices"))
+        return try await call(PortalCall(LedgerEndpoints.prices))
     }
 }

@@ -38,7 +38,7 @@ struct PriceShow: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let book: PriceBookView = try await portal.call(PortalCall(.get, "prices"))
+        let book = try await portal.call(PortalCall(LedgerEndpoints.prices))
         let plans = book.plans(in: month).map { WrittenPlan($0) }
         try context.show(PriceFile(plans: plans, money: book.money), as: common.output)
     }
@@ -55,7 +55,7 @@ struct PriceList: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let book: Verbatim<PriceBookView> = try await portal.call(PortalCall(.get, "prices"))
+        let book = try await portal.verbatim(PortalCall(LedgerEndpoints.prices))
         try context.show(book, as: common.output)
     }
 }
@@ -87,7 +87,7 @@ struct PriceSet: ParsableCommand, PortalCommand {
         let change = PortalChange(
             verb: ("set", "set"), object: "the prices from \(from) on",
             consequences: ["The prices apply to all usage from the first day of \(from) on."],
-            call: PortalCall(.put, "prices", "\(from)").adding(
+            call: PortalCall(LedgerEndpoints.setPrices, "\(from)").adding(
                 unchecked: ["plans": .array(prices.plans.map { $0.document(minimum: .integer($0.minimum)) })]),
             fields: ["from": .string("\(from)"), "plans": .strings(prices.plans.map(\.name))])
         try await change.perform(confirmation, at: portal, as: common.output, in: context)
@@ -117,7 +117,7 @@ struct PriceRemove: ParsableCommand, PortalCommand {
         let change = PortalChange(
             verb: ("remove", "removed"), object: "the prices that begin in \(month)",
             consequences: ["The prices of the month before \(month) stay in force."],
-            call: PortalCall(.delete, "prices", "\(month)"), fields: ["from": .string("\(month)")])
+            call: PortalCall(LedgerEndpoints.removePrices, "\(month)"), fields: ["from": .string("\(month)")])
         try await change.perform(confirmation, at: portal, as: common.output, in: context)
     }
 }
@@ -149,11 +149,10 @@ struct PricePlan: ParsableCommand, PortalCommand {
         guard names.contains(plan) else {
             throw Failure("there is no plan '\(plan)' in \(from)", advice: ["Plans: \(names.joined(separator: ", "))"])
         }
-        try await portal.perform(PortalCall(.get, "tenants", tenant))
+        try await portal.perform(PortalCall(TenantEndpoints.tenant, tenant))
         let change = PortalChange(
             verb: ("put", "put"), object: "\(tenant) on plan \(plan) from \(from) on",
-            call: PortalCall(
-                .put, "tenants", tenant, "plan", body: PlanChoice(plan: plan, from: from)),
+            call: PortalCall(LedgerEndpoints.assignPlan, tenant, body: PlanChoice(plan: plan, from: from)),
             fields: ["tenant": .string(tenant), "plan": .string(plan), "from": .string("\(from)")])
         try await change.perform(confirmation, at: portal, as: common.output, in: context)
     }
@@ -182,7 +181,7 @@ struct PriceChargeback: ParsableCommand, PortalCommand {
         let change = PortalChange(
             verb: ("switch", "switched"), object: "chargeback \(position)",
             consequences: book.mode == mode ? [] : ["All statements from \(book.firstOpenMonth) on become \(mode)."],
-            call: PortalCall(.patch, "prices", body: PriceBookEdit(mode: mode)),
+            call: PortalCall(LedgerEndpoints.setBooks, body: PriceBookEdit(mode: mode)),
             fields: ["mode": .string(mode.rawValue)])
         try await change.perform(confirmation, at: portal, as: common.output, in: context)
     }
@@ -215,7 +214,7 @@ struct PriceCurrency: ParsableCommand, PortalCommand {
             verb: ("set", "set"), object: "the currency to \(new)",
             consequences: old == new
                 ? [] : ["Prices, budgets and corrections are not converted from \(old) to \(new)."],
-            call: PortalCall(.patch, "prices", body: PriceBookEdit(currency: new)),
+            call: PortalCall(LedgerEndpoints.setBooks, body: PriceBookEdit(currency: new)),
             fields: ["currency": .string("\(new)")])
         try await change.perform(confirmation, at: portal, as: common.output, in: context)
     }

@@ -29,12 +29,13 @@ struct ExportOptions: ParsableArguments {
     var format: Format?
 
     /// Prints the portal's file byte for byte, if the user has asked for one.
-    func maybePrint(
-        _ steps: [String], of portal: PortalSession, besides output: OutputFormat, in context: CommandEnvironment
+    func maybePrint<Answer>(
+        _ call: PortalCall<Answer>, of portal: PortalSession, besides output: OutputFormat,
+        in context: CommandEnvironment
     ) async throws -> Bool {
         guard let format else { return false }
         guard output == .table else { throw Failure.usage("give --format or --output, not both") }
-        let file = try await portal.success(of: PortalCall(.get, steps, query: [("format", format.rawValue)]))
+        let file = try await portal.success(of: call.adding("format", format.rawValue))
         try context.console.write(Array(file.body))
         return true
     }
@@ -70,13 +71,12 @@ struct StatementShow: ParsableCommand, PortalCommand {
             throw Failure.usage("'\(name)' is neither a tenant nor a month such as \(Month.current)")
         }
         let tenant = try await portal.tenant(onlyMonth == nil ? tenant.name : nil)
-        let steps = ["tenants", tenant, "statements", "\(month ?? onlyMonth ?? .current)"]
-        guard try await !export.maybePrint(steps, of: portal, besides: common.output, in: context) else {
+        let call = PortalCall(LedgerEndpoints.statement, tenant, "\(month ?? onlyMonth ?? .current)")
+        guard try await !export.maybePrint(call, of: portal, besides: common.output, in: context) else {
             return
         }
         // The ledger calls a topic a product.
-        let statement: Verbatim<StatementView> = try await portal.call(
-            PortalCall(.get, steps, query: [("by", by == .topic ? "product" : by?.rawValue)]))
+        let statement = try await portal.verbatim(call.adding("by", by == .topic ? "product" : by?.rawValue))
         try context.show(StatementReport(statement: statement, grouping: by), as: common.output)
     }
 }
@@ -93,7 +93,7 @@ struct StatementList: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let bills: [Verbatim<BillView>] = try await portal.list("tenants", portal.tenant(tenant.name), "statements")
+        let bills = try await portal.verbatimList(LedgerEndpoints.bills, portal.tenant(tenant.name))
         try context.show(
             Listing(name: "statements", rows: bills, whenEmpty: "there are no statements"), as: common.output)
     }
@@ -115,11 +115,11 @@ struct StatementAll: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let steps = ["statements", "\(month)"]
-        guard try await !export.maybePrint(steps, of: portal, besides: common.output, in: context) else {
+        let call = PortalCall(LedgerEndpoints.allStatements, "\(month)")
+        guard try await !export.maybePrint(call, of: portal, besides: common.output, in: context) else {
             return
         }
-        let all: Verbatim<AllStatements> = try await portal.call(PortalCall(.get, steps, query: []))
+        let all = try await portal.verbatim(call)
         try context.show(all, as: common.output)
     }
 }
@@ -138,7 +138,7 @@ struct StatementBalance: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let balance: Verbatim<TrialBalance> = try await portal.call(PortalCall(.get, "trial-balance", "\(month)"))
+        let balance = try await portal.verbatim(PortalCall(LedgerEndpoints.trialBalance, "\(month)"))
         try context.show(balance, as: common.output)
     }
 }
@@ -178,15 +178,14 @@ struct StatementCorrect: ParsableCommand, PortalCommand {
         let money = try await portal.priceBookToChange().money
         let amount = try money.amount(refund ?? charge ?? "")
         guard amount > 0 else { throw Failure.usage("a correction has to be more than 0") }
-        try await portal.perform(PortalCall(.get, "tenants", tenant, "statements", "\(Month.current)"))
+        try await portal.perform(PortalCall(LedgerEndpoints.statement, tenant, "\(Month.current)"))
         let signed = refund == nil ? amount : -amount
         let correction = "a \(refund == nil ? "charge" : "refund") of \(money.text(amount)) to \(tenant)"
         let change = PortalChange(
             verb: ("post", "posted"), object: correction,
             consequences: ["Only another correction can undo \(correction)."],
             call: PortalCall(
-                .post, "tenants", tenant, "corrections",
-                body: NewCorrection(amount: signed, reason: reason, corrects: month)),
+                LedgerEndpoints.correct, tenant, body: NewCorrection(amount: signed, reason: reason, corrects: month)),
             fields: [
                 "tenant": .string(tenant), "amount": .integer(signed), "currency": .string(money.currency),
                 "corrects": .string("\(month)"),

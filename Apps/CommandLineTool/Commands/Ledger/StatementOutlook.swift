@@ -17,7 +17,7 @@ struct StatementOutlook: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let outlook: Verbatim<OutlookView> = try await portal.call(PortalCall(.get, "outlook"))
+        let outlook = try await portal.verbatim(PortalCall(LedgerEndpoints.outlook))
         try context.show(outlook, as: common.output)
     }
 }

@@ -46,32 +46,29 @@ struct LineageCommand: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         guard let topic, !openlineage else { return try await printEvents(of: portal, in: context) }
+        let query: KeyValuePairs = ["environment": environment.environment, "days": "\(days)"]
         if impact {
-            let impact: Verbatim<ImpactBody> = try await portal.call(call("impact", of: topic))
+            let impact = try await portal.verbatim(PortalCall(LineageEndpoints.impact, topic, query: query))
             try context.show(impact, as: common.output)
         } else {
-            let lineage: Verbatim<LineageBody> = try await portal.call(call("lineage", of: topic))
+            let lineage = try await portal.verbatim(
+                PortalCall(LineageEndpoints.lineage, topic, query: query).adding("depth", depth.map(String.init)))
             try context.show(lineage, as: common.output)
         }
     }
 
-    private func call(_ view: String, of topic: String) -> PortalCall {
-        PortalCall(
-            .get, "topics", topic, view,
-            query: ["environment": environment.environment, "days": "\(days)", "depth": depth.map(String.init)])
-    }
-
     private func printEvents(of portal: PortalSession, in context: CommandEnvironment) async throws {
         // A mistyped topic must not look like one that no application uses.
-        if let topic { try await portal.perform(PortalCall(.get, "topics", topic, query: environment.query)) }
+        if let topic { try await portal.perform(PortalCall(TopicEndpoints.topic, topic, query: environment.query)) }
         let query: KeyValuePairs = ["environment": environment.environment, "days": "\(days)", "namespace": namespace]
-        let account: Me = try await portal.call(PortalCall(.get, "me"))
+        let account = try await portal.call(PortalCall(AccountEndpoints.me))
         var events: [Verbatim<JobEvent>] = []
         if account.isPlatformAdmin {
-            events = try await portal.list("openlineage", query: query)
+            events = try await portal.items(of: PortalCall(LineageEndpoints.allEvents, query: query))
         } else {
             for membership in account.tenants {
-                events += try await portal.list("tenants", membership.tenant, "openlineage", query: query)
+                events += try await portal.items(
+                    of: PortalCall(LineageEndpoints.tenantEvents, membership.tenant, query: query))
             }
         }
         for event in events where topic == nil || (event.inputs + event.outputs).contains(where: { $0.name == topic }) {

@@ -28,7 +28,8 @@ struct NoticeList: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let listing = Listing<NoticeView>(
-            name: "notices", rows: try await portal.list("notices"), whenEmpty: "you have no notices")
+            name: "notices", rows: try await portal.verbatimList(NoticeEndpoints.notices),
+            whenEmpty: "you have no notices")
         try context.show(listing, as: common.output)
     }
 }
@@ -55,8 +56,9 @@ struct NoticeMail: ParsableCommand, PortalCommand {
     }
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let call = on || off ? PortalCall(.put, "me", "mail", body: MailChoice(on: on)) : PortalCall(.get, "me", "mail")
-        try context.show(try await portal.call(call, as: Verbatim<MailView>.self), as: common.output)
+        let call =
+            on || off ? PortalCall(NoticeEndpoints.setMail, body: MailChoice(on: on)) : PortalCall(NoticeEndpoints.mail)
+        try context.show(try await portal.verbatim(call), as: common.output)
     }
 }
 
@@ -72,14 +74,16 @@ struct NoticeTest: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        try await portal.test(PortalCall(.post, "me", "mail", "test"), as: common.output, in: context)
+        try await portal.test(PortalCall(NoticeEndpoints.testMail), as: common.output, in: context)
     }
 }
 
 extension PortalSession {
     /// Has the portal attempt a delivery, and fails if that does.
-    func test(_ attempt: PortalCall, as format: OutputFormat, in context: CommandEnvironment) async throws {
-        let result: Verbatim<DeliveryResult> = try await call(attempt)
+    func test(_ attempt: PortalCall<DeliveryResult>, as format: OutputFormat, in context: CommandEnvironment)
+        async throws
+    {
+        let result = try await verbatim(attempt)
         if let trouble = result.trouble { throw Failure("the test was not delivered: \(trouble)") }
         try context.show(Sentence("delivered the test", result.document), as: format)
     }

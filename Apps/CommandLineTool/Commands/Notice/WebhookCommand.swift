@@ -32,7 +32,7 @@ struct WebhookList: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let name = try await portal.tenant(tenant.name)
         let listing = Listing<WebhookView>(
-            name: "webhooks", rows: try await portal.list("tenants", name, "webhooks"),
+            name: "webhooks", rows: try await portal.verbatimList(WebhookEndpoints.webhooks, name),
             whenEmpty: "\(name) has no webhook; add one: myelin webhook add \(name) URL")
         try context.show(listing, as: common.output)
     }
@@ -66,8 +66,8 @@ struct WebhookAdd: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let call = PortalCall(.post, "tenants", tenant, "webhooks", body: NewWebhook(url: url, format: format))
-        try context.show(try await portal.call(call, as: Verbatim<CreatedWebhook>.self), as: common.output)
+        let call = PortalCall(WebhookEndpoints.addWebhook, tenant, body: NewWebhook(url: url, format: format))
+        try context.show(try await portal.verbatim(call), as: common.output)
     }
 }
 
@@ -86,7 +86,7 @@ struct WebhookTest: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        try await portal.test(PortalCall(.post, "webhooks", id, "test"), as: common.output, in: context)
+        try await portal.test(PortalCall(WebhookEndpoints.testWebhook, id), as: common.output, in: context)
     }
 }
 
@@ -109,7 +109,7 @@ struct WebhookRemove: ParsableCommand, PortalCommand {
         let change = PortalChange(
             verb: ("remove", "removed"), object: "webhook \(id)",
             consequences: ["Webhook \(id) gets no more notices, and its secret is lost."],
-            call: PortalCall(.delete, "webhooks", id), fields: ["id": .string(id)])
+            call: PortalCall(WebhookEndpoints.removeWebhook, id), fields: ["id": .string(id)])
         try await change.perform(confirmation, at: portal, as: common.output, in: context)
     }
 }

@@ -32,7 +32,7 @@ struct PatternList: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let patterns: [PatternView] = try await portal.list("patterns")
+        let patterns = try await portal.list(PatternEndpoints.patterns)
         let list = try BodyList("patterns", patterns, columns: ["PATTERN", "TITLE", "FROM"], empty: "no patterns") {
             [$0.name, $0.title, $0.isBuiltIn ? "Myelin" : "platform team"]
         }
@@ -58,7 +58,7 @@ struct PatternShow: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let view: Verbatim<PatternView> = try await portal.call(PortalCall(.get, "patterns", pattern))
+        let view = try await portal.verbatim(PortalCall(PatternEndpoints.pattern, pattern))
         guard let save else { return try context.show(view, as: common.output) }
         guard !FileManager.default.fileExists(atPath: save) else { throw Failure("\(save) exists already") }
         let files = view.value.files ?? [:]
@@ -99,7 +99,7 @@ struct PatternAdd: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let body = PatternFolder(files: try texts())
-        let view: Verbatim<PatternView> = try await portal.call(PortalCall(.put, "patterns", pattern, body: body))
+        let view = try await portal.verbatim(PortalCall(PatternEndpoints.putPattern, pattern, body: body))
         try context.show(Sentence("saved pattern \(pattern)", view.document), as: common.output)
     }
 
@@ -142,7 +142,8 @@ struct PatternRemove: ParsableCommand, PortalCommand {
         let removal = Destruction(
             verb: "remove", subject: "pattern \(pattern)", name: pattern,
             loss: "Teams keep what they made from \(pattern), but cannot download its files any more.",
-            existing: PortalCall(.get, "patterns", pattern), call: PortalCall(.delete, "patterns", pattern))
+            existing: PortalCall(PatternEndpoints.pattern, pattern),
+            call: PortalCall(PatternEndpoints.removePattern, pattern))
         try await removal.perform(confirmation, at: portal, as: common.output, in: context)
     }
 }

@@ -31,7 +31,7 @@ struct ProjectOptions: ParsableArguments {
     func download(from portal: PortalSession) async throws {
         let name = try name()
         let archive = try await portal.success(
-            of: PortalCall(.get, "tenants", name.tenant, "projects", name.name, "archive", query: environment.query))
+            of: PortalCall(PatternEndpoints.projectArchive, name.tenant, name.name, query: environment.query))
         do {
             try Data(archive.body).write(to: URL(filePath: path), options: .withoutOverwriting)
         } catch {
@@ -79,11 +79,11 @@ struct PatternUse: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let name = try project.name()
-        let steps = ["tenants", name.tenant, "patterns", pattern] + (validateOnly ? ["check"] : [])
+        let endpoint = validateOnly ? PatternEndpoints.planProject : PatternEndpoints.createProject
         let body = NewProject(
             name: name.name, environment: project.environment.environment, from: try await sources(at: portal),
             purpose: purpose, masked: masked ? true : nil)
-        let view: Verbatim<ProjectView> = try await portal.call(PortalCall(.post, steps, query: [], body: body))
+        let view = try await portal.verbatim(PortalCall(endpoint, name.tenant, pattern, body: body))
         // The key comes first, because the portal does not give it again if the download fails.
         try context.show(view, as: common.output)
         guard !validateOnly else { return }
@@ -100,7 +100,7 @@ struct PatternUse: ParsableCommand, PortalCommand {
     /// A name without a role is for the pattern's only role.
     private func sources(at portal: PortalSession) async throws -> [String: String]? {
         guard !from.isEmpty else { return nil }
-        let view: Verbatim<PatternView> = try await portal.call(PortalCall(.get, "patterns", pattern))
+        let view = try await portal.verbatim(PortalCall(PatternEndpoints.pattern, pattern))
         guard let roles = view.value.roles, !roles.isEmpty else {
             throw Failure("pattern \(pattern) cannot start from an existing topic")
         }
@@ -147,7 +147,7 @@ struct PatternProjects: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let projects: [ProjectView] = try await portal.list("tenants", tenant, "projects")
+        let projects = try await portal.list(PatternEndpoints.projects, tenant)
         let list = try BodyList(
             "projects", projects, columns: ["PROJECT", "PATTERN", "CLUSTER"],
             empty: "no projects; make one: myelin pattern use PATTERN \(tenant.printable).NAME"

@@ -25,8 +25,8 @@ struct RankingCommand: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let query = [("environment", environment.environment), ("by", by), ("limit", "\(limit)")]
-        let topics: List<ImportantTopic> = try await portal.call(PortalCall(.get, ["important-topics"], query: query))
+        let query: KeyValuePairs = ["environment": environment.environment, "by": by, "limit": "\(limit)"]
+        let topics = try await portal.call(PortalCall(PlatformEndpoints.importantTopics, query: query))
         try context.show(RankingReport(topics: topics.items), as: common.output)
     }
 }

@@ -22,8 +22,8 @@ struct RisksCommand: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let risks: [RiskView] = try await portal.list(
-            "risks", query: ["environment": environment.environment, "kind": kind])
+        let risks = try await portal.list(
+            PlatformEndpoints.risks, query: ["environment": environment.environment, "kind": kind])
         try context.show(RisksReport(risks: risks), as: common.output)
     }
 }

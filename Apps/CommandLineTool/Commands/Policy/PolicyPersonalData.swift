@@ -27,8 +27,9 @@ struct PolicyPersonalData: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let edit = residency.map { PersonalDataRuleEdit(residency: $0.lowercased() == "none" ? "" : $0) }
         let call =
-            edit.map { PortalCall(.put, "personal-data-rule", body: $0) } ?? PortalCall(.get, "personal-data-rule")
-        let rule = try await portal.call(call, as: PersonalDataRuleView.self)
+            edit.map { PortalCall(ResidencyEndpoints.setPersonalDataRule, body: $0) }
+            ?? PortalCall(ResidencyEndpoints.personalDataRule)
+        let rule = try await portal.call(call)
         var text =
             rule.residency.map { "personal data needs a residency" + ($0 == "*" ? "" : " within \($0)") }
             ?? "personal data needs no residency"

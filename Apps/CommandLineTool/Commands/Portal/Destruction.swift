@@ -12,9 +12,9 @@ struct Destruction {
     /// What will be lost, in a sentence.
     let loss: String
     /// A call that fails if the thing does not exist.
-    let existing: PortalCall
+    let existing: any PortalRequest
     /// The call that deletes it.
-    let call: PortalCall
+    let call: any PortalRequest
 
     func perform(
         _ confirmation: ConfirmationOptions, at portal: PortalSession, as format: OutputFormat,

@@ -12,11 +12,12 @@ struct MoveOptions: ParsableArguments {
     @Option(help: ArgumentHelp("The tenant that gets it.", valueName: "tenant"), completion: .tenants)
     var to: String
 
-    func move(_ kind: String, query: KeyValuePairs<String, String?> = [:], at portal: PortalSession) async throws
+    func move(
+        _ endpoint: Endpoint<Adoption, Moved>, query: KeyValuePairs<String, String?> = [:], at portal: PortalSession
+    ) async throws
         -> Sentence
     {
-        let moved: Moved = try await portal.call(
-            PortalCall(.put, kind, name, "owner", query: query, body: Adoption(tenant: to)))
+        let moved = try await portal.call(PortalCall(endpoint, name, query: query, body: Adoption(tenant: to)))
         let advice = moved.name == name ? "" : "; it needs a key: myelin app rotate \(moved.name)"
         return Sentence(
             "\(moved.name) belongs to \(moved.tenant)\(advice)",
@@ -27,10 +28,8 @@ struct MoveOptions: ParsableArguments {
 extension PortalSession {
     /// The applications that lose a topic if another tenant gets it.
     func applications(losing topic: String, in environment: String?) async throws -> [String] {
-        try await list(
-            "topics", topic, "owner", "applications", query: ["environment": environment], of: DependantView.self
-        )
-        .map(\.application)
+        try await list(TermsEndpoints.losingApplications, topic, query: ["environment": environment])
+            .map(\.application)
     }
 }
 
@@ -47,7 +46,7 @@ struct ProductMove: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let product: ProductView = try await portal.call(PortalCall(.get, "products", options.name))
+        let product = try await portal.call(PortalCall(ProductEndpoints.product, options.name))
         var users: Set<String> = []
         for topic in product.topics where product.tenant != options.to.lowercased() {
             users.formUnion(try await portal.applications(losing: topic, in: product.environment))
@@ -58,7 +57,7 @@ struct ProductMove: ParsableCommand, PortalCommand {
         let change = PortalChange(
             verb: ("give", "gave"), object: "\(product.name) to \(options.to)",
             consequences: users.isEmpty ? [] : [loss],
-            call: PortalCall(.put, "products", options.name, "owner", body: Adoption(tenant: options.to)),
+            call: PortalCall(TermsEndpoints.moveProduct, options.name, body: Adoption(tenant: options.to)),
             fields: ["name": .string(product.name), "tenant": .string(options.to.lowercased())])
         try await change.perform(confirmation, at: portal, as: common.output, in: context)
     }
@@ -78,7 +77,8 @@ struct ApplicationMove: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         try context.show(
-            try await options.move("applications", query: environment.query, at: portal), as: common.output)
+            try await options.move(TermsEndpoints.moveApplication, query: environment.query, at: portal),
+            as: common.output)
     }
 }
 
@@ -94,6 +94,6 @@ struct UseCaseMove: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        try context.show(try await options.move("use-cases", at: portal), as: common.output)
+        try context.show(try await options.move(TermsEndpoints.moveUseCase, at: portal), as: common.output)
     }
 }

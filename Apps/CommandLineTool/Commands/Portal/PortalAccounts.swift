@@ -56,9 +56,11 @@ struct PortalAccounts: ParsableCommand, PortalCommand {
             (dismissPrivacy, AccountEdit(isPrivacyOfficer: false)),
         ]
         for (emails, edit) in edits {
-            for email in emails { try await portal.perform(PortalCall(.patch, "accounts", email, body: edit)) }
+            for email in emails {
+                try await portal.perform(PortalCall(AccountEndpoints.editAccount, email, body: edit))
+            }
         }
-        let accounts: [AccountView] = try await portal.list("accounts", query: ["search": search])
+        let accounts = try await portal.list(AccountEndpoints.accounts, query: ["search": search])
         try context.show(AccountListReport(accounts: accounts), as: common.output)
     }
 }
@@ -114,7 +116,7 @@ struct PortalDeleteAccount: ParsableCommand, PortalCommand {
         try await PortalChange(
             verb: ("delete", "deleted"), object: "account \(email)",
             consequences: ["The tokens, roles and invitations of \(email) are deleted permanently."],
-            call: PortalCall(.delete, "accounts", email), fields: ["email": .string(email)]
+            call: PortalCall(AccountEndpoints.deleteAccount, email), fields: ["email": .string(email)]
         ).perform(confirmation, at: portal, as: common.output, in: context)
     }
 }
@@ -145,7 +147,7 @@ struct PortalChangePassword: ParsableCommand, PortalCommand {
         let change = PasswordChange(
             oldPassword: try context.password("Old password", from: oldPasswordFile),
             newPassword: try context.password("New password", from: passwordFile))
-        try await portal.perform(PortalCall(.put, "me", "password", body: change))
+        try await portal.perform(PortalCall(AccountEndpoints.changePassword, body: change))
         try context.show(Sentence("changed the password", ["changed": .boolean(true)]), as: common.output)
     }
 }

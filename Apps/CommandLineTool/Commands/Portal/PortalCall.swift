@@ -5,32 +5,56 @@ import PortalAPI
 import Text
 import Transport
 
-/// One call of the portal's API.
-struct PortalCall: Equatable, Sendable {
-    enum Method: String, Sendable { case get, post, patch, put, delete }
-
-    let method: Method
+/// A call of the portal's API, whatever its answer is.
+protocol PortalRequest: Sendable {
+    var operation: APIOperation { get }
     /// Below `/api/v1/`, with the query.
-    let path: String
+    var path: String { get }
+    var body: JSONValue? { get }
+}
+
+/// One call of an endpoint.
+struct PortalCall<Answer>: PortalRequest {
+    let operation: APIOperation
+    private let steps: [String]
+    private var query: [(String, String)] = []
     private(set) var body: JSONValue?
 
     /// - Parameters:
-    ///   - steps: Parts of the path; names may have any characters.
+    ///   - names: The values of the path's parameters, which may have any characters.
     ///   - query: Parameters, of which those without a value are left out.
-    init(_ method: Method, _ steps: String..., query: KeyValuePairs<String, String?> = [:], body: (any APIBody)? = nil)
-    {
-        self.init(method, steps, query: query.map { ($0.key, $0.value) }, body: body)
+    init<Body>(
+        _ endpoint: Endpoint<Body, Answer>, _ names: String..., query: KeyValuePairs<String, String?> = [:],
+        body: Body? = nil
+    ) {
+        self.init(endpoint, names: names, query: query, body: body)
     }
 
-    init(_ method: Method, _ steps: [String], query: [(name: String, value: String?)], body: (any APIBody)? = nil) {
-        self.method = method
-        let given = query.compactMap { name, value in value.map { (name, $0) } }
-        path = steps.map(\.formEncoded).joined(separator: "/") + (given.isEmpty ? "" : "?\(given.formEncoded)")
+    init<Body>(
+        _ endpoint: Endpoint<Body, Answer>, names: [String], query: KeyValuePairs<String, String?>, body: Body? = nil
+    ) {
+        let operation = endpoint.operation
+        precondition(names.count == operation.pathParameters.count, "\(operation.line) is called with \(names)")
+        var rest = names[...]
+        self.operation = operation
+        steps = operation.path.split(separator: "/").map { $0.hasPrefix("{") ? rest.removeFirst() : String($0) }
         do {
-            self.body = try body.map { try JSONValue(parsing: $0.json()) }
+            self.body = try (body as? any APIBody).map { try JSONValue(parsing: $0.json()) }
         } catch {
-            preconditionFailure("the body of \(path) is not JSON: \(error)")
+            preconditionFailure("the body of \(operation.line) is not JSON: \(error)")
         }
+        for (name, value) in query { add(name, value) }
+    }
+
+    var path: String {
+        steps.map(\.formEncoded).joined(separator: "/") + (query.isEmpty ? "" : "?\(query.formEncoded)")
+    }
+
+    /// The call with one more parameter in its query, unless `value` is nil.
+    func adding(_ name: String, _ value: String?) -> PortalCall {
+        var call = self
+        call.add(name, value)
+        return call
     }
 
     /// The call with more members in its body: the user's own words, which the portal checks and explains.
@@ -38,5 +62,13 @@ struct PortalCall: Equatable, Sendable {
         var call = self
         call.body = (body ?? [:]).adding(members)
         return call
+    }
+
+    func takes(_ parameter: String) -> Bool { operation.query.contains { $0.name == parameter } }
+
+    private mutating func add(_ name: String, _ value: String?) {
+        guard let value else { return }
+        precondition(takes(name), "\(operation.line) has no parameter '\(name)'")
+        query.append((name, value))
     }
 }

@@ -10,7 +10,7 @@ struct PortalChange {
     let object: String
     /// What the user has to agree to; empty if the change needs no confirmation.
     var consequences: [String] = []
-    let call: PortalCall
+    let call: any PortalRequest
     /// What the document says of the change, before its field `changed`.
     let fields: KeyValuePairs<String, JSONValue>
 
@@ -33,7 +33,7 @@ extension PortalSession {
     /// The tenant that the user has named, or else the only one that the account belongs to.
     func tenant(_ named: String?) async throws -> String {
         if let named { return named }
-        let names = try await call(PortalCall(.get, "me"), as: Me.self).tenants.map(\.tenant)
+        let names = try await call(PortalCall(AccountEndpoints.me)).tenants.map(\.tenant)
         guard names.count == 1 else {
             throw Failure.usage(
                 "name a tenant: you belong to \(names.isEmpty ? "none" : names.sorted().joined(separator: ", "))")

@@ -24,7 +24,7 @@ struct PortalAccount: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let holdings: HoldingsView = try await portal.call(PortalCall(.get, "accounts", email))
+        let holdings = try await portal.call(PortalCall(AccountEndpoints.holdings, email))
         try context.show(try HoldingsReport(holdings), as: common.output)
     }
 }
@@ -47,8 +47,8 @@ struct PortalTokens: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         // The list comes first, because one of these tokens may be the one that this tool uses.
-        let tokens: [TokenView] = try await portal.list("tokens")
-        for id in revoke { try await portal.perform(PortalCall(.delete, "tokens", id)) }
+        let tokens = try await portal.list(AccountEndpoints.tokens)
+        for id in revoke { try await portal.perform(PortalCall(AccountEndpoints.revokeToken, id)) }
         try context.show(try BodyList(tokens.filter { !revoke.contains($0.id) }), as: common.output)
     }
 }

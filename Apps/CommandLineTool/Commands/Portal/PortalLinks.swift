@@ -29,11 +29,11 @@ struct PortalInvite: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         if mail {
-            try await portal.perform(PortalCall(.post, "tenants", tenant, "members", email, "invitation", "mail"))
+            try await portal.perform(PortalCall(AccountEndpoints.mailInvitation, tenant, email))
             return try context.show(
                 Sentence("mailed the invitation to \(email)", ["mailed": true]), as: common.output)
         }
-        let link: NewLink = try await portal.call(PortalCall(.post, "tenants", tenant, "members", email, "invitation"))
+        let link = try await portal.call(PortalCall(AccountEndpoints.makeInvitationLink, tenant, email))
         try context.show(link.sentence, as: common.output)
     }
 }
@@ -52,8 +52,7 @@ struct PortalAccept: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let joined: Membership = try await portal.call(
-            PortalCall(.post, "me", "memberships", body: InvitationCode(code: link.code)))
+        let joined = try await portal.call(PortalCall(AccountEndpoints.accept, body: InvitationCode(code: link.code)))
         try context.show(
             Sentence(
                 "joined \(joined.tenant) as \(joined.role.rawValue)",
@@ -77,7 +76,7 @@ struct PortalPasswordLink: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let link: NewLink = try await portal.call(PortalCall(.post, "accounts", email, "password-link"))
+        let link = try await portal.call(PortalCall(AccountEndpoints.makePasswordLink, email))
         try context.show(link.sentence, as: common.output)
     }
 }
@@ -104,7 +103,7 @@ struct PortalResetPassword: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let reset = PasswordReset(
             code: link.code, newPassword: try context.password("New password", from: passwordFile))
-        try await portal.perform(PortalCall(.post, "password-resets", body: reset))
+        try await portal.perform(PortalCall(AccountEndpoints.resetPassword, body: reset))
         try context.show(Sentence("changed the password", ["changed": .boolean(true)]), as: common.output)
     }
 }
@@ -123,7 +122,8 @@ struct PortalForgotPassword: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        try await portal.perform(PortalCall(.post, "forgotten-passwords", body: ForgottenPassword(email: email)))
+        try await portal.perform(
+            PortalCall(AccountEndpoints.requestPasswordLink, body: ForgottenPassword(email: email)))
         try context.show(
             Sentence("if \(email) has an account with a password, the link is on its way", ["email": .string(email)]),
             as: common.output)
@@ -146,12 +146,12 @@ struct PortalProve: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         guard let link else {
-            try await portal.perform(PortalCall(.post, "me", "proof", "mail"))
+            try await portal.perform(PortalCall(AccountEndpoints.mailProofLink))
             return try context.show(
                 Sentence("mailed you a link; continue with: myelin portal prove LINK", ["isProved": false]),
                 as: common.output)
         }
-        try await portal.perform(PortalCall(.post, "me", "proof", body: InvitationCode(code: link.code)))
+        try await portal.perform(PortalCall(AccountEndpoints.prove, body: InvitationCode(code: link.code)))
         try context.show(Sentence("verified your address", ["isProved": true]), as: common.output)
     }
 }

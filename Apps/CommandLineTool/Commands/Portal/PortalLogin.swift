@@ -102,8 +102,7 @@ struct PortalRegister: ParsableCommand, ToolCommand {
         let (email, password) = try options.credentials(in: context)
         try await portal.perform(
             PortalCall(
-                .post, "accounts",
-                body: NewAccount(name: name ?? email, email: email, password: password)))
+                AccountEndpoints.register, body: NewAccount(name: name ?? email, email: email, password: password)))
         try await portal.logIn(email, password, options.connection, outputOptions, in: context)
     }
 }
@@ -143,8 +142,8 @@ extension PortalSession {
         _ email: String, _ password: String, label: String, expires: String? = nil, isReadOnly: Bool = false
     ) async throws -> String {
         let login = PortalAPI.Login(email: email, password: password, label: label, isReadOnly: isReadOnly ? true : nil)
-        let answer: NewToken = try await call(
-            PortalCall(.post, "tokens", body: login).adding(unchecked: ["expires": .optional(expires)]))
+        let answer = try await call(
+            PortalCall(AccountEndpoints.makeToken, body: login).adding(unchecked: ["expires": .optional(expires)]))
         return answer.token
     }
 

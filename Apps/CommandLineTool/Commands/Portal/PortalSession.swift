@@ -2,7 +2,7 @@
 
 import Foundation
 package import HTTPCalls
-import PortalAPI
+package import PortalAPI
 import Transport
 
 /// Requests to a portal in the name of one account.
@@ -41,67 +41,102 @@ package struct PortalSession: Sendable {
     /// Makes a call and decodes the response.
     ///
     /// - Throws: `Failure` with the portal's reason, if it refuses the call.
-    func call<Answer: Decodable>(_ call: PortalCall, as type: Answer.Type = Answer.self) async throws -> Answer {
-        try decode(try await success(of: call))
+    func call<Answer: Decodable>(_ call: PortalCall<Answer>) async throws -> Answer {
+        try await self.call(call, as: Answer.self)
+    }
+
+    /// Like `call`, and keeps the document for `--output json`.
+    func verbatim<Answer: Decodable>(_ call: PortalCall<Answer>) async throws -> Verbatim<Answer> {
+        try await self.call(call, as: Verbatim<Answer>.self)
+    }
+
+    /// Like `call`, for a command that reads the answer into a type of its own, or explains a refusal itself.
+    func call<Answer: Decodable>(
+        _ call: any PortalRequest, as type: Answer.Type, explaining: (ProblemDetails) -> Failure? = { _ in nil }
+    ) async throws -> Answer {
+        let answer = try await answer(to: call)
+        if let failure = answer.problem.flatMap(explaining) { throw failure }
+        return try decode(checked(answer, to: call))
     }
 
     /// Makes a call whose response has no content of interest.
-    func perform(_ call: PortalCall) async throws { _ = try await success(of: call) }
+    func perform(_ call: any PortalRequest) async throws { _ = try await success(of: call) }
 
     /// Like `perform`, for a change of which the readers of a product may get notice first.
     ///
     /// - Returns: What the portal says of its proposal; nil if it has made the change.
-    func performOrPropose(_ call: PortalCall) async throws -> String? {
+    func performOrPropose(_ call: any PortalRequest) async throws -> String? {
         let answer = try await answer(to: call)
-        guard let failure = Failure(answer, from: url, isKnown: token != nil) else { return nil }
-        let problem = try? JSONDecoder().decode(ProblemDetails.self, from: Data(answer.body))
-        guard let problem, problem.change != nil else { throw failure }
-        return problem.detail
+        if let problem = answer.problem, problem.change != nil { return problem.detail }
+        _ = try checked(answer, to: call)
+        return nil
     }
 
     /// Like `call`, but leaves the response as it is.
-    func success(of call: PortalCall) async throws -> HTTPResponse {
-        let answer = try await answer(to: call)
-        if let failure = Failure(answer, from: url, isKnown: token != nil) { throw failure }
-        return answer
+    func success(of call: any PortalRequest) async throws -> HTTPResponse {
+        try checked(await answer(to: call), to: call)
     }
 
     /// Like `call`, but returns nil if the resource does not exist or is hidden from the account.
-    func find<Answer: Decodable>(_ call: PortalCall, as type: Answer.Type = Answer.self) async throws -> Answer? {
+    func find<Answer: Decodable>(_ call: PortalCall<Answer>) async throws -> Answer? {
         let answer = try await answer(to: call)
-        if answer.status == 404, answer.isProblem { return nil }
-        guard let failure = Failure(answer, from: url, isKnown: token != nil) else { return try decode(answer) }
-        throw failure
+        if answer.problem?.status == 404 { return nil }
+        return try decode(checked(answer, to: call)) as Answer
     }
 
     /// Like `call`, but returns nil if the portal is too old to have the route.
-    func callIfServed<Answer: Decodable>(_ call: PortalCall, as type: Answer.Type = Answer.self) async throws -> Answer?
-    {
+    func callIfServed<Answer: Decodable>(_ call: PortalCall<Answer>) async throws -> Answer? {
         let answer = try await answer(to: call)
         if [404, 405].contains(answer.status) { return nil }
-        guard let failure = Failure(answer, from: url, isKnown: token != nil) else { return try decode(answer) }
-        throw failure
+        return try decode(checked(answer, to: call)) as Answer
     }
 
     /// Fetches all items of a list, page by page.
-    package func list<Item: Decodable>(
-        _ steps: String..., query: KeyValuePairs<String, String?> = [:], of type: Item.Type = Item.self
+    package func list<Item>(
+        _ endpoint: Endpoint<NoContent, List<Item>>, _ names: String..., query: KeyValuePairs<String, String?> = [:]
     ) async throws -> [Item] {
+        try await items(of: PortalCall(endpoint, names: names, query: query))
+    }
+
+    /// Like `list`, and keeps the documents for `--output json`.
+    func verbatimList<Item>(
+        _ endpoint: Endpoint<NoContent, List<Item>>, _ names: String..., query: KeyValuePairs<String, String?> = [:]
+    ) async throws -> [Verbatim<Item>] {
+        try await items(of: PortalCall(endpoint, names: names, query: query))
+    }
+
+    /// Like `list`, for a command that reads the items into a type of its own.
+    func items<Item: Decodable, Answer>(of list: PortalCall<Answer>) async throws -> [Item] {
+        let first = list.takes("limit") ? list.adding("limit", "500") : list
         var items: [Item] = []
         var cursor: String?
         repeat {
-            let part: PortalList<Item> = try await call(
-                PortalCall(
-                    .get, steps, query: query.map { ($0.key, $0.value) } + [("limit", "500"), ("cursor", cursor)]))
+            let part = try await call(first.adding("cursor", cursor), as: PortalList<Item>.self)
             items += part.items.compactMap(\.value)
-            cursor = part.next
+            cursor = first.takes("cursor") ? part.next : nil
         } while cursor != nil
         return items
     }
 
     /// The items of one call of a list, for lists that nobody reads to their end.
-    func firstPage<Item: Decodable>(_ call: PortalCall) async throws -> [Item] {
-        try await self.call(call, as: PortalList<Item>.self).items.compactMap(\.value)
+    func firstPage<Item>(_ call: PortalCall<List<Item>>) async throws -> [Verbatim<Item>] {
+        try await self.call(call, as: PortalList<Verbatim<Item>>.self).items.compactMap(\.value)
+    }
+
+    /// Returns a successful response, and throws the `Failure` of any other.
+    private func checked(_ answer: HTTPResponse, to call: any PortalRequest) throws -> HTTPResponse {
+        guard !(200..<300).contains(answer.status) else { return answer }
+        guard let problem = answer.problem else {
+            throw Failure(
+                "\(url) answers with status \(answer.status), as no portal does", advice: ["Name yours: --portal URL"])
+        }
+        // A wrong password is 401, too.
+        if answer.status == 401, call.operation.access != .anybody {
+            throw Failure(
+                token != nil ? "the token is not valid at \(url)" : "the portal at \(url) requires a login",
+                advice: ["Log in: myelin portal login \(url)", "In a pipeline: set MYELIN_TOKEN"])
+        }
+        throw Failure(problem.detail, advice: problem.validValue.map { ["A valid value: \($0)"] } ?? [])
     }
 
     private func decode<Answer: Decodable>(_ answer: HTTPResponse) throws -> Answer {
@@ -117,23 +152,22 @@ package struct PortalSession: Sendable {
         }
     }
 
-    /// The idempotency key makes the client's repeat of a change safe. It covers what an account changes in the
-    /// portal's rows, but not a sign-in, a record that is written to a topic, or a test message.
-    private func answer(to call: PortalCall) async throws -> HTTPResponse {
+    private func answer(to call: any PortalRequest) async throws -> HTTPResponse {
         var headers = ["accept": "application/json"]
         headers["authorization"] = token.map { "Bearer \($0)" }
         if call.body != nil { headers["content-type"] = "application/json" }
-        if call.method != .get { headers["idempotency-key"] = UUID().uuidString }
-        let route = call.path.prefix { $0 != "?" }
-        let isCovered = call.method != .post || token != nil && !["/records", "/test"].contains(where: route.hasSuffix)
+        let retry = call.operation.retry
+        if retry.takesKey { headers["idempotency-key"] = UUID().uuidString }
+        // A portal of an earlier release ignores the key of a request that may run at most once.
+        let mayRepeat = retry != .unprotected && retry != .atMostOnce
         try Task.checkCancellation()
         guard let location = HTTPLocation("\(url)/api/v1/\(call.path)") else {
             preconditionFailure("'\(call.path)' is not a valid path")
         }
         do {
             return try await client.send(
-                call.method.rawValue.uppercased(), location, headers: headers,
-                body: Array((call.body?.jsonLine ?? "").utf8), isIdempotent: isCovered)
+                call.operation.method.name, location, headers: headers,
+                body: Array((call.body?.jsonLine ?? "").utf8), isIdempotent: mayRepeat)
         } catch is CancellationError {
             throw CancellationError()
         } catch let fault as HTTPClientFault {
@@ -157,28 +191,8 @@ private struct PortalList<Item: Decodable>: Decodable {
 }
 
 extension HTTPResponse {
-    fileprivate var isProblem: Bool { contentType.hasPrefix("application/problem+json") }
-}
-
-extension Failure {
-    /// Returns nil for a successful response.
-    ///
-    /// - Parameter isKnown: Whether the request carried a token.
-    fileprivate init?(_ answer: HTTPResponse, from url: String, isKnown: Bool) {
-        guard !(200..<300).contains(answer.status) else { return nil }
-        guard answer.isProblem, let problem = try? JSONDecoder().decode(ProblemDetails.self, from: Data(answer.body))
-        else {
-            self.init(
-                "\(url) answers with status \(answer.status), as no portal does", advice: ["Name yours: --portal URL"])
-            return
-        }
-        // A wrong password is 401, too.
-        if answer.status == 401, problem.detail.contains("token") {
-            self.init(
-                isKnown ? "the token is not valid at \(url)" : "the portal at \(url) requires a login",
-                advice: ["Log in: myelin portal login \(url)", "In a pipeline: set MYELIN_TOKEN"])
-        } else {
-            self.init(problem.detail, advice: problem.validValue.map { ["A valid value: \($0)"] } ?? [])
-        }
+    fileprivate var problem: ProblemDetails? {
+        guard contentType.hasPrefix("application/problem+json") else { return nil }
+        return try? JSONDecoder().decode(ProblemDetails.self, from: Data(body))
     }
 }

@@ -10,8 +10,10 @@ struct PortalTopicArgument: ParsableArguments {
 
     @OptionGroup var environment: EnvironmentOptions
 
-    /// - Parameter steps: The path below the topic.
-    func call(_ method: PortalCall.Method, _ steps: String..., body: (any APIBody)? = nil) -> PortalCall {
-        PortalCall(method, ["topics", name] + steps, query: [("environment", environment.environment)], body: body)
+    /// - Parameter names: The path's parameters behind the topic.
+    func call<Body, Answer>(_ endpoint: Endpoint<Body, Answer>, _ names: String..., body: Body? = nil) -> PortalCall<
+        Answer
+    > {
+        PortalCall(endpoint, names: [name] + names, query: environment.query, body: body)
     }
 }

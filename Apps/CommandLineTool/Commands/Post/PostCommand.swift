@@ -57,7 +57,7 @@ struct PostList: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let call = PortalCall(
-            .get, "posts",
+            CommunityEndpoints.posts,
             query: [
                 "kind": kind?.rawValue, "show": show, "about": about?.kind.rawValue, "name": about?.name,
                 "environment": environment.environment, "limit": "\(limit)",
@@ -82,7 +82,7 @@ struct PostShow: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let found: Verbatim<PostView> = try await portal.call(PortalCall(.get, "posts", post))
+        let found = try await portal.verbatim(PortalCall(CommunityEndpoints.post, post))
         try context.show(found, as: common.output)
     }
 }
@@ -108,7 +108,7 @@ struct PostFollow: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         try await portal.perform(
             PortalCall(
-                stop ? .delete : .put, "me", "follows", thing.kind.rawValue, thing.name,
+                stop ? CommunityEndpoints.unfollow : CommunityEndpoints.follow, thing.kind.rawValue, thing.name,
                 query: ["environment": environment.environment]))
         let sentence = Sentence(
             "\(stop ? "no longer following" : "following") \(thing.kind.noun) \(thing.name)",
@@ -130,7 +130,8 @@ struct PostFollowing: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let listing = Listing<ThingBody>(
-            name: "follows", rows: try await portal.list("me", "follows"), whenEmpty: "you follow nothing")
+            name: "follows", rows: try await portal.verbatimList(CommunityEndpoints.follows),
+            whenEmpty: "you follow nothing")
         try context.show(listing, as: common.output)
     }
 }

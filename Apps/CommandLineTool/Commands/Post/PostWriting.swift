@@ -74,7 +74,7 @@ struct PostCreate: ParsableCommand, PortalCommand {
             kind: kind, title: title, body: try text.requiredText(in: context),
             about: about.map { ThingBody(Reference($0.kind, $0.name, in: environment.environment)) },
             startsAt: try event.moment(), place: event.place)
-        let post: Verbatim<PostView> = try await portal.call(PortalCall(.post, "posts", body: new))
+        let post = try await portal.verbatim(PortalCall(CommunityEndpoints.createPost, body: new))
         try context.show(Sentence("posted \(portal.url)/posts/\(post.id)", post.document), as: common.output)
     }
 }
@@ -110,13 +110,12 @@ struct PostEditCommand: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         if let reply {
             let new = ReplyText(body: try text.requiredText(in: context))
-            let changed: Verbatim<ReplyView> = try await portal.call(
-                PortalCall(.patch, "posts", post, "replies", reply, body: new))
+            let changed = try await portal.verbatim(PortalCall(CommunityEndpoints.editReply, post, reply, body: new))
             return try context.show(Sentence("changed reply \(reply)", changed.document), as: common.output)
         }
         let new = PostChange(
             title: title, body: try text.text(in: context), startsAt: try event.moment(), place: event.place)
-        let changed: Verbatim<PostView> = try await portal.call(PortalCall(.patch, "posts", post, body: new))
+        let changed = try await portal.verbatim(PortalCall(CommunityEndpoints.editPost, post, body: new))
         try context.show(Sentence("changed post \(post)", changed.document), as: common.output)
     }
 }
@@ -144,8 +143,9 @@ struct PostDelete: ParsableCommand, PortalCommand {
             verb: "delete", subject: reply.map { "reply \($0)" } ?? "post \(post)", name: reply ?? post,
             loss: reply == nil
                 ? "The post and all its replies are deleted permanently." : "The reply is deleted permanently.",
-            existing: PortalCall(.get, "posts", post),
-            call: PortalCall(.delete, ["posts", post] + (reply.map { ["replies", $0] } ?? []), query: []))
+            existing: PortalCall(CommunityEndpoints.post, post),
+            call: reply.map { PortalCall(CommunityEndpoints.deleteReply, post, $0) }
+                ?? PortalCall(CommunityEndpoints.deletePost, post))
         try await destruction.perform(confirmation, at: portal, as: common.output, in: context)
     }
 }
@@ -167,7 +167,7 @@ struct PostReplyCommand: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let new = ReplyText(body: try text.requiredText(in: context))
-        let reply: Verbatim<ReplyView> = try await portal.call(PortalCall(.post, "posts", post, "replies", body: new))
+        let reply = try await portal.verbatim(PortalCall(CommunityEndpoints.reply, post, body: new))
         try context.show(Sentence("wrote reply \(reply.id)", reply.document), as: common.output)
     }
 }
@@ -197,8 +197,11 @@ struct PostAccept: ParsableCommand, PortalCommand {
     }
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        try await portal.perform(
-            PortalCall(none ? .delete : .post, "posts", post, "accept", body: reply.map { AcceptedAnswer(reply: $0) }))
+        if let reply {
+            try await portal.perform(PortalCall(CommunityEndpoints.accept, post, body: AcceptedAnswer(reply: reply)))
+        } else {
+            try await portal.perform(PortalCall(CommunityEndpoints.unaccept, post))
+        }
         let sentence = Sentence(
             reply.map { "accepted reply \($0)" } ?? "post \(post) has no accepted answer",
             ["id": .string(post), "accepted": reply.map(JSONValue.string) ?? .null])
@@ -227,8 +230,8 @@ struct PostModerate: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let call = PortalCall(.post, "posts", post, "moderate", body: Moderation(pinned: pinned, hidden: hidden))
-        let changed: Verbatim<PostView> = try await portal.call(call)
+        let call = PortalCall(CommunityEndpoints.moderate, post, body: Moderation(pinned: pinned, hidden: hidden))
+        let changed = try await portal.verbatim(call)
         let text = "post \(post) is \(changed.pinned ? "" : "not ")pinned and \(changed.hidden ? "" : "not ")hidden"
         try context.show(Sentence(text, changed.document), as: common.output)
     }

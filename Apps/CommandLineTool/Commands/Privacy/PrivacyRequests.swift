@@ -45,7 +45,7 @@ struct PrivacyOptions: ParsableArguments {
             kind: kind, subjects: given.keys, reference: reference, due: due.flatMap { Moment($0) },
             isEverywhere: everywhere)
         guard try await agree(wish) else { return }
-        let made: PrivacyItem = try await portal.call(PortalCall(.post, "privacy-requests", body: wish))
+        let made = try await portal.call(PortalCall(PrivacyEndpoints.open, body: wish))
         try await portal.show(privacyRequest: made.id, waiting: wait, of: given, as: format, in: context)
     }
 }
@@ -101,8 +101,7 @@ struct PrivacyErase: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         try await request.make(.erase, at: portal, as: common.output, in: context) { wish in
-            let checked: Verbatim<PrivacyItem> = try await portal.call(
-                PortalCall(.post, "privacy-requests", "check", body: wish))
+            let checked = try await portal.verbatim(PortalCall(PrivacyEndpoints.check, body: wish))
             let extent = "the records of \(checked.value.people) from all topics in all environments"
             if confirmation.validateOnly {
                 try context.show(Sentence("would erase \(extent)", checked.document), as: common.output)
@@ -131,7 +130,7 @@ struct PrivacyRepeat: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        try await portal.perform(PortalCall(.post, "privacy-requests", id, "repeat"))
+        try await portal.perform(PortalCall(PrivacyEndpoints.runAgain, id))
         try await portal.show(privacyRequest: id, waiting: wait, as: common.output, in: context)
     }
 }
@@ -156,7 +155,7 @@ struct PrivacyClose: ParsableCommand, PortalCommand {
             consequences: [
                 "Request \(id) ends as it is, and cannot be repeated. Erasures that it has ordered continue."
             ],
-            call: PortalCall(.post, "privacy-requests", id, "close"), fields: ["id": .string(id)]
+            call: PortalCall(PrivacyEndpoints.close, id), fields: ["id": .string(id)]
         ).perform(confirmation, at: portal, as: common.output, in: context)
     }
 }

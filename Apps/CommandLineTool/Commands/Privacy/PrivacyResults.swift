@@ -24,7 +24,7 @@ struct PrivacyList: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let requests: [PrivacyItem] = try await portal.list("privacy-requests", query: ["state": state])
+        let requests = try await portal.list(PrivacyEndpoints.list, query: ["state": state])
         let list = try BodyList(
             "requests", requests, columns: ["REQUEST", "KIND", "PEOPLE", "FOUND", "STATE", "DUE", "REFERENCE"],
             empty: "no privacy requests"
@@ -75,8 +75,7 @@ struct PrivacyReport: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let report: Verbatim<PrivacyReportView> = try await portal.call(
-            PortalCall(.get, "privacy-requests", id, "report"))
+        let report = try await portal.verbatim(PortalCall(PrivacyEndpoints.report, id))
         try context.show(report, as: common.output)
     }
 }
@@ -106,7 +105,7 @@ struct PrivacyDownload: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         var portal = portal
         (portal.client.milliseconds, portal.client.bodyByteCountMax) = (Self.milliseconds, Self.byteCountMax)
-        let lines = try await portal.success(of: PortalCall(.get, "privacy-requests", id, "export")).body
+        let lines = try await portal.success(of: PortalCall(PrivacyEndpoints.export, id)).body
         try WholeFile.write(String(decoding: lines, as: UTF8.self), to: path)
         let count = Int64(lines.count { $0 == UInt8(ascii: "\n") })
         let document: JSONValue = ["path": .string(path), "lineCount": .integer(count)]
@@ -150,7 +149,7 @@ struct PrivacyAudit: ParsableCommand, PortalCommand {
                 "user": user, "resource": resource, "action": action, "since": since, "cursor": cursor,
                 "environment": environment.environment, "limit": "\(min(500, limit - records.count))",
             ]
-            let page: List<AuditRecordView> = try await portal.call(PortalCall(.get, "audit", query: query))
+            let page = try await portal.call(PortalCall(PlatformEndpoints.audit, query: query))
             (records, cursor) = (records + page.items, page.next)
         } while cursor != nil && records.count < limit
         let list = try BodyList(
@@ -166,16 +165,16 @@ extension PortalSession {
         privacyRequest id: String, waiting: Bool, of given: GivenSubjects = GivenSubjects(), as format: OutputFormat,
         in context: CommandEnvironment
     ) async throws {
-        var request: Verbatim<PrivacyItem> = try await call(PortalCall(.get, "privacy-requests", id))
+        var request = try await verbatim(PortalCall(PrivacyEndpoints.request, id))
         var told: Set<String> = []
         while waiting, request.state == .running {
             try await Task.sleep(for: .milliseconds(500))
-            request = try await call(PortalCall(.get, "privacy-requests", id))
+            request = try await verbatim(PortalCall(PrivacyEndpoints.request, id))
             for line in request.progress?.awaited ?? [] where told.insert(line).inserted {
                 context.console.note(line.printable)
             }
         }
-        let places: [Verbatim<PrivacyPlaceItem>] = try await list("privacy-requests", id, "places")
+        let places = try await verbatimList(PrivacyEndpoints.places, id)
         try context.show(PrivacyRequestReport(request: request, places: places), as: format)
         given.tell(notFound: request.notFound, in: context)
         guard waiting, request.state != .done else { return }

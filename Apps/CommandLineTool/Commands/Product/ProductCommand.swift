@@ -48,8 +48,8 @@ struct ProductList: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let products: [ProductView] = try await portal.list(
-            "products", query: ["search": search, "domain": domain, "tenant": tenant, "state": state])
+        let products = try await portal.list(
+            ProductEndpoints.products, query: ["search": search, "domain": domain, "tenant": tenant, "state": state])
         try context.show(ProductListReport(products: products), as: common.output)
     }
 }
@@ -84,7 +84,7 @@ struct ProductDescribe: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let report = ProductReport(product: try await portal.call(PortalCall(.get, "products", product)))
+        let report = ProductReport(product: try await portal.call(PortalCall(ProductEndpoints.product, product)))
         try context.show(report, as: common.output)
     }
 }

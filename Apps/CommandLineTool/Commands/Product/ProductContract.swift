@@ -29,7 +29,7 @@ struct ProductExport: ParsableCommand, ToolCommand {
 
     func run(in context: CommandEnvironment) async throws {
         let portal = try portalOptions.session(connection, in: context)
-        let call = PortalCall(.get, "products", product, "contract", query: ["format": format.rawValue])
+        let call = PortalCall(ContractEndpoints.contract, product, query: ["format": format.rawValue])
         try context.console.write(try await portal.success(of: call).body)
     }
 }
@@ -60,28 +60,29 @@ struct ProductImport: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let contract = try TextFile(file, in: context)
-        var plan = try await send(contract, to: ["contracts", "check"], at: portal)
+        var plan = try await send(contract, to: ContractEndpoints.planImport, at: portal)
         if !confirmation.validateOnly, !plan.changes.isEmpty {
             try context.confirm(plan.lines(on: context.terminal), "Continue?", unless: confirmation.yes)
-            plan = try await send(contract, to: ["contracts"], at: portal)
+            plan = try await send(contract, to: ContractEndpoints.importContract, at: portal)
         }
         try context.show(plan, as: common.output)
     }
 
-    private func send(_ contract: TextFile, to path: [String], at portal: PortalSession) async throws
+    private func send(
+        _ contract: TextFile, to endpoint: Endpoint<ContractImport, ContractPlanView>, at portal: PortalSession
+    ) async throws
         -> Verbatim<ContractPlanView>
     {
         let body = ContractImport(
             contract: contract.text + "\n", tenant: tenant, sharesRestricted: sharesRestricted ? true : nil)
-        do {
-            return try await portal.call(
-                PortalCall(.post, path, query: [("environment", environment.environment)], body: body))
-        } catch let failure as Failure where failure.message.hasPrefix("'contract' ") {
-            // Editors and pipelines link `file:line`.
-            let cause = failure.message.trimmingPrefix("'contract'")
-            throw Failure.usage("\(contract.name):\(cause.trimmingPrefix(" line "))")
-        } catch let failure as Failure where tenant == nil && failure.message.hasPrefix("there is no tenant ") {
-            throw Failure.usage(
+        let call = PortalCall(endpoint, query: environment.query, body: body)
+        return try await portal.call(call, as: Verbatim<ContractPlanView>.self) { problem in
+            if problem.field == "contract", let rule = problem.rule {
+                // Editors and pipelines link `file:line`.
+                return .usage("\(contract.name):\(" \(rule)".trimmingPrefix(" line "))")
+            }
+            guard tenant == nil, problem.code == .notFound, problem.resource == "tenant" else { return nil }
+            return .usage(
                 "you are not a member of the tenant that \(contract.name) names",
                 advice: ["To import it into a tenant of yours, add --tenant NAME"])
         }

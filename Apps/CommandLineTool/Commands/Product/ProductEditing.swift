@@ -66,7 +66,7 @@ struct ProductCreate: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let tenant = String(options.product.prefix { $0 != "." })
         let call = PortalCall(
-            .post, "tenants", tenant, "products", query: environment.query,
+            ProductEndpoints.createProduct, tenant, query: environment.query,
             body: NewProduct(name: options.product, options.edit))
         try context.show(Sentence(try await portal.call(call)), as: common.output)
     }
@@ -96,8 +96,8 @@ struct ProductUpdate: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         var edit = options.edit
         (edit.sharesRestricted, edit.environment) = (shareRestricted, environment)
-        let product: ProductState = try await portal.call(
-            PortalCall(.patch, "products", options.product, body: ProductChange(edit)))
+        let product = try await portal.call(
+            PortalCall(ProductEndpoints.editProduct, options.product, body: ProductChange(edit)))
         let sentence = Sentence("changed product \(product.name)", Sentence(product).document)
         try context.show(sentence, as: common.output)
     }
@@ -120,7 +120,8 @@ struct ProductDelete: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let deletion = Destruction(
             verb: "delete", subject: "product \(product)", name: product, loss: "This deletes the draft \(product).",
-            existing: PortalCall(.get, "products", product), call: PortalCall(.delete, "products", product))
+            existing: PortalCall(ProductEndpoints.product, product),
+            call: PortalCall(ProductEndpoints.deleteProduct, product))
         try await deletion.perform(confirmation, at: portal, as: common.output, in: context)
     }
 }

@@ -19,7 +19,7 @@ struct ProductPublish: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let call = PortalCall(.post, "products", product, "publish")
+        let call = PortalCall(ProductEndpoints.publishProduct, product)
         try context.show(Sentence(try await portal.call(call)), as: common.output)
     }
 }
@@ -53,8 +53,8 @@ struct ProductAccess: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let wish = ProductAccessWish(application: application.orMe, purpose: purpose, masked: masked ? true : nil)
-        let state: RequestState = try await portal.call(
-            PortalCall(.post, "products", product, "access", body: wish)
+        let state = try await portal.call(
+            PortalCall(ProductEndpoints.requestProduct, product, body: wish)
                 .adding(unchecked: ["expires": .optional(expires)]))
         try context.show(RequestStateReport(requests: [state]), as: common.output)
     }
@@ -82,7 +82,7 @@ struct ProductDeprecate: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let call = PortalCall(.post, "products", product, "deprecate")
+        let call = PortalCall(ProductEndpoints.deprecateProduct, product)
             .adding(unchecked: ["until": .string(until), "successor": .optional(successor)])
         try context.show(Sentence(try await portal.call(call)), as: common.output)
     }
@@ -106,7 +106,8 @@ struct ProductRetire: ParsableCommand, PortalCommand {
         let retirement = Destruction(
             verb: "retire", subject: "product \(product)", name: product,
             loss: "This ends all access to the product \(product), and it cannot be published again.",
-            existing: PortalCall(.get, "products", product), call: PortalCall(.post, "products", product, "retire"))
+            existing: PortalCall(ProductEndpoints.product, product),
+            call: PortalCall(ProductEndpoints.retireProduct, product))
         try await retirement.perform(confirmation, at: portal, as: common.output, in: context)
     }
 }
@@ -133,10 +134,12 @@ struct ProductGateCommand: ParsableCommand, PortalCommand {
         let wanted = factors.flatMap { $0.lowercased().split(separator: ",") }.map(String.init)
         let call =
             factors.isEmpty
-            ? PortalCall(.get, "product-gate")
-            : PortalCall(.put, "product-gate").adding(unchecked: ["factors": .strings(wanted == ["none"] ? [] : wanted)]
+            ? PortalCall(ProductEndpoints.gate)
+            : PortalCall(ProductEndpoints.setGate).adding(unchecked: [
+                "factors": .strings(wanted == ["none"] ? [] : wanted)
+            ]
             )
-        let needed = try await portal.call(call, as: GateView.self).factors.map(\.rawValue)
+        let needed = try await portal.call(call).factors.map(\.rawValue)
         let text = needed.isEmpty ? "publishing needs no factor" : "publishing needs: \(needed.joined(separator: ", "))"
         try context.show(Sentence(text, ["factors": .strings(needed)]), as: common.output)
     }

@@ -19,7 +19,7 @@ struct ProductTermsCommand: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let terms: Verbatim<TermsView> = try await portal.call(PortalCall(.get, "products", product, "terms"))
+        let terms = try await portal.verbatim(PortalCall(TermsEndpoints.terms, product))
         try context.show(terms, as: common.output)
     }
 }
@@ -69,7 +69,7 @@ struct ProductHistory: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let events: [TermsEntryView] = try await portal.list("products", product, "history")
+        let events = try await portal.list(TermsEndpoints.history, product)
         let report = try BodyList(
             "events", events, columns: ["AT", "EVENT", "VERSION", "BY", "WHAT"], empty: "no terms"
         ) {
@@ -106,8 +106,7 @@ struct ProductAnnounce: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let wish = ChangeAnnouncement(reason: reason, now: now)
-        let done: AnnouncedChange = try await portal.call(
-            PortalCall(.post, "products", product, "changes", change, "announce", body: wish))
+        let done = try await portal.call(PortalCall(TermsEndpoints.announce, product, change, body: wish))
         let text = now ? "made change \(done.id)" : "change \(done.id) takes effect at \(done.due?.text ?? "")"
         try context.show(Sentence(text, ["id": .string(done.id), "due": .optional(done.due?.text)]), as: common.output)
     }
@@ -130,7 +129,7 @@ struct ProductWithdraw: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        try await portal.perform(PortalCall(.delete, "products", product, "changes", change))
+        try await portal.perform(PortalCall(TermsEndpoints.withdraw, product, change))
         try context.show(Sentence("withdrew change \(change)", ["id": .string(change)]), as: common.output)
     }
 }
@@ -152,8 +151,8 @@ struct ProductAccept: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let terms: Verbatim<TermsView> = try await portal.call(
-            PortalCall(.post, "products", product, "terms", body: Decision(reason: reason)))
+        let terms = try await portal.verbatim(
+            PortalCall(TermsEndpoints.accept, product, body: Decision(reason: reason)))
         try context.show(terms, as: common.output)
     }
 }

@@ -71,7 +71,7 @@ struct RecordFind: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         var (records, cursor) = ([Verbatim<RecordView>](), String?.none)
         repeat {
-            let part: Part = try await portal.call(call(for: min(500, max - records.count), at: cursor))
+            let part = try await portal.call(call(for: min(500, max - records.count), at: cursor), as: Part.self)
             for warning in part.warnings ?? [] { context.console.tell(warning) }
             records += part.items
             cursor = part.next
@@ -88,13 +88,13 @@ struct RecordFind: ParsableCommand, PortalCommand {
         }
     }
 
-    private func call(for count: Int, at cursor: String?) -> PortalCall {
+    private func call(for count: Int, at cursor: String?) -> PortalCall<RecordList> {
         let query: KeyValuePairs<String, String?> = [
             "environment": topic.environment.environment, "key": key, "contains": contains, "field": field,
             "header": header, "from": from, "to": to, "partition": partition, "offset": offset, "order": order,
             "limit": "\(count)", "cursor": cursor,
         ]
-        return PortalCall(.get, "topics", topic.name, "records", query: query)
+        return PortalCall(RecordEndpoints.records, topic.name, query: query)
     }
 
     private struct Part: Decodable {
@@ -164,7 +164,7 @@ struct RecordSend: ParsableCommand, PortalCommand {
             headers[name] = String(text.dropFirst(name.count + 1))
         }
         let record = NewRecord(key: key, value: value, headers: headers, isTombstone: tombstone, partition: partition)
-        let sent: Verbatim<SentRecord> = try await portal.call(topic.call(.post, "records", body: record))
+        let sent = try await portal.verbatim(topic.call(RecordEndpoints.send, body: record))
         try context.show(sent, as: common.output)
     }
 }
@@ -173,7 +173,7 @@ extension PortalSession {
     fileprivate func record(
         _ partition: Int32, _ offset: Int64, of topic: PortalTopicArgument
     ) async throws -> Verbatim<RecordView> {
-        try await call(topic.call(.get, "records", "\(partition)", "\(offset)"))
+        try await verbatim(topic.call(RecordEndpoints.record, "\(partition)", "\(offset)"))
     }
 }
 

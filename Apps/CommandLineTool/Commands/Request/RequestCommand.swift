@@ -35,7 +35,7 @@ struct RequestList: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let requests: [RequestView] = try await portal.list("requests", query: ["open": all ? nil : "true"])
+        let requests = try await portal.list(RequestEndpoints.requests, query: ["open": all ? nil : "true"])
         try context.show(
             RequestListReport(requests: requests.filter { all || $0.state == .open }), as: common.output)
     }
@@ -121,7 +121,7 @@ struct RequestAccess: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let state: RequestState = try await portal.call(
+        let state = try await portal.call(
             .access(
                 of: application, to: topic, write ? .write : .read, isMasked: masked, purpose: purpose,
                 expires: expires,
@@ -135,15 +135,15 @@ extension String {
     var orMe: String? { lowercased() == "me" ? nil : self }
 }
 
-extension PortalCall {
+extension PortalCall<RequestState> {
     static func access(
         of application: String, to topic: String, _ operation: TopicAccess.Operation, isMasked: Bool, purpose: String,
         expires: String?,
         in environment: String?
-    ) -> PortalCall {
+    ) -> Self {
         let wish = AccessWish(
             application: application.orMe, operation: operation, purpose: purpose, masked: isMasked ? true : nil)
-        return PortalCall(.post, "topics", topic, "access", query: ["environment": environment], body: wish)
+        return PortalCall(RequestEndpoints.requestAccess, topic, query: ["environment": environment], body: wish)
             .adding(unchecked: ["expires": .optional(expires)])
     }
 }
@@ -178,18 +178,12 @@ struct DecisionOptions: ParsableArguments {
     @Option(help: "What those who asked are told.")
     var reason: String?
 
-    func decide(
-        _ verb: String, isMasked: Bool? = nil, afterNotice: Bool = false, _ portal: PortalSession,
-        as format: OutputFormat,
+    func decide<Body>(
+        _ endpoint: Endpoint<Body, RequestState>, _ body: Body, at portal: PortalSession, as format: OutputFormat,
         in context: CommandEnvironment
     ) async throws {
         var states: [RequestState] = []
-        for request in requests {
-            states.append(
-                try await portal.call(
-                    PortalCall(.post, "requests", request, verb, body: Approval(reason: reason, masked: isMasked))
-                        .adding(unchecked: afterNotice ? ["afterNotice": true] : [:])))
-        }
+        for request in requests { states.append(try await portal.call(PortalCall(endpoint, request, body: body))) }
         try context.show(RequestStateReport(requests: states), as: format)
     }
 }
@@ -220,8 +214,8 @@ struct RequestApprove: ParsableCommand, PortalCommand {
     }
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        try await decision.decide(
-            "approve", isMasked: masked || full ? masked : nil, portal, as: common.output, in: context)
+        let approval = Approval(reason: decision.reason, masked: masked || full ? masked : nil)
+        try await decision.decide(RequestEndpoints.approve, approval, at: portal, as: common.output, in: context)
     }
 }
 
@@ -237,7 +231,8 @@ struct RequestReject: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        try await decision.decide("reject", portal, as: common.output, in: context)
+        try await decision.decide(
+            RequestEndpoints.reject, Decision(reason: decision.reason), at: portal, as: common.output, in: context)
     }
 }
 
@@ -257,6 +252,7 @@ struct RequestRevoke: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        try await decision.decide("revoke", afterNotice: afterNotice, portal, as: common.output, in: context)
+        let restriction = Restriction(reason: decision.reason, afterNotice: afterNotice ? true : nil)
+        try await decision.decide(RequestEndpoints.revoke, restriction, at: portal, as: common.output, in: context)
     }
 }

@@ -25,8 +25,8 @@ struct RequestCopy: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let state: RequestState = try await portal.call(
-            topic.call(.post, "copies", body: CopyWish(region: region, purpose: purpose)))
+        let state = try await portal.call(
+            topic.call(RegionEndpoints.requestCopy, body: CopyWish(region: region, purpose: purpose)))
         try context.show(RequestStateReport(requests: [state]), as: common.output)
     }
 }

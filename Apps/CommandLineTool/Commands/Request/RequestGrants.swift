@@ -19,7 +19,7 @@ struct RequestDescribe: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let report = RequestReport(request: try await portal.call(PortalCall(.get, "requests", request)))
+        let report = RequestReport(request: try await portal.call(PortalCall(RequestEndpoints.request, request)))
         try context.show(report, as: common.output)
     }
 }
@@ -66,6 +66,7 @@ struct RequestMask: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        try await decision.decide("mask", afterNotice: afterNotice, portal, as: common.output, in: context)
+        let restriction = Restriction(reason: decision.reason, afterNotice: afterNotice ? true : nil)
+        try await decision.decide(RequestEndpoints.mask, restriction, at: portal, as: common.output, in: context)
     }
 }

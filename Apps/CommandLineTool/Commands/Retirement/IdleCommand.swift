@@ -23,8 +23,8 @@ struct IdleCommand: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let things: [Verbatim<IdleItem>] = try await portal.list(
-            "idle",
+        let things = try await portal.verbatimList(
+            RetirementEndpoints.idleThings,
             query: [
                 "environment": environment.environment, "tenant": tenant, "days": "\(age.count / 86_400)",
                 "seconds": "\(age.count % 86_400)",

@@ -36,7 +36,7 @@ struct RetireList: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let all: [Verbatim<RetirementItem>] = try await portal.list("retirements", query: ["tenant": tenant])
+        let all = try await portal.verbatimList(RetirementEndpoints.retirements, query: ["tenant": tenant])
         try context.show(
             Listing(name: "retirements", rows: all, whenEmpty: "no topic is being retired"), as: common.output)
     }
@@ -54,7 +54,7 @@ struct RetireShow: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let latest: Verbatim<LatestRetirement> = try await portal.call(topic.call(.get, "retirement"))
+        let latest = try await portal.verbatim(topic.call(RetirementEndpoints.retirement))
         try context.show(latest, as: common.output)
     }
 }
@@ -91,7 +91,7 @@ struct RetireStart: ParsableCommand, RetirementChange {
             askedSeconds: asked?.count, readOnlySeconds: readOnly?.count, hiddenSeconds: hidden?.count,
             archiveSeconds: archive?.count)
         return change(
-            ("begin", "began"), "to retire \(topic.name)", topic.call(.post, "retirement", body: schedule),
+            ("begin", "began"), "to retire \(topic.name)", topic.call(RetirementEndpoints.retireTopic, body: schedule),
             warning: "Unless it is used or kept, topic \(topic.name) is archived and deleted after the last step.")
     }
 }
@@ -118,7 +118,7 @@ struct RetireAdvance: ParsableCommand, RetirementChange {
         }
         return change(
             ("advance", "advanced"), "the retirement of \(topic.name) to \(next.rawValue)",
-            topic.call(.post, "retirement", "advance", body: Decision(reason: reason)),
+            topic.call(RetirementEndpoints.advanceRetirement, body: Decision(reason: reason)),
             warning: next == .archiving
                 ? "This archives topic \(topic.name) and deletes it."
                 : "Clients of topic \(topic.name) have less time to be noticed.")
@@ -139,7 +139,7 @@ struct RetireKeep: ParsableCommand, RetirementChange {
 
     func change(after history: [RetirementItem]) throws -> PortalChange {
         _ = try RetirementItem.underWay(history.first, of: topic.name)
-        return change(("keep", "kept"), "topic \(topic.name)", topic.call(.post, "retirement", "keep"))
+        return change(("keep", "kept"), "topic \(topic.name)", topic.call(RetirementEndpoints.keepTopic))
     }
 }
 
@@ -161,7 +161,7 @@ struct RetireRestore: ParsableCommand, RetirementChange {
         guard history.contains(where: { $0.step == .deleted }) else {
             throw Failure("there is no archive of a deleted topic \(topic.name)")
         }
-        return change(("begin", "began"), "to restore \(topic.name)", topic.call(.post, "retirement", "restore"))
+        return change(("begin", "began"), "to restore \(topic.name)", topic.call(RetirementEndpoints.restoreTopic))
     }
 }
 
@@ -182,7 +182,7 @@ struct RetirePurge: ParsableCommand, RetirementChange {
             throw Failure("there is no archive of \(topic.name)")
         }
         return change(
-            ("delete", "deleted"), "the archive of \(topic.name)", topic.call(.delete, "archive"),
+            ("delete", "deleted"), "the archive of \(topic.name)", topic.call(RetirementEndpoints.deleteArchive),
             warning: "Topic \(topic.name) can never be restored from this archive again.")
     }
 }

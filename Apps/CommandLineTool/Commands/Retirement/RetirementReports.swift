@@ -45,9 +45,9 @@ protocol RetirementChange: PortalCommand {
 
 extension RetirementChange {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let latest: LatestRetirement = try await portal.call(topic.call(.get, "retirement"))
+        let latest = try await portal.call(topic.call(RetirementEndpoints.retirement))
         // An earlier topic of the same name may have left an archive.
-        let history = try await portal.list("retirements", of: RetirementItem.self).filter {
+        let history = try await portal.list(RetirementEndpoints.retirements).filter {
             $0.topic == topic.name && $0.environment == latest.retirement?.environment
         }
         try await change(after: history)
@@ -55,7 +55,7 @@ extension RetirementChange {
     }
 
     func change(
-        _ verb: (present: String, past: String), _ object: String, _ call: PortalCall, warning: String? = nil
+        _ verb: (present: String, past: String), _ object: String, _ call: any PortalRequest, warning: String? = nil
     ) -> PortalChange {
         PortalChange(
             verb: verb, object: object, consequences: warning.map { [$0] } ?? [], call: call,

@@ -53,7 +53,7 @@ struct SQLCommand: ParsableCommand, PortalCommand {
         (portal.client.milliseconds, portal.client.retries) = (3_660_000, false)
         let response = try await portal.success(
             of: PortalCall(
-                .post, "sql", query: ["environment": environment.environment, "format": format?.rawValue],
+                SQLEndpoints.run, query: ["environment": environment.environment, "format": format?.rawValue],
                 body: NewQuery(query: try query ?? TextFile(file ?? "-", in: context).text, limit: max)))
         let isCut: Bool
         if format == .csv {

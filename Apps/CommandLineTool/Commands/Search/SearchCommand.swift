@@ -29,7 +29,8 @@ struct SearchCommand: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let call = PortalCall(
-            .get, "search", query: ["q": words.joined(separator: " "), "kind": kind?.rawValue, "limit": "\(limit)"])
+            SearchEndpoints.search,
+            query: ["q": words.joined(separator: " "), "kind": kind?.rawValue, "limit": "\(limit)"])
         let hits = Listing<SearchHitView>(
             name: "hits", rows: try await portal.firstPage(call), whenEmpty: "nothing was found")
         try context.show(hits, as: common.output)

@@ -29,7 +29,7 @@ struct CostCentreList: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let centres: [CostCentreView] = try await portal.list("cost-centres")
+        let centres = try await portal.list(TenantEndpoints.costCentres)
         let list = try BodyList(
             "costCentres", centres, columns: ["CODE", "NAME", "STATE"],
             empty: "no cost centres; add one: myelin cost-centre set CODE"
@@ -63,8 +63,8 @@ struct CostCentreSet: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let call = PortalCall(.put, "cost-centres", code, body: CostCentreEdit(name: name, state: nil))
-        let centre: CostCentreView = try await portal.call(call.adding(unchecked: ["state": .optional(state)]))
+        let call = PortalCall(TenantEndpoints.setCostCentre, code, body: CostCentreEdit(name: name, state: nil))
+        let centre = try await portal.call(call.adding(unchecked: ["state": .optional(state)]))
         let document: JSONValue = [
             "code": .string(centre.code), "name": .string(centre.name), "state": .string(centre.state.rawValue),
         ]
@@ -89,7 +89,8 @@ struct CostCentreDelete: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         try await PortalChange(
-            verb: ("delete", "deleted"), object: "cost centre \(code)", call: PortalCall(.delete, "cost-centres", code),
+            verb: ("delete", "deleted"), object: "cost centre \(code)",
+            call: PortalCall(TenantEndpoints.deleteCostCentre, code),
             fields: ["code": .string(code)]
         ).perform(confirmation, at: portal, as: common.output, in: context)
     }

@@ -33,8 +33,8 @@ struct TenantList: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let tenants = try await portal.list("tenants", of: TenantView.self)
-        let account: Me = try await portal.call(PortalCall(.get, "me"))
+        let tenants = try await portal.list(TenantEndpoints.tenants)
+        let account = try await portal.call(PortalCall(AccountEndpoints.me))
         let roles = Dictionary(account.tenants.map { ($0.tenant, $0.role.rawValue) }) { first, _ in first }
         try context.show(TenantListReport(tenants: tenants, roles: roles), as: common.output)
     }
@@ -98,9 +98,10 @@ struct TenantCreate: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let tenant: TenantView = try await portal.call(
+        let tenant = try await portal.call(
             PortalCall(
-                .post, "tenants", body: NewTenant(name: name, costCentre: facts.costCentre, contact: facts.contact)))
+                TenantEndpoints.createTenant,
+                body: NewTenant(name: name, costCentre: facts.costCentre, contact: facts.contact)))
         try context.show(
             Sentence("created tenant \(name)", .object(tenant.fields + [.init("created", true)])),
             as: common.output)
@@ -128,8 +129,10 @@ struct TenantAlter: ParsableCommand, PortalCommand {
     }
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let tenant: TenantView = try await portal.call(
-            PortalCall(.patch, "tenants", name, body: TenantEdit(costCentre: facts.costCentre, contact: facts.contact)))
+        let tenant = try await portal.call(
+            PortalCall(
+                TenantEndpoints.editTenant, name, body: TenantEdit(costCentre: facts.costCentre, contact: facts.contact)
+            ))
         try context.show(
             Sentence("changed tenant \(name)", .object(tenant.fields + [.init("changed", true)])),
             as: common.output)
@@ -154,7 +157,7 @@ struct TenantDelete: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let deletion = Destruction(
             verb: "delete", subject: "tenant \(name)", name: name, loss: "This deletes tenant \(name).",
-            existing: PortalCall(.get, "tenants", name), call: PortalCall(.delete, "tenants", name))
+            existing: PortalCall(TenantEndpoints.tenant, name), call: PortalCall(TenantEndpoints.deleteTenant, name))
         try await deletion.perform(confirmation, at: portal, as: common.output, in: context)
     }
 }

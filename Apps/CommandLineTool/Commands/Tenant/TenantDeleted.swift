@@ -15,7 +15,7 @@ struct TenantDeleted: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let tenants = try await portal.list("deleted-tenants", of: DeletedTenantView.self)
+        let tenants = try await portal.list(TenantEndpoints.deletedTenants)
         try context.show(DeletedTenantReport(tenants: tenants), as: common.output)
     }
 }
@@ -64,7 +64,7 @@ struct TenantFree: ParsableCommand, PortalCommand {
         let freeing = Destruction(
             verb: "free", subject: "the name \(name)", name: name,
             loss: "This deletes the groups and schemas that tenant \(name) has left, in every environment.",
-            existing: PortalCall(.get, "deleted-tenants", name), call: PortalCall(.delete, "deleted-tenants", name))
+            existing: PortalCall(TenantEndpoints.deletedTenant, name), call: PortalCall(TenantEndpoints.freeName, name))
         try await freeing.perform(confirmation, at: portal, as: common.output, in: context)
     }
 }

@@ -20,10 +20,10 @@ struct TenantDescribe: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let report = TenantReport(
-            tenant: try await portal.call(PortalCall(.get, "tenants", name)),
-            members: try await portal.list("tenants", name, "members"),
-            applications: try await portal.list("tenants", name, "applications"),
-            topics: try await portal.list("topics", query: ["tenant": name]))
+            tenant: try await portal.call(PortalCall(TenantEndpoints.tenant, name)),
+            members: try await portal.list(TenantEndpoints.members, name),
+            applications: try await portal.list(ApplicationEndpoints.applications, name),
+            topics: try await portal.list(TopicEndpoints.topics, query: ["tenant": name]))
         try context.show(report, as: common.output)
     }
 }
@@ -91,12 +91,12 @@ struct TenantMembers: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         for member in set {
             try await portal.perform(
-                PortalCall(.put, "tenants", name, "members", member.key).adding(unchecked: [
+                PortalCall(TenantEndpoints.setRole, name, member.key).adding(unchecked: [
                     "role": .string(member.value)
                 ]))
         }
-        for email in remove { try await portal.perform(PortalCall(.delete, "tenants", name, "members", email)) }
-        let members: [MemberView] = try await portal.list("tenants", name, "members")
+        for email in remove { try await portal.perform(PortalCall(TenantEndpoints.removeMember, name, email)) }
+        let members = try await portal.list(TenantEndpoints.members, name)
         try context.show(MemberListReport(members: members), as: common.output)
     }
 }

@@ -20,7 +20,7 @@ struct TenantFind: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let found: [TenantProfileView] = try await portal.list("tenant-profiles", query: ["search": words])
+        let found = try await portal.list(TenantEndpoints.profiles, query: ["search": words])
         let list = try BodyList(
             "tenants", found, columns: ["TENANT", "CONTACT", "ADMINISTRATORS", "COST CENTRE"], empty: "no tenant found"
         ) {
@@ -52,11 +52,10 @@ struct TenantJoin: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         if withdraw {
-            let account: Me = try await portal.call(PortalCall(.get, "me"))
-            try await portal.perform(PortalCall(.delete, "tenants", name, "join-requests", account.email))
+            let account = try await portal.call(PortalCall(AccountEndpoints.me))
+            try await portal.perform(PortalCall(TenantEndpoints.deleteJoinRequest, name, account.email))
         } else {
-            try await portal.perform(
-                PortalCall(.post, "tenants", name, "join-requests", body: NewJoinRequest(note: note)))
+            try await portal.perform(PortalCall(TenantEndpoints.askToJoin, name, body: NewJoinRequest(note: note)))
         }
         try context.show(
             Sentence(
@@ -86,8 +85,8 @@ struct TenantJoinRequests: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        for email in decline { try await portal.perform(PortalCall(.delete, "tenants", name, "join-requests", email)) }
-        let requests: [JoinRequestView] = try await portal.list("tenants", name, "join-requests")
+        for email in decline { try await portal.perform(PortalCall(TenantEndpoints.deleteJoinRequest, name, email)) }
+        let requests = try await portal.list(TenantEndpoints.joinRequests, name)
         let list = try BodyList(
             "requests", requests, columns: ["ACCOUNT", "ADDRESS", "ASKED", "NOTE"], empty: "nobody asks to join"
         ) {

@@ -24,10 +24,10 @@ struct TenantQuota: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        var tenant: TenantView = try await portal.call(PortalCall(.get, "tenants", name))
+        var tenant = try await portal.call(PortalCall(TenantEndpoints.tenant, name))
         if let quota = limits.applied(to: tenant.quota ?? Quota()) {
             tenant.quota = quota
-            try await portal.perform(PortalCall(.put, "tenants", name, "quota", body: quota))
+            try await portal.perform(PortalCall(TenantEndpoints.setQuota, name, body: quota))
         }
         let report = TenantQuotaReport(name: name, quota: tenant.quota, slowedTo: tenant.slowedToBytesPerSecond)
         try context.show(report, as: common.output)
@@ -49,10 +49,10 @@ struct TenantDefaultQuota: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        var quota: Quota = try await portal.call(PortalCall(.get, "default-quota"))
+        var quota = try await portal.call(PortalCall(TenantEndpoints.defaultQuota))
         if let changed = limits.applied(to: quota) {
             quota = changed
-            try await portal.perform(PortalCall(.put, "default-quota", body: quota))
+            try await portal.perform(PortalCall(TenantEndpoints.setDefaultQuota, body: quota))
         }
         try context.show(TenantQuotaReport(quota: quota), as: common.output)
     }

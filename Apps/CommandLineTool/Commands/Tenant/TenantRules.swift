@@ -26,10 +26,8 @@ struct TenantRules: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let rules: AccessRulesView = try await portal.call(
-            PortalCall(
-                repair ? .post : .get, ["tenants", name, "access-rules"] + (repair ? ["repair"] : []),
-                query: [("environment", environment.environment)]))
+        let endpoint = repair ? TenantEndpoints.repairAccessRules : TenantEndpoints.accessRules
+        let rules = try await portal.call(PortalCall(endpoint, name, query: environment.query))
         try context.show(TenantRulesReport(rules), as: common.output)
     }
 }

@@ -42,7 +42,7 @@ struct TopicCopiesCommand: ParsableCommand, PortalCommand {
     }
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let copies: Verbatim<CopiesView> = try await portal.call(topic.call(.get, "copies"))
+        let copies = try await portal.verbatim(topic.call(RegionEndpoints.copies))
         try context.show(copies, as: common.output)
     }
 }

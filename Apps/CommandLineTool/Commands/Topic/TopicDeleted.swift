@@ -20,8 +20,8 @@ struct TopicDeleted: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let topics: [DeletedTopicItem] = try await portal.list(
-            "deleted-topics", query: ["tenant": tenant, "environment": environment.environment])
+        let topics = try await portal.list(
+            TierEndpoints.deletedTopics, query: ["tenant": tenant, "environment": environment.environment])
         let list = try BodyList(
             "topics", topics, columns: ["TOPIC", "DELETED", "BY", "KEPT UNTIL", "SIZE", "ID"],
             empty: "the object store has no deleted topic of yours"
@@ -52,8 +52,7 @@ struct TopicUndelete: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let query: KeyValuePairs<String, String?> = ["environment": topic.environment.environment, "id": id]
-        let restored: Verbatim<CreatedTopic> = try await portal.call(
-            PortalCall(.post, "topics", topic.name, "undelete", query: query))
+        let restored = try await portal.verbatim(PortalCall(TierEndpoints.undeleteTopic, topic.name, query: query))
         try context.show(restored, as: common.output)
     }
 }

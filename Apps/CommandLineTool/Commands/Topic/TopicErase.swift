@@ -35,18 +35,16 @@ struct TopicErase: ParsableCommand, PortalCommand {
         let query: KeyValuePairs<String, String?> = ["environment": topic.environment.environment]
         let given = try people.read(in: context)
         let wish = ErasureWish(topic: topic.name, subjects: given.keys, reference: reference)
-        let preview: Verbatim<ErasurePreview> = try await portal.call(
-            PortalCall(.post, "erasures", "check", query: query, body: wish))
+        let preview = try await portal.verbatim(PortalCall(ErasureEndpoints.checkErasure, query: query, body: wish))
         if confirmation.validateOnly { return try context.show(preview, as: common.output) }
         try context.confirm(["This erases \(preview.value.extent) permanently."], "Continue?", unless: confirmation.yes)
-        var order: Verbatim<ErasureItem> = try await portal.call(
-            PortalCall(.post, "erasures", query: query, body: wish))
+        var order = try await portal.verbatim(PortalCall(ErasureEndpoints.erase, query: query, body: wish))
         var told: [String] = []
         while wait, !order.stage.isFinal {
             if order.awaited != told { for line in order.awaited { context.console.note(line.printable) } }
             told = order.awaited
             try await Task.sleep(for: .milliseconds(500))
-            order = try await portal.call(PortalCall(.get, "erasures", order.id, query: query))
+            order = try await portal.verbatim(PortalCall(ErasureEndpoints.erasure, order.id, query: query))
         }
         try context.show(order, as: common.output)
         given.tell(notFound: order.notFound, in: context)
@@ -71,8 +69,8 @@ struct TopicErasures: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let orders: [ErasureItem] = try await portal.list(
-            "erasures", query: ["topic": topic, "environment": environment.environment])
+        let orders = try await portal.list(
+            ErasureEndpoints.erasures, query: ["topic": topic, "environment": environment.environment])
         let list = try BodyList(
             "erasures", orders, columns: ["ORDER", "ENVIRONMENT", "TOPIC", "PEOPLE", "ORDERED", "STAGE", "WAITS FOR"],
             empty: "no erasures"
@@ -101,8 +99,8 @@ struct TopicCertificate: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let certificate: Verbatim<CertificateView> = try await portal.call(
-            PortalCall(.get, "erasures", order, "certificate", query: ["environment": environment.environment]))
+        let certificate = try await portal.verbatim(
+            PortalCall(ErasureEndpoints.certificate, order, query: ["environment": environment.environment]))
         try context.show(certificate, as: common.output)
     }
 }

@@ -28,7 +28,7 @@ struct TopicKeep: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         var change = TopicChange()
         (change.keepForEver, change.expectedBytesPerDay) = (true, perDay.map { Int64($0.byteCount) })
-        let check: TopicCheck = try await portal.call(topic.call(.post, "check", body: change))
+        let check = try await portal.call(topic.call(TopicEndpoints.checkEdit, body: change))
         if let violation = check.violations.first {
             throw Failure("\(topic.name) cannot be kept forever: '\(violation.field)' \(violation.rule)")
         }
@@ -36,7 +36,7 @@ struct TopicKeep: ParsableCommand, PortalCommand {
             try context.confirm(
                 ["This keeps \(topic.name) forever.".printable] + (check.storageCost.map { [$0.summary] } ?? []),
                 "Continue?", unless: confirmation.yes)
-            try await portal.perform(topic.call(.patch, body: change))
+            try await portal.perform(topic.call(TopicEndpoints.editTopic, body: change))
         }
         let cost = try check.storageCost.map { (value: $0, document: try JSONValue(parsing: $0.json())) }
         try context.show(

@@ -17,7 +17,7 @@ struct TopicPlaces: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let places: Verbatim<PlacesView> = try await portal.call(topic.call(.get, "places"))
+        let places = try await portal.verbatim(topic.call(LineageEndpoints.places))
         try context.show(places, as: common.output)
     }
 }

@@ -29,13 +29,13 @@ struct TopicPromote: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let wish = PromotionWish(to: to, reason: reason)
-        var result: Verbatim<PromotionView> = try await portal.call(topic.call(.post, "promotion", "check", body: wish))
+        var result = try await portal.verbatim(topic.call(TopicEndpoints.checkPromotion, body: wish))
         let obstacle = result.violations.first { !$0.isNegotiable }
         if !confirmation.validateOnly, obstacle == nil, !result.changes.isEmpty {
             let changes = result.changes.map { "\($0.field): \($0.from ?? "-") -> \($0.to)".printable }
             try context.confirm(
                 ["This changes \(result.topic) in \(result.to):"] + changes, "Continue?", unless: confirmation.yes)
-            result = try await portal.call(topic.call(.post, "promotion", body: wish))
+            result = try await portal.verbatim(topic.call(TopicEndpoints.promote, body: wish))
         }
         try context.show(result, as: common.output)
         if let obstacle { throw Failure("the topic cannot be promoted: \(obstacle.field): \(obstacle.rule)") }

@@ -35,8 +35,8 @@ struct TopicSearchCommand: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let topics: [Verbatim<TopicItem>] = try await portal.list(
-            "topics",
+        let topics = try await portal.verbatimList(
+            TopicEndpoints.topics,
             query: [
                 "search": words.joined(separator: " "), "tenant": tenant, "mine": mine ? "true" : nil,
                 "classification": classification, "environment": environment, "sort": sort,

@@ -33,14 +33,14 @@ struct UsageCommand: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let tenant = try await portal.tenant(tenant.name)
-        let costs: Verbatim<CostsView> = try await portal.call(
-            PortalCall(.get, "tenants", tenant, "costs", query: ["from": from, "to": to]))
+        let costs = try await portal.verbatim(
+            PortalCall(UsageEndpoints.costs, tenant, query: ["from": from, "to": to]))
         var report = UsageReport(tenant: tenant, grouping: by, costs: costs)
         var cursor: String?
         repeat {
-            let page: UsageView = try await portal.call(
+            let page = try await portal.call(
                 PortalCall(
-                    .get, "tenants", tenant, "usage",
+                    UsageEndpoints.usage, tenant,
                     query: [
                         "from": "\(costs.from)", "to": "\(costs.to)", "by": by == .day ? "day" : nil, "cursor": cursor,
                     ]))

@@ -40,7 +40,8 @@ struct UseCaseList: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let listing = Listing<UseCaseView>(
-            name: "useCases", rows: try await portal.list("use-cases", query: ["tenant": tenant, "stage": stage]),
+            name: "useCases",
+            rows: try await portal.verbatimList(UseCaseEndpoints.useCases, query: ["tenant": tenant, "stage": stage]),
             whenEmpty: "no use cases; describe one: myelin use-case create TENANT.NAME")
         try context.show(listing, as: common.output)
     }
@@ -60,7 +61,7 @@ struct UseCaseDescribe: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let useCase: Verbatim<UseCaseView> = try await portal.call(PortalCall(.get, "use-cases", name))
+        let useCase = try await portal.verbatim(PortalCall(UseCaseEndpoints.useCase, name))
         try context.show(useCase, as: common.output)
     }
 }
@@ -83,8 +84,8 @@ struct UseCaseCreate: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let tenant = try await portal.tenant(name.firstIndex(of: ".").map { String(name[..<$0]) })
         let body = NewUseCase(name: name, try await options.edit(at: portal))
-        let call = PortalCall(.post, "tenants", tenant, "use-cases", body: body).adding(unchecked: options.words)
-        let useCase: Verbatim<UseCaseView> = try await portal.call(call)
+        let call = PortalCall(UseCaseEndpoints.createUseCase, tenant, body: body).adding(unchecked: options.words)
+        let useCase = try await portal.verbatim(call)
         try context.show(Sentence("created use case \(useCase.name)", useCase.document), as: common.output)
     }
 }
@@ -105,8 +106,8 @@ struct UseCaseUpdate: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let body = UseCaseChange(try await options.edit(at: portal))
-        let call = PortalCall(.patch, "use-cases", name, body: body).adding(unchecked: options.words)
-        let useCase: Verbatim<UseCaseView> = try await portal.call(call)
+        let call = PortalCall(UseCaseEndpoints.updateUseCase, name, body: body).adding(unchecked: options.words)
+        let useCase = try await portal.verbatim(call)
         try context.show(Sentence("updated use case \(useCase.name)", useCase.document), as: common.output)
     }
 }
@@ -129,7 +130,7 @@ struct UseCaseDelete: ParsableCommand, PortalCommand {
         try await Destruction(
             verb: "delete", subject: "use case \(name)", name: name,
             loss: "Use case \(name) leaves the portfolio, with its description and its value.",
-            existing: PortalCall(.get, "use-cases", name), call: PortalCall(.delete, "use-cases", name)
+            existing: PortalCall(UseCaseEndpoints.useCase, name), call: PortalCall(UseCaseEndpoints.deleteUseCase, name)
         ).perform(confirmation, at: portal, as: common.output, in: context)
     }
 }

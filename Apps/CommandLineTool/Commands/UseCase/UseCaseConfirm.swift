@@ -23,10 +23,9 @@ struct UseCaseConfirm: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let stated: UseCaseView = try await portal.call(PortalCall(.get, "use-cases", name))
+        let stated = try await portal.call(PortalCall(UseCaseEndpoints.useCase, name))
         let value = UseCase.Value(stated.value?.kind ?? .make, amountPerYear: try stated.money.amount(amount))
-        let useCase: Verbatim<UseCaseView> = try await portal.call(
-            PortalCall(.put, "use-cases", name, "confirmation", body: value))
+        let useCase = try await portal.verbatim(PortalCall(UseCaseEndpoints.confirm, name, body: value))
         try context.show(Sentence("confirmed the value of \(useCase.name)", useCase.document), as: common.output)
     }
 }
@@ -48,7 +47,7 @@ struct UseCaseUnconfirm: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         try await PortalChange(
             verb: ("withdraw", "withdrew"), object: "the confirmation of \(name)",
-            call: PortalCall(.delete, "use-cases", name, "confirmation"), fields: ["name": .string(name)]
+            call: PortalCall(UseCaseEndpoints.unconfirm, name), fields: ["name": .string(name)]
         ).perform(confirmation, at: portal, as: common.output, in: context)
     }
 }
