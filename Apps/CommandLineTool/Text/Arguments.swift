@@ -64,36 +64,6 @@ struct TopicSelection: ExpressibleByArgument, Sendable {
     }
 }
 
-/// A length of time on the command line, in milliseconds.
-struct DurationArgument: ExpressibleByArgument, Sendable {
-    let milliseconds: Int64
-
-    init(milliseconds: Int64) { self.milliseconds = milliseconds }
-
-    init?(argument: String) {
-        guard let value = DurationText.parse(argument) else { return nil }
-        milliseconds = value
-    }
-
-    var defaultValueDescription: String {
-        milliseconds % 1000 == 0 ? "\(milliseconds / 1000)s" : "\(milliseconds)ms"
-    }
-}
-
-/// A length of time on the command line; a plain number means seconds.
-struct SecondsArgument: ExpressibleByArgument, Sendable {
-    let milliseconds: Int64
-
-    init(seconds: Int64) { milliseconds = 1000 * seconds }
-
-    init?(argument: String) {
-        guard let value = DurationText.parse(argument) ?? DurationText.parse(argument + "s") else { return nil }
-        milliseconds = value
-    }
-
-    var defaultValueDescription: String { DurationArgument(milliseconds: milliseconds).defaultValueDescription }
-}
-
 /// A size on the command line, in bytes.
 struct SizeArgument: ExpressibleByArgument, Sendable {
     let byteCount: Int

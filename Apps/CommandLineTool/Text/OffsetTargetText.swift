@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import AdminProtocol
+import ArgumentParser
 import PortalAPI
 package import Primitives
-import Text
 import ToolRecords
 import WireProtocol
 
@@ -15,27 +15,25 @@ package enum StartText {
         """
 
     /// - Parameter now: What an age is counted back from.
-    package static func parse(_ text: String, now: Timestamp) -> RecordPlace? {
+    package static func read(_ text: String, now: Timestamp) throws -> RecordPlace {
         switch text.lowercased() {
         case "earliest", "beginning": return .earliest
         case "latest", "end": return .latest
         default: break
         }
-        if let number = Int64(text) {
-            guard text.hasPrefix("-") else { return .offset(Offset(number)) }
-            return number > .min ? .countFromEnd(-number) : nil
+        if let number = Int64(text), number > .min {
+            return text.hasPrefix("-") ? .countFromEnd(-number) : .offset(Offset(number))
         }
-        return time(text, now: now).map { .time($0) }
+        return .time(try time(text, now: now, otherwise: help))
     }
 
-    /// A point in time or an age, also in the words that the portal takes.
-    package static func time(_ text: String, now: Timestamp) -> Timestamp? {
-        if text.hasPrefix("@") { return Int64(text.dropFirst()).flatMap { $0 >= 0 ? Timestamp($0) : nil } }
-        let time =
-            TimeText.parse(text) ?? DurationText.parse(text).map { now.advanced(byMilliseconds: -$0) }
-            ?? TypedTime.parse(text, at: now)
-        // In Kafka's protocol, negative times have other meanings, such as "latest".
-        return time.map { max($0, Timestamp(0)) }
+    /// - Parameter help: All that the option takes, for a text that does not resemble a time.
+    fileprivate static func time(_ text: String, now: Timestamp, otherwise help: String) throws -> Timestamp {
+        do throws(TypedTime.Refusal) {
+            return try Timestamp(reading: text, now: now)
+        } catch {
+            throw ValidationError(error == .notATime ? "is not a valid position. Use \(help)" : error.description)
+        }
     }
 }
 
@@ -46,7 +44,7 @@ package enum OffsetTargetText {
         1970, today, yesterday, or an age such as 30m or 7d. What lies outside the log is moved into it.
         """
 
-    package static func parse(_ text: String, now: Timestamp) -> Admin.OffsetTarget? {
+    package static func read(_ text: String, now: Timestamp) throws -> Admin.OffsetTarget {
         switch text.lowercased() {
         case "earliest", "beginning": return .with { $0.kind = .earliest }
         case "latest", "end": return .with { $0.kind = .latest }
@@ -66,6 +64,7 @@ package enum OffsetTargetText {
         if let age = DurationText.parse(text) {
             return .with { ($0.kind, $0.durationMilliseconds) = (.duration, age) }
         }
-        return StartText.time(text, now: now).map { time in .with { ($0.kind, $0.timestamp) = (.timestamp, time) } }
+        let time = try StartText.time(text, now: now, otherwise: help)
+        return .with { ($0.kind, $0.timestamp) = (.timestamp, time) }
     }
 }

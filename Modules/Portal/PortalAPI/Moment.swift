@@ -7,29 +7,31 @@ internal import Usage
 /// A point in time in ISO 8601: `2027-12-31`, `2027-12-31T18:00` or `2027-12-31T18:00:00+01:00`. A date alone means the
 /// end of that day, and a time without a zone is UTC.
 package struct Moment: Codable, Hashable, Sendable {
-    /// Describes the `DecodingError` for a text that is no moment.
-    package static let refusal = "is not a date of the calendar, written as year-month-day"
+    /// When the year 9999 has ended in every zone.
+    private static let limit = Timestamp(253_402_387_200_000)
 
     package let timestamp: Timestamp
 
     package init(_ timestamp: Timestamp) { self.timestamp = timestamp }
 
-    /// nil if the text is not a valid date.
-    package init?(_ text: String) {
-        let day = text.prefix { !"Tt ".contains($0) }
-        let time = day.count < text.count ? text.dropFirst(day.count) : "T23:59:59"
-        // West of Greenwich, the year 9999 ends on the first day of UTC's year 10000.
-        let (date, daysLater): (Substring, Int64) = day == "10000-01-01" ? ("9999-12-31", 1) : (day, 0)
-        guard let parsed = TimeText.parse("\(date)\(time)") else { return nil }
-        timestamp = Timestamp((parsed.rawValue / 1_000 + daysLater * 86_400) * 1_000)
+    package init(reading text: String) throws(TypedTime.Refusal) {
+        let time = try TypedTime(text, at: nil).last
+        guard time < Self.limit else { throw .notADate }
+        timestamp = Timestamp(time.rawValue / 1_000 * 1_000)
     }
 
+    /// nil if the text is not a valid date.
+    package init?(_ text: String) { try? self.init(reading: text) }
+
+    /// The `DecodingError` for a text that is no moment has the `TypedTime.Refusal` as its underlying error.
     package init(from decoder: any Decoder) throws {
-        let container = try decoder.singleValueContainer()
-        guard let moment = Moment(try container.decode(String.self)) else {
-            throw DecodingError.dataCorruptedError(in: container, debugDescription: Self.refusal)
+        let text = try String(from: decoder)
+        do throws(TypedTime.Refusal) {
+            self = try Moment(reading: text)
+        } catch {
+            throw DecodingError.dataCorrupted(
+                .init(codingPath: decoder.codingPath, debugDescription: error.description, underlyingError: error))
         }
-        self = moment
     }
 
     package func encode(to encoder: any Encoder) throws {

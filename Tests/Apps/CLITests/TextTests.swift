@@ -34,41 +34,41 @@ struct TextTests {
     private let now = Timestamp(1_000_000_000)
 
     @Test("places to begin are read")
-    func starts() {
-        #expect(StartText.parse("earliest", now: now) == .earliest)
-        #expect(StartText.parse("end", now: now) == .latest)
-        #expect(StartText.parse("1200", now: now) == .offset(Offset(1200)))
-        #expect(StartText.parse("-10", now: now) == .countFromEnd(10))
-        #expect(StartText.parse("@5", now: now) == .time(Timestamp(5)))
-        #expect(StartText.parse("1969-12-31T23:59:59.999Z", now: now) == .time(Timestamp(0)))
-        #expect(StartText.parse("15m", now: now) == .time(Timestamp(999_100_000)))
-        #expect(StartText.parse("1970-01-02", now: now) == .time(Timestamp(86_400_000)))
+    func starts() throws {
+        #expect(try StartText.read("earliest", now: now) == .earliest)
+        #expect(try StartText.read("end", now: now) == .latest)
+        #expect(try StartText.read("1200", now: now) == .offset(Offset(1200)))
+        #expect(try StartText.read("-10", now: now) == .countFromEnd(10))
+        #expect(try StartText.read("@5", now: now) == .time(Timestamp(5)))
+        #expect(try StartText.read("1969-12-31T23:59:59.999Z", now: now) == .time(Timestamp(0)))
+        #expect(try StartText.read("15m", now: now) == .time(Timestamp(999_100_000)))
+        #expect(try StartText.read("1970-01-02", now: now) == .time(Timestamp(86_400_000)))
     }
 
     @Test("what is no place is refused", arguments: ["", "first", "@", "@-1", "1.5", "-9223372036854775808", "10x"])
-    func noStarts(text: String) { #expect(StartText.parse(text, now: now) == nil) }
+    func noStarts(text: String) { #expect(throws: (any Error).self) { try StartText.read(text, now: now) } }
 
     @Test("targets of an offset reset are read")
-    func targets() {
-        #expect(OffsetTargetText.parse("current", now: now)?.kind == .current)
-        #expect(OffsetTargetText.parse("+5", now: now) == .with { ($0.kind, $0.shiftBy) = (.shiftBy, 5) })
-        #expect(OffsetTargetText.parse("-5", now: now) == .with { ($0.kind, $0.shiftBy) = (.shiftBy, -5) })
-        #expect(OffsetTargetText.parse("5", now: now) == .with { ($0.kind, $0.offset) = (.offset, Offset(5)) })
+    func targets() throws {
+        #expect(try OffsetTargetText.read("current", now: now).kind == .current)
+        #expect(try OffsetTargetText.read("+5", now: now) == .with { ($0.kind, $0.shiftBy) = (.shiftBy, 5) })
+        #expect(try OffsetTargetText.read("-5", now: now) == .with { ($0.kind, $0.shiftBy) = (.shiftBy, -5) })
+        #expect(try OffsetTargetText.read("5", now: now) == .with { ($0.kind, $0.offset) = (.offset, Offset(5)) })
         #expect(
-            OffsetTargetText.parse("2h", now: now)
+            try OffsetTargetText.read("2h", now: now)
                 == .with { ($0.kind, $0.durationMilliseconds) = (.duration, 7_200_000) })
         #expect(
-            OffsetTargetText.parse("@7", now: now) == .with { ($0.kind, $0.timestamp) = (.timestamp, Timestamp(7)) })
-        #expect(OffsetTargetText.parse("tomorrow", now: now) == nil)
+            try OffsetTargetText.read("@7", now: now) == .with { ($0.kind, $0.timestamp) = (.timestamp, Timestamp(7)) })
+        #expect(throws: (any Error).self) { try OffsetTargetText.read("tomorrow", now: now) }
     }
 
     @Test(
         "the tool takes the times that the portal takes",
         arguments: [("Yesterday", 864_000_000), ("today", 950_400_000), ("2 hours ago", 992_800_000)]
             as [(String, Int64)])
-    func portalTimes(text: String, milliseconds: Int64) {
-        #expect(StartText.parse(text, now: now) == .time(Timestamp(milliseconds)))
-        #expect(OffsetTargetText.parse(text, now: now)?.timestamp == Timestamp(milliseconds))
+    func portalTimes(text: String, milliseconds: Int64) throws {
+        #expect(try StartText.read(text, now: now) == .time(Timestamp(milliseconds)))
+        #expect(try OffsetTargetText.read(text, now: now).timestamp == Timestamp(milliseconds))
     }
 
     @Test(

@@ -3,6 +3,7 @@
 import Adoption
 import ArgumentParser
 import PortalAPI
+import Primitives
 import Text
 import Usage
 
@@ -75,10 +76,7 @@ struct AdoptionSetGoal: ParsableCommand, PortalCommand {
 
     @Option(
         help: ArgumentHelp("The day by which the target should be reached.", valueName: "date"),
-        transform: { text in
-            guard let day = Day(text) else { throw ValidationError("it has to be a date such as 2030-06-30") }
-            return day
-        })
+        transform: explained { Day(try Moment(reading: $0).timestamp) })
     var by: Day
 
     @Option(help: "Why it matters.")
@@ -90,10 +88,13 @@ struct AdoptionSetGoal: ParsableCommand, PortalCommand {
         let number: Int64? =
             switch figure.unit {
             case .money: try await portal.money().amount(target)
-            case .seconds: SecondsArgument(argument: target).map { $0.milliseconds / 1_000 }
+            case .seconds: (try? SecondsArgument(reading: target)).map { $0.milliseconds / 1_000 }
             case .count, .percent, .stage, .bytes: Int64(target.filter { $0 != "%" && !$0.isWhitespace })
             }
         guard let number else {
+            if figure.unit == .seconds, let refusal = DurationText.ambiguity(of: target) {
+                throw Failure.usage("'\(target)' \(refusal)")
+            }
             throw Failure.usage(
                 "'\(target)' is not \(figure.unit == .seconds ? "a time such as 4h" : "a whole number")")
         }

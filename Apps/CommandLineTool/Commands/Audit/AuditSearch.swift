@@ -35,11 +35,15 @@ struct AuditSearch: ParsableCommand, NodeCommand {
     @Option(help: "done, denied, failed or waived.", transform: Self.outcome)
     var outcome: AuditEvent.Outcome?
 
-    @Option(help: ArgumentHelp("Not before: an ISO 8601 time, or an age such as 30m or 7d.", valueName: "time"))
-    var since: String?
+    @Option(
+        help: ArgumentHelp("Not before: an ISO 8601 time, or an age such as 30m or 7d.", valueName: "time"),
+        transform: explained { try Timestamp(reading: $0) })
+    var since: Timestamp?
 
-    @Option(help: ArgumentHelp("Before: as in --since.", valueName: "time"))
-    var until: String?
+    @Option(
+        help: ArgumentHelp("Before: as in --since.", valueName: "time"),
+        transform: explained { try Timestamp(reading: $0) })
+    var until: Timestamp?
 
     @OptionGroup var common: CommonOptions
 
@@ -50,20 +54,12 @@ struct AuditSearch: ParsableCommand, NodeCommand {
         return outcome
     }
 
-    func validate() throws {
-        for (name, text) in [("--since", since), ("--until", until)] {
-            if let text, StartText.time(text, now: Date.timestamp) == nil {
-                throw ValidationError("'\(text)' is not a valid time for \(name)")
-            }
-        }
-    }
-
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let printer = AuditPrinter(output: common.output, context: context)
         let filter = AuditFilter(
             user: user, isOfPortal: portal, resource: resource, action: action, outcome: outcome?.rawValue,
-            since: since.flatMap { StartText.time($0, now: Date.timestamp) },
-            until: until.flatMap { StartText.time($0, now: Date.timestamp) })
+            since: since,
+            until: until)
         var count = 0
         try await node.readAudit(
             from: filter.writtenSince.map { .time($0) } ?? .earliest,

@@ -203,8 +203,10 @@ extension DeclaredState.Access {
         isMasked = try fields["masked"]?.flag("masked")
         if isMasked == true, operation == .write { throw value.wrong("'masked' is only for an access that reads") }
         expires = try fields["expires"].flatMap { try $0.optionalText("expires") }.map { text in
-            guard TimeText.parse(text) != nil else {
-                throw value.wrong("'expires' has to be a date such as 2099-12-31, not '\(text)'")
+            do {
+                _ = try Moment(reading: text)
+            } catch {
+                throw value.wrong("'expires' has to be a date such as 2099-12-31: '\(text)' \(error)")
             }
             return text
         }
@@ -212,8 +214,8 @@ extension DeclaredState.Access {
 
     /// Whether the access has expired. A date without a time lasts until the end of that day.
     func hasEnded(at now: Timestamp) -> Bool {
-        guard let expires, let time = TimeText.parse(expires) else { return false }
-        return time.advanced(byMilliseconds: expires.count == "2099-12-31".count ? 86_400_000 : 0) <= now
+        guard let expires, let time = try? TypedTime(expires, at: nil) else { return false }
+        return time.end <= now
     }
 }
 

@@ -28,8 +28,10 @@ struct GroupResetOffsets: ParsableCommand, NodeCommand {
     @Argument(help: "Group.", completion: .groups)
     var id: String
 
-    @Option(parsing: .unconditional, help: ArgumentHelp(OffsetTargetText.help, valueName: "target"))
-    var to: String
+    @Option(
+        parsing: .unconditional, help: ArgumentHelp(OffsetTargetText.help, valueName: "target"),
+        transform: explained { (text: $0, target: try OffsetTargetText.read($0, now: Date.timestamp)) })
+    var to: (text: String, target: Admin.OffsetTarget)
 
     @Option(
         help: ArgumentHelp(
@@ -50,13 +52,14 @@ struct GroupResetOffsets: ParsableCommand, NodeCommand {
         if let type, !["consumer", "share"].contains(type) {
             throw ValidationError("'\(type)' is not a valid value for --type. Use consumer or share.")
         }
-        if OffsetTargetText.parse(to, now: Date.timestamp) == nil {
-            throw ValidationError("'\(to)' is not a valid target for --to. \(OffsetTargetText.help)")
-        }
     }
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
-        guard let target = OffsetTargetText.parse(to, now: Date.timestamp) else { return }
+        let target = to.target
+        if target.kind == .timestamp || target.kind == .duration {
+            let age = Date.timestamp.advanced(byMilliseconds: -target.durationMilliseconds)
+            context.console.note("--to is \(TimeText.format(target.kind == .timestamp ? target.timestamp : age))")
+        }
         let selection = topic.map(\.message)
         let planned = try await reset(node, selection, target, validateOnly: true)
         guard type == nil || planned.groupType == type else {
@@ -77,7 +80,9 @@ struct GroupResetOffsets: ParsableCommand, NodeCommand {
         let count = Units.count(Int64(plan.count), "partition")
         try context.confirm(
             (context.terminal.isInteractive ? lines : [])
-                + ["This moves the committed offsets of group \(id) in \(count) on \(node.address.text) to \(to)."],
+                + [
+                    "This moves the committed offsets of group \(id) in \(count) on \(node.address.text) to \(to.text)."
+                ],
             "Move the offsets?", unless: confirmation.yes)
         let done = try await reset(node, selection, target, validateOnly: false).partitions
         try await show(done, OffsetResetReport(resets: done, isPlan: false, newType: new), node, context)

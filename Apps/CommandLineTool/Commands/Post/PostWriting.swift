@@ -31,19 +31,13 @@ struct BodyOptions: ParsableArguments {
 }
 
 struct EventOptions: ParsableArguments {
-    @Option(help: ArgumentHelp("When the event begins, such as 2027-03-05T14:00+01:00.", valueName: "time"))
-    var startsAt: String?
+    @Option(
+        help: ArgumentHelp("When the event begins, such as 2027-03-05T14:00+01:00.", valueName: "time"),
+        transform: explained { Moment(try TypedTime($0, at: Date.timestamp).last) })
+    var startsAt: Moment?
 
     @Option(help: "Where the event takes place.")
     var place: String?
-
-    func moment() throws -> Moment? {
-        guard let startsAt else { return nil }
-        guard let time = TypedTime.parse(startsAt, isEnd: true, at: Date.timestamp) else {
-            throw Failure.usage("'\(startsAt)' is not a valid time", advice: ["Write it as 2027-03-05T14:00+01:00"])
-        }
-        return Moment(time)
-    }
 }
 
 struct PostCreate: ParsableCommand, PortalCommand {
@@ -73,7 +67,7 @@ struct PostCreate: ParsableCommand, PortalCommand {
         let new = NewPost(
             kind: kind, title: title, body: try text.requiredText(in: context),
             about: about.map { ThingBody(Reference($0.kind, $0.name, in: environment.environment)) },
-            startsAt: try event.moment(), place: event.place)
+            startsAt: event.startsAt, place: event.place)
         let post = try await portal.verbatim(PortalCall(CommunityEndpoints.createPost, body: new))
         try context.show(Sentence("posted \(portal.url)/posts/\(post.id)", post.document), as: common.output)
     }
@@ -102,7 +96,7 @@ struct PostEditCommand: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func validate() throws {
-        if reply != nil, title ?? event.startsAt ?? event.place != nil {
+        if reply != nil, title ?? event.startsAt?.text ?? event.place != nil {
             throw ValidationError("A reply has only a text")
         }
     }
@@ -114,7 +108,7 @@ struct PostEditCommand: ParsableCommand, PortalCommand {
             return try context.show(Sentence("changed reply \(reply)", changed.document), as: common.output)
         }
         let new = PostChange(
-            title: title, body: try text.text(in: context), startsAt: try event.moment(), place: event.place)
+            title: title, body: try text.text(in: context), startsAt: event.startsAt, place: event.place)
         let changed = try await portal.verbatim(PortalCall(CommunityEndpoints.editPost, post, body: new))
         try context.show(Sentence("changed post \(post)", changed.document), as: common.output)
     }

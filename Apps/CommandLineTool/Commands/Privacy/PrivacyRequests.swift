@@ -21,18 +21,16 @@ struct PrivacyOptions: ParsableArguments {
     @Option(help: ArgumentHelp("Such as the number of a ticket. Never a name.", valueName: "text"))
     var reference: String?
 
-    @Option(help: ArgumentHelp("The deadline. By default in one month.", valueName: "date"))
-    var due: String?
+    @Option(
+        help: ArgumentHelp("The deadline. By default in one month.", valueName: "date"),
+        transform: explained { try Moment(reading: $0) })
+    var due: Moment?
 
     @Flag(help: "Also search the topics that nothing marks as personal.")
     var everywhere = false
 
     @Flag(help: "Return only once the request has finished, and fail if it is incomplete.")
     var wait = false
-
-    func validate() throws {
-        if let due, Moment(due) == nil { throw ValidationError("--due \(Moment.refusal)") }
-    }
 
     /// - Parameter agree: Returns false if the request is not to be made.
     func make(
@@ -42,7 +40,7 @@ struct PrivacyOptions: ParsableArguments {
     ) async throws {
         let given = try people.read(in: context)
         let wish = PrivacyWish(
-            kind: kind, subjects: given.keys, reference: reference, due: due.flatMap { Moment($0) },
+            kind: kind, subjects: given.keys, reference: reference, due: due,
             isEverywhere: everywhere)
         guard try await agree(wish) else { return }
         let made = try await portal.call(PortalCall(PrivacyEndpoints.open, body: wish))

@@ -35,22 +35,6 @@ struct IdleCommand: ParsableCommand, PortalCommand {
     }
 }
 
-/// A length of time on the command line, in the seconds that the portal counts.
-struct WholeSeconds: ExpressibleByArgument {
-    let count: Int64
-
-    var defaultValueDescription: String { count.isMultiple(of: 86_400) ? "\(count / 86_400)d" : "\(count)s" }
-}
-
-extension WholeSeconds {
-    init?(argument: String) {
-        guard let duration = DurationArgument(argument: argument), duration.milliseconds.isMultiple(of: 1000) else {
-            return nil
-        }
-        count = duration.milliseconds / 1000
-    }
-}
-
 extension IdleItem: TableRow {
     static let columns: [Column] = [.text("KIND"), .text("NAME"), .number("IDLE FOR"), .text("TO REMOVE IT")]
     var cells: [Cell] {

@@ -35,14 +35,16 @@ struct TopicConsume: ParsableCommand, NodeCommand {
     @Option(
         parsing: .unconditional,
         help: ArgumentHelp(
-            "Where to begin: \(StartText.help) Default: earliest, with --follow latest.", valueName: "start"))
-    var from: String?
+            "Where to begin: \(StartText.help) Default: earliest, with --follow latest.", valueName: "start"),
+        transform: explained { try StartText.read($0, now: Date.timestamp) })
+    var from: RecordPlace?
 
     @Option(
         parsing: .unconditional,
         help: ArgumentHelp(
-            "Where to end, exclusive: end, or as in --from. Default: end, with --follow never.", valueName: "end"))
-    var until: String?
+            "Where to end, exclusive: end, or as in --from. Default: end, with --follow never.", valueName: "end"),
+        transform: explained { try StartText.read($0, now: Date.timestamp) })
+    var until: RecordPlace?
 
     @Option(name: [.customShort("n"), .long], help: ArgumentHelp("Stop after so many records.", valueName: "count"))
     var max: Int64?
@@ -80,12 +82,6 @@ struct TopicConsume: ParsableCommand, NodeCommand {
     @OptionGroup var common: CommonOptions
 
     func validate() throws {
-        let now = Date.timestamp
-        for (name, text) in [("--from", from), ("--until", until)] {
-            if let text, StartText.parse(text, now: now) == nil {
-                throw ValidationError("'\(text)' is not a valid position for \(name): \(StartText.help)")
-            }
-        }
         if format != nil, verbose { throw ValidationError("Give --format or --verbose, not both") }
         if format != nil, common.output != .table {
             throw ValidationError("Give --format or --output, not both")
@@ -164,10 +160,9 @@ struct TopicConsume: ParsableCommand, NodeCommand {
     private func range(
         of partitions: [TopicPartition], _ isolationLevel: IsolationLevel, in client: MyelinClient
     ) async throws -> RecordRange {
-        let now = Date.timestamp
-        return try await RecordRange(
-            of: partitions, from: StartText.parse(from ?? (follow ? "latest" : "earliest"), now: now) ?? .latest,
-            until: follow ? nil : StartText.parse(until ?? "end", now: now), isolationLevel, in: client)
+        try await RecordRange(
+            of: partitions, from: from ?? (follow ? .latest : .earliest),
+            until: follow ? nil : until ?? .latest, isolationLevel, in: client)
     }
 
     private func choose(from topic: Admin.TopicDescription) throws -> [TopicPartition] {

@@ -31,7 +31,8 @@ struct TopicTrim: ParsableCommand, NodeCommand {
     @Option(
         help: ArgumentHelp(
             "First offset to keep, end to keep nothing, an age such as 1h, an ISO 8601 time, or @MILLISECONDS since 1970.",
-            valueName: "offset|end|time"))
+            valueName: "offset|end|time"),
+        transform: explained(TrimEnd.init(reading:)))
     var before: TrimEnd
 
     @Option(help: ArgumentHelp("Only these, for example 0,2-5.", valueName: "set"))
@@ -50,6 +51,7 @@ struct TopicTrim: ParsableCommand, NodeCommand {
                 $0.beforeOffset = offsets[TopicPartition(topic: name, partition: partition)] ?? TrimEnd.highWatermark
             }
         }
+        if let time = before.timestamp { context.console.note("--before is \(TimeText.format(time))") }
         let planned = try await node.client.trimPartitions(trims, validateOnly: true)
         if confirmation.validateOnly || confirmation.yes, let fate = topic.fateOfCopies { context.console.note(fate) }
         if confirmation.validateOnly { return try await show(planned, "would delete", node, context) }
@@ -112,7 +114,7 @@ struct TopicTrim: ParsableCommand, NodeCommand {
 }
 
 /// Up to where records are deleted.
-enum TrimEnd: ExpressibleByArgument {
+enum TrimEnd {
     /// How the node is told of the end.
     static let highWatermark = Offset(-1)
 
@@ -120,14 +122,17 @@ enum TrimEnd: ExpressibleByArgument {
     case offset(Offset)
     case time(Timestamp)
 
-    init?(argument: String) {
-        switch StartText.parse(argument, now: Date.timestamp) {
-        case .latest: self = .end
-        case .offset(let offset): self = .offset(offset)
-        case .time(let time): self = .time(time)
-        case .earliest, .countFromEnd, nil: return nil
+    init(reading text: String) throws {
+        if ["end", "latest"].contains(text.lowercased()) {
+            self = .end
+        } else if let number = Int64(text), !text.hasPrefix("-") {
+            self = .offset(Offset(number))
+        } else {
+            self = .time(try Timestamp(reading: text))
         }
     }
+
+    var timestamp: Timestamp? { if case .time(let time) = self { time } else { nil } }
 }
 
 extension Admin.PartitionTrimOutcome {

@@ -38,7 +38,7 @@ extension [Parameter] {
         Parameter(name: "action", meaning: "A part of the action's name"),
         Parameter(name: "outcome", meaning: "`done`, `denied`, `failed` or `waived`"),
         Parameter(name: "source", meaning: "`portal`: only what people did in the portal"),
-        Parameter(name: "since", meaning: "The first day or time, in ISO 8601"),
-        Parameter(name: "until", meaning: "The last day or time, in ISO 8601"),
+        Parameter(name: "since", meaning: "The first day or time, or an age such as 2h"),
+        Parameter(name: "until", meaning: "The last day or time, written as `since`"),
     ]
 }

@@ -21,7 +21,7 @@ package enum UsageEndpoints {
 extension Parameter {
     package static let firstDay = Parameter(
         name: "from",
-        meaning: "The first day, as a date, a month, an ISO time or epoch milliseconds. Usage has whole UTC days, "
+        meaning: "The first day, as a date, a month, a time or an age. Usage has whole UTC days, "
             + "so a time selects its day. Absent: the start of the month")
     package static let lastDay = Parameter(
         name: "to", meaning: "The last day, which is included; written as `from`. Absent: today")

@@ -42,8 +42,8 @@ struct BodyReader<Body: APIBody>: Sendable {
             return try JSONDecoder().decode(Body.self, from: Data(bytes))
         } catch DecodingError.dataCorrupted(let context), DecodingError.typeMismatch(_, let context) {
             let field = context.codingPath.map(\.stringValue).joined(separator: ".")
-            if context.debugDescription == Moment.refusal {
-                throw Problem(field: field, Moment.refusal, validValue: "2099-12-31")
+            if let refusal = context.underlyingError as? TypedTime.Refusal {
+                throw Problem(field: field, refusal.description, validValue: "2099-12-31")
             }
             // The decoder names no field when a number does not fit its type.
             guard !field.isEmpty else {

@@ -33,34 +33,16 @@ extension ClosedRange<Day> {
 
     /// The first and the last millisecond of a day or month; both are the same for a time.
     private static func span(_ text: String, _ field: String) throws -> ClosedRange<Timestamp> {
-        // In a query, a plus sign may stand for a space, or a space for the plus sign of a time zone.
-        let words = text.split { $0.isWhitespace || $0 == "+" }.map(String.init)
-        var text = words.joined(separator: " ")
-        if text.count == 8, Int(text) != nil {
-            text = "\(text.prefix(4))-\(text.dropFirst(4).prefix(2))-\(text.suffix(2))"
-        }
-        if let days = Day(text).map({ $0...$0 }) ?? Month(text)?.days {
-            return days.lowerBound.start...days.upperBound.end.advanced(byMilliseconds: -1)
-        }
-        let zoned = words.dropLast().joined(separator: " ") + "+" + (words.last ?? "")
-        guard let time = Int64(text).flatMap(epochTime) ?? (Moment(zoned) ?? Moment(text))?.timestamp else {
-            throw TenancyRefusal.invalid(
-                field: field, "is not a date, an ISO 8601 time or epoch milliseconds", validValue: "\(Day(.now))")
-        }
-        return time...time
-    }
-
-    /// Ten digits are seconds, since as milliseconds they would be in early 1970. Times after 9999 are clamped.
-    private static func epochTime(_ number: Int64) -> Timestamp? {
-        guard number >= 0 else { return nil }
-        return Timestamp(String(number).count == 10 ? number * 1_000 : Swift.min(number, 253_402_300_799_999))
+        let time = try TypedTime(bound: text, field: field, at: .now)
+        let endOfYear9999 = Timestamp(253_402_300_799_999)
+        return (time.start...time.last).clamped(to: Timestamp(0)...endOfYear9999)
     }
 }
 
 extension Month {
     /// - Throws: `TenancyRefusal.invalid` unless the text is a month such as `2027-12`.
     static func read(_ text: String) throws -> Month {
-        guard let month = Month(text.filter { !$0.isWhitespace }) else {
+        guard let month = Month(typed: text, at: .now) else {
             throw TenancyRefusal.invalid(field: "month", "is not a year and a month", validValue: "\(current)")
         }
         return month

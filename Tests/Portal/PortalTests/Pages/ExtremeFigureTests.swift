@@ -39,7 +39,7 @@ struct ExtremeFigureTests {
         for _ in 0..<1_000 {
             let text = (0...entropy.index(below: 4)).map { _ in pieces[entropy.index(below: pieces.count)] }.joined()
             #expect((Words.number(text, digitCount: entropy.index(below: 10), unit: "EUR") ?? 0) >= 0)
-            _ = (Moment(text), TypedTime.parse(text, at: Timestamp(0)), FormValues(text)[text], Words.sentence(text))
+            _ = (Moment(text), try? TypedTime(text, at: Timestamp(0)), FormValues(text)[text], Words.sentence(text))
         }
     }
 }

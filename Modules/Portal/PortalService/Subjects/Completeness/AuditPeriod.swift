@@ -13,8 +13,8 @@ package enum AuditPeriod {
     ///   - from: Nil for 24 hours before the end.
     ///   - to: Nil for the present.
     package static func times(from: String?, to: String?, at now: Timestamp) throws -> ClosedRange<Timestamp> {
-        let end = min(now, try time(to, "to", at: now) ?? now)
-        let start = try time(from, "from", at: now) ?? end.advanced(byMilliseconds: -Day.milliseconds)
+        let end = min(now, try time(to, "to", at: now)?.end ?? now)
+        let start = try time(from, "from", at: now)?.start ?? end.advanced(byMilliseconds: -Day.milliseconds)
         guard start <= end else {
             throw TenancyRefusal.invalid(field: "from", "has to be in the past, and before 'to'", validValue: "24h")
         }
@@ -27,13 +27,8 @@ package enum AuditPeriod {
         return first...max(first, end.advanced(byMilliseconds: -1))
     }
 
-    private static func time(_ text: String?, _ field: String, at now: Timestamp) throws -> Timestamp? {
+    private static func time(_ text: String?, _ field: String, at now: Timestamp) throws -> TypedTime? {
         guard let text, !text.allSatisfy(\.isWhitespace) else { return nil }
-        guard let time = TypedTime.parse(text, isEnd: field == "to", at: now) else {
-            throw TenancyRefusal.invalid(
-                field: field, "has to be a date, a time such as 2027-12-31T18:00, or an age such as 90m, 24h or 7d",
-                validValue: "24h")
-        }
-        return time
+        return try TypedTime(text, field: field, at: now)
     }
 }

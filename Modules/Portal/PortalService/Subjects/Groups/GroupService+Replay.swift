@@ -122,9 +122,9 @@ extension Admin.OffsetTarget {
         if word == "earliest" || word == "latest" {
             return (.with { $0.kind = word == "earliest" ? .earliest : .latest }, word)
         }
-        // Shorter numbers are seconds or offsets, which would both replay everything.
-        let time = word.count == 13 ? Int64(word).map { Timestamp($0) } : nil
-        guard let time = time ?? TypedTime.parse(text, at: now), time.rawValue >= 0 else {
+        // A shorter number than epoch milliseconds could be an offset.
+        let mayBeOffset = Int64(word) != nil && word.count != 13
+        guard let time = try mayBeOffset ? nil : TypedTime(text, field: "to", at: now).start, time.rawValue >= 0 else {
             throw TenancyRefusal.invalid(
                 field: "to",
                 "has to be earliest, latest, yesterday, an age such as 2h, or a time such as 2027-12-31T18:00",

@@ -23,24 +23,21 @@ package struct AuditQuery: Sendable {
         isOfPortal = value("source")?.lowercased() == "portal"
     }
 
-    fileprivate func filter() throws -> AuditFilter {
+    fileprivate func filter(at now: Timestamp) throws -> AuditFilter {
         if let outcome, !Self.outcomes.contains(outcome) {
             let rule = "has to be one of \(Self.outcomes.joined(separator: ", "))"
             throw TenancyRefusal.invalid(field: "outcome", rule, validValue: "denied")
         }
+        let earliest = Timestamp(60_000)
         // The portal stores addresses in lower case. A date alone is the whole day.
         return AuditFilter(
             user: user.map { $0.contains("@") ? Account.id(of: $0) : $0 }, isOfPortal: isOfPortal, resource: resource,
             action: action, outcome: outcome,
-            since: try since.map { try Self.time($0.contains(":") ? $0 : "\($0)T00:00", "since") },
-            until: try until.map { try Self.time($0, "until").advanced(byMilliseconds: 1_000) })
-    }
-
-    private static func time(_ text: String, _ field: String) throws -> Timestamp {
-        guard let moment = Moment(text) else {
-            throw TenancyRefusal.invalid(field: field, "has to be a date or a time in UTC", validValue: "2027-12-31")
-        }
-        return max(moment.timestamp, Timestamp(60_000))
+            since: try since.map { max(try TypedTime($0, field: "since", at: now).start, earliest) },
+            until: try until.map {
+                let time = try TypedTime($0, field: "until", at: now)
+                return max(time.end, time.start.advanced(byMilliseconds: 1_000), earliest)
+            })
     }
 }
 
@@ -54,7 +51,7 @@ extension PlatformService {
         _ query: AuditQuery, in name: String?, before end: Int?, atMost count: Int, for account: Account
     ) async throws -> Page<AuditRecordView>? {
         try account.checkHandlesPrivacy()
-        let (environment, filter) = (try environment(name), try query.filter())
+        let (environment, filter) = (try environment(name), try query.filter(at: clock.now))
         guard try await environment.ask({ try await $0.id(of: .audit) }) != nil else { return nil }
         let found = try await environment.within(.question) {
             try await environment.searchAudit(filter, before: end.map { Offset(Int64($0)) }, atMost: count)

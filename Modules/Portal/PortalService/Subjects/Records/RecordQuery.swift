@@ -47,7 +47,11 @@ package struct RecordQuery: Sendable {
 
     /// - Parameter now: What an age in a comparison counts from.
     func filter(at now: Timestamp) -> RecordFilter {
-        RecordFilter(key: key, text: contains, header: header, field: field) { TypedTime.parse($0, isEnd: $1, at: now) }
+        RecordFilter(key: key, text: contains, header: header, field: field) { text, isEnd in
+            // A field is compared with a number as a number.
+            guard Int64(text) == nil, let time = try? TypedTime(text, at: now) else { return nil }
+            return isEnd ? time.end : time.start
+        }
     }
 }
 

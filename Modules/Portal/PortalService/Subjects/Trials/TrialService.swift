@@ -46,10 +46,8 @@ package struct TrialService: SubjectService {
         guard view.showsRecords, view.role ?? .viewer >= .developer else {
             throw TenancyRefusal.forbidden(needs: "the role 'developer' in the tenant of '\(name)'")
         }
-        let (topic, time) = (view.topic, start.flatMap { TypedTime.parse($0, at: clock.now) })
-        guard start == nil || time != nil else {
-            throw TenancyRefusal.invalid(field: "from", "is not a time such as 1h or 2027-12-31", validValue: "1h")
-        }
+        let topic = view.topic
+        let time = try start.map { try TypedTime($0, field: "from", at: clock.now).start }
         guard (1...Self.countMax).contains(limit ?? 1) else {
             throw TenancyRefusal.invalid(
                 field: "limit", "has to be a number from 1 to \(Self.countMax)", validValue: "\(Self.usualCount)")

@@ -136,7 +136,7 @@ extension AdoptionPages {
             guard let target = figure.entry(in: report.currency).number(visit.values["target"]) else {
                 throw TenancyRefusal.invalid(field: "target", "has to be a number", validValue: "")
             }
-            guard let due = Day(visit.values["by"]) else {
+            guard let due = try visit.values.endOfDay("by").map({ Day($0) }) else {
                 throw TenancyRefusal.invalid(
                     field: "by", "has to be a date", validValue: "\(Day(.now).advanced(by: 90))")
             }

@@ -143,11 +143,7 @@ extension CommunityPages {
         var edit = PostEdit(title: visit.values["title"], body: visit.body)
         guard kind == .event else { return edit }
         edit.place = visit.values["place"]
-        guard let time = visit.values.filled("startsAt") else { return edit }
-        edit.startsAt = TypedTime.parse(time, isEnd: true, at: .now)
-        guard edit.startsAt != nil else {
-            throw TenancyRefusal.invalid(field: "startsAt", "write a time like 2027-03-05 14:00 +01:00", validValue: "")
-        }
+        edit.startsAt = try visit.values.endOfDay("startsAt")
         return edit
     }
 

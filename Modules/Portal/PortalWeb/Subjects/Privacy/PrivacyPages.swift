@@ -81,10 +81,7 @@ struct PrivacyPages: SubjectPages {
             }
             let wish = PrivacyWish(
                 kind: kind, subjects: try SubjectFields.read(values), reference: values.filled("reference"),
-                due: values.filled("due").flatMap { Moment($0) }, isEverywhere: values.filled("isEverywhere") != nil)
-            guard wish.due != nil || values.filled("due") == nil else {
-                throw TenancyRefusal.invalid(field: "due", Moment.refusal, validValue: "")
-            }
+                due: try values.endOfDay("due").map { Moment($0) }, isEverywhere: values.filled("isEverywhere") != nil)
             if kind == .erase { try visit.requireConfirmation(of: "erase") }
             guard !visit.isPreview else {
                 _ = try await service.privacy.check(wish, by: visit.account)

@@ -13,8 +13,8 @@ extension RecordQuery {
         self.init()
         (key, contains, field, header) = (text("key"), text("contains"), text("field"), text("header"))
         (after, cursor) = (text("after"), text("cursor"))
-        from = try text("from").map { try Self.period($0, "from").lowerBound }
-        to = try text("to").map { try Self.period($0, "to").upperBound }
+        from = try text("from").map { try TypedTime(bound: $0, field: "from", at: .now).start }
+        to = try text("to").map { try TypedTime(bound: $0, field: "to", at: .now).last }
         partition = try text("partition").map { try Self.number($0, "partition") }
         offset = try text("offset").map { try Self.number($0, "offset") }
         order = try text("order").map {
@@ -42,20 +42,5 @@ extension RecordQuery {
             throw TenancyRefusal.invalid(field: field, "has to be a whole number, 0 or more", validValue: "")
         }
         return number
-    }
-
-    /// The first and the last millisecond of a day; both are the same for a time.
-    private static func period(_ text: String, _ field: String) throws -> ClosedRange<Timestamp> {
-        if let number = Int64(text), (0..<1 << 53).contains(number) {
-            // Ten digits are seconds, since as milliseconds they would be in early 1970.
-            let time = Timestamp(text.count == 10 ? number * 1_000 : number)
-            return time...time
-        }
-        let now = Timestamp.now
-        guard let start = TypedTime.parse(text, at: now), let end = TypedTime.parse(text, isEnd: true, at: now) else {
-            throw TenancyRefusal.invalid(
-                field: field, "is not a time such as 2027-01-31 14:30, or an age such as 2h", validValue: "")
-        }
-        return start...max(start, end.advanced(byMilliseconds: -1))
     }
 }

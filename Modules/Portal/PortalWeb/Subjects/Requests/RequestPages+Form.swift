@@ -48,11 +48,11 @@ extension FormField {
 extension FormValues {
     /// A date alone means the end of that day. Nil for a field that was left empty.
     func endOfDay(_ name: String) throws -> Timestamp? {
-        try filled(name).map { day in
-            guard let end = Moment(day) else {
-                throw TenancyRefusal.invalid(field: name, "is not a date", validValue: "")
-            }
-            return end.timestamp
+        guard let text = filled(name) else { return nil }
+        do throws(TypedTime.Refusal) {
+            return try Moment(reading: text).timestamp
+        } catch {
+            throw TenancyRefusal.invalid(field: name, error.description, validValue: "")
         }
     }
 }

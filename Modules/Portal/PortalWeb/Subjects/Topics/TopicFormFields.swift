@@ -81,7 +81,8 @@ extension FormValues {
                 throw refusal("“\(name)” cannot be set in this field")
             }
             let number =
-                name.hasSuffix(".ms") ? DurationText.parse(text) : name.hasSuffix(".bytes") ? SizeText.parse(text) : nil
+                name.hasSuffix(".ms")
+                ? DurationText.parse(parts[1]) : name.hasSuffix(".bytes") ? SizeText.parse(text) : nil
             guard settings.updateValue(number.map { "\($0)" } ?? parts[1], forKey: name) == nil else {
                 throw refusal("“\(name)” is there twice")
             }
