@@ -54,6 +54,14 @@ def test_a_file_that_needs_a_guess_is_refused_whole(project):
     assert project.read("") == []
 
 
+def test_an_option_decides_a_doubt_but_does_not_overrule_the_file(project: Project) -> None:
+    assert "'12/24/2026' in line 3 contradicts" in take_in(project, AMERICAN.encode(), "--dates", "day-first", status=1).stderr
+    assert "give --decimal amount=point" in take_in(project, CLEAN.encode(), "--decimal", "comma", status=1).stderr
+    assert project.read("") == []
+    mixed = AMERICAN.replace("2/3/", "23/3/").encode()
+    assert "1 events, 1 rejected" in take_in(project, mixed, "--dates", "day-first", status=3).stdout
+
+
 def test_bad_rows_are_set_aside_with_line_and_cause(project):
     assert "2 events, 1 rejected" in project.run("import_file.py", "sample.csv", status=3).stdout
     take_in(project, (CLEAN + "3,Cy,2026-01-01,12,50\n4,,2026-01-01,0.125\n").encode(), status=3)

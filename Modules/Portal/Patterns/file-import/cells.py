@@ -4,6 +4,7 @@
 import contextlib
 import datetime
 import re
+import shlex
 import uuid
 from collections.abc import Callable
 from decimal import Decimal
@@ -17,8 +18,11 @@ CURRENCY = re.compile(r"[€$£¥]|\b[A-Z]{3}\b")
 TRUTH = {"true": True, "yes": True, "1": True, "false": False, "no": False, "0": False}
 
 
-def settle(column: str, cells: list[tuple[int, str]], parse: Callable[[str, str], Any], option: str) -> str:
-    """The one convention that fits a column's cells. Cells that fit neither convention say nothing."""
+def settle(column: str, cells: list[tuple[int, str]], parse: Callable[[str, str], Any], option: str, stated: str) -> str:
+    """The one convention that fits a column's cells. Cells that fit neither convention say nothing.
+
+    A `stated` convention decides a doubt, but does not overrule cells that show only the other one.
+    """
     choices = DECIMALS if option == "--decimal" else ORDERS
     advice = f"state it with {option} {choices[0]} or {option} {choices[1]}"
     needs: dict[str, str] = {}
@@ -29,11 +33,17 @@ def settle(column: str, cells: list[tuple[int, str]], parse: Callable[[str, str]
             with contextlib.suppress(ValueError):
                 values[choice] = parse(cell, choice)
         is_open = len(set(values.values())) == 2
-        # Dates with dots have the day first, unless the file shows that it is otherwise.
-        if len(values) == 1 or is_open and choices == ORDERS and re.match(r"\d+\.", cell):
+        # Dates with dots have the day first, unless the file or an option shows that it is otherwise.
+        if len(values) == 1 or is_open and not stated and choices == ORDERS and re.match(r"\d+\.", cell):
             needs.setdefault(next(iter(values)), f"{cell!r} in line {line}")
         elif is_open:
             doubt = doubt or f"{cell!r} in line {line} can be {' or '.join(map(str, values.values()))}"
+    if stated and needs and stated not in needs:
+        shown, example = needs.popitem()
+        correction = shlex.quote(f"{column}={shown}")
+        raise Unreadable(f"in column {column!r}, {example} contradicts {option} {stated}: correct the file, or give {option} {correction}")
+    if stated:
+        return stated
     if len(needs) == 2:
         raise Unreadable(f"column {column!r} has both {' and '.join(needs.values())}: correct the file, or {advice}")
     if doubt and not needs:

@@ -76,7 +76,7 @@ def is_optional(field: dict[str, Any]) -> bool:
 def reader(
     name: str, field: dict[str, Any], places: int, column: list[tuple[int, str]], options: argparse.Namespace
 ) -> Callable[[str], Any]:
-    """Settles the conventions of a column, unless the options state them."""
+    """Settles the conventions of a column from its cells and the options."""
     def stated(entries: list[tuple[str, str]]) -> str:
         return dict(entries).get(plain(name)) or dict(entries).get("", "")
 
@@ -84,10 +84,10 @@ def reader(
         marks = {mark for _, cell in column if any(map(str.isdigit, cell)) for mark in cells.CURRENCY.findall(cell)}
         if len(marks) > 1:
             raise Unreadable(f"column {name!r} has amounts in {' and '.join(sorted(marks))}, and its field has no currency")
-        return stated(options.decimal) or cells.settle(name, column, cells.number, "--decimal")
+        return cells.settle(name, column, cells.number, "--decimal", stated(options.decimal))
 
     def order() -> str:
-        return stated(options.dates) or cells.settle(name, column, cells.date, "--dates")
+        return cells.settle(name, column, cells.date, "--dates", stated(options.dates))
 
     declared = schemas.without_null(field["type"])[0]
     convert = cells.reader(declared, places, decimal, order, options.zone)
