@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Foundation
+import Text
 import TextFiles
 import Testing
 import Yams
@@ -39,6 +40,16 @@ struct YAMLTests {
             ("'<<': 1", "{<<: 1}"), ("---\n# nothing\n---\na: 1\n---\n", "{a: 1}"), ("", ""),
         ])
     func resolved(text: String, meaning: String) throws { #expect(try read(text) == meaning) }
+
+    @Test(
+        "a number is written so that YAML 1.1 reads it as a number too",
+        arguments: [
+            ("0.00001", "1.0e-05"), ("-1E30", "-1.0e+30"), ("2.5e-7", "2.5e-07"), ("1.5", "1.5"), ("7", "7"),
+            ("1.00000000000000000001E30", "1.00000000000000000001e+30"),
+        ])
+    func numbers(text: String, written: String) throws {
+        #expect(try JSONValue.array([.number(text)]).yaml() == "- \(written)\n")
+    }
 
     @Test("merges of merges are each resolved once")
     func merges() throws {
