@@ -29,6 +29,25 @@ struct PlanTests {
         #expect(plan?.additions == rules.reversed() && plan?.removals == [])
     }
 
+    @Test("a name that is too long with the prefix is a loss, and the other mirrors start")
+    func longName() {
+        var link = pair.link
+        link.prefix = "dr."
+        link.topics = ["*"]
+        let longest = String(repeating: "n", count: TopicName.byteCountMax - 3)
+        var found = LinkedPair.topics()
+        for name in [longest, longest + "n"] {
+            found.topics[name] = SourceTopic(
+                name: name, id: .zero, partitionCount: 1, replicationFactor: 3, leaders: [:])
+        }
+        var round = LinkRound(of: "test", link, .compare, isOnDemand: false, image: pair.image)
+        let plan = TopicsPlan(found, defaults: pair.cluster.snapshot.configs, in: &round)
+        let started = plan.newMirrors(in: &round)
+        let lacks = round.report(at: .none).findings.filter { $0.kind == .lack }
+        #expect(started.count == 1)
+        #expect(lacks.map(\.resource) == ["topic:dr.\(longest)n"])
+    }
+
     @Test("a mirror grows with its topic, but not with a new topic of the same name")
     func growth() {
         let configs = pair.cluster.snapshot.configs

@@ -87,11 +87,18 @@ package struct TopicsPlan {
             of: context.link.mirrorName(of: topic.name), .new, source: try? settings[topic.name]?.get(), in: context)
     }
 
-    /// The topics without a mirror whose names are free here.
-    func newMirrors(in round: inout LinkRound) -> [SourceTopic] {
+    /// The topics without a mirror whose names are legal and free here.
+    package func newMirrors(in round: inout LinkRound) -> [SourceTopic] {
         var free: [SourceTopic] = []
         for topic in unmirrored {
             let name = round.link.mirrorName(of: topic.name)
+            // The source refuses a whole announcement that has an illegal name.
+            if let problem = TopicName.problem(of: name) {
+                round.lacks(
+                    "topic:\(name)", "topic '\(name)' cannot be created: \(problem)",
+                    remedy: "Exclude the topic, or mirror it in a link with a shorter --prefix.")
+                continue
+            }
             guard round.image.topic(named: name) == nil else {
                 round.lacks(
                     "topic:\(name)", "topic '\(name)' exists here and is not a mirror of the source's topic",
