@@ -38,7 +38,7 @@ struct MirroredRulesTests {
         #expect(translate([read("*")]).entries == each)
         #expect(translate([read("*")], prefix: "dr.").entries == [read("dr.", .prefixed)])
         let narrowed = translate([read("pay.", .prefixed)], others: ["pay.local"])
-        #expect(narrowed.entries == each && narrowed.narrowed == [ResourcePattern(.topic, "pay.", .prefixed)])
+        #expect(narrowed.entries == each && narrowed.narrowed == [read("pay.", .prefixed)])
     }
 
     @Test("an administrator of the source gets neither the cluster nor every group")

@@ -29,6 +29,20 @@ struct PlanTests {
         #expect(plan?.additions == rules.reversed() && plan?.removals == [])
     }
 
+    @Test("the applications whose rights shrink at a takeover are named")
+    func shrinkingRights() {
+        let rules = [
+            AccessControlEntry(.allow, .write, on: ResourcePattern(.topic, "*"), to: .user("loader")),
+            AccessControlEntry(.allow, .create, on: .cluster, to: .user("loader")),
+            AccessControlEntry(.allow, .all, on: .cluster, to: .user("root")),
+        ]
+        var round = pair.round
+        _ = AccessPlan(rules, topics: LinkedPair.topics(), under: AccessPolicy(superUsers: []), in: &round)
+        let named = round.report(at: .none).findings.filter { $0.problem.hasSuffix(" User:loader") }
+        #expect(named.map(\.resource) == ["topic:*", "acl:cluster/create"])
+        #expect(named.map(\.kind) == [.note, .note])
+    }
+
     @Test("a name that is too long with the prefix is a loss, and the other mirrors start")
     func longName() {
         var link = pair.link

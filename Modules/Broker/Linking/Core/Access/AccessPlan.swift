@@ -182,12 +182,36 @@ package struct AccessPlan {
                 "", "rules that this cluster had already stay if the source removes them (\(sharedCount))",
                 remedy: "Remove them here, and the link puts its own in their place.")
         }
-        for pattern in rules.narrowed {
+        reportShrinkingRights(rules, in: &round)
+    }
+
+    /// Names the principals that can use the mirrors as before, but lose other rights at a takeover.
+    private static func reportShrinkingRights(_ rules: MirroredRules, in round: inout LinkRound) {
+        let byPattern = Dictionary(grouping: rules.narrowed, by: \.pattern).sorted { $0.key < $1.key }
+        for (pattern, allows) in byPattern {
             round.notes(
                 "topic:\(pattern.name)",
-                "the rules for \(pattern.told) follow for each mirror by name, and allow nothing on topics created here",
+                "the rules for \(pattern.told) follow for each mirror by name, and allow nothing on topics created here "
+                    + "to \(principals(of: allows))",
                 remedy: "Add rules for such topics after the takeover.")
         }
+        // IdempotentWrite is left out, because Write on any topic implies it.
+        for operation in [AccessOperation.create, .describe, .describeConfigs] {
+            let allows = rules.clusterRights.filter { $0.operation == operation || $0.operation == .all }
+            guard !allows.isEmpty else { continue }
+            round.notes(
+                "acl:cluster/\(operation.word)",
+                "the right '\(operation.word)' on the cluster is not copied for \(principals(of: allows))",
+                remedy: "If an application needs it after the takeover, add it here with 'myelin acl'.")
+        }
+    }
+
+    /// The first few by name, so that a finding stays short.
+    private static func principals(of rules: [AccessControlEntry]) -> String {
+        let names = Set(rules.map { "\($0.principal)" }).sorted()
+        let shown = names.prefix(20)
+        let rest = names.count > shown.count ? " and \(names.count - shown.count) more" : ""
+        return shown.joined(separator: ", ") + rest
     }
 }
 

@@ -49,8 +49,10 @@ package struct MirroredRules {
     package private(set) var entries: Set<AccessControlEntry> = []
     /// The source's rules about the cluster itself, and those that give its administrators every group.
     package private(set) var administrativeCount = 0
-    /// Patterns of the source whose allows became a rule for each mirror. Sorted.
-    package private(set) var narrowed: [ResourcePattern] = []
+    /// The source's allows on the cluster for principals that are not its administrators. None of them is copied.
+    private(set) var clusterRights: [AccessControlEntry] = []
+    /// The source's allows for a pattern that became a rule for each mirror.
+    package private(set) var narrowed: [AccessControlEntry] = []
     /// The rules that bear on mirrors, groups or transactional ids, and have no effect here.
     package private(set) var untranslated: [ForeignRule] = []
     /// Allows, under their names here, that an untranslated deny may restrict. Sorted.
@@ -88,6 +90,9 @@ package struct MirroredRules {
             }
         }
         let administrators = Self.administrators(by: source)
+        clusterRights = known.filter {
+            $0.pattern.kind == .cluster && $0.permission == .allow && !administrators.contains($0.principal)
+        }
         let byPattern = Dictionary(grouping: known, by: \.pattern).sorted { $0.key < $1.key }
         // Each rule of a pattern can become a rule for each mirror, so the product is not built to its end.
         for (pattern, rules) in byPattern where !isFull {
@@ -150,7 +155,7 @@ package struct MirroredRules {
                     continue
                 }
             }
-            if !pattern.isOneName, rule.permission == .allow, narrowed.last != pattern { narrowed.append(pattern) }
+            if !pattern.isOneName, rule.permission == .allow { narrowed.append(rule) }
             for (source, mirror) in covered {
                 guard !rule.isMaskedGrant || standby.masking.contains(mirror) else {
                     unmasked.append(rule.on(ResourcePattern(.topic, mirror)))
