@@ -74,6 +74,30 @@ struct ErasureTests {
         #expect(text.contains("incomplete") && text.contains("only 1") && !text.contains("certificate"))
     }
 
+    @Test("a topic's new owner sees its orders and hears of their end, but not those of an earlier topic of its name")
+    func newOwner() throws {
+        var world = try TenancyWorld()
+        let root = try world.account(.platformAdmin)
+        let heir = try world.account(.stranger)
+        let erasure = try world.rows.decide { try $0.erasures.note(Self.order(of: "pay.orders"), query: "") }
+        _ = try world.rows.decide {
+            try $0.topics.adopt("pay.orders", of: "web", in: "production", description: "", by: root)
+        }
+        #expect(try world.rows.erasures.sees(erasure, heir))
+        #expect(try world.rows.erasures.sees(erasure, world.account(.viewer)))
+        var earlier = erasure
+        earlier.createdAt = Timestamp(999)
+        #expect(try !world.rows.erasures.sees(earlier, heir))
+
+        let certificate = ErasureCertificate(id: erasure.id, text: "Done", limits: [])
+        try world.rows.decide {
+            try $0.erasures.certify(
+                certificate, hash: "5e", result: "passed", erasedRecordCount: 3, at: $0.now, query: "")
+        }
+        let notices = try world.rows.notices.list(for: heir, at: Timestamp(1_000))
+        #expect(notices.contains { $0.type == .erasureCertified })
+    }
+
     @Test("a certificate that found no record says so to the owner, and no later loss takes it away")
     func certificate() throws {
         var world = try TenancyWorld()

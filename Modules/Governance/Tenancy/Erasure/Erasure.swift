@@ -136,9 +136,20 @@ extension Erasures {
     }
 
     /// The members of the tenant that has ordered it see an order, also after its topic is deleted. So do the privacy
-    /// officers.
+    /// officers, and the members of a tenant that has taken the topic over.
     public func sees(_ erasure: Erasure, _ account: Account) throws -> Bool {
-        try account.handlesPrivacy || rows.tenants.role(of: account, in: erasure.tenant, at: erasure.createdAt) != nil
+        if account.handlesPrivacy { return true }
+        if try rows.tenants.role(of: account, in: erasure.tenant, at: erasure.createdAt) != nil { return true }
+        guard let owner = try newOwner(after: erasure) else { return false }
+        return try rows.role(of: account, in: owner) != nil
+    }
+
+    /// The tenant that has taken over the order's topic; nil if none has. A later topic of that name does not count.
+    fileprivate func newOwner(after erasure: Erasure) throws -> String? {
+        guard let topic = try find(OwnedTopic.self, OwnedTopic.id(erasure.environment, erasure.topic)),
+            topic.createdAt <= erasure.createdAt, topic.tenant != erasure.tenant, !topic.tenant.isEmpty
+        else { return nil }
+        return topic.tenant
     }
 
     /// The topic's mirrors, their mirrors, and so on.
@@ -183,7 +194,7 @@ extension Erasures<Draft> {
         return erasure
     }
 
-    /// Keeps the certificate of an open order, and tells the tenant that has ordered it.
+    /// Keeps the certificate of an open order, and tells the tenant that has ordered it and the topic's owner.
     public mutating func certify(
         _ certificate: ErasureCertificate, hash: String, result: String, erasedRecordCount: Int64, at time: Timestamp,
         query: String
@@ -196,11 +207,17 @@ extension Erasures<Draft> {
         put(certificate)
         let mirror = try find(TopicMirror.self, OwnedTopic.id(erasure.environment, erasure.topic))
         guard try mirror.flatMap(draft.regions.source(of:)) == nil else { return }
-        try draft.notices.announce(
-            Notice(
-                .erasureCertified, key: "certificate/\(erasure.id)", to: .team(erasure.tenant), about: erasure.topic,
-                text: "The erasure of \(erasure.people) from \(erasure.topic) \(erasure.ending)",
-                path: "/erasures/\(erasure.order)\(query)"))
+        var recipients = [(key: "certificate/\(erasure.id)", tenant: erasure.tenant)]
+        if let owner = try newOwner(after: erasure) {
+            recipients.append((key: "certificate/\(erasure.id)/\(owner)", tenant: owner))
+        }
+        for (key, tenant) in recipients {
+            try draft.notices.announce(
+                Notice(
+                    .erasureCertified, key: key, to: .team(tenant), about: erasure.topic,
+                    text: "The erasure of \(erasure.people) from \(erasure.topic) \(erasure.ending)",
+                    path: "/erasures/\(erasure.order)\(query)"))
+        }
     }
 
     /// Records that the cluster no longer knows an open order.
