@@ -122,6 +122,24 @@ struct CommunityTests {
         #expect(try forum.world.rows.notices.tenantsUsing(topicOf: notice, observed: []) == ["web"])
     }
 
+    @Test("an announcement stays the team's when its author leaves")
+    func formerAnnouncer() throws {
+        var forum = try Forum()
+        try forum.post(.announcement, about: Self.topic, by: .developer)
+        try forum.act(as: .developer) { try $0.community.editPost("p", PostEdit(title: "It stays"), by: $1) }
+        try forum.act(as: .admin) { try $0.members.setRole(nil, of: Person.developer.email, in: "pay", by: $1) }
+        #expect(throws: TenancyRefusal.forbidden(needs: "the role 'developer' in the tenant that owns pay.orders")) {
+            try forum.act(as: .developer) { try $0.community.editPost("p", PostEdit(title: "It ends"), by: $1) }
+        }
+        for person in [Person.developer, .viewer, .stranger] {
+            #expect(throws: TenancyRefusal.self) {
+                try forum.act(as: person) { try $0.community.deletePost("p", by: $1) }
+            }
+        }
+        try forum.act(as: .admin) { try $0.community.deletePost("p", by: $1) }
+        #expect(try forum.world.rows.find(Post.self, "p") == nil)
+    }
+
     @Test("a hidden post takes its notices along, and its author is told")
     func hiding() throws {
         var forum = try Forum()

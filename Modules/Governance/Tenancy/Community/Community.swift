@@ -29,11 +29,8 @@ extension Community<Draft> {
             throw TenancyRefusal.invalid(field: "about", "cannot be a post: reply to that instead", validValue: "")
         }
         let about = try reference.map { try resolve($0, for: account) }
-        // Its readers take an announcement for the word of the owner.
-        if kind == .announcement, let about, about.reference.kind != .pattern,
-            try draft.role(of: account, in: about.tenant ?? "") ?? .viewer < .developer
-        {
-            throw TenancyRefusal.forbidden(needs: "the role 'developer' in the tenant that owns \(about.title)")
+        if kind == .announcement, let about, let refusal = try announcementRefusal(for: account, about: about) {
+            throw refusal
         }
         var post = Post(id: id, type: kind, title: "", body: "", author: account.email, createdAt: now, activeAt: now)
         (post.about, post.key) = (about?.reference, about?.reference.key)
@@ -46,7 +43,7 @@ extension Community<Draft> {
 
     public mutating func editPost(_ id: String, _ edit: PostEdit, by account: Account) throws -> Post {
         let before = try post(id, for: account)
-        guard before.isWritten(by: account) else { throw TenancyRefusal.forbidden(needs: "the author of the post") }
+        if let refusal = try rights(of: account, to: before).editRefusal { throw refusal }
         var post = before
         try apply(edit, to: &post)
         guard post != before else { return post }
@@ -57,7 +54,8 @@ extension Community<Draft> {
 
     /// Deletes its replies too.
     public mutating func deletePost(_ id: String, by account: Account) throws {
-        let post = try post(id, managedBy: account)
+        let post = try post(id, for: account)
+        if let refusal = try rights(of: account, to: post).deletionRefusal { throw refusal }
         for reply in try replies(to: post) { delete(reply) }
         delete(post)
     }

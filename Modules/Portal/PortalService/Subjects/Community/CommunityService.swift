@@ -15,6 +15,7 @@ package struct PostEntry: Sendable {
 /// A post with all that its page shows.
 package struct Conversation: Sendable {
     package var entry: PostEntry
+    package var rights: PostRights
     /// Nil also if the thing is gone.
     package var about: Referent?
     /// The oldest first.
@@ -59,7 +60,7 @@ package struct CommunityService: SubjectService {
         try await store.read { rows in
             let post = try rows.community.post(id, for: account)
             return Conversation(
-                entry: try rows.entry(post),
+                entry: try rows.entry(post), rights: try rows.community.rights(of: account, to: post),
                 about: try post.about.flatMap { try rows.community.referent(of: $0, for: account) },
                 replies: try rows.community.replies(to: post).map {
                     ($0, try rows.community.author($0.author, at: $0.createdAt))

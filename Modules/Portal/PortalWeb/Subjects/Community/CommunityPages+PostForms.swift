@@ -21,8 +21,9 @@ extension CommunityPages {
     }
 
     @Sendable func showPostForm(_ visit: Visit) async throws -> PageAnswer {
-        let post = try await service.community.conversation(visit.part("post"), for: visit.account).entry.post
-        guard post.isWritten(by: visit.account) else { throw TenancyRefusal.forbidden(needs: "the author of the post") }
+        let found = try await service.community.conversation(visit.part("post"), for: visit.account)
+        if let refusal = found.rights.editRefusal { throw refusal }
+        let post = found.entry.post
         var page = PageView(editForm(of: post, visit), at: .community)
         page.ancestors = ancestors(below: post)
         return .page(page)

@@ -45,7 +45,7 @@ extension CommunityPages {
         var opening = Contribution(
             "post", post.body, below: 1, by: found.entry.author, at: TimeText(post.createdAt),
             isEdited: post.editedAt != nil)
-        if post.isWritten(by: visit.account) { opening.link = PageLink("Edit", CommunityPath.post(post.id, "edit")) }
+        if found.rights.editRefusal == nil { opening.link = PageLink("Edit", CommunityPath.post(post.id, "edit")) }
 
         // The accepted answer stands below the question, on every page.
         let page = found.replies.dropFirst(start).prefix(Self.replyPageCount)
@@ -122,7 +122,7 @@ extension CommunityPages {
             button: "Delete it", href: CommunityPath.post(post.id, "delete"), isDanger: true)
         return Stack([
             Panel("About this post", [Properties(facts), ButtonRow(buttons: buttons)]),
-            post.isWritten(by: account) || account.isPlatformAdmin ? deletion : nil,
+            found.rights.deletionRefusal == nil ? deletion : nil,
         ])
     }
 }
