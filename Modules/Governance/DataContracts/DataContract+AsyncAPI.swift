@@ -57,6 +57,7 @@ extension TopicContract {
                 "partitions": partitionCount.map { JSONValue($0) }, "topicConfiguration": configuration,
             ]),
             "x-classification": .filled(classification?.rawValue), "x-masked-fields": .texts(maskedFields),
+            "x-residency": .filled(residency), "x-erasure-subject": .filled(erasureSubject),
             "x-service-levels": .array(serviceLevels),
         ])
     }

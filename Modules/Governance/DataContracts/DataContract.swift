@@ -79,6 +79,10 @@ public struct TopicContract: Sendable {
     public var description: String?
     public var classification: OwnedTopic.Classification?
     public var maskedFields: [String]?
+    /// The value of `myelin.residency`.
+    public var residency: String?
+    /// The value of `myelin.erasure.subject`.
+    public var erasureSubject: String?
     public var partitionCount: Int32?
     public var cleanupPolicy: String?
     /// -1 keeps records for ever.

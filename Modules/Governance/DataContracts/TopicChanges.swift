@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
+internal import Settings
 public import Tenancy
 
 /// What it takes to make a topic meet a contract, apart from its schemas. What the contract leaves open stays.
@@ -27,6 +29,7 @@ public struct TopicChanges: Sendable {
             sentences.append("Describe \(name) as “\(text)”.")
         }
         compareProtection(from: present, to: wanted)
+        compareProtectionSettings(from: present, to: wanted)
         try compareStorage(from: present, to: wanted)
         compareObjectives(from: present, to: wanted)
         guard present == nil else { return }
@@ -58,6 +61,20 @@ public struct TopicChanges: Sendable {
         let ended = oldMasks.filter { !masks.contains($0) }
         if !ended.isEmpty {
             warnings.append("Pages and masked grants will show \(ended.joined(separator: ", ")) of \(name).")
+        }
+    }
+
+    private mutating func compareProtectionSettings(from present: TopicContract?, to wanted: TopicContract) {
+        // A new topic gets even `*`, because a policy can require the setting.
+        if let regions = wanted.residency, present == nil || Residency(regions) != Residency(present?.residency ?? "") {
+            edit.settings[Residency.settingName] = regions
+            sentences.append("Set the residency of \(name) to \(regions).")
+        }
+        if let subject = wanted.erasureSubject,
+            ErasureSubject.read(subject) != ErasureSubject.read(present?.erasureSubject)
+        {
+            edit.settings[Protection.subjectName] = subject
+            sentences.append("Set the erasure subject of \(name) to \(subject.isEmpty ? "nothing" : subject).")
         }
     }
 

@@ -70,6 +70,7 @@ extension TopicContract {
             "customProperties": .customProperties([
                 "classification": .filled(classification?.rawValue), "maskedFields": .texts(maskedFields),
                 "grants": maskedFields?.isEmpty == false ? ["masked", "full"] : nil,
+                "residency": .filled(residency), "erasureSubject": .filled(erasureSubject),
                 "partitions": partitionCount.map { JSONValue($0) }, "cleanupPolicy": .filled(cleanupPolicy),
                 "withheld": isWithheld ? .string(Self.withheldNote) : nil,
                 "keySchema": schemas[.key]?.odcs(withText: true),

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
 internal import SchemaRegistry
 internal import Settings
 internal import Tenancy
@@ -40,7 +41,7 @@ extension ODCSReader {
             members["customProperties"],
             [
                 "classification", "maskedFields", "partitions", "cleanupPolicy", "keySchema", "valueSchema", "withheld",
-                "grants", "namespace",
+                "grants", "namespace", "residency", "erasureSubject",
             ])
         topic.classification = try? own["classification"]?.choice()
         if let word = own["classification"], topic.classification == nil {
@@ -56,6 +57,8 @@ extension ODCSReader {
             }
             topic.maskedFields = try masks.texts()
         }
+        if let regions = own["residency"] { topic.residency = try Self.residency(regions) }
+        if let subject = own["erasureSubject"] { topic.erasureSubject = try Self.erasureSubject(subject) }
         topic.cleanupPolicy = try own["cleanupPolicy"]?.texts().joined(separator: ",").lowercased()
         topic.isWithheld = own["withheld"] != nil
         if let count = own["partitions"] {
@@ -79,6 +82,20 @@ extension ODCSReader {
         }
         for name in [name, topic.name] { elements[name.lowercased()] = contract.topics.count }
         contract.topics.append(topic)
+    }
+
+    private static func residency(_ node: FileNode) throws(ContractRefusal) -> String {
+        guard let residency = Residency(try node.texts().joined(separator: ",")) else {
+            throw node.refusal("has to be names of regions, or their beginnings followed by *, such as eu-*")
+        }
+        return residency.isAnywhere ? "*" : residency.description
+    }
+
+    private static func erasureSubject(_ node: FileNode) throws(ContractRefusal) -> String {
+        guard let subject = ErasureSubject.read(try node.text()) else {
+            throw node.refusal("has to be key, header:NAME or field:PATH")
+        }
+        return subject.description
     }
 
     private static func schema(_ node: FileNode) throws(ContractRefusal) -> SchemaContract {

@@ -88,7 +88,9 @@ extension ContractPlanner {
             (protection.classification, protection.maskedFields) = (
                 changes.edit.classification, changes.edit.maskedFields
             )
-            (storage.partitionCount, storage.settings) = (changes.edit.partitionCount, changes.edit.settings)
+            protection.settings = changes.edit.settings.filter { OwnedTopic.protectionSettings.contains($0.key) }
+            storage.settings = changes.edit.settings.filter { !OwnedTopic.protectionSettings.contains($0.key) }
+            storage.partitionCount = changes.edit.partitionCount
             text.description = changes.edit.description
             for (edit, phase) in [(protection, ContractPlan.Phase.protection), (storage, .storage), (text, .rows)]
             where edit != TopicEdit() {

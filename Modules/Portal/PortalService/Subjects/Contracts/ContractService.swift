@@ -6,6 +6,7 @@ internal import PortalAPI
 internal import Primitives
 internal import RegistryClient
 internal import SchemaRegistry
+internal import Settings
 package import Tenancy
 internal import Text
 internal import Transport
@@ -50,6 +51,7 @@ package struct ContractService: SubjectService {
         (terms.description, terms.classification) = (topic.description, topic.classification)
         (terms.completeness, terms.freshness) = (objectives?.completeness?.target, objectives?.freshness?.target)
         terms.partitionCount = Int32(clamping: live.partitionCount)
+        terms.residency = live.settings[Residency.settingName]
         terms.cleanupPolicy = live.settings["cleanup.policy"]
         terms.retentionMilliseconds = live.settings["retention.ms"].flatMap { Int64($0) }
         do {
@@ -57,8 +59,9 @@ package struct ContractService: SubjectService {
                 terms.schemas[part] = try await registry.terms(part, of: topic.name, isOwner: role != nil)
                 terms.schemas[part]?.validation = SchemaValidation(of: part, in: live.settings).rawValue
             }
-            // Masks name fields, so they are withheld with the schemas.
+            // Masks and the erasure subject name fields, so they are withheld with the schemas.
             terms.maskedFields = topic.maskedFields
+            terms.erasureSubject = live.settings[Protection.subjectName]
         } catch TenancyRefusal.forbidden {
             (terms.schemas, terms.isWithheld) = ([:], true)
         }
