@@ -34,7 +34,7 @@ KEY_ID, SECRET_KEY, REGION = "dummy", "dummysecret", "us-east-1"
 CREDENTIALS = {"AWS_ACCESS_KEY_ID": KEY_ID, "AWS_SECRET_ACCESS_KEY": SECRET_KEY, "AWS_SESSION_TOKEN": ""}
 PROGRAMS = f"{ROOT / '.build' / 'object-store' / 'bin'}{os.pathsep}{os.environ['PATH']}"
 
-Fault = Literal["away", "hangs", "refuses", "full", "loses answers"]
+Fault = Literal["away", "hangs", "refuses", "throttles", "full", "loses answers"]
 
 
 class S3Server:
@@ -189,7 +189,7 @@ class _Relay(BaseHTTPRequestHandler):
         bucket, byte_count = self.server, int(self.headers.get("content-length", 0))
         body = self.rfile.read(byte_count)
         # The lease is renewed unless the whole store fails, so that the other faults meet the uploads.
-        if self.path.endswith("/owner") and bucket.fault not in ("away", "refuses") and len(body) == byte_count:
+        if self.path.endswith("/owner") and bucket.fault not in ("away", "refuses", "throttles") and len(body) == byte_count:
             return self.answer(*self.pass_on(body))
         bucket.count("LIST" if "list-type=" in self.path else self.command)
         time.sleep(bucket.delay)
@@ -203,6 +203,8 @@ class _Relay(BaseHTTPRequestHandler):
             self.close_connection = True
         elif bucket.fault == "refuses":
             self.answer(403, b"<Error><Code>AccessDenied</Code><Message>Access Denied.</Message></Error>")
+        elif bucket.fault == "throttles":
+            self.answer(503, b"<Error><Code>SlowDown</Code><Message>Please reduce your request rate.</Message></Error>")
         elif bucket.fault == "full" and self.command == "PUT":
             self.answer(507, b"<Error><Code>XMinioStorageFull</Code><Message>No space is left.</Message></Error>")
         else:

@@ -55,7 +55,7 @@ struct StoreCheckService: RPCSubject {
             let store = try await node.tierObjects(withinMilliseconds: milliseconds).store
             _ = try await store.list(Self.checkPrefix, after: nil)
             // A broker that has just started does not know the store's owner yet.
-            try await StoreOwnerService(node: node).pursue(.look)
+            try await StoreOwnerService(node: node).pursue(.look, withinMilliseconds: milliseconds)
             return try await store.hazards()
         }
     }
@@ -87,7 +87,8 @@ struct StoreCheckService: RPCSubject {
 
     /// A cluster that may only read writes no probe, and so cannot pass.
     private func checkOwner() async throws(RPCError) {
-        if let refusal = try await StoreOwnerService(node: node).pursue(.look).refusal { throw refusal }
+        let owner = try await StoreOwnerService(node: node).pursue(.look, withinMilliseconds: Self.checkMilliseconds)
+        if let refusal = owner.refusal { throw refusal }
     }
 
     /// Makes each kind of request that the tier needs.

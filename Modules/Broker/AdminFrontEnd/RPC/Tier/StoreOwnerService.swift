@@ -3,8 +3,10 @@
 internal import AdminProtocol
 internal import ClusterControl
 internal import ClusterSecurity
+internal import HTTPCalls
 internal import KafkaFrontEnd
 internal import Metadata
+internal import ObjectStorage
 internal import Primitives
 internal import Shard
 internal import Tiering
@@ -40,13 +42,40 @@ struct StoreOwnerService: RPCSubject {
 
     /// Returns the owner once `intent` is fulfilled. All but `look` may take a few leases, and return at once if this
     /// broker may write.
+    ///
+    /// - Parameter milliseconds: How long a `look` may be repeated. The lease repeats the requests of the other intents.
     @discardableResult
-    func pursue(_ intent: StoreIntent) async throws(RPCError) -> Admin.StoreOwner {
-        let result: Result<Admin.StoreOwner, RPCError> = await node.ask { shard, reply in
-            guard let store = shard.store else { return reply(.failure(.noStore(on: shard.node.id))) }
-            store.pursue(intent) { reply($0.map { Admin.StoreOwner(of: store) }.mapError { RPCError($0) }) }
+    func pursue(
+        _ intent: StoreIntent, withinMilliseconds milliseconds: Int64 = TierObjects.requestMilliseconds
+    ) async throws(RPCError) -> Admin.StoreOwner {
+        var outcome = await attempt(intent)
+        if intent == .look, outcome.transientFault != nil {
+            let terms = CallTerms(milliseconds: milliseconds, isIdempotent: true)
+            // The retrier throws if the task is cancelled. The first fault is then the answer.
+            let repeated: Attempt? = try? await node.runtime.retrier().call(
+                ["store"], terms, attempt: { _, _ in await self.attempt(intent) },
+                judge: { (result: Result<Attempt, any Error>) in (try? result.get())?.transientFault })
+            outcome = repeated ?? outcome
         }
-        return try result.get()
+        return try outcome.result.get()
+    }
+
+    private struct Attempt: Sendable {
+        let result: Result<Admin.StoreOwner, RPCError>
+        var transientFault: TransientFault?
+    }
+
+    private func attempt(_ intent: StoreIntent) async -> Attempt {
+        await node.ask { shard, reply in
+            guard let store = shard.store else { return reply(Attempt(result: .failure(.noStore(on: shard.node.id)))) }
+            store.pursue(intent) { result in
+                switch result {
+                case .success: reply(Attempt(result: .success(Admin.StoreOwner(of: store))))
+                case .failure(let refusal):
+                    reply(Attempt(result: .failure(RPCError(refusal)), transientFault: refusal.transientFault))
+                }
+            }
+        }
     }
 
     /// What an operator should know before this cluster takes the store from `former`.
@@ -71,6 +100,15 @@ struct StoreOwnerService: RPCSubject {
                     + "\(retired.map { "'\($0)'" }.joined(separator: ", ")).")
         }
         return warnings
+    }
+}
+
+extension StoreRefusal {
+    /// Nil unless it is a fault after which `RetryingStore` would repeat a request.
+    fileprivate var transientFault: TransientFault? {
+        guard case .store(let fault) = self else { return nil }
+        if fault.kind == .slow { return TransientFault(.overload) }
+        return fault.kind == .away ? TransientFault(.outage) : nil
     }
 }
 

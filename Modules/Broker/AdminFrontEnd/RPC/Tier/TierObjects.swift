@@ -24,6 +24,9 @@ struct TierObjects: Sendable {
     /// A bit may flip on its way, so an object counts as damaged only after this many reads.
     private static let readCountMax = 3
 
+    /// How long a request may be repeated for a command that an operator waits for.
+    static let requestMilliseconds: Int64 = 60_000
+
     let store: RetryingStore
 
     func page(of prefix: String, after last: String?) async throws -> [StoredObject] {
@@ -131,7 +134,9 @@ extension RPCError {
 
 extension NodeHandle {
     /// - Parameter milliseconds: How long each request may be repeated.
-    func tierObjects(withinMilliseconds milliseconds: Int64 = 60_000) async throws -> TierObjects {
+    func tierObjects(
+        withinMilliseconds milliseconds: Int64 = TierObjects.requestMilliseconds
+    ) async throws -> TierObjects {
         guard let store = try await shards.objectStore() else { throw RPCError.noStore(on: identity.id) }
         return TierObjects(store: RetryingStore(store, milliseconds: milliseconds, retrier: runtime.retrier()))
     }
