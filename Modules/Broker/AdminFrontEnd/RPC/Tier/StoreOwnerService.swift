@@ -43,7 +43,7 @@ struct StoreOwnerService: RPCSubject {
     /// Returns the owner once `intent` is fulfilled. All but `look` may take a few leases, and return at once if this
     /// broker may write.
     ///
-    /// - Parameter milliseconds: How long a `look` may be repeated. The lease repeats the requests of the other intents.
+    /// - Parameter milliseconds: How long a `look` may be repeated. The lease repeats the other intents.
     @discardableResult
     func pursue(
         _ intent: StoreIntent, withinMilliseconds milliseconds: Int64 = TierObjects.requestMilliseconds

@@ -201,7 +201,7 @@ package struct AccessPlan {
             guard !allows.isEmpty else { continue }
             round.notes(
                 "acl:cluster/\(operation.word)",
-                "the right '\(operation.word)' on the cluster is not copied for \(principals(of: allows))",
+                "the permission '\(operation.word)' on the cluster is not copied for \(principals(of: allows))",
                 remedy: "If an application needs it after the takeover, add it here with 'myelin acl'.")
         }
     }
