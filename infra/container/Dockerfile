@@ -11,6 +11,8 @@ FROM swift:6.3-bookworm AS build
 WORKDIR /source
 SHELL ["/bin/bash", "-o", "pipefail", "-c"]
 COPY infra/ci/install-dependencies infra/ci/install-dependencies
+COPY infra/ci/pins infra/ci/pins
+COPY infra/ci/versions/swift.txt infra/ci/versions/swift.txt
 COPY infra/local/duckdb infra/local/duckdb
 RUN infra/ci/install-dependencies package
 COPY Package.swift ./

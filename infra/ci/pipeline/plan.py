@@ -20,6 +20,7 @@ def build(run: StageRun) -> None:
     """The executables as they are released, and the program that writes their manual pages."""
     if run.check(SWIFT, "build", "-c", "release"):
         run.check(SWIFT, "build", "-c", "release", "--product", "generate-manual")
+        run.check("infra/ci/pins", "check")
 
 
 def torture(run: StageRun) -> None:
