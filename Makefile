@@ -1,7 +1,10 @@
 # Two commands are for everyone: `make run` and `make test`. The others are for people who change the code.
 
-.PHONY: run demo cluster test unit flakes check check-sanitizers mutants torture oracles contracts patterns lakehouse deployment bench docs package release clean help
+.PHONY: run demo cluster test nightly unit flakes check check-sanitizers mutants torture oracles contracts patterns lakehouse deployment bench docs package release clean help
 .DEFAULT_GOAL := help
+
+# Runs parts of the nightly run, without touching its recorded results.
+SUITES := infra/ci/nightly --folder .build/suites
 
 help: ## What can be made
 	@awk -F':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -30,6 +33,10 @@ test: ## Everything continuous integration runs
 	@infra/ci/install-dependencies test --apt-only
 	@infra/ci/test
 
+nightly: ## Every suite that `make test` leaves out, with one table (ARGS="--list", "--quick", "--resume" or names)
+	@infra/ci/install-dependencies build
+	@infra/ci/nightly $(ARGS)
+
 unit: ## The unit tests of one module, in a debug build (MODULE=Groups; ARGS="--filter NAME" for some)
 	@[ -n "$(MODULE)" ] || { echo "name a module: make unit MODULE=Groups" >&2; exit 2; }
 	@for name in $(MODULE); do [ -d Tests/*/"$${name}Tests" ] || { echo "there is no $${name}Tests" >&2; exit 2; }; done
@@ -57,49 +64,31 @@ mutants: ## Planted defects, each of which the simulator or a model test must fi
 
 torture: ## Real clients on clusters that are broken in every way, ten minutes a row (ARGS="kill network" for some)
 	@infra/ci/install-dependencies test
-	@infra/local/swift build -q -c release
-	@$(if $(filter upgrade,$(or $(ARGS),upgrade)),Tests/Torture/build-release)
+ifeq ($(ARGS),)
+	@$(SUITES) torture
+else
+	@BUILD_FUZZERS=1 infra/local/swift build -q -c release
+	@$(if $(filter upgrade,$(ARGS)),Tests/Torture/build-release)
 	@Tests/Torture/run $(ARGS)
-	@[ -n "$(ARGS)" ] || Tests/Torture/groups
-	@[ -n "$(ARGS)" ] || for first in $$(seq 1 1000 10000); do \
-		.build/release/simulator --scene recovery --seeds $$first..$$((first + 999)) --jobs $$(nproc) || exit; done
-	@[ -n "$(ARGS)" ] || for first in 1 1001 2001; do \
-		.build/release/simulator --scene erasure --seeds $$first..$$((first + 999)) --jobs $$(nproc) || exit; done
-	@[ -n "$(ARGS)" ] || .build/python/bin/python -m pytest -q -m long Tests/EndToEnd
-	@[ -n "$(ARGS)" ] || METERING_SECONDS=120 MYELIN_KILLS=100 .build/python/bin/python -m pytest -q \
-		Tests/EndToEnd/test_metering.py Tests/EndToEnd/test_durability.py \
-		Tests/EndToEnd/test_lake_worker.py::test_workers_that_are_killed_lose_nothing_and_repeat_nothing
-	@[ -n "$(ARGS)" ] || Tests/Torture/exactly-once
-	@[ -n "$(ARGS)" ] || .build/python/bin/python infra/package/verify-client
-	@[ -n "$(ARGS)" ] || API_FUZZ_EXAMPLES=50 EXTREME_MIXES=100 .build/python/bin/python -m pytest -q --timeout 0 \
-		Tests/EndToEnd/test_portal_api.py Tests/EndToEnd/test_extreme_values.py
+endif
 
 oracles: ## Generated schemas and values, judged by other libraries and by ours (ARGS="--count 500 --seed 7")
 	@infra/ci/install-dependencies test
 	@.build/python/bin/python Tests/Torture/schemas/run $(ARGS)
 
 contracts: ## Exported contracts, judged by datacontract-cli (installs 150 MB)
-	@infra/ci/install-dependencies test
-	@infra/local/build myelin-standalone myelin
-	@/usr/bin/python3 -m venv .build/datacontract && .build/datacontract/bin/pip install -q datacontract-cli
-	@DATACONTRACT=.build/datacontract/bin/datacontract .build/python/bin/python -m pytest -q Tests/EndToEnd/test_portal_contracts.py
+	@$(SUITES) contracts
+
+patterns lakehouse: export PYTEST_ADDOPTS = $(ARGS)
 
 patterns: ## Each pattern's project, from its download, killed while it works (needs PostgreSQL and Java 17)
-	@infra/ci/install-dependencies test
-	@infra/local/build myelin-standalone myelin
-	@.build/python/bin/python -m pytest -q Tests/Patterns $(ARGS)
-	@.build/python/bin/python -m pytest -q Tests/EndToEnd/test_portal_patterns.py -k killed
+	@$(SUITES) patterns
 
 lakehouse: ## Tables of generated schemas, read by pyiceberg, DuckDB, Spark and Trino (installs 2 GB; needs micromamba)
-	@infra/ci/install-dependencies lakehouse
-	@infra/local/build myelin-standalone myelin
-	@.build/python/bin/python -m pytest -q Tests/Lakehouse $(ARGS)
+	@$(SUITES) --quick lakehouse
 
 deployment: ## The manual's commands, on machines made of network namespaces and on a Kubernetes control plane (needs root)
-	@infra/ci/install-dependencies deployment
-	@infra/local/build myelin myelin-standalone myelin-broker myelin-controller myelin-portal myelin-lake
-	@.build/python/bin/python Tests/Deployment/machines --binaries .build/release
-	@.build/python/bin/python Tests/Deployment/kubernetes --binaries .build/release
+	@$(SUITES) deployment
 
 bench: ## Figures beside a bare C baseline of the same run, and beside Kafka if KAFKA_HOME is set
 	@infra/ci/install-dependencies bench

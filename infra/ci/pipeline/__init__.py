@@ -1,1 +1,1 @@
-"""The parts of infra/ci/test."""
+"""The parts of infra/ci/test and infra/ci/nightly."""

@@ -25,6 +25,9 @@ def prepare() -> None:
     os.environ["BUILD_FUZZERS"] = "1"
     # The tests start Python hundreds of times, and it should compile each module once.
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
+    # Some suites call make, which must not inherit the arguments of the make that has started this run.
+    for name in ("ARGS", "MAKEFLAGS"):
+        os.environ.pop(name, None)
 
 
 @dataclass(frozen=True)
@@ -51,6 +54,7 @@ class StageRun:
     stage: Stage
     # By `time.monotonic`.
     deadline: float
+    log_folder: Path = LOGS
     passed: int = 0
     failed: list[str] = field(default_factory=list)
     # Each with its reason.
@@ -61,7 +65,7 @@ class StageRun:
 
     @property
     def log(self) -> Path:
-        return LOGS / f"{self.stage.name}.log"
+        return self.log_folder / f"{self.stage.name}.log"
 
     def execute(self) -> "StageRun":
         self.log.write_text("")
@@ -121,7 +125,7 @@ class StageRun:
         totals = re.findall(r"^(\d+) passed, (\d+) failed", output, re.MULTILINE)
         for passed, failed in totals:
             self.passed += int(passed)
-            self.failed += [f"{words[-1]}: see {self.log.relative_to(ROOT)}"] * int(failed)
+            self.failed += [f"{words[-1]}: see {os.path.relpath(self.log, ROOT)}"] * int(failed)
         self.skipped += re.findall(r"^skipped: (.*)", output, re.MULTILINE)
         self._demand(good and bool(totals), before, output)
 

@@ -1,0 +1,17 @@
+# SPDX-License-Identifier: Apache-2.0
+name: prepare
+description: Adds make and micromamba to the Swift image. The targets of the Makefile install the rest.
+
+runs:
+  using: composite
+  steps:
+    - shell: bash
+      run: |
+        git config --global --add safe.directory "$PWD"
+        apt-get update -qq
+        apt-get install -y -qq --no-install-recommends make curl ca-certificates
+    - uses: mamba-org/setup-micromamba@v2
+      with:
+        micromamba-version: 2.9.0-0
+        micromamba-binary-path: /usr/local/bin/micromamba
+        init-shell: none

@@ -1,0 +1,97 @@
+# SPDX-License-Identifier: Apache-2.0
+# Runs `make nightly` on several machines, and shows one table in the summary of the run.
+name: nightly
+
+on:
+  schedule:
+    - cron: "17 1 * * *"
+  workflow_dispatch:
+    inputs:
+      seed:
+        description: The seed of an earlier run. Leave it empty for a new one.
+
+permissions:
+  contents: read
+
+concurrency: nightly
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  parts:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    container:
+      image: swift:6.3-bookworm
+      # Tests use namespaces, mounts and io_uring.
+      options: --privileged
+    strategy:
+      fail-fast: false
+      matrix:
+        # Tests/Pipeline checks that each part is here once, and that the deadlines of a line fit into one job.
+        parts:
+          - long
+          - metering durability lake-kills lake-columns registry-kills masks
+          - portal-kills api-fuzz
+          - extreme-values ownership-model simulator-erasure
+          - torture-kill torture-kill-all torture-pause torture-network torture-clients-cut-off torture-clock torture-canary
+          - torture-disk torture-power-cut torture-disk-fails torture-damage torture-tier groups exactly-once
+          - torture-rolling-restart torture-upgrade torture-encrypt torture-membership
+          - simulator-quorum simulator-controllers simulator-replicas simulator-transactions
+          - simulator-groups simulator-brokers simulator-links
+          - simulator-recovery
+          - mutants
+          - fuzz
+          - sanitizers
+          - librdkafka common-programs patterns kafka-differential
+          - oracles contracts lakehouse
+          - deployment packages
+          - benchmarks
+    env:
+      PARTS: ${{ matrix.parts }}
+      SEED: ${{ inputs.seed || github.run_id }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # The torture row `upgrade` builds the last release.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: ./.github/actions/prepare
+      - name: Install Java, PostgreSQL and Apache Kafka
+        if: contains(matrix.parts, 'kafka-differential')
+        run: |
+          apt-get install -y -qq --no-install-recommends openjdk-17-jdk-headless postgresql
+          mkdir /opt/kafka
+          curl -fsSL https://archive.apache.org/dist/kafka/4.3.0/kafka_2.13-4.3.0.tgz | tar -xz --strip-components 1 -C /opt/kafka
+          echo KAFKA_HOME=/opt/kafka >>"$GITHUB_ENV"
+      # Also after a failed installation: the table then says what is missing.
+      - if: ${{ !cancelled() }}
+        run: make nightly ARGS="--seed $SEED $PARTS"
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: nightly-${{ strategy.job-index }}
+          path: |
+            .build/nightly
+            .build/fuzz/findings
+            .build/librdkafka/logs
+          include-hidden-files: true
+          overwrite: true
+
+  table:
+    needs: parts
+    if: always()
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: nightly-*
+          path: .build
+          merge-multiple: true
+      - run: infra/ci/nightly --report | tee -a "$GITHUB_STEP_SUMMARY"
