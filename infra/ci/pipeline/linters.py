@@ -1,57 +1,106 @@
 """The stages that only read sources."""
 
+import re
 import subprocess
+from collections import defaultdict
+from pathlib import Path
 
-from pipeline.stage import PYTHON, ROOT, Stage, StageRun
+from pipeline.stage import PYTHON, ROOT, Stage, StageRun, Word
 
-SCRIPTS = [
-    "infra/ansible/roles/myelin/library/myelin_settings.py",
-    "infra/ci/architecture", "infra/ci/flakes", "infra/ci/supervise", "infra/ci/test", "infra/ci/tidy", "infra/ci/waits",
-    "infra/container/verify", "infra/container/verify-sources", "infra/local/cluster", "infra/kubernetes/check.py",
-    "infra/package/advisories", "infra/package/bill-of-materials", "infra/package/relocate", "infra/container/image"]
-ACTIONLINT = ROOT / ".build/actionlint/bin/actionlint"
-BENCHMARKS = ["changes", "groups", "idle", "lake", "link", "neighbour", "pages", "queues", "tier", "usage", "run", "Driver"]
+# The benchmarks import these too.
+TEST_HELPERS = ROOT / "Tests/EndToEnd"
 
 
-def git(*words: str) -> list[str]:
-    return subprocess.run(["git", *words], cwd=ROOT, capture_output=True, text=True, check=True).stdout.split()
+def files(suffix: str, interpreter: str | None = None) -> list[Path]:
+    """The files with this suffix, and the scripts whose first line names an interpreter that matches."""
+    def is_script(path: Path) -> bool:
+        with (ROOT / path).open(errors="replace") as file:
+            return bool(re.match(rf"#!.*\b({interpreter})\b", file.readline(200)))
+
+    command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
+    names = subprocess.check_output(command, cwd=ROOT, text=True).split("\0")
+    paths = [Path(name) for name in names if (ROOT / name).is_file()]
+    return [path for path in paths if path.suffix == suffix or (interpreter and is_script(path))]
+
+
+def import_folder(path: Path) -> Path:
+    """The folder from which Python imports this file: the nearest one that is not a package."""
+    return next(folder for folder in path.parents if not (ROOT / folder / "__init__.py").exists())
 
 
 def formatting(run: StageRun) -> None:
-    run.check("swift", "format", "lint", "--strict", "--parallel", *git("ls-files", "*.swift"))
+    run.check("swift", "format", "lint", "--strict", "--parallel", *files(".swift"))
+
+
+def mypy(run: StageRun, folder: Path, *words: Word) -> None:
+    run.check(
+        "env", f"MYPYPATH={folder}:{TEST_HELPERS}", PYTHON, "-m", "mypy", "--ignore-missing-imports",
+        "--follow-imports=silent", *words)
 
 
 def python(run: StageRun) -> None:
     """All of it is linted, and what is not a test is type-checked."""
-    run.check(PYTHON, "-m", "ruff", "check", ".")
-    mypy = [str(PYTHON), "-m", "mypy", "--scripts-are-modules", "--ignore-missing-imports"]
-    run.check("env", "MYPYPATH=infra/ci", *mypy, *SCRIPTS)
-    # The benchmarks import the helpers of the tests, of which one is also called `cluster`.
-    benchmarks = [f"Benchmarks/{name}" for name in BENCHMARKS]
-    run.check("env", "MYPYPATH=Tests/EndToEnd", *mypy, "--follow-imports=silent", *benchmarks)
-    run.check("env", "MYPYPATH=Apps/demo", *mypy, "Apps/demo/run")
-    # One call for each, because their modules have the same names.
-    for folder in sorted((ROOT / "Modules/Portal/Patterns").iterdir()):
-        if folder.is_dir():
-            run.check(*mypy, folder)
+    paths = files(".py", "python3?")
+    run.check(PYTHON, "-m", "ruff", "check", *paths)
+    folders = defaultdict(list)
+    for path in paths:
+        if path.is_relative_to("Tests"):
+            continue
+        if (TEST_HELPERS / f"{path.name}.py").exists():
+            # As a module, this script would hide the helper of the same name.
+            mypy(run, path.parent, path)
+        else:
+            folders[import_folder(path)].append(path)
+    # One call for each folder, because their modules have the same names.
+    for folder, members in folders.items():
+        mypy(run, folder, "--scripts-are-modules", *members)
+
+
+def c_modules(run: StageRun) -> None:
+    """The compiler's warnings and its static analyzer, on the C that is released."""
+    paths = [path for path in files(".c") if path.is_relative_to("Modules")]
+    includes = sorted({f"-I{path.parent}/include" for path in paths})
+    run.check("clang", "-fsyntax-only", "-Wall", "-Wextra", "-Werror", *includes, *paths)
+    # The SQL sandbox confines its child between vfork and exec, which posix_spawn cannot do.
+    allowed = ["-Xclang", "-analyzer-disable-checker=security.insecureAPI.vfork,unix.Vfork"]
+    run.check("clang", "--analyze", "--analyzer-output", "text", "-Xclang", "-analyzer-werror", *allowed, *includes, *paths)
+
+
+def from_conda(run: StageRun, subject: str, linter: str, *words: Word) -> None:
+    program = ROOT / ".build" / linter / "bin" / linter
+    if program.exists():
+        run.check(program, *words)
+    else:
+        run.skipped.append(f"{subject}: {linter} is installed only where micromamba is")
+
+
+def javascript(run: StageRun) -> None:
+    # The first two are matters of style. The scripts of a page share their top-level names, which look unused in one file.
+    skipped = [f"--skip={rule}" for rule in ("complexity", "suspicious/noAssignInExpressions", "correctness/noUnusedVariables")]
+    from_conda(run, "JavaScript", "biome", "lint", "--error-on-warnings", *skipped, *files(".js"))
 
 
 def sources(run: StageRun) -> None:
-    """The project's own rules, the generated code, and the shell scripts."""
+    """The project's own rules, the generated code, and the other languages."""
     run.check("infra/ci/architecture")
     run.check("infra/ci/tidy")
     run.check("infra/ci/waits")
     run.check("infra/ci/generated")
     run.check("Tests/simulator/mutants", "--check")
     run.check("infra/container/verify-sources")
-    run.check("shellcheck", *git("grep", "-lE", "^#!.*bash", "--", "infra", ".ci", "Tests"))
-    if ACTIONLINT.exists():
-        run.check(ACTIONLINT)
-    else:
-        run.skipped.append("the release workflow: actionlint is installed only where micromamba is")
+    run.check("shellcheck", *files(".sh", "bash|sh"))
+    c_modules(run)
+    javascript(run)
+    from_conda(run, "the workflows", "actionlint")
+
+
+def pipeline(run: StageRun) -> None:
+    """The tests of infra/ci itself, which need no build."""
+    run.suite(PYTHON, "-m", "pytest", "-q", "Tests/Pipeline", report_option="--junitxml")
 
 
 FORMAT = Stage("format", formatting, budget=60)
 # These run programs that the stage `install` brings.
-INSTALLED_LINTERS = [Stage("python", python, budget=40), Stage("sources", sources, budget=40)]
+INSTALLED_LINTERS = [
+    Stage("python", python, budget=40), Stage("sources", sources, budget=40), Stage("pipeline", pipeline, budget=10)]
 LINTERS = [FORMAT, *INSTALLED_LINTERS]
