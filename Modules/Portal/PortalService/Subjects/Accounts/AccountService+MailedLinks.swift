@@ -23,7 +23,7 @@ extension AccountService {
     }
 
     package func mailInvitation(for email: String, to tenant: String, by admin: Account) async throws {
-        _ = try await service.tenants.tenant(tenant, for: admin, as: .admin)
+        _ = try await store.read { try $0.tenant(tenant, for: admin, as: .admin) }
         try allowMail(.invitation, to: Account.id(of: email), from: admin.email)
         let link = try await makeInvitationLink(for: email, to: tenant, by: admin)
         try await mail(

@@ -78,7 +78,7 @@ package struct CompletenessService: SubjectService {
         freshness: FreshnessTarget?, by account: Account
     ) async throws -> TopicObjectives? {
         let environment = try self.environment(environment)
-        try await service.topics.catalog(topic, in: environment)
+        try await provisioner.catalog(topic, in: environment)
         try await service.terms.admit(
             .setObjectives(topic: topic, completeness, freshness), in: environment.name, by: account)
         return try await store.change {

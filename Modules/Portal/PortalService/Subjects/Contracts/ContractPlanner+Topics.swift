@@ -112,12 +112,12 @@ extension ContractPlanner {
 
     /// Nil if there is no such topic.
     private func terms(of name: String) async throws -> TopicContract? {
-        try await service.topics.lookAgain(at: name, in: environment)
+        try await service.provisioner.lookAgain(at: name, in: environment)
         let id = OwnedTopic.id(environment.name, name)
         guard let topic = try await service.store.read({ try $0.find(OwnedTopic.self, id) }) else { return nil }
         guard topic.tenant == plan.tenant else { throw TenancyRefusal.conflict("it does not belong to \(plan.tenant)") }
         guard topic.state == .ready else { throw TenancyRefusal.conflict("it is being changed: try again") }
-        return try await service.contracts.terms(of: topic, for: account)
+        return try await registry.terms(of: topic)
     }
 
     /// Asks the portal's rules and the cluster's policies about the topic as it will be.

@@ -30,20 +30,23 @@ package struct ContractService: SubjectService {
         contract.termsVersion = try await store.read { try $0.terms.published(name)?.version ?? 0 }
         contract.server = try await environment.server()
         contract.topics = try await withThrowingTaskGroup(of: TopicContract.self) { group in
-            for topic in topics { group.addTask { try await terms(of: topic, for: account) } }
+            for topic in topics {
+                group.addTask { try await service.schemas.registry(of: topic, for: account).terms(of: topic) }
+            }
             return try await group.reduce(into: []) { $0.append($1) }.sorted { $0.name < $1.name }
         }
         return contract
     }
+}
 
-    func terms(of topic: OwnedTopic, for account: Account) async throws -> TopicContract {
+extension VisibleRegistry {
+    func terms(of topic: OwnedTopic) async throws -> TopicContract {
         let (objectives, role) = try await store.read {
             (try $0.objectives.declared(for: topic), try $0.role(of: account, in: topic.tenant))
         }
-        let registry = try service.schemas.registry(of: topic, for: account)
         let live: LiveTopic
         do {
-            live = try await registry.environment.topics.describe(topic.name, readers: false)
+            live = try await environment.topics.describe(topic.name, readers: false)
         } catch let error as RPCError where error.code == .notFound {
             throw TenancyRefusal.conflict("the cluster '\(topic.environment)' has no topic '\(topic.name)' now")
         }
@@ -56,7 +59,7 @@ package struct ContractService: SubjectService {
         terms.retentionMilliseconds = live.settings["retention.ms"].flatMap { Int64($0) }
         do {
             for part in RecordPart.allCases {
-                terms.schemas[part] = try await registry.terms(part, of: topic.name, isOwner: role != nil)
+                terms.schemas[part] = try await self.terms(part, of: topic.name, isOwner: role != nil)
                 terms.schemas[part]?.validation = SchemaValidation(of: part, in: live.settings).rawValue
             }
             // Masks and the erasure subject name fields, so they are withheld with the schemas.
@@ -67,9 +70,7 @@ package struct ContractService: SubjectService {
         }
         return terms
     }
-}
 
-extension VisibleRegistry {
     /// Nil if the part has no schema.
     func terms(_ part: RecordPart, of topic: String, isOwner: Bool) async throws -> SchemaContract? {
         let subject = try await subject(part, of: topic, recent: 1)

@@ -89,7 +89,7 @@ private struct ErasureWatch {
 
     private func record(_ order: Admin.ErasureDescription) async throws {
         let (erasure, query) = (Erasure(order, in: environment.name), worker.service.pageQuery(for: environment))
-        try await worker.service.topics.catalog(order.topic, in: environment)
+        try await worker.provisioner.catalog(order.topic, in: environment)
         try await worker.store.changeIfNeeded { try $0.erasures.note(erasure, query: query) }
         guard order.isCertified else { return }
         let certified = try await environment.admin.erasureCertificate(order.id)

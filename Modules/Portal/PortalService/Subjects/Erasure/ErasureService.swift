@@ -54,7 +54,7 @@ package struct ErasureService: SubjectService {
     private func place(
         _ wish: ErasureWish, id: String, in environment: ClusterEnvironment, validateOnly: Bool, by account: Account
     ) async throws -> Admin.ErasureDescription {
-        try await service.topics.lookAgain(at: wish.topic, in: environment)
+        try await provisioner.lookAgain(at: wish.topic, in: environment)
         let archives = try await store.read { [name = wish.topic] in
             try $0.erasures.archives(of: try $0.erasures.erasable(name, in: environment.name, for: account))
         }

@@ -13,7 +13,7 @@ extension LakeService {
         _ topic: String, in environment: String?, lagSeconds: Int?, name: String? = nil, by account: Account
     ) async throws {
         let cluster = try self.environment(environment)
-        try await service.topics.lookAgain(at: topic, in: cluster)
+        try await provisioner.lookAgain(at: topic, in: cluster)
         let (row, present) = try await store.read { rows in
             let row = try rows.topics.ownedTopic(topic, in: cluster.name, for: account, as: .developer)
             return (row, try rows.lake.table(of: row))
@@ -63,7 +63,7 @@ extension LakeService {
     package func rebuild(_ topic: String, in environment: String?, isConfirmed: Bool, by account: Account) async throws
     {
         let cluster = try self.environment(environment)
-        try await service.topics.lookAgain(at: topic, in: cluster)
+        try await provisioner.lookAgain(at: topic, in: cluster)
         let isWhole = (try? await cluster.ask { try await $0.describeTopics([topic]) })?.first?.isWhole == true
         let decide: ChangeTerms.Decision<Void> = {
             _ = try $0.lake.rebuild(topic, in: cluster.name, isTopicWhole: isWhole, by: account)

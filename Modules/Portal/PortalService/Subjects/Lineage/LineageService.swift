@@ -95,7 +95,7 @@ package struct LineageService: SubjectService {
         of name: String, in environment: String? = nil, dayCount: Int = 30, for account: Account
     ) async throws -> TopicImpact {
         let environment = try self.environment(environment)
-        try await service.topics.catalog(name, in: environment)
+        try await provisioner.catalog(name, in: environment)
         let copies = try await store.read {
             try $0.regions.mirrors(of: try $0.topics.ownedTopic(name, in: environment.name, for: account, as: .viewer))
         }

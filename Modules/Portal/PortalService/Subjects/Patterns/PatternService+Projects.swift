@@ -24,8 +24,8 @@ extension PatternService {
         let project = try await start(
             Project(asked.name, of: tenant, in: environment.name, from: pattern), from: asked.from ?? [:], by: account)
         let wish = ProjectWish(isMasked: asked.masked ?? false, purpose: asked.purpose ?? "")
-        for topic in project.topics where try await service.topics.isCatalogued(topic.name, in: environment) {
-            try await service.topics.lookAgain(at: topic.name, in: environment)
+        for topic in project.topics where try await provisioner.isCatalogued(topic.name, in: environment) {
+            try await provisioner.lookAgain(at: topic.name, in: environment)
         }
         let (parts, access, new) = try await store.read { rows in
             var draft = Draft(rows, at: rows.now)

@@ -13,7 +13,7 @@ extension PatternService {
         let started = try await store.read { try $0.patterns.start(project, from: names, by: account) }
         let environment = try self.environment(project.environment)
         // A request must be for the topic that has the name at present.
-        for name in started.sources.values { try await service.topics.lookAgain(at: name, in: environment) }
+        for name in started.sources.values { try await provisioner.lookAgain(at: name, in: environment) }
         return started
     }
 

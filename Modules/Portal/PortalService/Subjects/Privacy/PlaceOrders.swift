@@ -40,7 +40,7 @@ struct PlaceOrders: SubjectService {
         do {
             try await store.read { try $0.erasures.requireNoCopying(of: old.topic, in: old.environment) }
             guard try await cluster.topics.partitionCount(of: old) != nil else { throw RPCError(.notFound, old.topic) }
-            try await service.topics.catalog(old.topic, in: cluster)
+            try await provisioner.catalog(old.topic, in: cluster)
             let order = try await start(id, of: old.topic)
             service.erasure.memory.orders(in: cluster) { $0[order.id] = order }
             seen = Erasure(order, in: cluster.name)

@@ -136,7 +136,7 @@ package struct ProductService: SubjectService {
     private func catalogTopics(of edit: ProductEdit, of tenant: String, in environment: ClusterEnvironment) async throws
     {
         for name in (edit.topics ?? []).prefix(Product.topicCountMax) where name.hasPrefix("\(tenant).") {
-            try await service.topics.catalog(name, in: environment)
+            try await provisioner.catalog(name, in: environment)
         }
     }
 }

@@ -129,7 +129,7 @@ package struct RegionService: SubjectService {
         of name: String, in environment: String?, to region: String, purpose: String, by account: Account
     ) async throws -> ApprovalRequest {
         let (environment, id) = (try self.environment(environment), Secret.random(count: 12))
-        try await service.topics.lookAgain(at: name, in: environment)
+        try await provisioner.lookAgain(at: name, in: environment)
         let routes = routes(from: environment.name)
         let decide: ChangeTerms.Decision<ApprovalRequest> = { draft in
             _ = try draft.regions.copyable(name, in: environment.name, for: account)

@@ -17,7 +17,7 @@ package struct RequestService: SubjectService {
         purpose: String, expiresAt: Timestamp? = nil, by account: Account
     ) async throws -> ApprovalRequest {
         let (environment, id) = (try self.environment(environment), Secret.random(count: 12))
-        try await service.topics.lookAgain(at: topic, in: environment)
+        try await provisioner.lookAgain(at: topic, in: environment)
         if isMasked, operation == .read, application != nil {
             let row = try await store.read { try $0.find(OwnedTopic.self, OwnedTopic.id(environment.name, topic)) }
             try await service.grants.requireEnforcement(of: [row].compactMap(\.self), in: environment.name)
@@ -50,7 +50,7 @@ package struct RequestService: SubjectService {
             let product = try await store.read { rows in try access.product.flatMap { try rows.find(Product.self, $0) }
             }
             for topic in access.product == nil ? [access.topic] : product?.topics ?? [] {
-                try await service.topics.lookAgain(at: topic, in: environment)
+                try await provisioner.lookAgain(at: topic, in: environment)
             }
             if isMine, access.operation == .read, access.person == nil, isMasked ?? access.isMasked {
                 let topics = try await store.read { try $0.grants.topics(of: access) }

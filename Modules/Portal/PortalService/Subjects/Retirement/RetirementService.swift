@@ -12,7 +12,7 @@ package struct RetirementService: SubjectService {
         -> Retirement?
     {
         let environment = try self.environment(environment)
-        try await service.topics.catalog(topic, in: environment)
+        try await provisioner.catalog(topic, in: environment)
         return try await store.read {
             try $0.retirements.retirement(of: topic, in: environment.name, for: account, as: .viewer)
         }
@@ -37,7 +37,7 @@ package struct RetirementService: SubjectService {
         by account: Account
     ) async throws -> Retirement {
         let environment = try self.environment(environment)
-        try await service.topics.lookAgain(at: name, in: environment)
+        try await provisioner.lookAgain(at: name, in: environment)
         let earlier = try await store.read { rows in
             _ = try rows.topics.ownedTopic(name, in: environment.name, for: account, as: .admin)
             return try rows.retirements.list(of: name, in: environment.name)
@@ -94,7 +94,7 @@ package struct RetirementService: SubjectService {
             }
         }
         // A client may have created a topic of that name, which the catalogue does not have yet.
-        try await service.topics.catalog(name, in: environment)
+        try await provisioner.catalog(name, in: environment)
         return try await settled { try $0.retirements.restoreTopic(name, in: environment.name, by: account) }
     }
 

@@ -86,7 +86,7 @@ package struct HandoverService: SubjectService {
     {
         try account.checkIsPlatformAdmin()
         let environment = try self.environment(environment)
-        try await service.topics.catalog(name, in: environment)
+        try await provisioner.catalog(name, in: environment)
         return try await store.read { rows in
             let topic = try rows.topics.ownedTopic(name, in: environment.name, for: account, as: .admin)
             return try rows.terms.applications(of: topic.tenant, owning: topic)

@@ -163,7 +163,7 @@ package struct TermsService: SubjectService {
 extension TermsService {
     /// The breaches are those of this moment, if the product's cluster answers.
     package func details(ofProduct name: String, for account: Account) async throws -> TermsDetails {
-        let product = try await service.products.product(name, for: account)
+        let product = try await self.product(name, for: account)
         var look = try? await compare(product)
         // A job may have changed the terms while the cluster was asked, which voids its answer.
         if case (.success, false)? = look { look = try? await compare(product) }
@@ -204,7 +204,7 @@ extension TermsService {
     ) async throws
         -> Page<TermsEntry>
     {
-        if !isReviewed { _ = try? await review(service.products.product(name, for: account)) }
+        if !isReviewed { _ = try? await review(product(name, for: account)) }
         return try await store.read { rows in
             let (entries, next) = try rows.terms.history(
                 of: try rows.products.product(name, for: account), from: start, atMost: count, for: account)
@@ -215,5 +215,9 @@ extension TermsService {
     /// These applications with their use cases. The caller checks that the account may know of them.
     package func dependants(_ applications: [String], in environment: String) async throws -> [Dependant] {
         try await store.read { try $0.terms.dependants(Set(applications), in: environment) }
+    }
+
+    private func product(_ name: String, for account: Account) async throws -> Product {
+        try await store.read { try $0.products.product(name, for: account) }
     }
 }

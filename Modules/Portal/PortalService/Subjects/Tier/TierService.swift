@@ -43,10 +43,10 @@ package struct TierService: SubjectService {
         _ name: String, id: String?, in environment: String? = nil, by account: Account
     ) async throws -> OwnedTopic {
         let environment = try self.environment(environment)
-        try await service.topics.lookAgain(at: name, in: environment)
+        try await provisioner.lookAgain(at: name, in: environment)
         let visible = try await restorables(named: name, in: environment, for: account)
         guard let chosen = visible.first(where: { $0.id == id ?? $0.id }) else {
-            if visible.isEmpty, try await service.topics.isCatalogued(name, in: environment) {
+            if visible.isEmpty, try await provisioner.isCatalogued(name, in: environment) {
                 _ = try await store.read {
                     try $0.topics.ownedTopic(name, in: environment.name, for: account, as: .admin)
                 }
@@ -70,7 +70,7 @@ package struct TierService: SubjectService {
         try await environment.schemas.restoreSchemas(row.schemas)
         try await provisioner.settle(
             try await store.change { try $0.topics.undelete(row, from: folder, with: settings, by: account) })
-        try await service.topics.lookAgain(at: name, in: environment)
+        try await provisioner.lookAgain(at: name, in: environment)
         try await provisioner.settleAccess(AccessScope(environment: environment.name, topic: name), in: environment)
         return try await store.read { try $0.topics.ownedTopic(name, in: environment.name, for: account, as: .admin) }
     }
@@ -112,7 +112,7 @@ package struct TierService: SubjectService {
         // Only what is in the store comes back. A store that fails must not prevent the deletion, and the page says so.
         _ = try? await environment.within(.tierFlush) { try await environment.admin.flushTier(of: name) }
         // A restore finds the row by the topic's id, which the row of a new topic may still lack.
-        if topic.topicID == nil { try await service.topics.lookAgain(at: name, in: environment) }
+        if topic.topicID == nil { try await provisioner.lookAgain(at: name, in: environment) }
         return (true, try await environment.schemas.schemas(of: name))
     }
 }

@@ -7,29 +7,12 @@ internal import WireProtocol
 // MARK: Topics that were made without the portal
 
 extension TopicService {
-    /// Adds such a topic to the catalogue on first access. Otherwise the worker adds it within seconds.
-    func catalog(_ name: String, in environment: ClusterEnvironment) async throws {
-        // If the cluster does not answer, the caller finds no row and says so.
-        if try await !isCatalogued(name, in: environment) { try? await provisioner.refresh([name], in: environment) }
-    }
-
-    /// Like `catalog`, and also notices that a topic was deleted or replaced. If the cluster does not answer, the
-    /// caller goes on with the row as it is, which is safe because rules are bound to the topic's id.
-    func lookAgain(at name: String, in environment: ClusterEnvironment) async throws {
-        guard try await isCatalogued(name, in: environment) else { return try await catalog(name, in: environment) }
-        try? await environment.within(.topicNews) { try await provisioner.refresh([name], in: environment) }
-    }
-
-    func isCatalogued(_ name: String, in environment: ClusterEnvironment) async throws -> Bool {
-        try await store.read { try $0.find(OwnedTopic.self, OwnedTopic.id(environment.name, name)) != nil }
-    }
-
     /// Assigns an existing topic to a tenant, and moves the rights to it. Only platform administrators may do this.
     package func adopt(
         _ name: String, of tenant: String, in environment: String? = nil, by account: Account
     ) async throws -> OwnedTopic {
         let environment = try self.environment(environment)
-        try await lookAgain(at: name, in: environment)
+        try await provisioner.lookAgain(at: name, in: environment)
         let topic = try await store.change { draft in
             guard let found = try draft.find(OwnedTopic.self, OwnedTopic.id(environment.name, name)) else {
                 throw TenancyRefusal.notFound("topic", name: name)

@@ -30,7 +30,7 @@ extension TopicService {
             try Draft($0, at: $0.now).topics.plannedTopic(plan, of: tenant, in: environment.name, by: account)
         }
         let outcome = try await environment.topics.create(topic, validateOnly: true, ignoresPolicies: true)
-        let tariff = try await service.ledger.tariff(of: clock.today.month)
+        let tariff = try await store.read { try $0.billing.tariff(of: clock.today.month, at: clock.now) }
         let rate = try await store.read { try $0.billing.plan(of: tenant, under: tariff) }.rate(of: .partitions)
         let seconds = Int128(outcome.partitionCount) * Int128(tariff.month.days.count) * 86_400
         var retention = plan.settings["retention.ms"].flatMap { Int64($0) }

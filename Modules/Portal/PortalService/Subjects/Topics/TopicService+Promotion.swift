@@ -54,8 +54,9 @@ extension TopicService {
             throw TenancyRefusal.invalid(field: "to", "has to name another environment", validValue: other.name)
         }
         try await target.topics.probeIfSilent()
-        try await lookAgain(at: name, in: target)
-        let present = try await isCatalogued(name, in: target) ? liveRow(name, in: target, for: account) : nil
+        try await provisioner.lookAgain(at: name, in: target)
+        let present =
+            try await provisioner.isCatalogued(name, in: target) ? liveRow(name, in: target, for: account) : nil
         guard present.map({ $0.tenant == source.tenant }) ?? name.hasPrefix("\(source.tenant).") else {
             throw TenancyRefusal.conflict(
                 "tenant '\(source.tenant)' does not own the name '\(name)' in '\(target.name)'")
@@ -127,7 +128,7 @@ extension TopicService {
     private func liveRow(
         _ name: String, in environment: ClusterEnvironment, for account: Account
     ) async throws -> OwnedTopic {
-        try await lookAgain(at: name, in: environment)
+        try await provisioner.lookAgain(at: name, in: environment)
         let topic = try await store.read {
             try $0.topics.ownedTopic(name, in: environment.name, for: account, as: .developer)
         }

@@ -62,7 +62,7 @@ package struct TopicService: SubjectService {
     /// What the catalogue knows of a topic, without `live`.
     package func entry(of name: String, in environment: String? = nil, for account: Account) async throws -> TopicView {
         let environment = try self.environment(environment)
-        try await catalog(name, in: environment)
+        try await provisioner.catalog(name, in: environment)
         return try await store.read { try $0.view(of: name, in: environment.name, for: account) }
     }
 
@@ -83,7 +83,7 @@ package struct TopicService: SubjectService {
             guard (error as? RPCError)?.code == .notFound else { return view }
         }
         if live?.id != view.topic.topicID || live == nil || live?.protection != view.topic.inCluster {
-            try await lookAgain(at: name, in: environment)
+            try await provisioner.lookAgain(at: name, in: environment)
             view = try await store.read { try $0.view(of: name, in: environment.name, for: account) }
             if view.role == nil { live?.readers = [] }
         }
@@ -145,8 +145,9 @@ package struct TopicService: SubjectService {
         _ plan: TopicPlan, of tenant: String, in environment: ClusterEnvironment, by account: Account
     ) async throws -> OwnedTopic {
         // A topic that was deleted outside the portal can be made again at once.
-        for name in [plan.name, "\(tenant).\(plan.name)"] where try await isCatalogued(name, in: environment) {
-            try await lookAgain(at: name, in: environment)
+        for name in [plan.name, "\(tenant).\(plan.name)"]
+        where try await provisioner.isCatalogued(name, in: environment) {
+            try await provisioner.lookAgain(at: name, in: environment)
         }
         return try await store.read {
             var draft = Draft($0, at: $0.now)

@@ -54,8 +54,8 @@ package struct UsageService: SubjectService {
     ) async throws -> UsageSummary {
         let first = try await store.read { try $0.firstMonth(of: tenant, visibleTo: account) }.days.lowerBound
         // Earlier commits are those of another tenant that had the name.
-        let start = max(
-            days.lowerBound.start, try await service.ledger.tenant(tenant, showingCostsTo: account).createdAt)
+        let owner = try await store.read { try $0.tenant(tenant, showingCostsTo: account) }
+        let start = max(days.lowerBound.start, owner.createdAt)
         let flows = try await flows(ofTenant: tenant, in: days)
             .filter { $0.flow.day >= first && (includesOthers || $0.payer == tenant) }
         let groups = try await groups(of: Set(flows.map(Endpoints.init)), since: start)
