@@ -83,7 +83,7 @@ package struct LineageService: SubjectService {
         return TopicLineage(
             topic: view.topic, days: days, links: links, firstLinks: links.filter { first.contains($0.link) },
             isTruncated: graph.isTruncated, origin: view.mirror,
-            mirrors: try await service.regions.lineage(
+            mirrors: try await lineage(
                 of: view.mirrors, over: days, for: account, showsConsumer: showsConsumer),
             table: try await store.read { try $0.lake.entry(view.topic.id) })
     }
@@ -107,7 +107,7 @@ package struct LineageService: SubjectService {
             .filter { first.contains($0.link) }
         let producers = try await seen(sources, of: name, over: days, in: environment, for: account)
             .filter { $0.edge.direction == .write }
-        let mirrors = try await service.regions.lineage(of: copies, over: days, for: account)
+        let mirrors = try await lineage(of: copies, over: days, for: account)
         let names = Set(
             (producers + reached + mirrors.flatMap(\.consumers)).flatMap { [$0.userTenant, $0.topicTenant] })
         return TopicImpact(

@@ -38,25 +38,6 @@ extension SchemaReview {
 }
 
 extension ProtectionService {
-    /// Refuses a schema in which erasures would find nobody, and masks what it would expose.
-    func prepare(
-        _ topic: OwnedTopic, for proposal: SchemaDefinition, after latest: SchemaVersion?, by account: Account
-    ) async throws {
-        let review = try await SchemaReview.of(
-            proposal, after: latest, under: topic.protection, in: try environment(topic.environment))
-        if let objection = review.objection {
-            throw TenancyRefusal.conflict("the schema would weaken the protection of '\(topic.name)': \(objection)")
-        }
-        guard let edit = topic.edit(raisingTo: review.marked) else { return }
-        // The request's conditions are for the registration.
-        _ = try await ChangeTerms.suspended {
-            try await service.topics.update(topic.name, in: topic.environment, edit, by: account)
-        }
-        let text =
-            "\(account.email) registers a schema for \(topic.name): \(review.consequence(for: topic.protection) ?? "")."
-        try await provisioner.store.change { try $0.protections.raise(topic.id, to: review.marked, because: text) }
-    }
-
     /// Masks what a version exposes that a client has registered past the portal, and tells the team.
     func follow(_ version: SchemaVersion, of topic: OwnedTopic, in environment: ClusterEnvironment) async throws {
         guard try await store.read({ try $0.regions.mirror(topic) }) == nil else { return }

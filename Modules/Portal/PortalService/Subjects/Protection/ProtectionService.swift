@@ -76,14 +76,6 @@ package struct ProtectionService: SubjectService {
         }
     }
 
-    /// Writes an approved weakening to the cluster.
-    func bringAbout(_ weakening: Weakening) async throws {
-        RequestTrail.note { $0.fields.insert(weakening.auditText, at: 0) }
-        let id = OwnedTopic.id(weakening.environment, weakening.topic)
-        guard let topic = try await store.read({ try $0.find(OwnedTopic.self, id) }) else { return }
-        _ = try await service.topics.settled(topic)
-    }
-
     /// Takes over what the controller has passed on to a topic and to its copies, so that the catalogue shows it when
     /// the change returns. If the cluster does not answer now, the worker does that within seconds.
     func followInheritance(of topic: OwnedTopic) async {

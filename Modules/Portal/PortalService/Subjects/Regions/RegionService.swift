@@ -4,7 +4,6 @@ internal import AdminProtocol
 package import PortalAPI
 internal import Primitives
 package import Tenancy
-internal import WireProtocol
 
 /// Where a topic is, and where it could be.
 package struct TopicCopies: Sendable {
@@ -141,35 +140,9 @@ package struct RegionService: SubjectService {
             var draft = Draft(rows, at: rows.now)
             return try decide(&draft)
         }
-        if let copy = planned.copy { try await check(copy) }
+        if let copy = planned.copy { try await service.requests.check(copy) }
         let request = try await store.change(decide)
         try await service.requests.bringAbout(request)
         return request
-    }
-
-    /// Refuses a copy that the topic's residency forbids, or that the link could not make.
-    func check(_ copy: RegionCopy) async throws {
-        let (source, target) = (try environment(copy.sourceEnvironment), try environment(copy.environment))
-        try await source.topics.probeIfSilent()
-        let live = try await source.topics.describe(copy.topic, readers: false)
-        let region = target.regions.memory.sighting.isCurrent ? target.regions.memory.sighting.region : copy.region
-        if let residency = Residency(live.settings[Residency.settingName] ?? ""),
-            !residency.allows(region.isEmpty ? nil : region)
-        {
-            let place = region.isEmpty ? "'\(target.name)' names no region" : "'\(target.name)' is in \(region)"
-            throw TenancyRefusal.invalid(
-                field: "region",
-                "is not allowed: the records of '\(copy.topic)' must stay in \(residency), and \(place)",
-                validValue: "")
-        }
-        try await target.topics.probeIfSilent()
-        let obstacle: String?
-        do throws(RPCError) {
-            obstacle = try await target.regions.add(copy, validateOnly: true)
-        } catch {
-            guard [.notFound, .refused, .invalidRequest].contains(error.code) else { throw error }
-            obstacle = error.message
-        }
-        if let obstacle { throw TenancyRefusal.conflict("\(copy.route.place) cannot have a copy: \(obstacle)") }
     }
 }

@@ -38,7 +38,7 @@ package struct RequestService: SubjectService {
     {
         let (asked, isMine) = try await request(id, for: account)
         // The topic's residency, or the link, may have changed since the request was made.
-        if isMine, let copy = asked.copy { try await service.regions.check(copy) }
+        if isMine, let copy = asked.copy { try await check(copy) }
         if isMine, let weakening = asked.weakening {
             try await service.protection.prepareApproval(of: weakening, by: account)
             try await service.terms.admit(
@@ -160,11 +160,19 @@ package struct RequestService: SubjectService {
             }
         case .topic(let topic, _): if request.state == .approved { _ = try await service.topics.settled(topic) }
         case .weakening(let weakening):
-            if request.state == .approved { try await service.protection.bringAbout(weakening) }
+            if request.state == .approved { try await bringAbout(weakening) }
         case .copy(let copy):
             let row = try await store.read { try $0.find(RegionCopy.self, copy.id) }
             if let row, row.request == request.id { try await provisioner.settle(row) }
         }
+    }
+
+    /// Writes an approved weakening to the cluster.
+    private func bringAbout(_ weakening: Weakening) async throws {
+        RequestTrail.note { $0.fields.insert(weakening.auditText, at: 0) }
+        let id = OwnedTopic.id(weakening.environment, weakening.topic)
+        guard let topic = try await store.read({ try $0.find(OwnedTopic.self, id) }) else { return }
+        _ = try await service.topics.settled(topic)
     }
 }
 

@@ -125,7 +125,7 @@ extension SchemaService {
                 var latest: SchemaVersion?
                 if let number = known.last { latest = try await client.version(VersionKey(subject, number)) }
                 // The masks that a schema asks for do not wait with it for the readers' notice.
-                try await service.protection.prepare(topic, for: proposal, after: latest, by: account)
+                try await protect(topic, for: proposal, after: latest, by: account)
                 try await service.terms.admit(proposal, as: part, of: topic, by: account)
             }
             _ = try await client.register(proposal, in: subject)

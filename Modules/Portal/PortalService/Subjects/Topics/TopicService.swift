@@ -199,17 +199,6 @@ package struct TopicService: SubjectService {
         throw AwaitsApproval(request: request, hasAddedMasks: hasOtherMasks)
     }
 
-    package func delete(_ name: String, in environment: String? = nil, by account: Account) async throws {
-        let environment = try await service.environmentName(environment)
-        try await service.terms.admit(.deleteTopic(name), in: environment, by: account)
-        let remains = try await service.tier.remains(of: name, in: environment, for: account)
-        let topic = try await store.change { draft in
-            guard remains.mayBeTiered else { return try draft.topics.delete(name, in: environment, by: account) }
-            return try draft.topics.deleteTieredTopic(name, in: environment, schemas: remains.schemas, by: account)
-        }
-        try await provisioner.settle(topic)
-    }
-
     /// Applies a topic's row to its cluster, and returns the row as it is then, with the protection that it inherits.
     package func settled(_ topic: OwnedTopic) async throws -> OwnedTopic {
         try await provisioner.settle(topic)

@@ -11,7 +11,7 @@ package struct MirrorLineage: Sendable {
     package let consumers: [SeenLink]
 }
 
-extension RegionService {
+extension LineageService {
     /// Follows a topic into the other environments. Their usage is in this portal's folder, so no cluster is asked.
     func lineage(
         of mirrors: [TopicMirror], over days: ClosedRange<Day>, for account: Account,
@@ -20,9 +20,9 @@ extension RegionService {
         var found: [MirrorLineage] = []
         for mirror in mirrors {
             guard let environment = try? environment(mirror.environment) else { continue }
-            let graph = try await service.lineage.graph(
+            let graph = try await self.graph(
                 around: mirror.name, in: environment, upstream: 1, downstream: 1, showsConsumer: showsConsumer)
-            let links = try await service.lineage.seen(
+            let links = try await seen(
                 graph, of: mirror.name, over: days, in: environment, for: account)
             found.append(
                 MirrorLineage(

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+package import Tenancy
+
+extension TopicService {
+    package func delete(_ name: String, in environment: String? = nil, by account: Account) async throws {
+        let environment = try await service.environmentName(environment)
+        try await service.terms.admit(.deleteTopic(name), in: environment, by: account)
+        let remains = try await self.remains(of: name, in: environment, for: account)
+        let topic = try await store.change { draft in
+            guard remains.mayBeTiered else { return try draft.topics.delete(name, in: environment, by: account) }
+            return try draft.topics.deleteTieredTopic(name, in: environment, schemas: remains.schemas, by: account)
+        }
+        try await provisioner.settle(topic)
+    }
+
+    /// Uploads the newest records of a topic that is about to be deleted, and returns what else a restore would need.
+    private func remains(
+        of name: String, in place: String, for account: Account
+    ) async throws -> (mayBeTiered: Bool, schemas: String?) {
+        // Without the row or the role, the deletion itself gives the answer.
+        let topic = try await store.read { try? $0.topics.ownedTopic(name, in: place, for: account, as: .admin) }
+        guard let topic, let environment = environments.first(where: { $0.name == place }) else { return (false, nil) }
+        do {
+            try environment.requireAnswers()
+            let live = try await environment.within(.topicNews) {
+                try await environment.topics.describe(name, readers: false)
+            }
+            guard live.tier != nil else { return (false, nil) }
+        } catch {
+            // The deletion is noted for later, as for any topic whose cluster is away.
+            return (true, nil)
+        }
+        // Only what is in the store comes back. A store that fails must not prevent the deletion, and the page says so.
+        _ = try? await environment.within(.tierFlush) { try await environment.admin.flushTier(of: name) }
+        // A restore finds the row by the topic's id, which the row of a new topic may still lack.
+        if topic.topicID == nil { try await provisioner.lookAgain(at: name, in: environment) }
+        return (true, try await environment.schemas.schemas(of: name))
+    }
+}
