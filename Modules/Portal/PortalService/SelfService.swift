@@ -55,6 +55,7 @@ package final class SelfService: Sendable {
     package var platform: PlatformService { .init(service: self) }
     package var privacy: PrivacyService { .init(service: self) }
     package var products: ProductService { .init(service: self) }
+    package var promotions: PromotionService { .init(service: self) }
     package var protection: ProtectionService { .init(service: self) }
     package var records: RecordService { .init(service: self) }
     package var regions: RegionService { .init(service: self) }
@@ -66,6 +67,7 @@ package final class SelfService: Sendable {
     package var sql: SQLService { .init(service: self, state: states.sql) }
     package var tenants: TenantService { .init(service: self) }
     package var terms: TermsService { .init(service: self) }
+    package var termsChanges: TermsChangeService { .init(service: self) }
     package var tier: TierService { .init(service: self) }
     package var topics: TopicService { .init(service: self) }
     package var trials: TrialService { .init(service: self) }

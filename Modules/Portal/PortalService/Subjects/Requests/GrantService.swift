@@ -21,18 +21,6 @@ package struct GrantReview: Sendable {
 package struct GrantService: SubjectService {
     let service: SelfService
 
-    /// Turns the full grant of an approved request into a masked one.
-    package func mask(request id: String, reason: String?, afterNotice: Bool = false, by account: Account) async throws
-        -> ApprovalRequest
-    {
-        if let access = try await service.requests.request(id, for: account).request.access {
-            try await requireEnforcement(
-                of: try await store.read { try $0.grants.topics(of: access) }, in: access.environment)
-        }
-        return try await service.terms.restrict(
-            request: id, masks: true, reason: reason, afterNotice: afterNotice, by: account)
-    }
-
     /// Nil unless it is an application's open or granted request to read. The caller checks that the account sees it.
     package func review(of request: ApprovalRequest, for account: Account) async throws -> GrantReview? {
         guard let access = request.access, access.operation == .read, access.person == nil,

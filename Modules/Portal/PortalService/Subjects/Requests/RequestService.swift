@@ -68,14 +68,6 @@ package struct RequestService: SubjectService {
         try await store.change { try $0.requests.reject(id, reason: reason, by: account) }
     }
 
-    /// Ends an access, or takes an open request back.
-    package func revoke(_ id: String, reason: String? = nil, afterNotice: Bool = false, by account: Account)
-        async throws -> ApprovalRequest
-    {
-        try await service.terms.restrict(
-            request: id, masks: false, reason: reason, afterNotice: afterNotice, by: account)
-    }
-
     /// A request, and whether it waits for the account's decision.
     package func request(_ id: String, for account: Account) async throws -> (request: ApprovalRequest, isMine: Bool) {
         try await store.read {

@@ -2,7 +2,9 @@
 
 internal import OrderedCollections
 internal import Primitives
+internal import SchemaRegistry
 package import Tenancy
+internal import Text
 
 /// A change was not made, because the readers of a product would lose something by it. It is a proposal instead.
 package struct AwaitsNotice: Error, CustomStringConvertible {
@@ -63,6 +65,14 @@ package struct TermsService: SubjectService {
         if let waiting = try await proposal(for: action, in: environment, mayWait: mayWait, by: account) {
             throw waiting
         }
+    }
+
+    /// The step for a new version of a schema.
+    func admit(_ definition: SchemaDefinition, as part: RecordPart, of topic: OwnedTopic, by account: Account)
+        async throws
+    {
+        let action = TermsAction.register(topic: topic.name, part: part.rawValue, definition: definition.json.text)
+        try await admit(action, in: topic.environment, by: account)
     }
 
     /// Who would lose what by an action. Empty if it would be made without harm.
@@ -215,6 +225,10 @@ extension TermsService {
     /// These applications with their use cases. The caller checks that the account may know of them.
     package func dependants(_ applications: [String], in environment: String) async throws -> [Dependant] {
         try await store.read { try $0.terms.dependants(Set(applications), in: environment) }
+    }
+
+    private static func readableText(of definition: String) -> String? {
+        try? SchemaDefinition(JSONValue(parsing: definition)).readableText
     }
 
     private func product(_ name: String, for account: Account) async throws -> Product {

@@ -61,7 +61,7 @@ struct RequestAPI: SubjectAPI {
     }
 
     private func mask(_ call: Call, _ decision: Restriction) async throws -> OK<RequestState> {
-        let request = try await service.grants.mask(
+        let request = try await service.termsChanges.mask(
             request: call.path("request"), reason: decision.reason, afterNotice: decision.afterNotice ?? false,
             by: call.account)
         return OK(try await service.grants.state(of: request, for: call.account))
@@ -74,7 +74,7 @@ struct RequestAPI: SubjectAPI {
     }
 
     private func revoke(_ call: Call, _ decision: Restriction) async throws -> OK<RequestState> {
-        let request = try await service.requests.revoke(
+        let request = try await service.termsChanges.revoke(
             call.path("request"), reason: decision.reason, afterNotice: decision.afterNotice ?? false, by: call.account)
         return OK(RequestState(request))
     }

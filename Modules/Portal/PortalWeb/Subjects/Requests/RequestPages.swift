@@ -88,7 +88,7 @@ struct RequestPages: SubjectPages {
             },
             .post(RequestPath.mask(":request")) { visit in
                 try await decide(visit, .saved) {
-                    try await service.grants.mask(
+                    try await service.termsChanges.mask(
                         request: $0, reason: $1, afterNotice: visit.values.filled("afterNotice") != nil,
                         by: visit.account)
                 }
@@ -100,7 +100,7 @@ struct RequestPages: SubjectPages {
             },
             .post(RequestPath.revoke(":request")) { visit in
                 try await decide(visit, .revoked) {
-                    try await service.requests.revoke(
+                    try await service.termsChanges.revoke(
                         $0, reason: $1, afterNotice: visit.values.filled("afterNotice") != nil, by: visit.account)
                 }
             },

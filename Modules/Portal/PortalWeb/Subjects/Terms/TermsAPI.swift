@@ -47,19 +47,20 @@ struct TermsAPI: SubjectAPI {
     }
 
     private func accept(_ call: Call, _ decision: Decision) async throws -> OK<TermsView> {
-        try await service.terms.accept(termsOf: call.path("product"), reason: decision.reason, by: call.account)
+        try await service.termsChanges.accept(
+            termsOf: call.path("product"), reason: decision.reason, by: call.account)
         return try await terms(call)
     }
 
     private func announce(_ call: Call, _ wish: ChangeAnnouncement) async throws -> OK<AnnouncedChange> {
-        let change = try await service.terms.announce(
+        let change = try await service.termsChanges.announce(
             call.path("change"), of: call.path("product"), reason: wish.reason, isEarly: wish.now ?? false,
             by: call.account)
         return OK(AnnouncedChange(id: change.id, due: change.dueAt.map(Moment.init)))
     }
 
     private func withdraw(_ call: Call) async throws -> Done {
-        try await service.terms.withdraw(call.path("change"), of: call.path("product"), by: call.account)
+        try await service.termsChanges.withdraw(call.path("change"), of: call.path("product"), by: call.account)
         return Done()
     }
 

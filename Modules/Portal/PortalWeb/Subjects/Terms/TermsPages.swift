@@ -15,19 +15,20 @@ struct TermsPages: SubjectPages {
             .get(TermsPath.terms(of: ":product"), showTerms),
             .post(TermsPath.terms(of: ":product")) { visit in
                 let product = try visit.part("product")
-                try await service.terms.accept(termsOf: product, reason: visit.values["reason"], by: visit.account)
+                try await service.termsChanges.accept(
+                    termsOf: product, reason: visit.values["reason"], by: visit.account)
                 return .seeOther(TermsPath.terms(of: product), .saved)
             },
             .post(TermsPath.change(":change", of: ":product", "announce")) { visit in
                 let product = try visit.part("product")
-                try await service.terms.announce(
+                try await service.termsChanges.announce(
                     visit.part("change"), of: product, reason: visit.values["reason"],
                     isEarly: visit.values.filled("now") != nil, by: visit.account)
                 return .seeOther(TermsPath.terms(of: product), .saved)
             },
             .post(TermsPath.change(":change", of: ":product", "withdraw")) { visit in
                 let product = try visit.part("product")
-                try await service.terms.withdraw(visit.part("change"), of: product, by: visit.account)
+                try await service.termsChanges.withdraw(visit.part("change"), of: product, by: visit.account)
                 return .seeOther(TermsPath.terms(of: product), .removed)
             },
             .get(TermsPath.handover(from: ":team"), showHandover),

@@ -153,14 +153,14 @@ struct TopicAPI: SubjectAPI {
     private func promote(_ call: Call, _ wish: PromotionWish) async throws -> Either<
         OK<PromotionView>, Accepted<PromotionView>
     > {
-        let (preview, request) = try await service.topics.promote(
+        let (preview, request) = try await service.promotions.promote(
             call.path("topic"), in: call.query(.environment), to: wish.to, reason: wish.reason, by: call.account)
         let view = PromotionView(preview, request: request?.id)
         return request == nil ? .first(OK(view)) : .second(Accepted(view))
     }
 
     private func checkPromotion(_ call: Call, _ wish: PromotionWish) async throws -> OK<PromotionView> {
-        let preview = try await service.topics.previewPromotion(
+        let preview = try await service.promotions.previewPromotion(
             of: call.path("topic"), in: call.query(.environment), to: wish.to, by: call.account)
         return OK(PromotionView(preview, request: nil))
     }

@@ -8,8 +8,8 @@ extension TopicPages {
     @Sendable func showPromotion(_ visit: Visit) async throws -> PageAnswer {
         let (name, origin) = (try visit.part("topic"), try service.environment(visit.environment).name)
         let others = service.environments.map(\.name).filter { $0 != origin }
-        let target = visit.values.filled("to") ?? service.topics.environment(after: origin) ?? others.first
-        let preview = try await service.topics.previewPromotion(of: name, in: origin, to: target, by: visit.account)
+        let target = visit.values.filled("to") ?? service.promotions.environment(after: origin) ?? others.first
+        let preview = try await service.promotions.previewPromotion(of: name, in: origin, to: target, by: visit.account)
         let path = href(TopicPath.promotion(of: name), in: origin)
         let head = PageHead(
             heading: "Promote \(name) to \(preview.target)",
@@ -42,7 +42,7 @@ extension TopicPages {
 
     @Sendable func promoteTopic(_ visit: Visit) async throws -> PageAnswer {
         let name = try visit.part("topic")
-        let (preview, request) = try await service.topics.promote(
+        let (preview, request) = try await service.promotions.promote(
             name, in: visit.environment, to: visit.values.filled("to"), reason: visit.values.filled("reason"),
             by: visit.account)
         return request.map { .seeOther(RequestPath.page($0.id), .asked) }

@@ -6,8 +6,10 @@ internal import Settings
 package import Tenancy
 internal import Text
 
-// From a proposal to the change itself.
-extension TermsService {
+/// Takes a change of terms from its proposal to the operation that makes it, and ends or masks granted access.
+package struct TermsChangeService: SubjectService {
+    let service: SelfService
+
     /// Tells the readers of a proposal. Returns once all have their notice, and the change is made if it is due.
     ///
     /// - Parameter isEarly: Makes it now, without waiting for the end of the notice period.
@@ -33,32 +35,52 @@ extension TermsService {
     package func accept(termsOf name: String, reason: String?, by account: Account) async throws {
         let product = try await store.read { try $0.products.product(name, for: account, as: .developer) }
         guard product.isOffered else { throw TenancyRefusal.conflict("product '\(name)' has no terms in force") }
-        if let waiting = try await proposal(for: .accept(product: name), in: product.environment, by: account) {
+        if let waiting = try await service.terms.proposal(
+            for: .accept(product: name), in: product.environment, by: account)
+        {
             try await announce(waiting.change.id, of: name, reason: reason, by: account)
         } else {
-            try await review(product)
+            try await service.terms.review(product)
         }
+    }
+
+    /// Ends an access, or takes an open request back.
+    package func revoke(_ id: String, reason: String? = nil, afterNotice: Bool = false, by account: Account)
+        async throws -> ApprovalRequest
+    {
+        try await restrict(request: id, masks: false, reason: reason, afterNotice: afterNotice, by: account)
+    }
+
+    /// Turns the full grant of an approved request into a masked one.
+    package func mask(request id: String, reason: String?, afterNotice: Bool = false, by account: Account) async throws
+        -> ApprovalRequest
+    {
+        if let access = try await service.requests.request(id, for: account).request.access {
+            try await service.grants.requireEnforcement(
+                of: try await store.read { try $0.grants.topics(of: access) }, in: access.environment)
+        }
+        return try await restrict(request: id, masks: true, reason: reason, afterNotice: afterNotice, by: account)
     }
 
     /// Ends or masks an access, or takes an open request back.
     ///
     /// - Parameter afterNotice: Announces it to a product's reader instead. Otherwise it takes effect at once.
     /// - Throws: `AwaitsNotice` for a copy that a product's readers use, unless `afterNotice`.
-    func restrict(request id: String, masks: Bool, reason: String?, afterNotice: Bool, by account: Account)
+    private func restrict(request id: String, masks: Bool, reason: String?, afterNotice: Bool, by account: Account)
         async throws -> ApprovalRequest
     {
         let request = try await service.requests.request(id, for: account).request
         let action = TermsAction.restrict(request: id, masks: masks)
         var waiting: AwaitsNotice?
         if let copy = request.copy, request.isGrantedCopy {
-            waiting = try await proposal(for: action, in: copy.sourceEnvironment, by: account)
+            waiting = try await service.terms.proposal(for: action, in: copy.sourceEnvironment, by: account)
         } else if afterNotice {
             guard let access = request.access, let product = access.product, request.state == .approved else {
                 throw TenancyRefusal.invalid(
                     field: "afterNotice", "is only for a granted access to a product, or a copy", validValue: "false")
             }
             _ = try await store.read { try $0.products.product(product, for: account, as: .admin) }
-            waiting = try await proposal(for: action, in: access.environment, by: account)
+            waiting = try await service.terms.proposal(for: action, in: access.environment, by: account)
         }
         guard let waiting else { return try await restrictNow(request: id, masks: masks, reason: reason, by: account) }
         guard afterNotice else { throw waiting }
@@ -146,7 +168,7 @@ extension TermsService {
         case .retire(let product): _ = try await service.products.retire(product, by: account)
         case .accept: break
         case .restrict(let request, masks: true):
-            _ = try await service.grants.mask(request: request, reason: change.reason, by: account)
+            _ = try await mask(request: request, reason: change.reason, by: account)
         case .restrict(let request, masks: false):
             _ = try await restrictNow(request: request, masks: false, reason: change.reason, by: account)
         }
@@ -155,19 +177,7 @@ extension TermsService {
     private func reviewProducts(of change: PendingChange) async throws {
         let products = try await store.read { rows in try change.products.compactMap { try rows.find(Product.self, $0) }
         }
-        for product in products { try await review(product) }
-    }
-
-    /// The step for a new version of a schema.
-    func admit(_ definition: SchemaDefinition, as part: RecordPart, of topic: OwnedTopic, by account: Account)
-        async throws
-    {
-        let action = TermsAction.register(topic: topic.name, part: part.rawValue, definition: definition.json.text)
-        try await admit(action, in: topic.environment, by: account)
-    }
-
-    static func readableText(of definition: String) -> String? {
-        try? SchemaDefinition(JSONValue(parsing: definition)).readableText
+        for product in products { try await service.terms.review(product) }
     }
 }
 
@@ -191,7 +201,7 @@ extension Job {
             try $0.all(
                 PendingChange.self, where: "nextAttemptAt", upTo: $0.now.rawValue, atMost: PortalWorker.batchCount)
         }
-        let terms = worker.service.terms
+        let terms = worker.service.termsChanges
         for id in due.map(\.id) {
             guard let (change, account) = try await terms.provisioner.store.change({ try $0.terms.begin(id) })
             else { continue }

@@ -31,7 +31,10 @@ package struct PromotionPreview: Sendable {
     fileprivate var schemaSteps: [SchemaStep] = []
 }
 
-extension TopicService {
+/// Promotes a topic with its schemas from one environment to another.
+package struct PromotionService: SubjectService {
+    let service: SelfService
+
     /// The environment after this one in the portal's settings; nil for the last.
     package func environment(after name: String) -> String? {
         environments.map(\.name).drop { $0 != name }.dropFirst().first
@@ -67,10 +70,10 @@ extension TopicService {
             source: source, target: target.name, isNew: present == nil, changes: promotion.changes, promotion: promotion
         )
         if preview.isNew {
-            preview.violations = try await violations(
+            preview.violations = try await service.topics.violations(
                 of: promotion.plan, of: source.tenant, in: target.name, by: account)
         } else {
-            (preview.violations, preview.review) = try await check(
+            (preview.violations, preview.review) = try await service.topics.check(
                 promotion.edit, of: name, in: target.name, by: account)
         }
         for part in RecordPart.allCases { try await compareSchemas(part, for: &preview, by: account) }
@@ -89,7 +92,8 @@ extension TopicService {
         if preview.isNew {
             var plan = preview.promotion.plan
             plan.reason = reason
-            let outcome = try await create(plan, of: preview.source.tenant, in: preview.target, by: account)
+            let outcome = try await service.topics.create(
+                plan, of: preview.source.tenant, in: preview.target, by: account)
             if case .asked(let request) = outcome { return (preview, request) }
         }
         do {
@@ -100,7 +104,7 @@ extension TopicService {
                 first.settings = first.settings.filter { Protection.settingNames.contains($0.key) }
             }
             if !preview.isNew, first != TopicEdit() {
-                _ = try await update(name, in: preview.target, first, reason: reason, by: account)
+                _ = try await service.topics.update(name, in: preview.target, first, reason: reason, by: account)
             }
         } catch let waiting as AwaitsApproval {
             return (preview, waiting.request)
@@ -119,7 +123,7 @@ extension TopicService {
             var edit = preview.promotion.edit
             // A schema may have raised these further.
             (edit.classification, edit.maskedFields) = (nil, nil)
-            _ = try await update(name, in: preview.target, edit, reason: reason, by: account)
+            _ = try await service.topics.update(name, in: preview.target, edit, reason: reason, by: account)
         }
         return (preview, nil)
     }
