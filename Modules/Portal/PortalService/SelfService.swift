@@ -2,103 +2,129 @@
 
 package import Logging
 package import Tenancy
-internal import Transport
 internal import UsageStore
 
-/// What accounts do with the portal, whether through the API or the pages: a service for each subject, and what all of
-/// them share.
+/// Composes the portal's services once, for routes, pages and jobs. No service holds it.
 package final class SelfService: Sendable {
-    /// What the subjects keep from one call to the next. Each gets only its own.
-    private struct States {
-        let accounts: AccountService.State
-        let usageSources: UsageSources
-        let lake: LakeAccess?
-        let sql: SQLService.State?
-        let usage = UsageMemory()
-        let adoption = AdoptionMemory()
-        let costs = CostMetrics()
-        let erasure = ErasureMemory()
-        let postings = UseLimit(perSecond: 0.5, burst: 200)
-    }
+    let context: ServiceContext
+    let alarms: JobAlarms
+
+    package let accounts: AccountService
+    package let adoption: AdoptionService
+    package let applications: ApplicationService
+    package let community: CommunityService
+    package let completeness: CompletenessService
+    package let contracts: ContractService
+    package let erasure: ErasureService
+    package let grants: GrantService
+    package let groups: GroupService
+    package let handovers: HandoverService
+    package let home: HomeService
+    package let lake: LakeService
+    package let ledger: LedgerService
+    package let lineage: LineageService
+    package let notices: NoticeService
+    package let patterns: PatternService
+    package let platform: PlatformService
+    package let privacy: PrivacyService
+    package let products: ProductService
+    package let promotions: PromotionService
+    package let protection: ProtectionService
+    package let records: RecordService
+    package let regions: RegionService
+    package let requests: RequestService
+    package let residency: ResidencyService
+    package let retirement: RetirementService
+    package let schemas: SchemaService
+    package let search: SearchService
+    package let sql: SQLService
+    package let tenants: TenantService
+    package let terms: TermsService
+    package let termsChanges: TermsChangeService
+    package let tier: TierService
+    package let topics: TopicService
+    package let trials: TrialService
+    package let usage: UsageService
+    package let useCases: UseCaseService
+    package let webhooks: WebhookService
 
     /// Not visible to routes and pages, which reach rows only through the subjects' services.
-    let store: TenancyStore
-    /// Never empty. The first is the default for requests that name no environment.
-    package let environments: [ClusterEnvironment]
-    package let messenger: Messenger
-    package let auditLog: AuditLog
-    package let logger: Logger
-    let alarms: JobAlarms
-    private let states: States
-
-    package var clock: PortalClock { store.clock }
-
-    /// Applies stored decisions to the clusters.
-    var provisioner: Provisioner { Provisioner(store: store, environments: environments) }
-
-    package var accounts: AccountService { .init(service: self, state: states.accounts) }
-    package var adoption: AdoptionService { .init(service: self, memory: states.adoption) }
-    package var applications: ApplicationService { .init(service: self) }
-    package var community: CommunityService { .init(service: self, postings: states.postings) }
-    package var completeness: CompletenessService { .init(service: self) }
-    package var contracts: ContractService { .init(service: self) }
-    package var erasure: ErasureService { .init(service: self, memory: states.erasure) }
-    package var grants: GrantService { .init(service: self) }
-    package var groups: GroupService { .init(service: self) }
-    package var handovers: HandoverService { .init(service: self) }
-    package var home: HomeService { .init(service: self) }
-    package var lake: LakeService { .init(service: self, access: states.lake) }
-    package var ledger: LedgerService { .init(service: self, metrics: states.costs) }
-    package var lineage: LineageService { .init(service: self) }
-    package var notices: NoticeService { .init(service: self) }
-    package var patterns: PatternService { .init(service: self) }
-    package var platform: PlatformService { .init(service: self) }
-    package var privacy: PrivacyService { .init(service: self) }
-    package var products: ProductService { .init(service: self) }
-    package var promotions: PromotionService { .init(service: self) }
-    package var protection: ProtectionService { .init(service: self) }
-    package var records: RecordService { .init(service: self) }
-    package var regions: RegionService { .init(service: self) }
-    package var requests: RequestService { .init(service: self) }
-    package var residency: ResidencyService { .init(service: self) }
-    package var retirement: RetirementService { .init(service: self) }
-    package var schemas: SchemaService { .init(service: self) }
-    package var search: SearchService { .init(service: self) }
-    package var sql: SQLService { .init(service: self, state: states.sql) }
-    package var tenants: TenantService { .init(service: self) }
-    package var terms: TermsService { .init(service: self) }
-    package var termsChanges: TermsChangeService { .init(service: self) }
-    package var tier: TierService { .init(service: self) }
-    package var topics: TopicService { .init(service: self) }
-    package var trials: TrialService { .init(service: self) }
-    package var usage: UsageService { .init(service: self, sources: states.usageSources, memory: states.usage) }
-    package var useCases: UseCaseService { .init(service: self) }
-    package var webhooks: WebhookService { .init(service: self) }
+    var store: TenancyStore { context.store }
+    package var clock: PortalClock { context.clock }
+    package var environments: [ClusterEnvironment] { context.environments }
+    package var messenger: Messenger { context.messenger }
+    package var auditLog: AuditLog { context.auditLog }
+    package var logger: Logger { context.logger }
 
     package init(
         store: TenancyStore, environments: [ClusterEnvironment], signInRules: SignInRules, allowsRegistration: Bool,
-        passwords: PasswordWorker, messenger: Messenger, lake: LakeAccess? = nil, logger: Logger
+        passwords: PasswordWorker, messenger: Messenger, lake lakeAccess: LakeAccess? = nil, logger: Logger
     ) {
-        (self.store, self.environments, self.messenger, self.logger) = (store, environments, messenger, logger)
-        auditLog = AuditLog(in: environments[0], logger: logger)
+        context = ServiceContext(store: store, environments: environments, messenger: messenger, logger: logger)
         alarms = JobAlarms(clock: store.clock)
-        states = States(
-            accounts: .init(signInRules: signInRules, allowsRegistration: allowsRegistration, passwords: passwords),
-            usageSources: UsageSources(of: environments, logger: logger), lake: lake,
-            sql: lake.map(SQLService.State.init))
+
+        // A service can be given only those above it, so a cycle does not compile.
+        accounts = AccountService(
+            context: context,
+            state: .init(signInRules: signInRules, allowsRegistration: allowsRegistration, passwords: passwords))
+        erasure = ErasureService(context: context, memory: ErasureMemory())
+        grants = GrantService(context: context)
+        protection = ProtectionService(context: context)
+        residency = ResidencyService(context: context)
+        retirement = RetirementService(context: context)
+        search = SearchService(context: context)
+        terms = TermsService(context: context)
+        usage = UsageService(
+            context: context, sources: UsageSources(of: environments, logger: logger), memory: UsageMemory())
+        webhooks = WebhookService(context: context)
+        adoption = AdoptionService(context: context, usageService: usage, memory: AdoptionMemory())
+        tenants = TenantService(context: context, accountService: accounts)
+        applications = ApplicationService(context: context, tenantService: tenants, usageService: usage)
+        topics = TopicService(
+            context: context, protectionService: protection, tenantService: tenants, termsService: terms)
+        useCases = UseCaseService(context: context, adoptionService: adoption, usageService: usage)
+        completeness = CompletenessService(context: context, termsService: terms, topicService: topics)
+        ledger = LedgerService(context: context, topicService: topics, usageService: usage, metrics: CostMetrics())
+        requests = RequestService(
+            context: context, grantService: grants, protectionService: protection, termsService: terms,
+            topicService: topics)
+        schemas = SchemaService(context: context, termsService: terms, topicService: topics, usageService: usage)
+        patterns = PatternService(
+            context: context, applicationService: applications, grantService: grants, requestService: requests,
+            schemaService: schemas, tenantService: tenants)
+        platform = PlatformService(context: context, ledgerService: ledger, usageService: usage)
+        products = ProductService(
+            context: context, grantService: grants, ledgerService: ledger, requestService: requests,
+            termsService: terms, usageService: usage)
+        promotions = PromotionService(context: context, schemaService: schemas, topicService: topics)
+        records = RecordService(context: context, schemaService: schemas, topicService: topics)
+        regions = RegionService(context: context, requestService: requests)
+        tier = TierService(context: context, ledgerService: ledger, topicService: topics)
+        community = CommunityService(
+            context: context, patternService: patterns, postings: UseLimit(perSecond: 0.5, burst: 200))
+        contracts = ContractService(
+            context: context, completenessService: completeness, productService: products, schemaService: schemas,
+            termsService: terms, topicService: topics)
+        groups = GroupService(context: context, recordService: records, topicService: topics)
+        handovers = HandoverService(
+            context: context, applicationService: applications, productService: products, tenantService: tenants,
+            termsService: terms, topicService: topics)
+        lake = LakeService(
+            context: context, productService: products, recordService: records, termsService: terms, access: lakeAccess)
+        lineage = LineageService(context: context, regionService: regions, topicService: topics)
+        notices = NoticeService(context: context, platformService: platform)
+        trials = TrialService(context: context, recordService: records, schemaService: schemas)
+        home = HomeService(context: context, groupService: groups, ledgerService: ledger)
+        privacy = PrivacyService(context: context, erasureService: erasure, lakeService: lake)
+        sql = SQLService(
+            context: context, lakeService: lake, recordService: records, state: lakeAccess.map(SQLService.State.init))
+        termsChanges = TermsChangeService(
+            context: context, completenessService: completeness, grantService: grants, lakeService: lake,
+            productService: products, requestService: requests, schemaService: schemas, termsService: terms,
+            topicService: topics)
     }
 
-    package func environment(_ name: String?) throws -> ClusterEnvironment {
-        guard let name else { return environments[0] }
-        guard let found = environments.first(where: { $0.name == name }) else {
-            throw TenancyRefusal.invalid(
-                field: "environment", "is not known to this portal", validValue: environments[0].name)
-        }
-        return found
-    }
+    package func environment(_ name: String?) throws -> ClusterEnvironment { try context.environment(name) }
 
-    /// What a notice's path ends with, so that its page shows this environment.
-    func pageQuery(for environment: ClusterEnvironment) -> String {
-        environment.name == environments[0].name ? "" : "?environment=\(environment.name.formEncoded)"
-    }
+    package func environmentName(_ name: String?) async throws -> String { try await context.environmentName(name) }
 }

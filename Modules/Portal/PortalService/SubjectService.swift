@@ -2,19 +2,27 @@
 
 internal import Logging
 
-/// The operations of one subject. It holds only references, so `SelfService` makes one for each call at no cost.
+/// The operations of one subject. It declares each service that it calls as a `@Given` property.
 protocol SubjectService: Sendable {
-    /// Leads to the other subjects.
-    var service: SelfService { get }
+    var context: ServiceContext { get }
 }
 
 extension SubjectService {
-    var store: TenancyStore { service.store }
-    var clock: PortalClock { service.clock }
-    var provisioner: Provisioner { service.provisioner }
-    var environments: [ClusterEnvironment] { service.environments }
-    var messenger: Messenger { service.messenger }
-    var logger: Logger { service.logger }
+    var store: TenancyStore { context.store }
+    var clock: PortalClock { context.clock }
+    var provisioner: Provisioner { context.provisioner }
+    var environments: [ClusterEnvironment] { context.environments }
+    var messenger: Messenger { context.messenger }
+    var logger: Logger { context.logger }
 
-    func environment(_ name: String?) throws -> ClusterEnvironment { try service.environment(name) }
+    func environment(_ name: String?) throws -> ClusterEnvironment { try context.environment(name) }
+}
+
+/// Holds a service by reference. Stored inline, it would bring along all the services below it, and unoptimized code
+/// would copy those into every closure.
+@propertyWrapper
+final class Given<Service: Sendable>: Sendable {
+    let wrappedValue: Service
+
+    init(wrappedValue: Service) { self.wrappedValue = wrappedValue }
 }

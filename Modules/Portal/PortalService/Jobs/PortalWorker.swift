@@ -16,7 +16,7 @@ package struct PortalWorker: Sendable {
     var clock: PortalClock { service.clock }
     var messenger: Messenger { service.messenger }
     var store: TenancyStore { service.store }
-    var provisioner: Provisioner { service.provisioner }
+    var provisioner: Provisioner { service.context.provisioner }
 
     package init(service: SelfService) { self.service = service }
 

@@ -10,7 +10,8 @@ internal import UsageStore
 
 /// How far the organisation and each tenant have come, and their goals.
 package struct AdoptionService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var usageService: UsageService
     let memory: AdoptionMemory
 
     /// Up to this many facts are quick to compute for each page.
@@ -22,7 +23,7 @@ package struct AdoptionService: SubjectService {
     package func report(for account: Account) async throws -> (report: AdoptionReport, onlooker: Onlooker) {
         var round = try await firstAdoptionRound()
         let (position, onlooker) = try await store.read { (try $0.rows.position(), try Onlooker(account, in: $0)) }
-        if round.size <= Self.freshSizeMax, round.position != position, let usageRound = service.usage.usageRound {
+        if round.size <= Self.freshSizeMax, round.position != position, let usageRound = usageService.usageRound {
             round = try await computeReport(from: usageRound)
         }
         return (round.report, onlooker)
@@ -30,7 +31,7 @@ package struct AdoptionService: SubjectService {
 
     /// Sentences that say which usage a report lacks.
     package func warnings(about report: AdoptionReport) async throws -> [String] {
-        try await service.usage.warnings(about: report.days, includesEstimates: false)
+        try await usageService.warnings(about: report.days, includesEstimates: false)
     }
 
     /// The stored goals beside the figures of a report, so that a goal shows at once in a large organisation too.

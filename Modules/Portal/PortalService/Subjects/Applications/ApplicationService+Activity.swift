@@ -27,7 +27,7 @@ extension ApplicationService {
         if let environment = environments.first(where: { $0.name == application.environment }) {
             // Earlier days are those of a deleted application with the same name.
             let own = max(days.lowerBound, min(Day(application.createdAt), days.upperBound))...days.upperBound
-            for each in try await service.usage.flows(of: .principal(application.user), in: own, of: environment)
+            for each in try await usageService.flows(of: .principal(application.user), in: own, of: environment)
             where each.user == application.tenant {
                 daily[days.lowerBound.distance(to: each.flow.day)] += each.flow.use
             }

@@ -4,7 +4,9 @@ package import Tenancy
 
 /// The programs of tenants, and their keys.
 package struct ApplicationService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var tenantService: TenantService
+    @Given var usageService: UsageService
 
     /// The applications of a tenant in all environments. Only members of the tenant may ask.
     package func list(of tenant: String, for account: Account) async throws -> [ClientApplication] {
@@ -37,7 +39,7 @@ package struct ApplicationService: SubjectService {
         by account: Account
     ) async throws -> ReadySettings {
         let environment = try self.environment(environment)
-        try await service.tenants.claimName(of: tenant, in: environment, by: account)
+        try await tenantService.claimName(of: tenant, in: environment, by: account)
         // Fail before storing anything if the cluster has no SASL listener.
         _ = try await environment.clientEndpoint()
         let application = try await store.change {
@@ -63,7 +65,7 @@ package struct ApplicationService: SubjectService {
     }
 
     package func delete(_ user: String, in environment: String? = nil, by account: Account) async throws {
-        let environment = try await service.environmentName(environment)
+        let environment = try await context.environmentName(environment)
         let application = try await store.change { try $0.applications.delete(user, in: environment, by: account) }
         try await provisioner.settle(application)
     }
@@ -72,7 +74,7 @@ package struct ApplicationService: SubjectService {
     package func application(
         _ user: String, in environment: String?, for account: Account
     ) async throws -> ClientApplication {
-        let environment = try await service.environmentName(environment)
+        let environment = try await context.environmentName(environment)
         return try await store.read {
             try $0.applications.application(user, in: environment, for: account, as: .viewer)
         }

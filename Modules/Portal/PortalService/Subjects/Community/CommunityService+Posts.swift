@@ -77,6 +77,6 @@ extension CommunityService {
 
     /// A decision sees only rows, and the built-in patterns have none.
     func checkPattern(_ reference: Reference) async throws {
-        if reference.kind == .pattern { _ = try await service.patterns.pattern(reference.name) }
+        if reference.kind == .pattern { _ = try await patternService.pattern(reference.name) }
     }
 }

@@ -16,7 +16,9 @@ package struct PipelineAudit: Sendable {
 
 /// Whether a topic's events have arrived, and its objectives.
 package struct CompletenessService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var termsService: TermsService
+    @Given var topicService: TopicService
 
     package static let hopCountMax = 10
 
@@ -79,7 +81,7 @@ package struct CompletenessService: SubjectService {
     ) async throws -> TopicObjectives? {
         let environment = try self.environment(environment)
         try await provisioner.catalog(topic, in: environment)
-        try await service.terms.admit(
+        try await termsService.admit(
             .setObjectives(topic: topic, completeness, freshness), in: environment.name, by: account)
         return try await store.change {
             try $0.objectives.set(
@@ -88,7 +90,7 @@ package struct CompletenessService: SubjectService {
     }
 
     private func auditable(_ topic: String, in environment: String?, for account: Account) async throws -> TopicView {
-        let view = try await service.topics.entry(of: topic, in: environment, for: account)
+        let view = try await topicService.entry(of: topic, in: environment, for: account)
         guard view.showsRecords else { throw TenancyRefusal.forbidden(needs: "access to topic '\(topic)'") }
         return view
     }

@@ -11,7 +11,7 @@ internal import Text
 internal import Transport
 
 extension ContractPlanner {
-    var registry: VisibleRegistry { VisibleRegistry(environment: environment, store: service.store, account: account) }
+    var registry: VisibleRegistry { VisibleRegistry(environment: environment, store: context.store, account: account) }
     private var client: RegistryClient { environment.schemas.registry }
 
     mutating func compare(_ wanted: SchemaContract, as part: RecordPart, of topic: inout PlannedTopic) async throws {
@@ -83,7 +83,7 @@ extension ContractPlanner {
             throw TenancyRefusal.conflict("subject '\(subject.name)' has no version number left")
         }
         if !topic.isNew {
-            let check = try await service.schemas.check(
+            let check = try await schemaService.check(
                 definition, as: subject.part, of: topic.row.name, in: plan.environment, masking: topic.row.maskedFields,
                 by: account)
             if let objection = check.objection, objection.version != nil {
@@ -140,7 +140,7 @@ extension ContractPlanner {
                     : "Let the brokers take only \(part)s that \(check) the \(what).")
         }
         guard rules.level != nil || rules.validation != nil else { return }
-        if !topic.isNew { _ = try await service.schemas.topicForSchemaChange(name, in: plan.environment, by: account) }
+        if !topic.isNew { _ = try await schemaService.topicForSchemaChange(name, in: plan.environment, by: account) }
         if rules.level != nil { try await requireWritable(part, of: topic, takesVersion: false) }
         plan.add(.editRules(rules, part, topic: name), in: topic.phase(.schemas), at: wanted.line)
     }

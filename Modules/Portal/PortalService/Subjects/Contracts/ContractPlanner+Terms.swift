@@ -14,7 +14,7 @@ extension ContractPlanner {
                 try await self.impacts(of: step.action)
             }
             guard let dayCount = impacts.map(\.product.noticeDays).max() else { continue }
-            let answers = try await service.store.read { [account] rows in
+            let answers = try await context.store.read { [account] rows in
                 try impacts.allSatisfy { try rows.products.answers(for: $0.product, account) }
             }
             let delay =
@@ -38,9 +38,9 @@ extension ContractPlanner {
         case .setObjectives(let completeness, let freshness, let topic):
             action = .setObjectives(topic: topic, completeness, freshness)
         case .editProduct(let edit):
-            try await service.terms.review(service.products.product(plan.product, for: account))
+            try await termsService.review(productService.product(plan.product, for: account))
             // The edit may name topics that exist only once the import has made them.
-            return try await service.store.read { [plan, account] rows in
+            return try await context.store.read { [plan, account] rows in
                 var draft = Draft(rows, at: rows.now)
                 for step in plan.steps {
                     guard case .createTopic(let topic) = step.action else { continue }
@@ -51,6 +51,6 @@ extension ContractPlanner {
             }
         case .createTopic, .createProduct, .publish, .deprecate: return []
         }
-        return try await service.terms.impacts(of: action, in: plan.environment, by: account)
+        return try await termsService.impacts(of: action, in: plan.environment, by: account)
     }
 }

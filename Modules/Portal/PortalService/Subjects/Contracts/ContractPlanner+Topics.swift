@@ -97,7 +97,7 @@ extension ContractPlanner {
                 plan.add(.editTopic(name, edit), in: phase, at: line)
             }
             if protection != TopicEdit(),
-                try await service.topics.check(protection, of: name, in: plan.environment, by: account).review?
+                try await topicService.check(protection, of: name, in: plan.environment, by: account).review?
                     .needsApproval == true
             {
                 plan.weakenings.append((name, protection))
@@ -112,9 +112,9 @@ extension ContractPlanner {
 
     /// Nil if there is no such topic.
     private func terms(of name: String) async throws -> TopicContract? {
-        try await service.provisioner.lookAgain(at: name, in: environment)
+        try await context.provisioner.lookAgain(at: name, in: environment)
         let id = OwnedTopic.id(environment.name, name)
-        guard let topic = try await service.store.read({ try $0.find(OwnedTopic.self, id) }) else { return nil }
+        guard let topic = try await context.store.read({ try $0.find(OwnedTopic.self, id) }) else { return nil }
         guard topic.tenant == plan.tenant else { throw TenancyRefusal.conflict("it does not belong to \(plan.tenant)") }
         guard topic.state == .ready else { throw TenancyRefusal.conflict("it is being changed: try again") }
         return try await registry.terms(of: topic)
@@ -130,10 +130,10 @@ extension ContractPlanner {
         if var topic = changes.creation {
             (topic.classification, topic.maskedFields) = (edit.classification ?? .internal, edit.maskedFields ?? [])
             topic.settings = edit.settings.filter { !$0.value.isEmpty }
-            violations = try await service.topics.violations(
+            violations = try await topicService.violations(
                 of: topic, of: plan.tenant, in: plan.environment, by: account)
         } else if edit != TopicEdit() {
-            violations = try await service.topics.check(edit, of: name, in: plan.environment, by: account).violations
+            violations = try await topicService.check(edit, of: name, in: plan.environment, by: account).violations
         }
         guard let violation = violations.first else { return }
         guard violation.isNegotiable else { throw violation.refusal }

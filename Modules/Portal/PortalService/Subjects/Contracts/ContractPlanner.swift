@@ -8,7 +8,11 @@ internal import Tenancy
 
 /// Compares a contract with what is in force, and tries each change as far as that can be done without making it.
 struct ContractPlanner {
-    let service: SelfService
+    let context: ServiceContext
+    let productService: ProductService
+    let schemaService: SchemaService
+    let termsService: TermsService
+    let topicService: TopicService
     let account: Account
     let environment: ClusterEnvironment
     var plan: ContractPlan
@@ -19,11 +23,13 @@ struct ContractPlanner {
     private let file: ODCSReader
     private let product: Product?
 
-    init(_ file: ODCSReader, into tenant: String, in environment: String?, by account: Account, _ service: SelfService)
-        async throws
-    {
+    init(
+        _ file: ODCSReader, into tenant: String, in environment: String?, by account: Account, context: ServiceContext,
+        productService: ProductService, schemaService: SchemaService, termsService: TermsService,
+        topicService: TopicService
+    ) async throws {
         let usual = Self.name(for: file.contract.name, of: tenant, in: file.contract, keeping: "-.")
-        product = try await service.store.read { rows in
+        product = try await context.store.read { rows in
             try rows.tenant(tenant, for: account, as: .developer)
             // A product that has come from another team keeps that team's prefix, which only its id has.
             if let id = file.contract.fullName, id.drop(while: { $0 != "." }) == usual.dropFirst(tenant.count),
@@ -34,8 +40,14 @@ struct ContractPlanner {
             return try rows.find(Product.self, usual)
         }
         let name = product?.name ?? usual
-        (self.service, self.account, self.file) = (service, account, file)
-        self.environment = try service.environment(environment ?? product?.environment)
+        self.context = context
+        self.productService = productService
+        self.schemaService = schemaService
+        self.termsService = termsService
+        self.topicService = topicService
+        self.account = account
+        self.file = file
+        self.environment = try context.environment(environment ?? product?.environment)
         if let product, product.environment != self.environment.name {
             throw TenancyRefusal.invalid(
                 field: "environment", "has to be that of product '\(name)'", validValue: product.environment)
@@ -64,7 +76,7 @@ struct ContractPlanner {
 
     /// A topic that the tenant has keeps its name, even one that a new topic could not have.
     private func fullName(ofTopic typed: String) async throws -> String {
-        let owner = try await service.store.read { [name = environment.name] in
+        let owner = try await context.store.read { [name = environment.name] in
             try $0.find(OwnedTopic.self, OwnedTopic.id(name, typed))?.tenant
         }
         return owner == plan.tenant ? typed : Self.name(for: typed, of: plan.tenant, in: file.contract, keeping: "-._")
@@ -129,7 +141,7 @@ struct ContractPlanner {
     private mutating func newOwner() async throws -> String? {
         let present = product?.owner ?? account.email
         guard let email = file.contract.owner.map(Account.id(of:)), email != present else { return nil }
-        let isMember = try await service.store.read { [tenant = plan.tenant] in
+        let isMember = try await context.store.read { [tenant = plan.tenant] in
             try $0.products.member(email, of: tenant) != nil
         }
         if isMember { return email }
@@ -141,7 +153,7 @@ struct ContractPlanner {
     func rehearse<Value: Sendable>(
         adding action: ContractPlan.Action? = nil, _ body: @escaping @Sendable (inout Draft) throws -> Value
     ) async throws -> Value {
-        try await service.store.read { [plan, account] rows in
+        try await context.store.read { [plan, account] rows in
             var draft = Draft(rows, at: rows.now)
             for action in plan.steps.map(\.action) + [action].compactMap(\.self) {
                 try draft.rehearse(action, of: plan, by: account)
@@ -176,7 +188,7 @@ struct ContractPlanner {
     /// Whether the product will have the factors that publishing needs. If not, the plan says which it will lack.
     private mutating func passesGate() async throws -> Bool {
         let product = try await rehearse { [plan, account] in try $0.products.product(plan.product, for: account) }
-        var facts = try await service.products.look(at: product, for: account).facts.get()
+        var facts = try await productService.look(at: product, for: account).facts.get()
         for topic in topics {
             var new = facts.topics.first { $0.name == topic.name } ?? ProductFacts.Topic(topic.name)
             let (value, key) = (topic.schemas[.value], topic.schemas[.key])
@@ -206,7 +218,7 @@ struct ContractPlanner {
 
     /// Nil if the file names no end, or the product has this end and this successor already.
     private mutating func deprecation() async throws -> (end: Timestamp, successor: String?)? {
-        guard let end = file.contract.end.flatMap({ Moment($0) }), end.timestamp > service.clock.now else {
+        guard let end = file.contract.end.flatMap({ Moment($0) }), end.timestamp > context.clock.now else {
             plan.warnings.append(
                 "The deprecation is left out: it needs the service level 'endOfLife', with a date to come such as 2099-12-31."
             )
@@ -214,7 +226,7 @@ struct ContractPlanner {
         }
         var successor = product?.successor
         if let name = file.contract.successor, name != successor {
-            if try await service.store.read({ try $0.find(Product.self, name) })?.state == .published {
+            if try await context.store.read({ try $0.find(Product.self, name) })?.state == .published {
                 successor = name
             } else {
                 plan.notes.append("\(name) is not a published product, so it is not named as the successor.")

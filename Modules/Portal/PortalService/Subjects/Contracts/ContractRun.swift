@@ -7,21 +7,21 @@ internal import Tenancy
 /// changes only when its topics are complete.
 ///
 /// An import only goes forward: a client may write to a new topic, or with a new schema, at any moment.
-struct ContractRun {
-    private(set) var plan: ContractPlan
-    private let pending: PendingImport
-    private let account: Account
-    private let service: SelfService
-
-    init(_ plan: ContractPlan, of pending: PendingImport, by account: Account, _ service: SelfService) {
-        (self.plan, self.pending, self.account, self.service) = (plan, pending, account, service)
-    }
+struct ContractRun: SubjectService {
+    let context: ServiceContext
+    @Given var completenessService: CompletenessService
+    @Given var productService: ProductService
+    @Given var schemaService: SchemaService
+    @Given var topicService: TopicService
+    var plan: ContractPlan
+    let pending: PendingImport
+    let account: Account
 
     /// - Throws: `TenancyRefusal` if a change since the plan rules a step out. Any other error may pass.
     mutating func perform() async throws {
         for (index, step) in plan.steps.enumerated() {
             do {
-                try await service.store.changeIfNeeded { [pending] in try $0.imports.renew(pending) }
+                try await store.changeIfNeeded { [pending] in try $0.imports.renew(pending) }
                 try await perform(step.action)
             } catch let waiting as AwaitsNotice {
                 warn("About \(step.action.matter): \(waiting)")
@@ -51,30 +51,30 @@ struct ContractRun {
         let (product, environment) = (plan.product, plan.environment)
         switch action {
         case .createTopic(let topic):
-            guard case .created = try await service.topics.create(topic, of: plan.tenant, in: environment, by: account)
+            guard case .created = try await topicService.create(topic, of: plan.tenant, in: environment, by: account)
             else { throw TenancyRefusal.conflict("it waits for an exception from a policy") }
         case .editTopic(let name, let edit):
-            _ = try await service.topics.update(name, in: environment, edit, by: account)
+            _ = try await topicService.update(name, in: environment, edit, by: account)
         case .register(let definition, let part, let topic):
-            _ = try await service.schemas.register(definition, as: part, of: topic, in: environment, by: account)
+            _ = try await schemaService.register(definition, as: part, of: topic, in: environment, by: account)
         case .editRules(let edit, let part, let topic):
-            try await service.schemas.editRules(edit, for: part, of: topic, in: environment, by: account)
+            try await schemaService.editRules(edit, for: part, of: topic, in: environment, by: account)
         case .setObjectives(let completeness, let freshness, let topic):
-            try await service.completeness.setObjectives(
+            try await completenessService.setObjectives(
                 of: topic, in: environment, completeness: completeness, freshness: freshness, by: account)
         case .createProduct(let edit):
-            plan.state = try await service.products.create(product, of: plan.tenant, in: environment, edit, by: account)
+            plan.state = try await productService.create(product, of: plan.tenant, in: environment, edit, by: account)
                 .state
-        case .editProduct(let edit): _ = try await service.products.update(product, edit, by: account)
+        case .editProduct(let edit): _ = try await productService.update(product, edit, by: account)
         case .publish:
             do {
-                plan.state = try await service.products.publish(product, by: account).state
+                plan.state = try await productService.publish(product, by: account).state
             } catch TenancyRefusal.invalid(let field, let rule, _) {
                 warn(plan.staysDraft(field, rule))
             }
         case .deprecate(let end, let successor):
             guard plan.state != .draft else { return }
-            plan.state = try await service.products.deprecate(product, until: end, successor: successor, by: account)
+            plan.state = try await productService.deprecate(product, until: end, successor: successor, by: account)
                 .state
         }
     }

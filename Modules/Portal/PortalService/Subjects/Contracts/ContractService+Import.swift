@@ -20,7 +20,9 @@ extension ContractService {
             guard let tenant = tenant ?? file.contract.tenant?.lowercased() else {
                 throw TenancyRefusal.invalid(field: "tenant", "is missing, and the file names none", validValue: "")
             }
-            var planner = try await ContractPlanner(file, into: tenant, in: environment, by: account, service)
+            var planner = try await ContractPlanner(
+                file, into: tenant, in: environment, by: account, context: context, productService: productService,
+                schemaService: schemaService, termsService: termsService, topicService: topicService)
             try await planner.compare()
             var plan = planner.plan
             if let other = try await pendingImport(of: plan.product) {
@@ -47,7 +49,7 @@ extension ContractService {
         var waiting: AwaitsApproval?
         for (topic, edit) in plan.weakenings {
             do {
-                _ = try await service.topics.update(
+                _ = try await topicService.update(
                     topic, in: plan.environment, edit, reason: "The contract of \(plan.product) says so.", by: account)
             } catch let request as AwaitsApproval {
                 waiting = waiting ?? request
@@ -75,7 +77,7 @@ extension ContractService {
             let topics = try await store.read { rows in
                 try pending.topics.compactMap { try rows.find(OwnedTopic.self, OwnedTopic.id(pending.environment, $0)) }
             }
-            for topic in topics { _ = try await service.topics.settled(topic) }
+            for topic in topics { _ = try await topicService.settled(topic) }
             let plan = try await planImport(
                 of: pending.contract, into: pending.tenant, in: pending.environment, by: account)
             if let sentence = pending.firstUnaccepted(of: plan.commitments) {
@@ -90,7 +92,10 @@ extension ContractService {
         _ pending: PendingImport, by account: Account, tellsTeam: Bool, plan: () async throws -> ContractPlan
     ) async throws -> ContractPlan {
         do {
-            var run = ContractRun(try await plan(), of: pending, by: account, service)
+            var run = ContractRun(
+                context: context, completenessService: completenessService, productService: productService,
+                schemaService: schemaService, topicService: topicService, plan: try await plan(), pending: pending,
+                account: account)
             try await run.perform()
             let news = tellsTeam ? (["is complete."] + run.plan.surprises).joined(separator: " ") : nil
             try await store.change { try $0.imports.end(pending, news: news) }

@@ -15,7 +15,12 @@ internal import WireProtocol
 
 /// Exports a product's data contract, and imports one.
 package struct ContractService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var completenessService: CompletenessService
+    @Given var productService: ProductService
+    @Given var schemaService: SchemaService
+    @Given var termsService: TermsService
+    @Given var topicService: TopicService
 
     /// A product's contract, from what is in force now. It lacks the schemas that the account may not see.
     package func contract(ofProduct name: String, for account: Account) async throws -> DataContract {
@@ -26,12 +31,12 @@ package struct ContractService: SubjectService {
         let environment = try self.environment(product.environment)
         try await environment.topics.probeIfSilent()
         // A portal that cannot store a new version exports the one that it has.
-        _ = try? await service.terms.review(product)
+        _ = try? await termsService.review(product)
         contract.termsVersion = try await store.read { try $0.terms.published(name)?.version ?? 0 }
         contract.server = try await environment.server()
         contract.topics = try await withThrowingTaskGroup(of: TopicContract.self) { group in
             for topic in topics {
-                group.addTask { try await service.schemas.registry(of: topic, for: account).terms(of: topic) }
+                group.addTask { try await schemaService.registry(of: topic, for: account).terms(of: topic) }
             }
             return try await group.reduce(into: []) { $0.append($1) }.sorted { $0.name < $1.name }
         }

@@ -88,7 +88,9 @@ private struct ErasureWatch {
     }
 
     private func record(_ order: Admin.ErasureDescription) async throws {
-        let (erasure, query) = (Erasure(order, in: environment.name), worker.service.pageQuery(for: environment))
+        let (erasure, query) = (
+            Erasure(order, in: environment.name), worker.service.context.pageQuery(for: environment)
+        )
         try await worker.provisioner.catalog(order.topic, in: environment)
         try await worker.store.changeIfNeeded { try $0.erasures.note(erasure, query: query) }
         guard order.isCertified else { return }

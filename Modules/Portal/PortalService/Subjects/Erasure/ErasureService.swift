@@ -14,7 +14,7 @@ internal import WireProtocol
 ///
 /// The people's keys pass through these functions to the cluster. Nothing here stores or logs them.
 package struct ErasureService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
     let memory: ErasureMemory
 
     /// The topic's setting that says where a record names its person.
@@ -37,7 +37,7 @@ package struct ErasureService: SubjectService {
         var seen = Erasure(order, in: environment.name)
         seen.createdBy = account.email
         let erasure = try await store.change { [seen] in
-            try $0.erasures.note(seen, query: service.pageQuery(for: environment))
+            try $0.erasures.note(seen, query: context.pageQuery(for: environment))
         }
         return item(for: erasure)
     }

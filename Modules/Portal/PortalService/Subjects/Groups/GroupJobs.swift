@@ -23,7 +23,7 @@ extension Job {
 extension PortalWorker {
     fileprivate func noteStalls(in environment: ClusterEnvironment) async throws {
         let name = environment.name
-        let query = service.pageQuery(for: environment)
+        let query = service.context.pageQuery(for: environment)
         let told = try await store.read { try $0.groups.groupsToldStalled(in: name, at: clock.now) }
         let gone = try await environment.groups.missing(among: told)
         let groups = await environment.groups.memory.all.filter { !$0.isStale }

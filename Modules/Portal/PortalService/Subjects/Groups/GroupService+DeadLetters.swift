@@ -33,9 +33,9 @@ extension GroupService {
     ) async throws -> (letters: [SeenLetter], next: String?) {
         var query = RecordQuery()
         (query.cursor, query.count) = (cursor, Self.letterCountMax)
-        let found = try await service.records.records(
+        let found = try await recordService.records(
             of: name, in: environment, matching: query, for: account, from: host)
-        let topic = try await service.topics.entry(of: name, in: environment, for: account).topic
+        let topic = try await topicService.entry(of: name, in: environment, for: account).topic
         var refusals: [String: TenancyRefusal] = [:]
         for origin in Set(found.records.compactMap(\.deadLetter?.topic)) {
             refusals[origin] = try await refusal(toResendFrom: topic, to: origin, for: account)

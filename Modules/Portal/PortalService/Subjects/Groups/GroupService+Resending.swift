@@ -40,7 +40,7 @@ extension GroupService {
     package func resend(
         _ places: [LetterPlace], of name: String, in environment: String? = nil, by account: Account
     ) async throws -> ResendOutcome {
-        let topic = try await service.records.currentEntry(of: name, in: environment, for: account).topic
+        let topic = try await recordService.currentEntry(of: name, in: environment, for: account).topic
         try await store.read { _ = try $0.topics.ownedTopic(name, in: topic.environment, for: account, as: .developer) }
         let environment = try self.environment(environment)
         let letters = try await letters(at: places, of: name, in: environment)
@@ -90,7 +90,7 @@ extension GroupService {
                 return try rows.find(OwnedTopic.self, OwnedTopic.id(source.environment, name))
             }
             guard let origin else { return .conflict("its original topic '\(name)' does not exist") }
-            try await service.records.requireSender(to: origin, account)
+            try await recordService.requireSender(to: origin, account)
             return nil
         } catch let refusal as TenancyRefusal {
             return refusal

@@ -21,7 +21,9 @@ package struct SeenGroup: Sendable {
 ///
 /// The lists come from memory, are sorted by name, and have only what the account may see.
 package struct GroupService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var recordService: RecordService
+    @Given var topicService: TopicService
 
     /// The groups of the account's tenants; all groups for a platform administrator.
     package func list(in environment: String? = nil, for account: Account) async throws -> [SeenGroup] {

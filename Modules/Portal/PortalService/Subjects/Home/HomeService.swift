@@ -46,7 +46,9 @@ package struct TeamFigures: Sendable {
 
 /// What the home page shows, and the first steps of a new user.
 package struct HomeService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var groupService: GroupService
+    @Given var ledgerService: LedgerService
 
     package func teamFigures(of account: Account) async throws -> TeamFigures {
         let (tenants, topics, usesOthers, sources) = try await store.read { rows in
@@ -67,11 +69,11 @@ package struct HomeService: SubjectService {
         figures.topics = topics.map { ($0, rememberedActivity(of: $0) ?? TopicActivity()) }
         figures.topics.sort { $0.activity.recordsPerHour > $1.activity.recordsPerHour }
         for environment in environments {
-            let seen = try await service.groups.list(ofTenants: tenants, in: environment.name, for: account)
+            let seen = try await groupService.list(ofTenants: tenants, in: environment.name, for: account)
             figures.groups += seen.filter { $0.role != nil }
         }
         figures.groups.sort { $0.status.lagMilliseconds > $1.status.lagMilliseconds }
-        if let outlook = service.ledger.metrics.outlook.withLock({ $0 }) {
+        if let outlook = ledgerService.metrics.outlook.withLock({ $0 }) {
             figures.forecasts = outlook.forecasts.filter { tenants.contains($0.tenant) }
             (figures.currency, figures.costsComputedAt) = (outlook.currency, outlook.computedAt)
         }

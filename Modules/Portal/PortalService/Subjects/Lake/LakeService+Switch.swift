@@ -20,7 +20,7 @@ extension LakeService {
         }
         try requireRoom(for: present == nil ? [row] : [])
         if let lagSeconds, let present, lagSeconds != present.lagSeconds {
-            try await service.terms.admit(
+            try await termsService.admit(
                 .setTable(topic: topic, lagSeconds: lagSeconds), in: cluster.name, by: account)
         }
         try await store.change {
@@ -53,7 +53,7 @@ extension LakeService {
     }
 
     package func switchOff(product name: String, isConfirmed: Bool, by account: Account) async throws {
-        let environment = try await service.products.product(name, for: account).environment
+        let environment = try await productService.product(name, for: account).environment
         let action = TermsAction.setTables(product: name, lagSeconds: nil)
         try await make(action, in: environment, isConfirmed: isConfirmed, by: account) {
             try $0.lake.setTables(ofProduct: name, lagSeconds: nil, by: account)
@@ -77,14 +77,14 @@ extension LakeService {
         _ decide: @escaping ChangeTerms.Decision<Void>
     ) async throws {
         if !isConfirmed { try await requireNoLoss(by: decide) }
-        try await service.terms.admit(action, in: environment, by: account)
+        try await termsService.admit(action, in: environment, by: account)
         try await store.change(decide)
         try await publishTerms(after: action, in: environment, by: account)
     }
 
     private func publishTerms(after action: TermsAction, in environment: String, by account: Account) async throws {
         for product in try await store.read({ try $0.terms.products(concernedBy: action, in: environment) }) {
-            try await service.terms.review(product, by: account)
+            try await termsService.review(product, by: account)
         }
     }
 

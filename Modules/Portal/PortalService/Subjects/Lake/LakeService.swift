@@ -40,7 +40,10 @@ package struct LakeAccess: Sendable {
 
 /// The Iceberg tables of topics.
 package struct LakeService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var productService: ProductService
+    @Given var recordService: RecordService
+    @Given var termsService: TermsService
     /// Nil in a cluster without `myelin.lake.url`.
     package let access: LakeAccess?
 
@@ -91,7 +94,7 @@ package struct LakeService: SubjectService {
     /// Like `served`, once the cluster has confirmed the topic's protection.
     package func confirmed(_ fullName: String, in environment: String, to account: Account) async throws -> LakeEntry {
         let topic = try await served(fullName, in: environment, to: account).topic
-        try await service.records.confirm([topic.name], in: self.environment(environment))
+        try await recordService.confirm([topic.name], in: self.environment(environment))
         return try await served(fullName, in: environment, to: account)
     }
 

@@ -71,7 +71,7 @@ extension LedgerService {
             metrics.bills.withLock { [known] in if $0?.monthly.computedAt == computedAt { $0 = known } }
         }
         var monthly = known.monthly
-        monthly.warnings = try await service.usage.warnings(about: month.days) + monthly.value.flatMap(\.warnings)
+        monthly.warnings = try await usageService.warnings(about: month.days) + monthly.value.flatMap(\.warnings)
         return monthly
     }
 
@@ -89,9 +89,9 @@ extension LedgerService {
         let (now, position) = (clock.now, try await billingPosition())
         let formerPayers = try await formerPayers()
         var pass = FlowPass()
-        try await usage.update(on: Day(now)) { DayUsage(try await service.usage.summedFlows(in: $0...$0, &pass)) }
+        try await usage.update(on: Day(now)) { DayUsage(try await usageService.summedFlows(in: $0...$0, &pass)) }
         let (tariff, days, readings) = (try await tariff(of: Day(now).month), usage.days, usage.readings)
-        let period = try await service.usage.observedPeriod(in: tariff.month.days)
+        let period = try await usageService.observedPeriod(in: tariff.month.days)
         let (outlook, bills, costs) = try await store.read { rows in
             let tenants = Set(try rows.rows.ids(Tenant.kind))
             let present = tenants.union([TenantFlow.unallocated])

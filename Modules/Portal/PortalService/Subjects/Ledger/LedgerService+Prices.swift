@@ -115,7 +115,7 @@ extension LedgerService {
     package func budget(of tenant: String, for account: Account) async throws -> BudgetStatus {
         let owner = try await self.tenant(tenant, showingCostsTo: account)
         let bill = try await runningBill(of: tenant)
-        let period = try await service.usage.observedPeriod(in: bill.month.days)
+        let period = try await usageService.observedPeriod(in: bill.month.days)
         return try await store.read { rows in
             BudgetStatus(
                 bill: bill, forecast: try rows.budgets.forecast(of: bill, during: period, at: clock.now),

@@ -40,7 +40,9 @@ package struct TopicCost: Sendable {
 
 /// Prices, budgets, statements and the journal.
 package struct LedgerService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var topicService: TopicService
+    @Given var usageService: UsageService
     package let metrics: CostMetrics
 
     /// An account that sees all costs can also ask for a deleted tenant, for a former one such as `hr~1`, and for
@@ -108,7 +110,7 @@ package struct LedgerService: SubjectService {
     package func cost(
         ofTopic name: String, in environment: String? = nil, during month: Month, for account: Account
     ) async throws -> Monthly<TopicCost> {
-        let view = try await service.topics.entry(of: name, in: environment, for: account)
+        let view = try await topicService.entry(of: name, in: environment, for: account)
         let environment = try self.environment(environment)
         guard view.role != nil || account.seesAllCosts else {
             throw TenancyRefusal.forbidden(needs: "a role in the tenant that owns '\(name)'")
@@ -117,7 +119,7 @@ package struct LedgerService: SubjectService {
         let isVisible = try await store.read {
             try account.seesAllCosts || month >= $0.firstMonth(of: owner, visibleTo: account)
         }
-        let all = try await service.usage.flows(of: .topic(name), in: month.days, of: environment)
+        let all = try await usageService.flows(of: .topic(name), in: month.days, of: environment)
         let visible = account.seesAllCosts ? all : all.filter { $0.owner == owner }
         let payers = visible.flatMap { [$0.payer, $0.owner] } + [owner]
         let tariff = try await tariff(of: month)
@@ -143,8 +145,8 @@ package struct LedgerService: SubjectService {
     func rate(_ payer: String, under tariff: Tariff) async throws -> PricedUsage {
         let flows =
             payer == TenantFlow.unallocated
-            ? try await service.usage.summedFlows(in: tariff.month.days).filter(\.payer.isEmpty)
-            : try await service.usage.flows(ofTenant: payer, in: tariff.month.days)
+            ? try await usageService.summedFlows(in: tariff.month.days).filter(\.payer.isEmpty)
+            : try await usageService.flows(ofTenant: payer, in: tariff.month.days)
         return try await store.read { try $0.billing.price(flows, for: payer, under: tariff) }
     }
 
@@ -157,7 +159,7 @@ package struct LedgerService: SubjectService {
 
     /// - Parameter bills: Those that `value` is made of.
     private func monthly<Value>(_ value: Value, of bills: [Bill], under tariff: Tariff) async throws -> Monthly<Value> {
-        let warnings = tariff.isClosed ? tariff.warnings : try await service.usage.warnings(about: tariff.month.days)
+        let warnings = tariff.isClosed ? tariff.warnings : try await usageService.warnings(about: tariff.month.days)
         return Monthly(value: value, tariff: tariff, warnings: warnings + bills.flatMap(\.warnings))
     }
 }
@@ -172,7 +174,7 @@ extension LedgerService {
         let bills =
             tariff.isClosed
             ? try await store.read { try $0.billing.storedBills(of: month) }
-            : try await bills(for: try await service.usage.summedFlows(in: month.days).readings, under: tariff)
+            : try await bills(for: try await usageService.summedFlows(in: month.days).readings, under: tariff)
         return try await monthly(bills, of: bills, under: tariff)
     }
 

@@ -23,7 +23,7 @@ extension LineageService {
                 "Its copies are not listed: cluster '\(cluster.name)' does not answer, or is too old to know them.")
         }
         let known = Set(graph.nodes.map(\.cluster)).compactMap { id in
-            service.regions.environment(ofCluster: id).map { (id, $0.name) }
+            regionService.environment(ofCluster: id).map { (id, $0.name) }
         }
         var list = PlaceList(
             of: topic, replicas: view.live?.replicationFactor, graph: graph, isMember: isMember,

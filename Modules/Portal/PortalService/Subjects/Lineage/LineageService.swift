@@ -56,7 +56,9 @@ package struct TopicImpact: Sendable {
 
 /// The producers and consumers of a topic, as the brokers have seen it.
 package struct LineageService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var regionService: RegionService
+    @Given var topicService: TopicService
 
     package static let lineageDepthMax = 10
     fileprivate static let linkCountMax = 1_000
@@ -70,7 +72,7 @@ package struct LineageService: SubjectService {
     package func trace(
         of name: String, in environment: String? = nil, dayCount: Int = 30, depth: Int = 2, for account: Account
     ) async throws -> TopicLineage {
-        let view = try await service.topics.entry(of: name, in: environment, for: account)
+        let view = try await topicService.entry(of: name, in: environment, for: account)
         let environment = try self.environment(environment)
         let tenants = try await store.read { try $0.tenantNames(of: account) }
         if !view.showsRecords { try await requireUse(of: view.topic, in: environment, byOneOf: tenants) }

@@ -67,7 +67,7 @@ extension PatternService {
     /// The rows are stored together or not at all. If the cluster fails afterwards, a new plan has what is left to do.
     package func create(_ plan: ProjectPlan, by account: Account) async throws -> ProjectOutcome {
         let (project, environment) = (plan.project, try self.environment(plan.project.environment))
-        try await service.tenants.claimName(of: project.tenant, in: environment, by: account)
+        try await tenantService.claimName(of: project.tenant, in: environment, by: account)
         let (parts, access) = try await store.change { draft in
             (
                 try draft.patterns.createProject(project, topics: plan.topics, by: account),
@@ -80,16 +80,16 @@ extension PatternService {
             throw TenancyRefusal.conflict("topic '\(topic)' cannot inherit the protection of its origin: \(reason)")
         }
         for schema in plan.schemas {
-            _ = try await service.schemas.register(
+            _ = try await schemaService.register(
                 schema.definition, as: schema.part, of: schema.topic, in: environment.name, by: account)
         }
         // Keys come last, because a key that was issued before a failure would be shown to nobody.
         for application in parts.applications { try await provisioner.settle(application) }
-        for one in access { try await service.requests.bringAbout(one.request) }
+        for one in access { try await requestService.bringAbout(one.request) }
         var outcome = ProjectOutcome(waiting: access.map(\.request).filter { $0.state == .open })
         for application in parts.applications where application.keys.isEmpty {
             outcome.keys.append(
-                try await service.applications.issue(application.replacementKey, to: application, by: account))
+                try await applicationService.issue(application.replacementKey, to: application, by: account))
         }
         return outcome
     }

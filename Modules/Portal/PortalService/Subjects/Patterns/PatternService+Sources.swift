@@ -38,7 +38,7 @@ extension PatternService {
         }
         for asked in access.filter(\.isNew).compactMap(\.request.access) where asked.isMasked {
             let topics = try await store.read { try $0.grants.topics(of: asked) }
-            try await service.grants.requireEnforcement(of: topics, in: environment.name)
+            try await grantService.requireEnforcement(of: topics, in: environment.name)
         }
         return steps
     }

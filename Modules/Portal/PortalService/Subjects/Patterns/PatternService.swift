@@ -10,7 +10,12 @@ internal import Text
 ///
 /// Every account may read every pattern.
 package struct PatternService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var applicationService: ApplicationService
+    @Given var grantService: GrantService
+    @Given var requestService: RequestService
+    @Given var schemaService: SchemaService
+    @Given var tenantService: TenantService
 
     /// All patterns, sorted by name.
     package func list() async throws -> [Pattern] { try await store.read { try $0.patterns() } }

@@ -85,8 +85,8 @@ extension PlatformService {
     }
 
     private func useOfTopics(in environment: String) async throws -> [ImportantTopic] {
-        let tariff = try await service.ledger.tariff(of: clock.today.month)
-        let flows = try await service.usage.summedFlows(in: tariff.month.days)
+        let tariff = try await ledgerService.tariff(of: clock.today.month)
+        let flows = try await usageService.summedFlows(in: tariff.month.days)
         // What a team is credited when others read its topic is no cost of that topic.
         var costs: [String: Int64] = [:]
         let items = try await store.read { try $0.billing.chargedItems(of: flows, under: tariff) }

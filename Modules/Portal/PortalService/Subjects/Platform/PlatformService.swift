@@ -11,7 +11,9 @@ internal import WireProtocol
 
 /// The clusters' health, risks, policies and audit log.
 package struct PlatformService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var ledgerService: LedgerService
+    @Given var usageService: UsageService
 
     /// The health of each environment, from memory. Every account may see it.
     package var health: [ClusterHealth] { environments.map(\.health) }

@@ -9,7 +9,8 @@ internal import WireProtocol
 
 /// Places the orders of a request to erase in one cluster, and takes their results from the rows of `Job.erasures`.
 struct PlaceOrders: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var erasureService: ErasureService
     let cluster: ClusterEnvironment
     let request: PrivacyRequest
     let subjects: PrivacySubjects
@@ -42,7 +43,7 @@ struct PlaceOrders: SubjectService {
             guard try await cluster.topics.partitionCount(of: old) != nil else { throw RPCError(.notFound, old.topic) }
             try await provisioner.catalog(old.topic, in: cluster)
             let order = try await start(id, of: old.topic)
-            service.erasure.memory.orders(in: cluster) { $0[order.id] = order }
+            erasureService.memory.orders(in: cluster) { $0[order.id] = order }
             seen = Erasure(order, in: cluster.name)
             seen?.createdBy = request.createdBy
             (place.order, place.trouble) = (id, nil)
@@ -59,7 +60,7 @@ struct PlaceOrders: SubjectService {
             place.trouble = [error.message, error.remedy].filter { !$0.isEmpty }.joined(separator: ". ")
         }
         try await store.changeIfNeeded { [place, seen] draft in
-            if let seen { try draft.erasures.note(seen, query: service.pageQuery(for: cluster)) }
+            if let seen { try draft.erasures.note(seen, query: context.pageQuery(for: cluster)) }
             try draft.privacy.advance(old, to: place)
         }
     }

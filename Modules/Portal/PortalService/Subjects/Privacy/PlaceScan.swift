@@ -6,7 +6,8 @@ internal import Tenancy
 
 /// Scans one place of a request for a moment, and stores how far it has come.
 struct PlaceScan: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var lakeService: LakeService
     let cluster: ClusterEnvironment
     let request: PrivacyRequest
     let subjects: PrivacySubjects

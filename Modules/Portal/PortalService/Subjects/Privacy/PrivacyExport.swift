@@ -9,8 +9,9 @@ internal import Text
 /// The records that an export has found, read from their topics as JSON lines.
 ///
 /// Each record is matched again, because a log that was cut or restored may have somebody else's at the same offset.
-package struct PrivacyExport: Sendable {
-    let service: SelfService
+package struct PrivacyExport: SubjectService {
+    let context: ServiceContext
+    @Given var lakeService: LakeService
     let request: PrivacyRequest
     let subjects: PrivacySubjects
 
@@ -19,17 +20,17 @@ package struct PrivacyExport: Sendable {
 
     /// - Parameter send: Gets whole lines.
     package func write(to send: ([UInt8]) async throws -> Void) async throws {
-        let ids = try await service.store.read { try $0.rows.ids(PrivacyFinds.kind, where: "request", is: request.id) }
+        let ids = try await store.read { try $0.rows.ids(PrivacyFinds.kind, where: "request", is: request.id) }
         var current: (place: PrivacyPlace, reader: PlaceReader)?
         for id in ids {
-            guard let finds = try await service.store.read({ try $0.find(PrivacyFinds.self, id) }) else {
+            guard let finds = try await store.read({ try $0.find(PrivacyFinds.self, id) }) else {
                 throw TenancyRefusal.conflict("the time of the export has ended")
             }
             guard finds.attempt == request.attempt else { continue }
-            if let place = try await service.store.read({ try $0.find(PrivacyPlace.self, finds.place) }),
+            if let place = try await store.read({ try $0.find(PrivacyPlace.self, finds.place) }),
                 place.tableOf != nil
             {
-                try await TableReader(place, subjects, service).export(to: send)
+                try await TableReader(place, subjects, context, lakeService).export(to: send)
                 continue
             }
             if current?.place.id != finds.place { current = try await open(finds.place) }
@@ -40,11 +41,11 @@ package struct PrivacyExport: Sendable {
     }
 
     private func open(_ id: String) async throws -> (PrivacyPlace, PlaceReader) {
-        guard let place = try await service.store.read({ try $0.find(PrivacyPlace.self, id) }),
+        guard let place = try await store.read({ try $0.find(PrivacyPlace.self, id) }),
             place.attempt == request.attempt
         else { throw TenancyRefusal.conflict("the request was repeated") }
-        let cluster = try service.environment(place.environment)
-        return (place, try await PlaceReader(place, subjects, showsHits: true, in: cluster, service.store))
+        let cluster = try environment(place.environment)
+        return (place, try await PlaceReader(place, subjects, showsHits: true, in: cluster, store))
     }
 
     private func write(
@@ -58,7 +59,7 @@ package struct PrivacyExport: Sendable {
             ]
             return Array("\(position.adding(members).text)\n".utf8)
         }
-        let exists = try await service.environment(place.environment).topics.partitionCount(of: place) != nil
+        let exists = try await environment(place.environment).topics.partitionCount(of: place) != nil
         let kept = exists ? try await reader.offsets(of: finds.partition) : nil
         var rest = finds.offsets[...]
         while let first = rest.first {

@@ -9,7 +9,10 @@ extension Job {
     /// Works on the running privacy requests: lists their places, scans those and has them erased.
     package static let privacyWork = Job("privacy", seconds: 1, in: .eachEnvironment, needs: .account) {
         worker, cluster in
-        var work = PrivacyWork(service: worker.service, cluster: cluster)
+        let service = worker.service
+        var work = PrivacyWork(
+            context: service.context, erasureService: service.erasure, lakeService: service.lake,
+            lineageService: service.lineage, cluster: cluster)
         return { _ in
             // There is no pause while there is something to scan.
             while try await work.round() { try Task.checkCancellation() }
@@ -20,14 +23,17 @@ extension Job {
 
     /// Writes the reports of privacy requests, reminds of their deadlines, and deletes their hashes.
     package static let privacyDesk = Job("privacy reports", seconds: 1, needs: .account) { worker, _ in
-        let desk = PrivacyDesk(service: worker.service)
+        let desk = PrivacyDesk(context: worker.service.context)
         return { _ in Job.rest(afterHandling: 5 * (try await desk.round())) }
     }
     .woken(by: [.any(PrivacyRequest.self)])
 }
 
 private struct PrivacyWork: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var erasureService: ErasureService
+    @Given var lakeService: LakeService
+    @Given var lineageService: LineageService
     let cluster: ClusterEnvironment
 
     /// The places that a portal chooses among at random, so that several portals seldom read the same.
@@ -35,9 +41,7 @@ private struct PrivacyWork: SubjectService {
     /// How often the places in trouble are tried. Each refused order is an entry in the audit log.
     private static let retryInterval = Duration.seconds(10)
 
-    private var nextRetry = Duration.zero
-
-    init(service: SelfService, cluster: ClusterEnvironment) { (self.service, self.cluster) = (service, cluster) }
+    var nextRetry = Duration.zero
 
     /// Gives each request a turn. One that fails does not keep the others from theirs.
     ///
@@ -57,15 +61,17 @@ private struct PrivacyWork: SubjectService {
 
     private func turn(_ request: PrivacyRequest, retries: Bool) async throws -> Bool {
         guard request.skippedCounts[cluster.name] != nil else {
-            try await PrivacyPlanner(service: service, cluster: cluster).plan(request)
+            try await PrivacyPlanner(context: context, lineageService: lineageService, cluster: cluster).plan(request)
             return true
         }
         guard let subjects = try await store.read({ try $0.find(PrivacySubjects.self, request.id) }) else {
             return false
         }
         if request.action == .erase {
-            try await PlaceOrders(service: service, cluster: cluster, request: request, subjects: subjects)
-                .round(retries: retries)
+            let orders = PlaceOrders(
+                context: context, erasureService: erasureService, cluster: cluster, request: request, subjects: subjects
+            )
+            try await orders.round(retries: retries)
             try await releaseCopies(of: request)
         }
         let places = try await store.read { rows in
@@ -74,7 +80,8 @@ private struct PrivacyWork: SubjectService {
             return try rows.privacy.places(of: request, in: cluster.name, .scanning, atMost: .max)
         }
         let sound = places.filter { $0.trouble == nil }
-        let scan = PlaceScan(service: service, cluster: cluster, request: request, subjects: subjects)
+        let scan = PlaceScan(
+            context: context, lakeService: lakeService, cluster: cluster, request: request, subjects: subjects)
         let end = clock.end(of: .privacySlice)
         for place in (retries ? places : sound).shuffled() where clock.uptime < end {
             try await place.tableOf == nil ? scan.slice(of: place) : scan.slice(ofTable: place)
@@ -96,7 +103,7 @@ private struct PrivacyWork: SubjectService {
 }
 
 private struct PrivacyDesk: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
 
     /// - Returns: How many requests are open.
     func round() async throws -> Int {
@@ -133,6 +140,6 @@ private struct PrivacyDesk: SubjectService {
         var action = PortalAction(host: "", action: "FinishPrivacyRequest", outcome: .done)
         (action.person, action.resources) = (request.createdBy, ["\(PrivacyRequest.kind):\(id)"])
         action.detail = "\(request.action), verdict \(outcome.result), report \(outcome.reportHash)"
-        await service.auditLog.write(action)
+        await context.auditLog.write(action)
     }
 }

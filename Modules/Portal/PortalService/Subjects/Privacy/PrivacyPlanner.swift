@@ -11,7 +11,8 @@ internal import WireProtocol
 
 /// Lists the places of a request in one environment.
 struct PrivacyPlanner: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var lineageService: LineageService
     let cluster: ClusterEnvironment
 
     private static let lettersSetting = OwnedTopic.deadLetterSetting
@@ -140,7 +141,7 @@ struct PrivacyPlanner: SubjectService {
     /// The topics that applications write which were seen reading these, and so on.
     private func derived(from topics: [String]) async throws -> Set<String> {
         // What an application has made of an earlier topic of a name counts too.
-        let graph = try await service.lineage.walk(
+        let graph = try await lineageService.walk(
             around: topics, in: cluster, upstream: 0, downstream: .max / 2, linkCountMax: .max)
         return Set(graph.links.filter { $0.edge.direction == .write }.map(\.edge.topic))
     }

@@ -11,7 +11,9 @@ internal import Text
 ///
 /// The subjects pass through `open`, which stores only their keyed hashes.
 package struct PrivacyService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var erasureService: ErasureService
+    @Given var lakeService: LakeService
 
     private static let awaitedCountMax = 10
 
@@ -131,7 +133,7 @@ package struct PrivacyService: SubjectService {
             throw TenancyRefusal.conflict(
                 "the export could be downloaded for \(PrivacyRequest.exportDayCount) days: make a new request")
         }
-        return PrivacyExport(service: service, request: request, subjects: subjects)
+        return PrivacyExport(context: context, lakeService: lakeService, request: request, subjects: subjects)
     }
 
     private func item(_ request: PrivacyRequest) -> PrivacyItem { PrivacyItem(request, at: Moment(clock.now)) }
@@ -159,7 +161,7 @@ package struct PrivacyService: SubjectService {
             }
             for phase in [PrivacyPlace.Phase.scanning, .ordering] {
                 for place in try rows.privacy.places(of: request, in: name, phase, atMost: Self.awaitedCountMax) {
-                    let order = place.order.flatMap { id in service.erasure.memory.orders(in: environment) { $0[id] } }
+                    let order = place.order.flatMap { id in erasureService.memory.orders(in: environment) { $0[id] } }
                     if let cause = place.trouble ?? order?.awaited.first {
                         awaited.append("\(place.topic) in \(name): \(cause.asSentence)")
                     }

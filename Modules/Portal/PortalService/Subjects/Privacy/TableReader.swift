@@ -15,17 +15,17 @@ internal import Synchronization
 internal import Tenancy
 internal import Text
 
+/// What one file of a table has.
+struct TableFindings: Sendable {
+    var found = SubjectSet(), possible = SubjectSet()
+    var readCount: Int64 = 0, foundCount: Int64 = 0, possibleCount: Int64 = 0, unreadCount: Int64 = 0
+    var firstPossible: String?
+    /// The lines of an export.
+    var lines: [UInt8] = []
+}
+
 /// Reads the rows of an Iceberg table for a privacy request, whether or not the table is served.
 struct TableReader {
-    /// What one file has.
-    struct Findings: Sendable {
-        var found = SubjectSet(), possible = SubjectSet()
-        var readCount: Int64 = 0, foundCount: Int64 = 0, possibleCount: Int64 = 0, unreadCount: Int64 = 0
-        var firstPossible: String?
-        /// The lines of an export.
-        var lines: [UInt8] = []
-    }
-
     private let place: PrivacyPlace
     private let access: LakeAccess
     private let people: RowSieve.People
@@ -36,9 +36,11 @@ struct TableReader {
     private let starts: [Offset]
 
     /// Throws `.notFound` if the table is gone.
-    init(_ place: PrivacyPlace, _ subjects: PrivacySubjects, _ service: SelfService) async throws {
-        let (cluster, topic) = (try service.environment(place.environment), place.tableOf ?? "")
-        let entry = try await service.store.read { try $0.lake.entry(OwnedTopic.id(place.environment, topic)) }
+    init(_ place: PrivacyPlace, _ subjects: PrivacySubjects, _ context: ServiceContext, _ lakeService: LakeService)
+        async throws
+    {
+        let (cluster, topic) = (try context.environment(place.environment), place.tableOf ?? "")
+        let entry = try await context.store.read { try $0.lake.entry(OwnedTopic.id(place.environment, topic)) }
         guard let head = entry?.head, head.copyName == place.topic else {
             throw TenancyRefusal.notFound("table", name: place.topic)
         }
@@ -53,7 +55,7 @@ struct TableReader {
             case .header(let name): [.header(name)]
             case .field(let path): [.field(path)]
             }
-        let (masking, access) = (TopicMasking(of: topic, cluster.registryCopy), try service.lake.requireAccess())
+        let (masking, access) = (TopicMasking(of: topic, cluster.registryCopy), try lakeService.requireAccess())
         try await masking.refresh()
         (self.place, self.access, people) = (place, access, RowSieve.People(key: key, hashes: hashes))
         sieve = RowSieve(sources, of: topic, masking.registry ?? RegistryImage(), wasMasked: head.custody.wasMasked)
@@ -65,15 +67,15 @@ struct TableReader {
             }
     }
 
-    func read(_ file: DataFile, showsHits: Bool) async throws -> Findings {
-        guard let schema = table?.metadata.schema else { return Findings() }
+    func read(_ file: DataFile, showsHits: Bool) async throws -> TableFindings {
+        guard let schema = table?.metadata.schema else { return TableFindings() }
         let copy = try await UnnamedFile(access.files.read(file), in: access.cacheFolder)
         let parquet = ParquetFiles(
             try DuckDB(setting: access.settings[.duckDBPath]), in: access.cacheFolder,
             memoryBytes: access.settings[.lakeMemoryBytes],
             timeoutMilliseconds: 600_000)
         let layout = RowLayout(schema)
-        let findings = Mutex(Findings())
+        let findings = Mutex(TableFindings())
         try await parquet.scan(
             [copy], schema: schema, columns: showsHits ? layout.allIDs : sieve.columns(in: layout)
         ) {
@@ -83,7 +85,7 @@ struct TableReader {
         return findings.withLock { $0 }
     }
 
-    private func add(_ row: StoredRow, showsHits: Bool, to findings: inout Findings) {
+    private func add(_ row: StoredRow, showsHits: Bool, to findings: inout TableFindings) {
         let reading = sieve.read(row)
         let subjects = SubjectSet(people.named(by: reading.subjects))
         findings.readCount += 1
@@ -125,7 +127,8 @@ extension PlaceScan {
         var place = old
         place.trouble = nil
         do {
-            let (reader, end) = (try await TableReader(old, subjects, service), clock.end(of: .privacySlice))
+            let reader = try await TableReader(old, subjects, context, lakeService)
+            let end = clock.end(of: .privacySlice)
             let files = (reader.table?.files ?? []).filter { old.cursor.rest?.contains(Int64($0.day)) ?? true }
             var days = Dictionary(grouping: files, by: \.day).sorted { $0.key > $1.key }
             while let (day, files) = days.popLast() {
@@ -149,7 +152,7 @@ extension PlaceScan {
 }
 
 extension PrivacyPlace {
-    fileprivate mutating func add(_ findings: TableReader.Findings) {
+    fileprivate mutating func add(_ findings: TableFindings) {
         found.formUnion(findings.found)
         possible.formUnion(findings.possible)
         (readCount, unreadCount) = (readCount + findings.readCount, unreadCount + findings.unreadCount)

@@ -95,8 +95,8 @@ extension ProductService {
 
     /// From memory; nil until the usage has been read.
     package func cost(of details: ProductDetails, for account: Account) async throws -> ProductCost? {
-        guard let usage = service.usage.recentUsage else { return nil }
-        let (product, tariff) = (details.product, try await service.ledger.tariff(of: clock.today.month))
+        guard let usage = usageService.recentUsage else { return nil }
+        let (product, tariff) = (details.product, try await ledgerService.tariff(of: clock.today.month))
         let written = product.topics.flatMap { usage.entries(ofTopic: $0, in: product.environment) }
             .filter { $0.owner == product.tenant }.clampedSum(\.written.byteCount)
         let rate = tariff.prices.plans.first?.rates.first { $0.meter == .bytesOut }

@@ -60,7 +60,7 @@ extension ProductService {
     /// - Returns: Why its cluster could not be asked, in which case the last assessment stays; otherwise nil.
     @discardableResult
     func review(_ product: Product, by account: Account? = nil) async throws -> (any Error)? {
-        let terms = try await service.terms.review(product, by: account)
+        let terms = try await termsService.review(product, by: account)
         let sighting = try await look(at: product, for: nil)
         let decide: ChangeTerms.Decision<Bool> = { draft in
             guard try draft.find(Product.self, product.id) == product else { return true }

@@ -5,7 +5,12 @@ package import Tenancy
 
 /// Topics that a tenant offers to others as a whole.
 package struct ProductService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var grantService: GrantService
+    @Given var ledgerService: LedgerService
+    @Given var requestService: RequestService
+    @Given var termsService: TermsService
+    @Given var usageService: UsageService
 
     /// The row alone. A draft is not found by accounts outside its tenant.
     package func product(_ name: String, for account: Account) async throws -> Product {
@@ -31,12 +36,12 @@ package struct ProductService: SubjectService {
         if edit.topics != nil || edit.environment != nil {
             try await catalogTopics(of: edit, of: old.tenant, in: try environment(edit.environment ?? old.environment))
         }
-        try await service.terms.admit(.editProduct(name, edit), in: old.environment, by: account)
+        try await termsService.admit(.editProduct(name, edit), in: old.environment, by: account)
         let product = try await store.change { try $0.products.update(name, edit, by: account) }
         try await review(product)
         if product.topics != old.topics {
             for request in try await store.read({ try $0.products.liveRequests(for: product) }) {
-                try await service.requests.bringAbout(request)
+                try await requestService.bringAbout(request)
             }
         }
         return product
@@ -56,7 +61,7 @@ package struct ProductService: SubjectService {
             if let facts { try draft.products.note(facts, of: product, observedAt: sighting.at) }
             return product
         }
-        try await service.terms.review(product, by: account)
+        try await termsService.review(product, by: account)
         try await reviewPredecessors(of: product)
         return product
     }
@@ -76,9 +81,9 @@ package struct ProductService: SubjectService {
     /// Returns once all access to the product has ended.
     package func retire(_ name: String, by account: Account) async throws -> Product {
         let environment = try await product(name, for: account).environment
-        try await service.terms.admit(.retire(product: name), in: environment, by: account)
+        try await termsService.admit(.retire(product: name), in: environment, by: account)
         let product = try await store.change { try $0.products.retire(name, by: account) }
-        for request in try await windDown(product) { try await service.requests.bringAbout(request) }
+        for request in try await windDown(product) { try await requestService.bringAbout(request) }
         return product
     }
 
@@ -92,14 +97,14 @@ package struct ProductService: SubjectService {
         if isMasked, application != nil {
             let product = try await product(name, for: account)
             let topics = try await store.read { try $0.products.topics(of: product) }
-            try await service.grants.requireEnforcement(of: topics, in: product.environment)
+            try await grantService.requireEnforcement(of: topics, in: product.environment)
         }
         let request = try await store.change {
             try $0.products.requestAccess(
                 id: id, toProduct: name, for: application, isMasked: isMasked, purpose: purpose, expiresAt: expiresAt,
                 by: account)
         }
-        try await service.requests.bringAbout(request)
+        try await requestService.bringAbout(request)
         return request
     }
 
@@ -116,7 +121,7 @@ package struct ProductService: SubjectService {
     func windDown(_ product: Product) async throws -> [ApprovalRequest] {
         var ended: [ApprovalRequest] = []
         while let more = try await store.change({ try $0.products.windDown(product.name) }) { ended += more }
-        try await service.terms.review(product)
+        try await termsService.review(product)
         try await reviewPredecessors(of: product)
         return ended
     }

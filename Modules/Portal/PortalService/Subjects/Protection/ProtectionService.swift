@@ -23,7 +23,7 @@ package struct AwaitsApproval: Error, CustomStringConvertible {
 
 /// Checks edits against a topic's protection, and keeps the catalogue and the clusters in agreement on it.
 package struct ProtectionService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
 
     /// Brings a topic's row up to date with its cluster, and has both the portal and the cluster validate an edit.
     ///

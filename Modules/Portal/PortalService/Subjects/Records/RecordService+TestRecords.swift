@@ -49,7 +49,7 @@ extension RecordService {
     /// The latest schemas of a topic. A part without one is left out.
     package func writingSchemas(of topic: OwnedTopic, for account: Account) async throws -> [RecordPart: WritingSchema]
     {
-        let registry = try service.schemas.registry(of: topic, for: account)
+        let registry = try schemaService.registry(of: topic, for: account)
         return try await registry.environment.schemas.askRegistry(within: .question) {
             var schemas: [RecordPart: WritingSchema] = [:]
             guard try await registry.environment.schemas.hasRegistry() else { return schemas }
@@ -111,7 +111,7 @@ extension RecordService {
         var query = RecordQuery()
         (query.key, query.count) = (key, 1)
         let scan = RecordScan(
-            of: view.topic, query, registry: try service.schemas.registry(of: view.topic, for: account))
+            of: view.topic, query, registry: try schemaService.registry(of: view.topic, for: account))
         return try await scan.run().records.first?.partition
     }
 }

@@ -8,7 +8,9 @@ internal import Text
 
 /// Browses, searches and sends a topic's records.
 package struct RecordService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var schemaService: SchemaService
+    @Given var topicService: TopicService
 
     private static let conditionLengthMax = 1_000
     package static let downloadCountMax = 10_000
@@ -26,12 +28,12 @@ package struct RecordService: SubjectService {
         guard view.showsRecords else { throw TenancyRefusal.forbidden(needs: "access to topic '\(name)'") }
         try check(query, under: FieldMask(view.topic.maskedFields))
         let found = try await RecordScan(
-            of: view.topic, query, registry: service.schemas.registry(of: view.topic, for: account)
+            of: view.topic, query, registry: schemaService.registry(of: view.topic, for: account)
         ).run()
         // A page that waits for new records asks every few seconds, and learns nothing from an empty answer.
         let revealsNothing = found.records.isEmpty && (query.conditions.isEmpty || found.scannedCount == 0)
         if view.topic.classification == .personal, !revealsNothing {
-            await service.auditLog.write(PortalAction(query, of: view.topic, found, by: account, from: host))
+            await context.auditLog.write(PortalAction(query, of: view.topic, found, by: account, from: host))
         }
         // Only a scan of all that the query covers can tell that no record has what a condition needs.
         if let flaw = found.flaw, flaw.isCertain, query.cursor == nil, found.next == nil, found.warnings.isEmpty {
@@ -112,7 +114,7 @@ package struct RecordService: SubjectService {
     func currentEntry(of name: String, in environment: String?, for account: Account) async throws -> TopicView {
         let cluster = try self.environment(environment)
         try await confirm([name], in: cluster)
-        return try await service.topics.entry(of: name, in: cluster.name, for: account)
+        return try await topicService.entry(of: name, in: cluster.name, for: account)
     }
 
     /// Brings the topics' rows up to date, or throws: an operator may have masked a field in the cluster a moment ago.

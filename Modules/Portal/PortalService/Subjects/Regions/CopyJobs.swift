@@ -122,7 +122,7 @@ private struct CopyWatch {
         }
         // A portal that has just begun to watch must not end the notices that it would raise again in a moment.
         guard stoppedSince.isEmpty || watchedSince + Self.stopPatience * 2 <= now || !stopped.isEmpty else { return }
-        let query = worker.service.pageQuery(for: environment)
+        let query = worker.service.context.pageQuery(for: environment)
         try await worker.store.changeIfNeeded { [stopped] in
             try $0.regions.tell(stopped: stopped, in: name) { "/topics/\($0)/copies\(query)" }
         }

@@ -22,7 +22,8 @@ package struct TopicCopies: Sendable {
 
 /// The copies that cluster links keep of a topic.
 package struct RegionService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var requestService: RequestService
 
     /// Nil if the cluster is none of the environments, or has not answered since this portal started.
     func environment(ofCluster id: String) -> ClusterEnvironment? {
@@ -140,9 +141,9 @@ package struct RegionService: SubjectService {
             var draft = Draft(rows, at: rows.now)
             return try decide(&draft)
         }
-        if let copy = planned.copy { try await service.requests.check(copy) }
+        if let copy = planned.copy { try await requestService.check(copy) }
         let request = try await store.change(decide)
-        try await service.requests.bringAbout(request)
+        try await requestService.bringAbout(request)
         return request
     }
 }

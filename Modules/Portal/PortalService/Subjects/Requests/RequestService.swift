@@ -6,7 +6,11 @@ package import Tenancy
 
 /// Requests for approval, and the access that they grant.
 package struct RequestService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var grantService: GrantService
+    @Given var protectionService: ProtectionService
+    @Given var termsService: TermsService
+    @Given var topicService: TopicService
 
     /// Asks for an application's access to a topic; approved at once where the account decides on it itself.
     ///
@@ -20,7 +24,7 @@ package struct RequestService: SubjectService {
         try await provisioner.lookAgain(at: topic, in: environment)
         if isMasked, operation == .read, application != nil {
             let row = try await store.read { try $0.find(OwnedTopic.self, OwnedTopic.id(environment.name, topic)) }
-            try await service.grants.requireEnforcement(of: [row].compactMap(\.self), in: environment.name)
+            try await grantService.requireEnforcement(of: [row].compactMap(\.self), in: environment.name)
         }
         let request = try await store.change {
             try $0.requests.requestAccess(
@@ -40,8 +44,8 @@ package struct RequestService: SubjectService {
         // The topic's residency, or the link, may have changed since the request was made.
         if isMine, let copy = asked.copy { try await check(copy) }
         if isMine, let weakening = asked.weakening {
-            try await service.protection.prepareApproval(of: weakening, by: account)
-            try await service.terms.admit(
+            try await protectionService.prepareApproval(of: weakening, by: account)
+            try await termsService.admit(
                 .editTopic(weakening.topic, weakening.edit), in: weakening.environment, mayWait: false, by: account)
         }
         if let access = asked.access,
@@ -54,7 +58,7 @@ package struct RequestService: SubjectService {
             }
             if isMine, access.operation == .read, access.person == nil, isMasked ?? access.isMasked {
                 let topics = try await store.read { try $0.grants.topics(of: access) }
-                try await service.grants.requireEnforcement(of: topics, in: environment.name)
+                try await grantService.requireEnforcement(of: topics, in: environment.name)
             }
         }
         let request = try await store.change {
@@ -150,7 +154,7 @@ package struct RequestService: SubjectService {
             for access in try await store.read({ try $0.products.grants(of: request) }) {
                 try await provisioner.settle(access)
             }
-        case .topic(let topic, _): if request.state == .approved { _ = try await service.topics.settled(topic) }
+        case .topic(let topic, _): if request.state == .approved { _ = try await topicService.settled(topic) }
         case .weakening(let weakening):
             if request.state == .approved { try await bringAbout(weakening) }
         case .copy(let copy):
@@ -164,7 +168,7 @@ package struct RequestService: SubjectService {
         RequestTrail.note { $0.fields.insert(weakening.auditText, at: 0) }
         let id = OwnedTopic.id(weakening.environment, weakening.topic)
         guard let topic = try await store.read({ try $0.find(OwnedTopic.self, id) }) else { return }
-        _ = try await service.topics.settled(topic)
+        _ = try await topicService.settled(topic)
     }
 }
 

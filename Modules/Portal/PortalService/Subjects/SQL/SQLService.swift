@@ -32,17 +32,19 @@ package struct SQLService: SubjectService {
     package static let answerByteCountMax = 16 << 20
     private static let tableCountMax = 32
 
-    let service: SelfService
+    let context: ServiceContext
+    @Given var lakeService: LakeService
+    @Given var recordService: RecordService
     let state: State?
 
     /// How long a query may take with all that it waits for; 0 without a lake.
-    package var timeoutMilliseconds: Int { service.lake.access?.settings[.sqlTimeoutMilliseconds] ?? 0 }
-    package var rowCountMax: Int { service.lake.access?.settings[.sqlRowCountMax] ?? 0 }
+    package var timeoutMilliseconds: Int { lakeService.access?.settings[.sqlTimeoutMilliseconds] ?? 0 }
+    package var rowCountMax: Int { lakeService.access?.settings[.sqlRowCountMax] ?? 0 }
 
     package func columns(of table: String, in environment: String?, for account: Account) async throws
         -> [(name: String, type: String)]
     {
-        try await service.lake.metadata(of: service.lake.served(table, in: environment, to: account)).schema.fields
+        try await lakeService.metadata(of: lakeService.served(table, in: environment, to: account)).schema.fields
             .map { ($0.name, $0.type.description) }
     }
 
@@ -66,7 +68,7 @@ package struct SQLService: SubjectService {
         }
         let rowCount = (try? result.get().rows.count) ?? 0
         action.detail = "environment=\(cluster.name), rows=\(rowCount), query=\(Self.withoutValues(query.query))"
-        await service.auditLog.write(action)
+        await context.auditLog.write(action)
         // This entry takes the place of the one that the portal's frame writes for a request.
         RequestTrail.note { ($0.isDryRun, $0.rows) = (true, []) }
         return try result.get()
@@ -76,7 +78,7 @@ package struct SQLService: SubjectService {
         _ new: NewQuery, in cluster: ClusterEnvironment, _ byteCountMax: Int, for account: Account,
         noting resources: inout [String]
     ) async throws -> QueryAnswer {
-        let (settings, start) = (try service.lake.requireAccess().settings, clock.uptime)
+        let (settings, start) = (try lakeService.requireAccess().settings, clock.uptime)
         guard let state, settings[.sqlConcurrency] > 0 else {
             throw TenancyRefusal.conflict("this portal answers no SQL, because myelin.sql.concurrency is 0")
         }
@@ -88,7 +90,7 @@ package struct SQLService: SubjectService {
         if text.utf8.count < 100,
             text.lowercased().split(whereSeparator: { $0.isWhitespace || $0 == ";" }) == ["show", "tables"]
         {
-            let names = try await service.lake.names(in: cluster.name, for: account)
+            let names = try await lakeService.names(in: cluster.name, for: account)
             var byteCount = 0
             let shown = names.prefix(rowCountMax).prefix {
                 byteCount += $0.utf8.count + 5
@@ -120,7 +122,7 @@ package struct SQLService: SubjectService {
 
         var folders: [String] = []
         for name in Self.likelyTables(in: text) {
-            guard let entry = try? await service.lake.served(name, in: cluster.name, to: account) else { continue }
+            guard let entry = try? await lakeService.served(name, in: cluster.name, to: account) else { continue }
             if let folder = state.cache.folder(of: entry) { folders.append(folder) }
         }
         let query = try await Query(checking: text, by: duckDB, limits: limits(), expecting: folders)
@@ -135,7 +137,7 @@ package struct SQLService: SubjectService {
             entries.append(try await served(name.description, in: cluster.name, to: account))
         }
         // The check after the query sees what this finds.
-        if !entries.isEmpty { try await service.records.confirm(entries.map(\.topic.name), in: cluster) }
+        if !entries.isEmpty { try await recordService.confirm(entries.map(\.topic.name), in: cluster) }
         let loan = TableCache.Loan()
         defer { loan.end() }
         let tables = try await local(entries, for: loan, from: state.cache, until: end, in: cluster)
@@ -174,7 +176,7 @@ package struct SQLService: SubjectService {
 
     private func served(_ name: String, in environment: String, to account: Account) async throws -> LakeEntry {
         do {
-            return try await service.lake.served(name, in: environment, to: account)
+            return try await lakeService.served(name, in: environment, to: account)
         } catch TenancyRefusal.forbidden(let needs) {
             let entry = try await store.read { try $0.lake.entry(named: name, in: environment) }
             throw entry.map { TableDenied(topic: $0.topic) } ?? TenancyRefusal.forbidden(needs: needs)
@@ -203,7 +205,7 @@ package struct SQLService: SubjectService {
     private func meter(_ entries: [LakeEntry], for outcome: Result<QueryResult, DuckDBFault>, by account: Account) async
     {
         if case .failure(let fault) = outcome, ![.timedOut, .outOfMemory, .cancelled].contains(fault) { return }
-        await Task { await service.lake.meter(entries.map { ($0, $0.head.byteCount) }, by: account) }.value
+        await Task { await lakeService.meter(entries.map { ($0, $0.head.byteCount) }, by: account) }.value
     }
 
     private func refusal(for fault: DuckDBFault, in cluster: ClusterEnvironment) -> any Error {

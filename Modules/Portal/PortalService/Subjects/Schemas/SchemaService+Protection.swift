@@ -17,7 +17,7 @@ extension SchemaService {
         guard let edit = topic.edit(raisingTo: review.marked) else { return }
         // The request's conditions are for the registration.
         _ = try await ChangeTerms.suspended {
-            try await service.topics.update(topic.name, in: topic.environment, edit, by: account)
+            try await topicService.update(topic.name, in: topic.environment, edit, by: account)
         }
         let text =
             "\(account.email) registers a schema for \(topic.name): \(review.consequence(for: topic.protection) ?? "")."

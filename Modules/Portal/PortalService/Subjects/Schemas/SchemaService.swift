@@ -18,7 +18,10 @@ internal import UsageStore
 
 /// The schemas of topics, in each environment's registry.
 package struct SchemaService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var termsService: TermsService
+    @Given var topicService: TopicService
+    @Given var usageService: UsageService
 
     /// The registry of a topic's environment, as far as the account may read it.
     package func registry(of topic: OwnedTopic, for account: Account) throws -> VisibleRegistry {
@@ -126,7 +129,7 @@ extension SchemaService {
                 if let number = known.last { latest = try await client.version(VersionKey(subject, number)) }
                 // The masks that a schema asks for do not wait with it for the readers' notice.
                 try await protect(topic, for: proposal, after: latest, by: account)
-                try await service.terms.admit(proposal, as: part, of: topic, by: account)
+                try await termsService.admit(proposal, as: part, of: topic, by: account)
             }
             _ = try await client.register(proposal, in: subject)
             let number = try await client.version(of: proposal, in: subject)?.number ?? SchemaVersion.latest
@@ -165,8 +168,8 @@ extension SchemaService {
             change.settings[SchemaValidation.deadLetterSetting] = target
         }
         let action = TermsAction.setLevel(topic: name, part: part.rawValue, level: edit.level?.rawValue, change)
-        try await service.terms.admit(action, in: topic.environment, by: account)
-        if !change.settings.isEmpty { _ = try await service.topics.update(name, in: environment, change, by: account) }
+        try await termsService.admit(action, in: topic.environment, by: account)
+        if !change.settings.isEmpty { _ = try await topicService.update(name, in: environment, change, by: account) }
         // Setting the level that the subject inherits would detach it from the registry's default.
         guard let level = edit.level, try await client.config(of: subject).level != level else { return }
         try await translatingRefusals { try await client.setConfig(of: subject, to: SubjectConfig(level: level)) }
@@ -251,7 +254,7 @@ extension SchemaService {
         readers: Set<String>, writers: Set<String>, groupUsers: [String: [String]]
     ) {
         let today = clock.today
-        let flows = try? await service.usage.flows(
+        let flows = try? await usageService.flows(
             of: .topic(topic.name), in: today.advanced(by: -29)...today, of: environment)
         let contacts = try? await environment.usage.read { try $0.contacts(of: .topic(topic.name)) }
         func users(_ traffic: (Consumption) -> Traffic) -> Set<String> {

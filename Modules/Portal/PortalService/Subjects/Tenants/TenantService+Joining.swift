@@ -26,7 +26,7 @@ extension TenantService {
 
     package func askToJoin(_ tenant: String, note: String, by account: Account) async throws -> JoinRequest {
         // Each new request can cause mail to the tenant's administrators.
-        try service.accounts.countMail(causedBy: account.email)
+        try accountService.countMail(causedBy: account.email)
         return try await store.change { try $0.members.askToJoin(tenant, note: note, by: account) }
     }
 

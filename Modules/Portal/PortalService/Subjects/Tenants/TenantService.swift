@@ -5,7 +5,8 @@ package import Tenancy
 
 /// Tenants with their members, quotas and cost centres.
 package struct TenantService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var accountService: AccountService
 
     /// The quota of new tenants; nil if they are unlimited.
     package func defaultQuota() async throws -> TenantQuota? { try await store.read { try $0.quotas.defaultQuota() } }

@@ -10,15 +10,20 @@ package import WireProtocol
 
 /// Moves products, applications and use cases to another team. Only platform administrators may.
 package struct HandoverService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var applicationService: ApplicationService
+    @Given var productService: ProductService
+    @Given var tenantService: TenantService
+    @Given var termsService: TermsService
+    @Given var topicService: TopicService
 
     /// Returns once the new team's applications have the topics. All readers read on meanwhile.
     package func move(product name: String, to tenant: String, by account: Account) async throws -> Product {
         try account.checkIsPlatformAdmin()
-        let old = try await service.products.product(name, for: account)
+        let old = try await productService.product(name, for: account)
         let (environment, id) = (try self.environment(old.environment), Secret.random(count: 12))
-        try await service.terms.review(old)
-        let sighting = try await service.products.look(at: old, for: nil)
+        try await termsService.review(old)
+        let sighting = try await productService.look(at: old, for: nil)
         guard sighting.traffic != nil else {
             throw ClusterTrouble.unable(environment: environment.name, because: "its usage does not tell yet who reads")
         }
@@ -26,9 +31,9 @@ package struct HandoverService: SubjectService {
         let product = try await store.change {
             try $0.products.move(name, to: tenant.lowercased(), keeping: readers, id: id, by: account)
         }
-        try await service.terms.review(product, by: account)
+        try await termsService.review(product, by: account)
         for topic in try await store.read({ try $0.products.topics(of: product) }) {
-            try await service.topics.settleOwner(of: topic, in: environment)
+            try await topicService.settleOwner(of: topic, in: environment)
         }
         return product
     }
@@ -38,12 +43,12 @@ package struct HandoverService: SubjectService {
         async throws -> ClientApplication
     {
         try account.checkIsPlatformAdmin()
-        let old = try await service.applications.application(user, in: environment, for: account)
+        let old = try await applicationService.application(user, in: environment, for: account)
         let (environment, tenant, id) = (
             try self.environment(old.environment), tenant.lowercased(), Secret.random(count: 12)
         )
         guard old.tenant != tenant else { return old }
-        try await service.tenants.claimName(of: tenant, in: environment, by: account)
+        try await tenantService.claimName(of: tenant, in: environment, by: account)
         let since = max(old.createdAt, clock.now.advanced(byMilliseconds: -ProductFacts.dayCount * Day.milliseconds))
         let contacts = try await environment.usage.read { try $0.contacts(of: .principal(user)) }
         var uses: [(String, TopicAccess.Operation)] = []

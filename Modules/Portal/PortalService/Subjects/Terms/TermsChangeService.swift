@@ -8,7 +8,15 @@ internal import Text
 
 /// Takes a change of terms from its proposal to the operation that makes it, and ends or masks granted access.
 package struct TermsChangeService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var completenessService: CompletenessService
+    @Given var grantService: GrantService
+    @Given var lakeService: LakeService
+    @Given var productService: ProductService
+    @Given var requestService: RequestService
+    @Given var schemaService: SchemaService
+    @Given var termsService: TermsService
+    @Given var topicService: TopicService
 
     /// Tells the readers of a proposal. Returns once all have their notice, and the change is made if it is due.
     ///
@@ -35,12 +43,12 @@ package struct TermsChangeService: SubjectService {
     package func accept(termsOf name: String, reason: String?, by account: Account) async throws {
         let product = try await store.read { try $0.products.product(name, for: account, as: .developer) }
         guard product.isOffered else { throw TenancyRefusal.conflict("product '\(name)' has no terms in force") }
-        if let waiting = try await service.terms.proposal(
+        if let waiting = try await termsService.proposal(
             for: .accept(product: name), in: product.environment, by: account)
         {
             try await announce(waiting.change.id, of: name, reason: reason, by: account)
         } else {
-            try await service.terms.review(product)
+            try await termsService.review(product)
         }
     }
 
@@ -55,8 +63,8 @@ package struct TermsChangeService: SubjectService {
     package func mask(request id: String, reason: String?, afterNotice: Bool = false, by account: Account) async throws
         -> ApprovalRequest
     {
-        if let access = try await service.requests.request(id, for: account).request.access {
-            try await service.grants.requireEnforcement(
+        if let access = try await requestService.request(id, for: account).request.access {
+            try await grantService.requireEnforcement(
                 of: try await store.read { try $0.grants.topics(of: access) }, in: access.environment)
         }
         return try await restrict(request: id, masks: true, reason: reason, afterNotice: afterNotice, by: account)
@@ -69,23 +77,23 @@ package struct TermsChangeService: SubjectService {
     private func restrict(request id: String, masks: Bool, reason: String?, afterNotice: Bool, by account: Account)
         async throws -> ApprovalRequest
     {
-        let request = try await service.requests.request(id, for: account).request
+        let request = try await requestService.request(id, for: account).request
         let action = TermsAction.restrict(request: id, masks: masks)
         var waiting: AwaitsNotice?
         if let copy = request.copy, request.isGrantedCopy {
-            waiting = try await service.terms.proposal(for: action, in: copy.sourceEnvironment, by: account)
+            waiting = try await termsService.proposal(for: action, in: copy.sourceEnvironment, by: account)
         } else if afterNotice {
             guard let access = request.access, let product = access.product, request.state == .approved else {
                 throw TenancyRefusal.invalid(
                     field: "afterNotice", "is only for a granted access to a product, or a copy", validValue: "false")
             }
             _ = try await store.read { try $0.products.product(product, for: account, as: .admin) }
-            waiting = try await service.terms.proposal(for: action, in: access.environment, by: account)
+            waiting = try await termsService.proposal(for: action, in: access.environment, by: account)
         }
         guard let waiting else { return try await restrictNow(request: id, masks: masks, reason: reason, by: account) }
         guard afterNotice else { throw waiting }
         try await announce(waiting.change.id, of: waiting.product, reason: reason, by: account)
-        return try await service.requests.request(id, for: account).request
+        return try await requestService.request(id, for: account).request
     }
 
     private func restrictNow(request id: String, masks: Bool, reason: String?, by account: Account) async throws
@@ -94,7 +102,7 @@ package struct TermsChangeService: SubjectService {
         let request = try await store.change {
             try $0.terms.restrict(request: id, masks: masks, reason: reason, by: account)
         }
-        try await service.requests.bringAbout(request)
+        try await requestService.bringAbout(request)
         return request
     }
 
@@ -129,43 +137,43 @@ package struct TermsChangeService: SubjectService {
             let raise = try await store.read { try $0.find(OwnedTopic.self, OwnedTopic.id(environment, topic)) }?
                 .edit(raisingTo: listed)
             (edit.classification, edit.maskedFields) = (raise?.classification, raise?.maskedFields)
-            _ = try await service.topics.update(topic, in: environment, edit, by: account)
+            _ = try await topicService.update(topic, in: environment, edit, by: account)
         case .setLevel(let topic, let part, let level, let edit):
-            if !edit.settings.isEmpty { _ = try await service.topics.update(topic, in: environment, edit, by: account) }
+            if !edit.settings.isEmpty { _ = try await topicService.update(topic, in: environment, edit, by: account) }
             let rules = SchemaRulesEdit(
                 level: level.flatMap(CompatibilityLevel.init), validation: nil, deadLetterTopic: nil)
-            try await service.schemas.editRules(
+            try await schemaService.editRules(
                 rules, for: RecordPart(rawValue: part) ?? .value, of: topic, in: environment, by: account)
         case .register(let topic, let part, let definition):
-            _ = try await service.schemas.register(
+            _ = try await schemaService.register(
                 try SchemaDefinition(JSONValue(parsing: definition)), as: RecordPart(rawValue: part) ?? .value,
                 of: topic,
                 in: environment, by: account)
         case .setObjectives(let topic, let completeness, let freshness):
-            try await service.completeness.setObjectives(
+            try await completenessService.setObjectives(
                 of: topic, in: environment, completeness: completeness, freshness: freshness, by: account)
         case .setTable(let topic, let lag?):
             // The table may have been deleted with the notice running, and must not come back.
-            _ = try await service.lake.table(of: topic, in: environment, for: account)
-            try await service.lake.switchOn(topic, in: environment, lagSeconds: lag, by: account)
+            _ = try await lakeService.table(of: topic, in: environment, for: account)
+            try await lakeService.switchOn(topic, in: environment, lagSeconds: lag, by: account)
         case .setTable(let topic, nil):
-            try await service.lake.switchOff(topic, in: environment, isConfirmed: true, by: account)
+            try await lakeService.switchOff(topic, in: environment, isConfirmed: true, by: account)
         case .setTables(let product, let lag?):
-            try await service.lake.switchOn(product: product, lagSeconds: lag, by: account)
+            try await lakeService.switchOn(product: product, lagSeconds: lag, by: account)
         case .setTables(let product, nil):
-            try await service.lake.switchOff(product: product, isConfirmed: true, by: account)
-        case .deleteTopic(let topic): try await service.topics.delete(topic, in: environment, by: account)
+            try await lakeService.switchOff(product: product, isConfirmed: true, by: account)
+        case .deleteTopic(let topic): try await topicService.delete(topic, in: environment, by: account)
         case .editProduct(let name, var edit):
             if edit.topics != nil {
                 // The proposal's own list would undo what the product has gained and lost since.
-                var topics = Set(try await service.products.product(name, for: account).topics)
+                var topics = Set(try await productService.product(name, for: account).topics)
                 for promise in change.differences[name, default: []].map(\.to) where promise.term == .included {
                     if promise.value.isEmpty { topics.remove(promise.topic) } else { topics.insert(promise.topic) }
                 }
                 edit.topics = topics.sorted()
             }
-            _ = try await service.products.update(name, edit, by: account)
-        case .retire(let product): _ = try await service.products.retire(product, by: account)
+            _ = try await productService.update(name, edit, by: account)
+        case .retire(let product): _ = try await productService.retire(product, by: account)
         case .accept: break
         case .restrict(let request, masks: true):
             _ = try await mask(request: request, reason: change.reason, by: account)
@@ -177,7 +185,7 @@ package struct TermsChangeService: SubjectService {
     private func reviewProducts(of change: PendingChange) async throws {
         let products = try await store.read { rows in try change.products.compactMap { try rows.find(Product.self, $0) }
         }
-        for product in products { try await service.terms.review(product) }
+        for product in products { try await termsService.review(product) }
     }
 }
 

@@ -20,7 +20,7 @@ extension TierService {
     ) async throws -> StorageCost? {
         try Self.check(expected: bytesPerDay)
         guard Self.growsForEver(plan.settings) else { return nil }
-        let outlook = try await service.topics.outlook(ofTopic: plan, of: tenant, in: environment, by: account)
+        let outlook = try await topicService.outlook(ofTopic: plan, of: tenant, in: environment, by: account)
         return try await storageCost(
             of: plan.settings, byteCount: 0, replicaCount: outlook.replicationFactor,
             at: bytesPerDay.map { ($0, .expected) }, paidBy: tenant, in: try self.environment(environment))
@@ -65,7 +65,7 @@ extension TierService {
             byteCount: byteCount, bytesPerDay: bytesPerDay, replicaCount: replicaCount,
             localMilliseconds: tiered["local.retention.ms"].flatMap { Int64($0) } ?? -1,
             localByteCountMax: tiered["local.retention.bytes"].flatMap { Int64($0) } ?? -1)
-        let tariff = try await service.ledger.tariff(of: clock.today.month)
+        let tariff = try await ledgerService.tariff(of: clock.today.month)
         let plan = try await store.read { try $0.billing.plan(of: tenant, under: tariff) }
         let items = StorageOutlook.monthCounts.map {
             let outlook = StorageOutlook(growth, after: $0, on: plan, in: tariff.month, tariff.currency)

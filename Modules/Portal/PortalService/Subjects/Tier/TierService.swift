@@ -17,7 +17,9 @@ private struct Restorable: Sendable {
 
 /// The cost of tiered storage, and the deleted topics that can be restored from it.
 package struct TierService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var ledgerService: LedgerService
+    @Given var topicService: TopicService
 
     /// The deleted topics of the account's tenants that can be restored, the latest first.
     ///

@@ -33,7 +33,9 @@ package struct PromotionPreview: Sendable {
 
 /// Promotes a topic with its schemas from one environment to another.
 package struct PromotionService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var schemaService: SchemaService
+    @Given var topicService: TopicService
 
     /// The environment after this one in the portal's settings; nil for the last.
     package func environment(after name: String) -> String? {
@@ -70,10 +72,10 @@ package struct PromotionService: SubjectService {
             source: source, target: target.name, isNew: present == nil, changes: promotion.changes, promotion: promotion
         )
         if preview.isNew {
-            preview.violations = try await service.topics.violations(
+            preview.violations = try await topicService.violations(
                 of: promotion.plan, of: source.tenant, in: target.name, by: account)
         } else {
-            (preview.violations, preview.review) = try await service.topics.check(
+            (preview.violations, preview.review) = try await topicService.check(
                 promotion.edit, of: name, in: target.name, by: account)
         }
         for part in RecordPart.allCases { try await compareSchemas(part, for: &preview, by: account) }
@@ -92,7 +94,7 @@ package struct PromotionService: SubjectService {
         if preview.isNew {
             var plan = preview.promotion.plan
             plan.reason = reason
-            let outcome = try await service.topics.create(
+            let outcome = try await topicService.create(
                 plan, of: preview.source.tenant, in: preview.target, by: account)
             if case .asked(let request) = outcome { return (preview, request) }
         }
@@ -104,7 +106,7 @@ package struct PromotionService: SubjectService {
                 first.settings = first.settings.filter { Protection.settingNames.contains($0.key) }
             }
             if !preview.isNew, first != TopicEdit() {
-                _ = try await service.topics.update(name, in: preview.target, first, reason: reason, by: account)
+                _ = try await topicService.update(name, in: preview.target, first, reason: reason, by: account)
             }
         } catch let waiting as AwaitsApproval {
             return (preview, waiting.request)
@@ -112,18 +114,18 @@ package struct PromotionService: SubjectService {
         // The schemas come before a setting that validates records, and must pass the target's present level.
         for step in preview.schemaSteps {
             if let definition = step.definition {
-                _ = try await service.schemas.register(
+                _ = try await schemaService.register(
                     definition, as: step.part, of: name, in: preview.target, by: account)
             }
             guard let level = step.level else { continue }
             let rules = SchemaRulesEdit(level: level, validation: nil, deadLetterTopic: nil)
-            try await service.schemas.editRules(rules, for: step.part, of: name, in: preview.target, by: account)
+            try await schemaService.editRules(rules, for: step.part, of: name, in: preview.target, by: account)
         }
         if !preview.isNew, !preview.promotion.changes.isEmpty {
             var edit = preview.promotion.edit
             // A schema may have raised these further.
             (edit.classification, edit.maskedFields) = (nil, nil)
-            _ = try await service.topics.update(name, in: preview.target, edit, reason: reason, by: account)
+            _ = try await topicService.update(name, in: preview.target, edit, reason: reason, by: account)
         }
         return (preview, nil)
     }
@@ -147,7 +149,7 @@ package struct PromotionService: SubjectService {
         async throws
     {
         let (name, field) = (preview.source.name, "\(part.rawValue) schema")
-        let origin = try service.schemas.registry(of: preview.source, for: account)
+        let origin = try schemaService.registry(of: preview.source, for: account)
         let target = VisibleRegistry(environment: try environment(preview.target), store: store, account: account)
         let wanted = try await origin.subject(part, of: name, recent: 1)
         guard let latest = wanted.recent.first else { return }

@@ -22,7 +22,7 @@ extension TopicService {
         }
         try await settleOwner(of: topic, in: environment)
         for product in try await store.read({ try $0.products.list(ofTopic: name, in: environment.name) }) {
-            try await service.terms.review(product, by: account)
+            try await termsService.review(product, by: account)
         }
         return topic
     }
@@ -54,7 +54,7 @@ extension TopicService {
     ) async throws -> (violations: [TopicViolation], review: EditReview?) {
         let environment = try self.environment(environment)
         do {
-            return ([], try await service.protection.review(edit, of: name, in: environment, by: account).review)
+            return ([], try await protectionService.review(edit, of: name, in: environment, by: account).review)
         } catch let refusal as TenancyRefusal {
             guard let violation = TopicViolation(refusal) else { throw refusal }
             return ([violation], nil)

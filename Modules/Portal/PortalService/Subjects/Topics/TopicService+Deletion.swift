@@ -5,8 +5,8 @@ package import Tenancy
 
 extension TopicService {
     package func delete(_ name: String, in environment: String? = nil, by account: Account) async throws {
-        let environment = try await service.environmentName(environment)
-        try await service.terms.admit(.deleteTopic(name), in: environment, by: account)
+        let environment = try await context.environmentName(environment)
+        try await termsService.admit(.deleteTopic(name), in: environment, by: account)
         let remains = try await self.remains(of: name, in: environment, for: account)
         let topic = try await store.change { draft in
             guard remains.mayBeTiered else { return try draft.topics.delete(name, in: environment, by: account) }

@@ -49,7 +49,10 @@ package struct TopicView: Sendable {
 
 /// The catalogue, and the topics that tenants own.
 package struct TopicService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var protectionService: ProtectionService
+    @Given var tenantService: TenantService
+    @Given var termsService: TermsService
 
     /// The first topics of a tenant, sorted by environment and name. Every account may see them.
     package func list(tenant: String, atMost count: Int = 50) async throws -> Page<OwnedTopic> {
@@ -105,7 +108,7 @@ package struct TopicService: SubjectService {
     ) async throws -> TopicOutcome {
         let environment = try self.environment(environment)
         try await environment.topics.probeIfSilent()
-        try await service.tenants.claimName(of: tenant, in: environment, by: account)
+        try await tenantService.claimName(of: tenant, in: environment, by: account)
         let planned = try await planned(plan, of: tenant, in: environment, by: account)
         let violations = try await environment.topics.violations(of: planned)
         if let violation = violations.first(where: { !$0.isNegotiable }) { throw violation.refusal }
@@ -167,9 +170,9 @@ package struct TopicService: SubjectService {
         _ name: String, in environment: String? = nil, _ edit: TopicEdit, reason: String? = nil, by account: Account
     ) async throws -> OwnedTopic {
         let (environment, id) = (try self.environment(environment), Secret.random(count: 12))
-        let (review, live, isSoleAdmin) = try await service.protection.review(
+        let (review, live, isSoleAdmin) = try await protectionService.review(
             edit, of: name, in: environment, by: account)
-        if var waiting = try await service.terms.proposal(
+        if var waiting = try await termsService.proposal(
             for: .editTopic(name, edit), in: environment.name, mayWait: !review.needsApproval, by: account)
         {
             let rest = edit.rest(beside: waiting.change)
@@ -202,7 +205,7 @@ package struct TopicService: SubjectService {
     /// Applies a topic's row to its cluster, and returns the row as it is then, with the protection that it inherits.
     package func settled(_ topic: OwnedTopic) async throws -> OwnedTopic {
         try await provisioner.settle(topic)
-        if topic.state == .requested { await service.protection.followInheritance(of: topic) }
+        if topic.state == .requested { await protectionService.followInheritance(of: topic) }
         return try await store.read { try $0.find(OwnedTopic.self, topic.id) } ?? topic
     }
 }

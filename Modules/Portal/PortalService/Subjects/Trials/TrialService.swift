@@ -24,7 +24,9 @@ package struct TrialService: SubjectService {
         case validation(SchemaRulesEdit)
     }
 
-    let service: SelfService
+    let context: ServiceContext
+    @Given var recordService: RecordService
+    @Given var schemaService: SchemaService
 
     package static let usualCount = 10_000
     private static let countMax = 1_000_000
@@ -41,8 +43,8 @@ package struct TrialService: SubjectService {
         of change: Change, to part: RecordPart, of name: String, in environment: String?, since start: String?,
         atMost limit: Int? = nil, by account: Account, from host: String
     ) async throws -> TrialBody {
-        _ = try await service.schemas.topicForSchemaChange(name, in: environment, by: account)
-        let view = try await service.records.currentEntry(of: name, in: environment, for: account)
+        _ = try await schemaService.topicForSchemaChange(name, in: environment, by: account)
+        let view = try await recordService.currentEntry(of: name, in: environment, for: account)
         guard view.showsRecords, view.role ?? .viewer >= .developer else {
             throw TenancyRefusal.forbidden(needs: "the role 'developer' in the tenant of '\(name)'")
         }
@@ -52,10 +54,10 @@ package struct TrialService: SubjectService {
             throw TenancyRefusal.invalid(
                 field: "limit", "has to be a number from 1 to \(Self.countMax)", validValue: "\(Self.usualCount)")
         }
-        let registry = try service.schemas.registry(of: topic, for: account)
+        let registry = try schemaService.registry(of: topic, for: account)
         let cluster = registry.environment
         let settings = try await cluster.topics.describe(name, readers: false).settings
-        var (judge, renamed) = try await service.schemas.translatingRefusals {
+        var (judge, renamed) = try await schemaService.translatingRefusals {
             try await self.judge(of: change, to: part, of: topic, settings, registry)
         }
         let body = try await RecentRecords.worker.admitting(in: cluster) {
@@ -76,7 +78,7 @@ package struct TrialService: SubjectService {
             (action.person, action.personID) = (account.email, "\(account.email)/\(account.createdAt.rawValue)")
             action.resources = ["topic:\(name)"]
             action.detail = "environment=\(topic.environment), records=\(body.records), trial"
-            await service.auditLog.write(action)
+            await context.auditLog.write(action)
         }
         return body
     }
@@ -90,7 +92,7 @@ package struct TrialService: SubjectService {
         let client = cluster.schemas.registry
         switch change {
         case .validation(let edit):
-            let changed = try await service.schemas.settings(for: edit, to: part, of: topic, having: settings)
+            let changed = try await schemaService.settings(for: edit, to: part, of: topic, having: settings)
             guard let requirements = RecordRequirements(ofTopic: topic.name, settings.merging(changed) { $1 }) else {
                 throw TenancyRefusal.invalid(
                     field: "validation", "lets every record in, so there is nothing to try", validValue: "")

@@ -11,15 +11,15 @@ extension UseCaseService {
     /// The use cases of all tenants from the last adoption report, or those of one tenant as they are now.
     package func portfolio(of tenant: String?, for account: Account) async throws -> (Portfolio, Onlooker) {
         guard let tenant else {
-            let (report, onlooker) = try await service.adoption.report(for: account)
+            let (report, onlooker) = try await adoptionService.report(for: account)
             return (report.portfolio, onlooker)
         }
-        let usage = try await service.usage.recentUsage(ofTenant: tenant)
+        let usage = try await usageService.recentUsage(ofTenant: tenant)
         let useCases = try await store.read { try $0.all(UseCase.self, where: "tenant", is: tenant) }
         let predecessors = useCases.flatMap { $0.predecessors(at: usage.days.upperBound.start) }
         var formerUsage: [String: RecentUsage] = [:]
         for (team, users) in Dictionary(grouping: predecessors, by: { String($0.prefix { $0 != "." }) }) {
-            let usage = try await service.usage.recentUsage(ofTenant: team)
+            let usage = try await usageService.recentUsage(ofTenant: team)
             for user in users { formerUsage[user] = usage }
         }
         return try await store.read { [formerUsage] rows in

@@ -6,7 +6,9 @@ package import Tenancy
 
 /// The business reasons for streaming, with hoped value and observed cost.
 package struct UseCaseService: SubjectService {
-    let service: SelfService
+    let context: ServiceContext
+    @Given var adoptionService: AdoptionService
+    @Given var usageService: UsageService
 
     package func create(
         _ name: String, of tenant: String, _ edit: UseCaseEdit, by account: Account
