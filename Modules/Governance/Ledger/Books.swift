@@ -99,7 +99,7 @@ extension Billing<Draft> {
         if let currency, currency != books.currency {
             guard books.priceMonths.allSatisfy({ $0 >= books.firstOpenMonth }) else {
                 throw TenancyRefusal.conflict(
-                    "the currency stays \(books.currency), because a month has been closed with prices in it")
+                    .inUse, "the currency stays \(books.currency), because a month has been closed with prices in it")
             }
             books.currency = currency
         }
@@ -116,7 +116,8 @@ extension Billing<Draft> {
         if let plans {
             try check(plans)
             guard books.priceMonths.count < Self.priceVersionCountMax else {
-                throw TenancyRefusal.conflict("the price book has \(Self.priceVersionCountMax) versions already")
+                throw TenancyRefusal.conflict(
+                    .limitReached, "the price book has \(Self.priceVersionCountMax) versions already")
             }
             books.priceMonths = (books.priceMonths + [month]).sorted()
             put(PriceVersion(month: month, plans: plans, createdBy: account.email))

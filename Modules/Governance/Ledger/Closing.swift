@@ -136,7 +136,7 @@ extension Billing<Draft> {
             for charge in bill.charges { billed[bill.tenant, default: Readings()][charge.meter] = charge.quantity }
         }
         guard billed.mapValues(\.saturated) == metered.mapValues(\.saturated) else {
-            throw TenancyRefusal.conflict("a topic changed its owner meanwhile, so the closing begins again")
+            throw TenancyRefusal.conflict(.busy, "a topic changed its owner meanwhile, so the closing begins again")
         }
         (closing.closedAt, closing.warnings, closing.focusEdition) = (now, warnings, FocusEdition.second.rawValue)
         put(closing)
@@ -154,7 +154,7 @@ extension Billing<Draft> {
     @discardableResult
     private mutating func hold(_ month: Month, for attempt: String) throws -> Closing {
         guard var closing = try find(Closing.self, "\(month)"), closing.attempt == attempt, closing.closedAt == nil
-        else { throw TenancyRefusal.conflict("another portal has taken over the closing") }
+        else { throw TenancyRefusal.conflict(.busy, "another portal has taken over the closing") }
         if closing.leasedUntil < now.advanced(byMilliseconds: Closing.leaseMilliseconds / 2) {
             closing.leasedUntil = now.advanced(byMilliseconds: Closing.leaseMilliseconds)
             put(closing)

@@ -59,7 +59,8 @@ extension Billing<Draft> {
         }
         let number = try corrections(of: tenant, in: month).count + 1
         guard number <= Correction.countMax else {
-            throw TenancyRefusal.conflict("'\(tenant)' has \(Correction.countMax) corrections in \(month) already")
+            throw TenancyRefusal.conflict(
+                .limitReached, "'\(tenant)' has \(Correction.countMax) corrections in \(month) already")
         }
         let correction = Correction(
             tenant: tenant, month: month, number: number, corrects: corrects ?? month, amount: amount,

@@ -52,7 +52,8 @@ extension Accounts {
             let role = try namedRole(of: link.account, in: tenant)
         else { throw TenancyRefusal.deadLink }
         guard account.has(link.account) else {
-            throw TenancyRefusal.conflict("this invitation is for '\(link.account)': sign in with that address")
+            throw TenancyRefusal.conflict(
+                .wrongState, "this invitation is for '\(link.account)': sign in with that address")
         }
         return Invitation(tenant: tenant, account: link.account, role: role)
     }
@@ -76,7 +77,7 @@ extension Accounts {
 }
 
 extension TenancyRefusal {
-    static let deadLink = conflict("this link is used up, too old or incomplete: ask for a new one")
+    static let deadLink = conflict(.outdated, "this link is used up, too old or incomplete: ask for a new one")
 }
 
 extension Accounts<Draft> {

@@ -14,7 +14,9 @@ extension Accounts<Draft> {
 
     /// The link to mail to an account that wants to prove its address.
     public mutating func makeProofLink(code: String, for account: Account) throws -> OneTimeLink {
-        guard account.provedAt == nil else { throw TenancyRefusal.conflict("your address is proved already") }
+        guard account.provedAt == nil else {
+            throw TenancyRefusal.conflict(.alreadyDone, "your address is proved already")
+        }
         return try makeMailedLink(code: code, for: account, .proof)
     }
 
@@ -23,7 +25,7 @@ extension Accounts<Draft> {
     public mutating func proveAddress(code: String, of caller: Account, by rules: SignInRules) throws -> Account {
         guard let link = try link(code, at: now), link.purpose == .proof else { throw TenancyRefusal.deadLink }
         guard caller.has(link.account), var account = try find(Account.self, link.account) else {
-            throw TenancyRefusal.conflict("this link is for '\(link.account)': sign in with that address")
+            throw TenancyRefusal.conflict(.wrongState, "this link is for '\(link.account)': sign in with that address")
         }
         delete(link)
         try prove(&account, by: rules)

@@ -138,7 +138,8 @@ extension Accounts<Draft> {
             caller.isPlatformAdmin || caller.has(account.email)
         else { throw TenancyRefusal.notFound("account", name: email) }
         guard !account.isPlatformAdmin || !caller.has(account.email) else {
-            throw TenancyRefusal.conflict("a platform administrator's account has to be deleted by another one")
+            throw TenancyRefusal.conflict(
+                .wrongState, "a platform administrator's account has to be deleted by another one")
         }
         for member in try all(Member.self, where: "account", is: account.email) {
             try draft.members.keepAdministrator(of: member.tenant, without: account.email)
@@ -196,7 +197,7 @@ extension Accounts<Draft> {
             throw TenancyRefusal.notFound("account", name: email)
         }
         guard account.email != admin.email || isDisabled != true && isPlatformAdmin != false else {
-            throw TenancyRefusal.conflict("you cannot shut yourself out: ask another administrator")
+            throw TenancyRefusal.conflict(.wrongState, "you cannot shut yourself out: ask another administrator")
         }
         if isDisabled == true {
             try draft.requests.endAccess(of: account, because: "the account was shut out", by: admin)

@@ -41,6 +41,7 @@ extension Topics<Draft> {
         let entry = try ownedTopic(name, in: environment, for: account, as: .admin)
         guard schemas?.utf8.count ?? 0 <= DeletedTopic.schemaByteCountMax else {
             throw TenancyRefusal.conflict(
+                .limitReached,
                 "the schemas of topic '\(name)' are too large to be kept for a restore: retire it, or delete them first"
             )
         }
@@ -77,10 +78,12 @@ extension Topics<Draft> {
         }
         let isOwnerThere = try find(Tenant.self, topic.tenant).map { $0.createdAt <= deleted.deletedAt } ?? false
         guard topic.tenant.isEmpty || isOwnerThere else {
-            throw TenancyRefusal.conflict("tenant '\(topic.tenant)', which owned topic '\(topic.name)', was deleted")
+            throw TenancyRefusal.conflict(
+                .wrongState, "tenant '\(topic.tenant)', which owned topic '\(topic.name)', was deleted")
         }
         if let namesake = try find(OwnedTopic.self, topic.id) {
             throw TenancyRefusal.conflict(
+                namesake.state == .removing ? .busy : .nameTaken,
                 namesake.state == .removing
                     ? "topic '\(topic.name)' is still being deleted: try again"
                     : "there is a topic '\(topic.name)' again: delete it first, or ask an operator to restore "

@@ -61,16 +61,18 @@ extension Members<Draft> {
         let profile = try profile(ofTenant: tenant, for: account)
         let earlier = profile.request
         guard profile.role == nil else {
-            throw TenancyRefusal.conflict("you belong to tenant '\(tenant)' already")
+            throw TenancyRefusal.conflict(.alreadyDone, "you belong to tenant '\(tenant)' already")
         }
         let openCount = try all(JoinRequest.self, where: "account", is: account.email).count
         guard earlier != nil || openCount < JoinRequest.countMax else {
-            throw TenancyRefusal.conflict("you have asked to join \(openCount) teams: withdraw one request before")
+            throw TenancyRefusal.conflict(
+                .limitReached, "you have asked to join \(openCount) teams: withdraw one request before")
         }
         guard
             try earlier != nil || all(JoinRequest.self, where: "tenant", is: tenant).count < JoinRequest.waitingCountMax
         else {
-            throw TenancyRefusal.conflict("too many people wait to join tenant '\(tenant)': ask its administrators")
+            throw TenancyRefusal.conflict(
+                .limitReached, "too many people wait to join tenant '\(tenant)': ask its administrators")
         }
         let note = try draft.text(note, "note", countMax: 300, example: "I start on Monday", isOptional: true)
         let request = JoinRequest(

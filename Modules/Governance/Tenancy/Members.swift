@@ -117,6 +117,7 @@ extension Members<Draft> {
         }
         if let grant = member.byGroup, grant.ownRole == nil {
             throw TenancyRefusal.conflict(
+                .wrongState,
                 "'\(email)' has the role through the group '\(grant.group)': the identity provider decides who is in it"
             )
         }
@@ -156,7 +157,8 @@ extension Members<Draft> {
     func keepAdministrator(of tenant: String, without name: String) throws {
         let name = GroupRole.group(in: name).map { GroupRole.prefix + $0 } ?? Account.id(of: name)
         guard try isLastAdministrator(name, of: tenant) else { return }
-        throw TenancyRefusal.conflict("'\(name)' is the last administrator of '\(tenant)': name another one before")
+        throw TenancyRefusal.conflict(
+            .inUse, "'\(name)' is the last administrator of '\(tenant)': name another one before")
     }
 
     /// Gives an email address a role in a tenant, or removes it if `role` is nil. The last administrator must stay.

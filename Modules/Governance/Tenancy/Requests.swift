@@ -115,7 +115,7 @@ extension Requests<Draft> {
         }
         let asker = try asker(application, for: topic, of: owned.tenant, in: environment, account)
         guard application != nil || operation == .read else { throw TopicAccess.onlyMaskedReads }
-        guard owned.state != .removing else { throw TenancyRefusal.conflict("the topic is being deleted") }
+        guard owned.state != .removing else { throw TenancyRefusal.conflict(.busy, "the topic is being deleted") }
         try requireNoRetirement(of: owned)
         if operation == .write { try draft.regions.requireNoMirror(owned, so: "ask to write to that") }
         let access = TopicAccess(
@@ -204,7 +204,8 @@ extension Requests<Draft> {
         }
         guard request.state == .open || request.state == .approved && request.access != nil || request.isGrantedCopy
         else {
-            throw TenancyRefusal.conflict("request '\(id)' is \(request.state.rawValue): there is nothing to revoke")
+            throw TenancyRefusal.conflict(
+                .wrongState, "request '\(id)' is \(request.state.rawValue): there is nothing to revoke")
         }
         try end(&request, .revoked, by: account, reason: reason)
         return request
@@ -223,7 +224,7 @@ extension Requests<Draft> {
                     ? "a platform administrator" : "the role 'admin' in tenant '\(request.decider)'")
         }
         guard request.state == .open else {
-            throw TenancyRefusal.conflict("request '\(id)' is \(request.state.rawValue) already")
+            throw TenancyRefusal.conflict(.alreadyDone, "request '\(id)' is \(request.state.rawValue) already")
         }
         return request
     }
@@ -232,7 +233,7 @@ extension Requests<Draft> {
         switch request.subject {
         case .access(let access):
             guard access.expiresAt.map({ $0 > now }) ?? true else {
-                throw TenancyRefusal.conflict("the access would have ended already: request it again")
+                throw TenancyRefusal.conflict(.outdated, "the access would have ended already: request it again")
             }
             try rows.grants.requireMaskable(access)
             if let product = access.product {
@@ -242,12 +243,16 @@ extension Requests<Draft> {
             // An earlier release left requests open whose topic was deleted outside the portal.
             guard let topic = try find(OwnedTopic.self, OwnedTopic.id(access.environment, access.topic)),
                 request.concerns(topic)
-            else { throw TenancyRefusal.conflict("topic '\(access.topic)' was deleted since the request was made") }
+            else {
+                throw TenancyRefusal.conflict(
+                    .outdated, "topic '\(access.topic)' was deleted since the request was made")
+            }
             try requireNoRetirement(of: topic)
             try grant(access, by: account)
         case .topic(let topic, _):
             guard let tenant = try find(Tenant.self, topic.tenant), tenant.createdAt <= request.createdAt else {
-                throw TenancyRefusal.conflict("tenant '\(topic.tenant)' was deleted since the request was made")
+                throw TenancyRefusal.conflict(
+                    .outdated, "tenant '\(topic.tenant)' was deleted since the request was made")
             }
             guard try find(OwnedTopic.self, topic.id) == nil else {
                 throw TenancyRefusal.alreadyExists("topic", name: topic.name)
@@ -286,7 +291,8 @@ extension Requests<Draft> {
 
     private func requireNoRetirement(of topic: OwnedTopic) throws {
         guard try draft.retirements.isRetiring(topic) else { return }
-        throw TenancyRefusal.conflict("topic '\(topic.name)' is being retired, so nobody gets new access to it")
+        throw TenancyRefusal.conflict(
+            .wrongState, "topic '\(topic.name)' is being retired, so nobody gets new access to it")
     }
 
     /// Ends a request, and the access or the copy that it led to.

@@ -104,5 +104,5 @@ public enum TenancyRefusal: Error, Hashable, Sendable {
     /// - Parameter validValue: An example of a value that would be accepted.
     case invalid(field: String, _ message: String, validValue: String)
     /// It cannot be done in the present state.
-    case conflict(_ message: String)
+    case conflict(_ code: Conflict, _ message: String)
 }

@@ -51,7 +51,7 @@ extension Tenants<Draft> {
         guard applications.isEmpty, topics.isEmpty else {
             let owned = [(topics.count, "topic"), (applications.count, "application")].filter { $0.0 > 0 }
                 .map { count, noun in "\(count) \(noun)\(count == 1 ? "" : "s")" }.joined(separator: " and ")
-            throw TenancyRefusal.conflict("tenant '\(name)' still has \(owned): delete what it owns before")
+            throw TenancyRefusal.conflict(.inUse, "tenant '\(name)' still has \(owned): delete what it owns before")
         }
         let admins = try all(Member.self, where: "tenant", is: name).filter { $0.role == .admin && $0.byGroup == nil }
         try draft.members.dismissEverybody(from: name)

@@ -103,6 +103,7 @@ extension Tenants<Draft> {
         if let deleted {
             guard deleted.mayBeRevived(by: account) else {
                 throw TenancyRefusal.conflict(
+                    .nameTaken,
                     "'\(name)' is the name of a deleted tenant: its administrators can bring it back, "
                         + "and a platform administrator can free the name")
             }

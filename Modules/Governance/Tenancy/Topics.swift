@@ -226,7 +226,7 @@ extension Topics<Draft> {
             ?? OwnedTopic(
                 environment: environment, name: name, tenant: tenant, description: "", state: .ready,
                 createdBy: account.email, createdAt: now)
-        guard topic.state != .removing else { throw TenancyRefusal.conflict("topic '\(name)' is being deleted") }
+        guard topic.state != .removing else { throw TenancyRefusal.conflict(.busy, "topic '\(name)' is being deleted") }
         let former = topic.tenant
         if former != tenant, try draft.regions.followsSource(topic) {
             try draft.regions.requireNoMirror(topic, so: "it has the same owner")
@@ -273,7 +273,7 @@ extension Topics<Draft> {
         by account: Account
     ) throws -> (old: OwnedTopic, new: OwnedTopic) {
         var old = try ownedTopic(name, in: environment, for: account, as: .developer)
-        guard old.state != .removing else { throw TenancyRefusal.conflict("topic '\(name)' is being deleted") }
+        guard old.state != .removing else { throw TenancyRefusal.conflict(.busy, "topic '\(name)' is being deleted") }
         try draft.regions.check(edit, ofMirror: old)
         if let live { old.follow(live, alsoIn: edit.settings.keys) }
         var topic = old
@@ -319,6 +319,7 @@ extension Topics<Draft> {
             topic, so: "its link would make it again: end the request for the copy, or ask an operator")
         if let entry = try draft.lake.entry(topic.id), case let count = entry.head.recordCount, count > 0 {
             throw TenancyRefusal.conflict(
+                .inUse,
                 "topic '\(name)' has the table \(entry.table.fullName) with \(count) row\(count == 1 ? "" : "s"), which "
                     + "no restore brings back: delete the table first")
         }

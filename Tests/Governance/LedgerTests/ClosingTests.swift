@@ -33,7 +33,7 @@ struct ClosingTests {
     @Test("another portal takes over when the lease has run out, and the first can then write nothing")
     func takeover() throws {
         var world = try world()
-        #expect(throws: TenancyRefusal.conflict("another portal has taken over the closing")) {
+        #expect(throws: TenancyRefusal.conflict(.busy, "another portal has taken over the closing")) {
             try world.close(month, attempt: "slow") { world in
                 try world.close(month, attempt: "early")
                 #expect(try !world.rows.billing.tariff(of: month, at: world.now).isClosed)

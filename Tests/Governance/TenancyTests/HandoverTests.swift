@@ -182,6 +182,6 @@ struct HandoverTests {
 }
 
 private func isRefused(for words: String, _ move: () throws -> Void) throws -> Bool {
-    do { try move() } catch TenancyRefusal.conflict(let message) { return message.contains(words) }
+    do { try move() } catch TenancyRefusal.conflict(_, let message) { return message.contains(words) }
     return false
 }

@@ -80,6 +80,7 @@ struct PatternTests {
     mutating func refusals() throws {
         let pattern = try put()
         let taken = TenancyRefusal.conflict(
+            .nameTaken,
             "there is topic 'pay.orders' already, and a new project takes over none: "
                 + "choose another name, or first delete the topic with its records")
         #expect(throws: taken) { try use(pattern, as: "orders") }

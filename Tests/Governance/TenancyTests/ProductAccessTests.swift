@@ -37,7 +37,10 @@ struct ProductAccessTests {
     mutating func nothingToRead() throws {
         try world.act(as: .admin) { try $0.requests.revoke("sales", reason: nil, by: $1) }
         try world.see("pay.orders", id: nil)
-        #expect(throws: TenancyRefusal.conflict("product 'pay.sales' has no topics, so there is nothing to read")) {
+        #expect(
+            throws: TenancyRefusal.conflict(
+                .wrongState, "product 'pay.sales' has no topics, so there is nothing to read")
+        ) {
             try world.grantProduct(id: "empty")
         }
         try world.setTopics(["refunds"])

@@ -159,7 +159,10 @@ struct ProductTests {
     @Test("a retired product keeps its name")
     mutating func retiredName() throws {
         try world.act(as: .developer) { try $0.products.retire("pay.sales", by: $1) }
-        #expect(throws: TenancyRefusal.conflict("product 'pay.sales' is retired, and keeps its name: choose another")) {
+        #expect(
+            throws: TenancyRefusal.conflict(
+                .nameTaken, "product 'pay.sales' is retired, and keeps its name: choose another")
+        ) {
             try world.publish("sales", topics: ["orders"])
         }
     }

@@ -230,7 +230,7 @@ extension Erasure {
     }
 
     /// What is particular to this order, and no place that it should have reached.
-    private func remarks(in image: MetadataImage) -> [String] {
+    package func remarks(in image: MetadataImage) -> [String] {
         let names = Set(order.scopes.map(\.name))
         let origins = Set(CopyGraph(of: image).edges(into: order.topic).map { CopyOrigin.name(behind: $0.origin) })
             .subtracting(names).sorted()

@@ -47,7 +47,9 @@ extension Grants {
     }
 
     func requireMaskable(_ access: TopicAccess) throws {
-        if access.isMasked, let obstacle = try obstacle(toMasking: access) { throw TenancyRefusal.conflict(obstacle) }
+        if access.isMasked, let obstacle = try obstacle(toMasking: access) {
+            throw TenancyRefusal.conflict(.wrongState, obstacle)
+        }
     }
 
     /// An open request with the right that its decider has chosen.
@@ -64,6 +66,7 @@ extension Grants {
         access.choose(isMasked ? .readMasked : .read)
         if let granted = try replaced(by: access), !access.changes(granted) {
             throw TenancyRefusal.conflict(
+                .alreadyDone,
                 "\(access.application) has \(isMasked ? "masked" : "full") access already, for at least as long: "
                     + "reject the request to leave it so")
         }
@@ -85,7 +88,7 @@ extension Grants<Draft> {
                     ? "a platform administrator" : "the role 'admin' in tenant '\(request.decider)'")
         }
         guard var access = request.access, access.operation == .read, request.state == .approved else {
-            throw TenancyRefusal.conflict("request '\(id)' is not an approved request to read")
+            throw TenancyRefusal.conflict(.wrongState, "request '\(id)' is not an approved request to read")
         }
         guard !access.isMasked else { return request }
         access.choose(.readMasked)

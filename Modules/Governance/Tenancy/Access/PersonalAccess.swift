@@ -65,16 +65,17 @@ extension Requests<Draft> {
     {
         guard let application else {
             guard try draft.role(of: account, in: owner) == nil else {
-                throw TenancyRefusal.conflict("you may read '\(target)' already, by your role in tenant '\(owner)'")
+                throw TenancyRefusal.conflict(
+                    .alreadyDone, "you may read '\(target)' already, by your role in tenant '\(owner)'")
             }
             return (account.party, account.party)
         }
         let found = try draft.applications.application(application, in: environment, for: account, as: .developer)
         guard found.tenant != owner else {
             throw TenancyRefusal.conflict(
-                "application '\(found.user)' may use '\(target)' already: both are of tenant '\(owner)'")
+                .alreadyDone, "application '\(found.user)' may use '\(target)' already: both are of tenant '\(owner)'")
         }
-        guard found.state != .removing else { throw TenancyRefusal.conflict("the application is being deleted") }
+        guard found.state != .removing else { throw TenancyRefusal.conflict(.busy, "the application is being deleted") }
         return (found.user, found.tenant)
     }
 

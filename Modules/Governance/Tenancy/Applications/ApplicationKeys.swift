@@ -69,7 +69,7 @@ extension ClientApplication {
     /// - Throws: `.conflict` if it has two.
     public func additionalKey() throws(TenancyRefusal) -> NewKey {
         guard keys.count < Self.keyCountMax else {
-            throw .conflict("application '\(user)' has two keys: end one of them first")
+            throw .conflict(.limitReached, "application '\(user)' has two keys: end one of them first")
         }
         return NewKey(number: ring.issuedCount + 1, replacesOthers: keys.isEmpty)
     }
@@ -79,7 +79,7 @@ extension ClientApplication {
     /// - Parameter earlier: The application as that request has left it.
     public func lastKey(issuedTo earlier: ClientApplication) throws(TenancyRefusal) -> NewKey {
         guard let key = keys.last, keys == earlier.keys else {
-            throw .conflict("the keys of application '\(user)' have changed since this request issued one")
+            throw .conflict(.outdated, "the keys of application '\(user)' have changed since this request issued one")
         }
         return NewKey(number: key.number, replacesOthers: key.label.isEmpty)
     }

@@ -89,7 +89,7 @@ extension Applications<Draft> {
     ) throws -> ClientApplication {
         var application = try application(user, in: environment, for: account, as: .developer)
         guard application.state != .removing else {
-            throw TenancyRefusal.conflict("application '\(user)' is being deleted")
+            throw TenancyRefusal.conflict(.busy, "application '\(user)' is being deleted")
         }
         application.program = program
         application.ask(for: .requested)

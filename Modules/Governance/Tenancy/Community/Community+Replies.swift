@@ -5,10 +5,12 @@ internal import Primitives
 extension Community<Draft> {
     public mutating func reply(id: String, to postID: String, body: String, by account: Account) throws -> PostReply {
         var post = try post(postID, for: account)
-        guard post.state != .hidden else { throw TenancyRefusal.conflict("a hidden post takes no replies") }
+        guard post.state != .hidden else {
+            throw TenancyRefusal.conflict(.wrongState, "a hidden post takes no replies")
+        }
         guard post.replyCount < Post.replyCountMax else {
             throw TenancyRefusal.conflict(
-                "the post has \(Post.replyCountMax) replies, which is the most: write a new one")
+                .limitReached, "the post has \(Post.replyCountMax) replies, which is the most: write a new one")
         }
         let reply = PostReply(
             id: id, post: post.id, body: try checked(body: body), author: account.email, createdAt: now)
@@ -47,7 +49,9 @@ extension Community<Draft> {
     /// Makes a reply the one answer of a question, or with nil leaves the question without one.
     public mutating func accept(_ replyID: String?, for postID: String, by account: Account) throws -> Post {
         var post = try post(postID, managedBy: account)
-        guard post.type == .question else { throw TenancyRefusal.conflict("only a question has an accepted answer") }
+        guard post.type == .question else {
+            throw TenancyRefusal.conflict(.wrongState, "only a question has an accepted answer")
+        }
         guard replyID != post.accepted else { return post }
         let answer = try replyID.map { try reply($0, of: post) }
         post.accepted = replyID

@@ -39,7 +39,8 @@ extension Community<Draft> {
         if others.count >= Follow.countMax {
             let gone = try others.filter { try referent(of: $0.reference, for: account) == nil }
             guard !gone.isEmpty else {
-                throw TenancyRefusal.conflict("you follow \(Follow.countMax) things, which is the most: unfollow one")
+                throw TenancyRefusal.conflict(
+                    .limitReached, "you follow \(Follow.countMax) things, which is the most: unfollow one")
             }
             for follow in gone { delete(follow) }
         }

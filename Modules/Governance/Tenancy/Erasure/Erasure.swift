@@ -113,7 +113,7 @@ extension Erasures {
     /// The topic, if the account may order an erasure of it.
     public func erasable(_ name: String, in environment: String, for account: Account) throws -> OwnedTopic {
         let topic = try rows.topics.ownedTopic(name, in: environment, for: account, as: .admin)
-        guard topic.state != .removing else { throw TenancyRefusal.conflict("topic '\(name)' is being deleted") }
+        guard topic.state != .removing else { throw TenancyRefusal.conflict(.busy, "topic '\(name)' is being deleted") }
         if try rows.regions.mirror(topic).flatMap(rows.regions.source(of:)) != nil {
             try rows.regions.requireNoMirror(topic, so: "order the erasure there: the link passes it on")
         }
@@ -131,7 +131,8 @@ extension Erasures {
     public func requireNoCopying(of topic: String, in environment: String) throws {
         let steps = try rows.retirements.list(of: topic, in: environment).map(\.step)
         guard !steps.contains(.archiving), !steps.contains(.restoring) else {
-            throw TenancyRefusal.conflict("'\(topic)' is being archived or restored: erase it when that has ended")
+            throw TenancyRefusal.conflict(
+                .busy, "'\(topic)' is being archived or restored: erase it when that has ended")
         }
     }
 

@@ -15,13 +15,15 @@ extension Lake<Draft> {
     ) throws -> LakeTable {
         let topic = try draft.topics.ownedTopic(topicName, in: environment, for: account, as: .developer)
         guard let topicID = topic.topicID, topic.state != .removing else {
-            throw TenancyRefusal.conflict("topic '\(topicName)' is being created or deleted, so it gets no table now")
+            throw TenancyRefusal.conflict(
+                .busy, "topic '\(topicName)' is being created or deleted, so it gets no table now")
         }
         let (present, name) = (try table(of: topic), try name.map { try Self.checked(name: $0, for: topic) })
         let lag = try Self.checked(lag: lagSeconds ?? present?.lagSeconds)
         while var product = try keeper(of: topic), let limit = product.tableLagSeconds, lag > limit, lagSeconds != nil {
             guard product.topics == [topicName] else {
                 throw TenancyRefusal.conflict(
+                    .wrongState,
                     "product '\(product.name)' keeps its tables within \(limit) s: raise the lag of the product first")
             }
             product.tableLagSeconds = lag
@@ -40,6 +42,7 @@ extension Lake<Draft> {
         }
         guard name ?? table.name == table.name else {
             throw TenancyRefusal.conflict(
+                .inUse,
                 "the table of '\(topicName)' is '\(table.fullName)', and readers rely on that name: to change it, "
                     + "switch the table off and on")
         }
@@ -54,6 +57,7 @@ extension Lake<Draft> {
         while var product = try keeper(of: topic) {
             guard product.topics == [topicName] else {
                 throw TenancyRefusal.conflict(
+                    .inUse,
                     "product '\(product.name)' keeps a table of each of its topics: switch its tables off, or take "
                         + "the topic out of it")
             }
@@ -80,6 +84,7 @@ extension Lake<Draft> {
                 let readers = try draft.terms.dependants(of: product, on: [loss])
                 guard !readers.isEmpty else { continue }
                 throw TenancyRefusal.conflict(
+                    .noticePeriod,
                     "the table may have rows that topic '\(topicName)' has lost, and product '\(product.name)' owes "
                         + "\(readers.text) notice of their loss: delete the table, which gives notice, and switch it on "
                         + "again. For an erasure or a repair, a platform administrator can rebuild it at once")
@@ -92,7 +97,7 @@ extension Lake<Draft> {
     public mutating func setTables(ofProduct name: String, lagSeconds: Int?, by account: Account) throws {
         var product = try draft.products.product(name, for: account, as: lagSeconds == nil ? .admin : .developer)
         guard lagSeconds == nil || product.state != .retired else {
-            throw TenancyRefusal.conflict("product '\(name)' is retired")
+            throw TenancyRefusal.conflict(.wrongState, "product '\(name)' is retired")
         }
         let former = product.tableLagSeconds
         product.tableLagSeconds = try lagSeconds.map(Self.checked(lag:))

@@ -62,7 +62,7 @@ extension Deliveries<Draft> {
                 field: "url", "has to begin with https:// or http://", validValue: "https://example.com/hooks")
         }
         guard try all(Webhook.self, where: "tenant", is: tenant).count < 10 else {
-            throw TenancyRefusal.conflict("tenant '\(tenant)' has 10 webhooks: remove one before")
+            throw TenancyRefusal.conflict(.limitReached, "tenant '\(tenant)' has 10 webhooks: remove one before")
         }
         let webhook = Webhook(
             id: id, tenant: tenant, url: url, secret: secret, format: format, createdBy: account.email, createdAt: now)

@@ -115,6 +115,7 @@ extension Patterns<Draft> {
         for plan in topics where own.isEmpty {
             guard try find(OwnedTopic.self, OwnedTopic.id(environment, plan.name)) != nil else { continue }
             throw TenancyRefusal.conflict(
+                .nameTaken,
                 "there is topic '\(plan.name)' already, and a new project takes over none: "
                     + "choose another name, or first delete the topic with its records")
         }

@@ -72,7 +72,8 @@ extension Privacy<Draft> {
             throw TenancyRefusal.invalid(field: "due", "has to lie within the next year", validValue: "")
         }
         guard try requests(.running).count + requests(.incomplete).count < Self.openCountMax else {
-            throw TenancyRefusal.conflict("\(Self.openCountMax) privacy requests are open: close some first")
+            throw TenancyRefusal.conflict(
+                .limitReached, "\(Self.openCountMax) privacy requests are open: close some first")
         }
         return request
     }
@@ -95,7 +96,8 @@ extension Privacy<Draft> {
     {
         var request = try request(id, for: account)
         guard request.state == .incomplete else {
-            throw TenancyRefusal.conflict("only an incomplete request can be repeated, and this is \(request.state)")
+            throw TenancyRefusal.conflict(
+                .wrongState, "only an incomplete request can be repeated, and this is \(request.state)")
         }
         (request.state, request.attempt, request.outcome) = (.running, request.attempt + 1, nil)
         (request.environments, request.skippedCounts, request.changedAt) = (environments, [:], now)
@@ -106,7 +108,9 @@ extension Privacy<Draft> {
     /// Gives a request up. One that runs ends with what it has by then, and the orders that it has placed go on.
     public mutating func close(_ id: String, by account: Account) throws -> PrivacyRequest {
         let request = try request(id, for: account)
-        guard request.isOpen else { throw TenancyRefusal.conflict("the request is \(request.state) already") }
+        guard request.isOpen else {
+            throw TenancyRefusal.conflict(.alreadyDone, "the request is \(request.state) already")
+        }
         return try close(request, by: account.email)
     }
 

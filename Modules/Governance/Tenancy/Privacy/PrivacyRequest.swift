@@ -114,7 +114,7 @@ public struct PrivacySubjects: Row, Hashable {
 
     public func decoded() throws -> (key: UInt128, hashes: [UInt128]) {
         guard let all = Base64.decode(numbers).flatMap({ SubjectHash.numbers(in: SharedBytes($0)) }), all.count > 1
-        else { throw TenancyRefusal.conflict("the subjects of privacy request '\(id)' are damaged") }
+        else { throw TenancyRefusal.conflict(.wrongState, "the subjects of privacy request '\(id)' are damaged") }
         return (all[0], Array(all.dropFirst()))
     }
 }

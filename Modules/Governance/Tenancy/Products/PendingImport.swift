@@ -69,7 +69,7 @@ extension Imports<Draft> {
             other.contract != new.contract
         {
             throw TenancyRefusal.conflict(
-                "\(other.createdBy) is importing another contract of \(new.product): try again in a minute")
+                .busy, "\(other.createdBy) is importing another contract of \(new.product): try again in a minute")
         }
         var new = new
         new.createdAt = now
@@ -93,7 +93,7 @@ extension Imports<Draft> {
     ///
     /// - Throws: If another attempt or another import has it.
     public mutating func renew(_ own: PendingImport) throws {
-        guard let stored = try held(own) else { throw TenancyRefusal.conflict("a later import has taken over") }
+        guard let stored = try held(own) else { throw TenancyRefusal.conflict(.busy, "a later import has taken over") }
         guard stored.nextAttemptAt < now.advanced(byMilliseconds: PendingImport.leaseMilliseconds * 3 / 4) else {
             return
         }

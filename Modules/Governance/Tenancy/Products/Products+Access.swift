@@ -21,10 +21,11 @@ extension Products<Draft> {
         guard product.state == .published || product.state == .deprecated && granted != nil else {
             let advice = try successor(of: product).map { ": ask for '\($0.name)'" } ?? ""
             throw TenancyRefusal.conflict(
+                .wrongState,
                 "product '\(name)' is \(product.state == .draft ? "not published" : product.state.rawValue)\(advice)")
         }
         guard !product.topics.isEmpty || granted != nil else {
-            throw TenancyRefusal.conflict("product '\(name)' has no topics, so there is nothing to read")
+            throw TenancyRefusal.conflict(.wrongState, "product '\(name)' has no topics, so there is nothing to read")
         }
         return try draft.requests.open(
             access, of: asker.tenant, decidedBy: product.tenant, extending: granted,
@@ -48,7 +49,7 @@ extension Products<Draft> {
     /// Grants a product. If that extends an earlier access, the application keeps its rights without a gap.
     mutating func grant(product name: String, for request: ApprovalRequest, by account: Account) throws {
         guard let access = request.access, let product = try find(Product.self, name), product.isOffered else {
-            throw TenancyRefusal.conflict("product '\(name)' was retired since the request was made")
+            throw TenancyRefusal.conflict(.outdated, "product '\(name)' was retired since the request was made")
         }
         if let earlier = try self.request(like: access, .approved) {
             draft.requests.supersede(earlier, by: access, account)

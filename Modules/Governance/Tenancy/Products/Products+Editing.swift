@@ -36,7 +36,8 @@ extension Products<Draft> {
             createdBy: account.email, createdAt: now)
         if let namesake = try find(Product.self, product.id) {
             guard namesake.state == .retired else { throw TenancyRefusal.alreadyExists("product", name: product.name) }
-            throw TenancyRefusal.conflict("product '\(product.name)' is retired, and keeps its name: choose another")
+            throw TenancyRefusal.conflict(
+                .nameTaken, "product '\(product.name)' is retired, and keeps its name: choose another")
         }
         return try apply(edit, to: product, by: account)
     }
@@ -44,7 +45,7 @@ extension Products<Draft> {
     /// Changes a product. Its readers get the topics that it gains, and lose those that it loses.
     public mutating func update(_ name: String, _ edit: ProductEdit, by account: Account) throws -> Product {
         let old = try product(name, for: account, as: .developer)
-        guard old.state != .retired else { throw TenancyRefusal.conflict("product '\(name)' is retired") }
+        guard old.state != .retired else { throw TenancyRefusal.conflict(.wrongState, "product '\(name)' is retired") }
         let product = try apply(edit, to: old, by: account)
         if product.topics != old.topics {
             try alignGrants(of: product)
@@ -57,7 +58,8 @@ extension Products<Draft> {
     public mutating func delete(_ name: String, by account: Account) throws {
         let product = try product(name, for: account, as: .developer)
         guard product.state == .draft else {
-            throw TenancyRefusal.conflict("product '\(name)' is \(product.state.rawValue): only a draft can be deleted")
+            throw TenancyRefusal.conflict(
+                .wrongState, "product '\(name)' is \(product.state.rawValue): only a draft can be deleted")
         }
         try forget(product)
     }
@@ -85,7 +87,8 @@ extension Products<Draft> {
         if let owner = edit.owner { try handOver(&product, to: Account.id(of: owner), by: account) }
         if let environment = edit.environment, environment != old.environment {
             guard old.state == .draft else {
-                throw TenancyRefusal.conflict("product '\(old.name)' was published in '\(old.environment)'")
+                throw TenancyRefusal.conflict(
+                    .wrongState, "product '\(old.name)' was published in '\(old.environment)'")
             }
             product.environment = environment
         }

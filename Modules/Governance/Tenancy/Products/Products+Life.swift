@@ -45,13 +45,15 @@ extension Products<Draft> {
         var product = try product(seen.name, for: account, as: .developer)
         switch product.state {
         case .published: return product
-        case .retired: throw TenancyRefusal.conflict("product '\(product.name)' is retired")
+        case .retired: throw TenancyRefusal.conflict(.wrongState, "product '\(product.name)' is retired")
         case .deprecated:
             try requireAnswering(for: product, account)
             try tellReaders(ofContinued: product)
             (product.deprecatedAt, product.endsAt, product.successor) = (nil, nil, nil)
         case .draft:
-            guard product == seen else { throw TenancyRefusal.conflict("the product was changed meanwhile: try again") }
+            guard product == seen else {
+                throw TenancyRefusal.conflict(.busy, "the product was changed meanwhile: try again")
+            }
             try checkGate(for: product, lacking: gaps)
             product.publishedAt = now
         }
@@ -144,7 +146,8 @@ extension Products<Draft> {
         let product = try product(name, for: account)
         try requireAnswering(for: product, account)
         guard product.isOffered else {
-            throw TenancyRefusal.conflict("product '\(name)' is \(product.state == .draft ? "a draft" : "retired")")
+            throw TenancyRefusal.conflict(
+                .wrongState, "product '\(name)' is \(product.state == .draft ? "a draft" : "retired")")
         }
         return product
     }

@@ -151,6 +151,7 @@ extension Protections<Draft> {
             try Set(losses(from: old, to: new)).isSubset(of: weakening.losses)
         else {
             throw TenancyRefusal.conflict(
+                .outdated,
                 "topic '\(old.name)' has changed since the request was made, and would lose more than that says: "
                     + "reject the request, and ask again")
         }

@@ -117,7 +117,8 @@ extension Regions<Draft> {
             sourceEnvironment: environment, topic: name, topicID: topic.topicID, request: id)
         try check(copy)
         if let waiting = try openRequests(forCopiesOf: topic).first(where: { $0.copy?.id == copy.id }) {
-            throw TenancyRefusal.conflict("request \(waiting.id) for a copy in \(route.place) waits for a decision")
+            throw TenancyRefusal.conflict(
+                .alreadyDone, "request \(waiting.id) for a copy in \(route.place) waits for a decision")
         }
         return try draft.requests.submit(
             ApprovalRequest(
@@ -131,9 +132,10 @@ extension Regions<Draft> {
     func check(_ copy: RegionCopy) throws {
         guard let topic = try find(OwnedTopic.self, OwnedTopic.id(copy.sourceEnvironment, copy.topic)),
             copy.concerns(topic), topic.state != .removing, try !draft.retirements.isRetiring(topic)
-        else { throw TenancyRefusal.conflict("topic '\(copy.topic)' is being retired, or was deleted") }
+        else { throw TenancyRefusal.conflict(.wrongState, "topic '\(copy.topic)' is being retired, or was deleted") }
         guard !topic.tenant.isEmpty else {
-            throw TenancyRefusal.conflict("topic '\(topic.name)' has no owner that could decide, and pay for the copy")
+            throw TenancyRefusal.conflict(
+                .wrongState, "topic '\(topic.name)' has no owner that could decide, and pay for the copy")
         }
         try requireNoMirror(topic, so: "ask for a copy of that")
         let place = copy.route.place
@@ -142,6 +144,7 @@ extension Regions<Draft> {
             try find(Tenant.self, claimant) != nil
         {
             throw TenancyRefusal.conflict(
+                .nameTaken,
                 "the copy in \(place) would be named '\(copy.mirror)', under the prefix of tenant '\(claimant)', "
                     + "whose applications could read its masked fields")
         }
@@ -151,13 +154,13 @@ extension Regions<Draft> {
             throw TenancyRefusal.invalid(field: "region", "is not allowed: \(breach)", validValue: "")
         }
         if let earlier = try find(RegionCopy.self, copy.id), earlier.state == .removing {
-            throw TenancyRefusal.conflict("the earlier copy in \(place) is being ended: ask again in a moment")
+            throw TenancyRefusal.conflict(.busy, "the earlier copy in \(place) is being ended: ask again in a moment")
         }
         guard try !mirrors(of: topic).contains(where: { $0.environment == copy.environment }),
             try !copies(of: topic).contains(where: { $0.environment == copy.environment })
-        else { throw TenancyRefusal.conflict("topic '\(topic.name)' has a copy in \(place) already") }
+        else { throw TenancyRefusal.conflict(.alreadyDone, "topic '\(topic.name)' has a copy in \(place) already") }
         guard try find(OwnedTopic.self, copy.id) == nil, try find(RegionCopy.self, copy.id) == nil else {
-            throw TenancyRefusal.conflict("\(place) has another topic named '\(copy.mirror)'")
+            throw TenancyRefusal.conflict(.nameTaken, "\(place) has another topic named '\(copy.mirror)'")
         }
     }
 

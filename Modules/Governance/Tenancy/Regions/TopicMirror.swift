@@ -74,7 +74,8 @@ extension Regions {
     /// - Parameter consequence: Completes the refusal, after "so".
     public func requireNoMirror(_ topic: OwnedTopic, so consequence: String) throws {
         guard let mirror = try mirror(topic) else { return }
-        throw TenancyRefusal.conflict("topic '\(topic.name)' is a mirror of \(mirror.origin), so \(consequence)")
+        throw TenancyRefusal.conflict(
+            .wrongState, "topic '\(topic.name)' is a mirror of \(mirror.origin), so \(consequence)")
     }
 
     /// Refuses what the link, or the job that follows the source's entry, would undo.

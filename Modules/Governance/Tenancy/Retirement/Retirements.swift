@@ -22,15 +22,16 @@ extension Retirements<Draft> {
         try draft.regions.requireNoMirror(topic, so: "it cannot be retired by itself")
         guard try draft.lake.table(of: topic) == nil else {
             throw TenancyRefusal.conflict(
-                "topic '\(name)' has a table, whose history no archive keeps: switch the table off first")
+                .inUse, "topic '\(name)' has a table, whose history no archive keeps: switch the table off first")
         }
         try schedule.check()
         try draft.terms.requireNotice(seconds: schedule.askedSeconds + schedule.readOnlySeconds, ofRetiring: topic)
-        guard topic.state == .ready else { throw TenancyRefusal.conflict("topic '\(name)' is being changed") }
+        guard topic.state == .ready else { throw TenancyRefusal.conflict(.busy, "topic '\(name)' is being changed") }
         // Rules that an earlier retirement has yet to remove would pass for the operator's, and stay for ever.
         for earlier in try list(of: name, in: environment) {
             guard earlier.state == .ready, [.deleted, .restored, .kept].contains(earlier.step) else {
-                throw TenancyRefusal.conflict("a retirement of topic '\(name)' is under way: \(earlier.step.rawValue)")
+                throw TenancyRefusal.conflict(
+                    .alreadyDone, "a retirement of topic '\(name)' is under way: \(earlier.step.rawValue)")
             }
         }
         let retirement = Retirement(
@@ -47,7 +48,7 @@ extension Retirements<Draft> {
     ) throws -> Retirement {
         let retirement = try watchedRetirement(of: topic, in: environment, for: account)
         guard retirement.step != .archiving else {
-            throw TenancyRefusal.conflict("topic '\(topic)' is deleted as soon as its archive is complete")
+            throw TenancyRefusal.conflict(.busy, "topic '\(topic)' is deleted as soon as its archive is complete")
         }
         try draft.terms.admit(advancing: retirement, reason: reason, by: account)
         return try advance(retirement)
@@ -81,7 +82,9 @@ extension Retirements<Draft> {
             var retirement = try retirement(
                 of: topic, in: environment, at: [.deleted, .restored], for: account, as: .admin)
         else { throw Self.noArchive(of: topic) }
-        guard retirement.state == .ready else { throw TenancyRefusal.conflict("topic '\(topic)' is being changed") }
+        guard retirement.state == .ready else {
+            throw TenancyRefusal.conflict(.busy, "topic '\(topic)' is being changed")
+        }
         retirement.ask(for: .removing)
         put(retirement)
         return retirement
@@ -90,12 +93,12 @@ extension Retirements<Draft> {
     private func watchedRetirement(of topic: String, in environment: String, for account: Account) throws -> Retirement
     {
         let found = try retirement(of: topic, in: environment, at: Retirement.Step.watched, for: account, as: .admin)
-        guard let found else { throw TenancyRefusal.conflict("topic '\(topic)' is not being retired") }
+        guard let found else { throw TenancyRefusal.conflict(.wrongState, "topic '\(topic)' is not being retired") }
         return found
     }
 
     private static func noArchive(of topic: String) -> TenancyRefusal {
-        .conflict("there is no archive of a deleted topic '\(topic)'")
+        .conflict(.wrongState, "there is no archive of a deleted topic '\(topic)'")
     }
 }
 

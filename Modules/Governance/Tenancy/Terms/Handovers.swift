@@ -17,7 +17,9 @@ extension Products<Draft> {
         try draft.tenant(tenant, for: account, as: .admin)
         var product = try product(name, for: account)
         guard product.tenant != tenant else { return product }
-        guard product.state != .retired else { throw TenancyRefusal.conflict("product '\(name)' is retired") }
+        guard product.state != .retired else {
+            throw TenancyRefusal.conflict(.wrongState, "product '\(name)' is retired")
+        }
         try draft.terms.requireNoRestriction(in: name)
         let (former, topics) = (product.tenant, try topics(of: product))
         try pass(&product, to: tenant)
@@ -117,6 +119,7 @@ extension ProductTerms {
         for change in try pending(for: product) {
             guard case .restrict(let id, _) = change.action, id == request ?? id else { continue }
             throw TenancyRefusal.conflict(
+                .noticePeriod,
                 "the move would undo a pending change of \(product). \(change.losses(of: product).text) "
                     + "\(change.schedule) Wait for that, make it now with 'myelin product announce \(product) "
                     + "\(change.id) --now --reason REASON', or run 'myelin product withdraw \(product) \(change.id)'")
@@ -156,13 +159,16 @@ extension Applications<Draft> {
     ) throws -> ClientApplication {
         try account.checkIsPlatformAdmin()
         let old = try application(user, in: environment, for: account, as: .admin)
-        guard old.state != .removing else { throw TenancyRefusal.conflict("application '\(user)' is being deleted") }
+        guard old.state != .removing else {
+            throw TenancyRefusal.conflict(.busy, "application '\(user)' is being deleted")
+        }
         guard old.tenant != tenant else { return old }
         // An earlier move may have made the group: of this application, or of another that shares it.
         let copied = try all(ClientApplication.self, where: "tenant", is: tenant)
             .filter { $0.environment == environment }.flatMap { $0.copiedGroups ?? [] }
         if let group = groups.filter({ $0.value && !copied.contains($0.key) }).keys.min() {
             throw TenancyRefusal.conflict(
+                .nameTaken,
                 "team \(tenant) has a group '\(old.name(ofGroup: group, at: tenant) ?? group)' already, so the "
                     + "offsets of '\(group)' cannot go there: delete one of the two with 'myelin group delete'")
         }
@@ -200,6 +206,7 @@ extension Applications<Draft> {
             (access.application, access.request, access.state) = (new.user, "\(id)-\(index)", .requested)
             if access.isMasked, let obstacle = try draft.grants.obstacle(toMasking: access) {
                 throw TenancyRefusal.conflict(
+                    .protected,
                     "\(new.user) cannot have the masked access of \(user) to \(access.target): \(obstacle). Ask team "
                         + "\(wish.decider) to revoke it or to grant it in full, and move the application then")
             }
@@ -245,6 +252,7 @@ extension UseCases<Draft> {
                 })
             else { return moved.first?.user }
             throw TenancyRefusal.conflict(
+                .inUse,
                 "use case '\(name)' has the application '\(user)': move that first, or take it out of the use case")
         }
         useCase.tenant = tenant

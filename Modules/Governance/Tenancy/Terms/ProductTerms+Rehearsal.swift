@@ -126,6 +126,7 @@ extension ProductTerms<Draft> {
                 return nil
             }
             throw TenancyRefusal.conflict(
+                .busy,
                 "topic '\(promise.topic)' is being changed, so the terms of '\(terms.id)' are not known yet: try again")
         }
         guard promised != promise.value else { return nil }

@@ -176,6 +176,7 @@ extension ProductTerms<Draft> {
             guard cutAt < end, !readers.isEmpty else { continue }
             guard !reason.isEmpty else {
                 throw TenancyRefusal.conflict(
+                    .noticePeriod,
                     "the readers of \(product.name) have their notice period until \(end.minuteText). This concerns "
                         + "\(readers.text). To cut it short, give a reason: in the topic's settings, or with --reason")
             }

@@ -40,6 +40,7 @@ extension UseCases<Draft> {
         var useCase = try useCase(name, judgedBy: account)
         guard useCase.value == value else {
             throw TenancyRefusal.conflict(
+                .outdated,
                 useCase.value == nil
                     ? "use case '\(name)' states no value"
                     : "use case '\(name)' states another value; look at it again")

@@ -122,7 +122,7 @@ extension Problem {
         case .forbidden(let needed): self.init(.forbidden, "this needs \(needed)")
         case .invalid(let field, let message, let validValue):
             self.init(field: field, message, validValue: validValue)
-        case .conflict(let message): self.init(.conflict, message)
+        case .conflict(let code, let message): self.init(.conflict, code: ProblemCode(code), message)
         }
     }
 

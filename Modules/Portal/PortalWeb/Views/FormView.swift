@@ -161,7 +161,7 @@ extension FormView {
         case .alreadyExists(let what, let name): note("the \(what) \(name) exists already", at: subject)
         case .notFound(let what, let name): note("there is no \(what) \(name)", at: "")
         case .forbidden(let needed): note("this needs \(needed)", at: "")
-        case .conflict(let message): note(message, at: "")
+        case .conflict(_, let message): note(message, at: "")
         }
     }
 }

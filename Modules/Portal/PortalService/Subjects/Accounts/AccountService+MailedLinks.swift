@@ -60,7 +60,8 @@ extension AccountService {
     /// Counts a mail against the limits of its sender and its recipient, whether the recipient has an account or not.
     private func allowMail(_ target: LinkTarget, to email: String, from sender: String) throws {
         guard messenger.sendsMail else {
-            throw TenancyRefusal.conflict("this portal sends no mail: an administrator can make a link and pass it on")
+            throw TenancyRefusal.conflict(
+                .notConfigured, "this portal sends no mail: an administrator can make a link and pass it on")
         }
         try countMail(causedBy: sender)
         try state.linkMailing.recipients.use("\(target) \(email)", at: clock.instant)
@@ -73,7 +74,7 @@ extension AccountService {
         do {
             try await messenger.mail(to: link.email, subject: subject, text: "\(lead)\n\n\(url)\n\n\(remark)\n")
         } catch let error where !(error is CancellationError) {
-            throw TenancyRefusal.conflict("the mail to \(link.email) could not be sent: \(error)")
+            throw TenancyRefusal.conflict(.upstreamRefused, "the mail to \(link.email) could not be sent: \(error)")
         }
     }
 }

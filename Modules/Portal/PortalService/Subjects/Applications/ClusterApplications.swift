@@ -20,7 +20,7 @@ struct ClusterApplications: ClusterPart {
         } catch {
             guard !error.isRetryable, error.code != .deadlineExceeded else { throw error }
             // The cluster's upgrade is not finalized, or an operator has given the user a second key.
-            throw TenancyRefusal.conflict("cluster '\(cluster.name)' refuses a second key: \(error)")
+            throw TenancyRefusal.conflict(.upstreamRefused, "cluster '\(cluster.name)' refuses a second key: \(error)")
         }
     }
 

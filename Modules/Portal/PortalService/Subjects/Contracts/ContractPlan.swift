@@ -111,7 +111,7 @@ extension ContractRefusal {
         } catch TenancyRefusal.invalid(let field, let rule, let validValue) {
             let example = validValue.isEmpty ? "" : " (valid: \(validValue))"
             throw ContractRefusal("\(subject): '\(field)' \(rule)\(example)", at: line)
-        } catch TenancyRefusal.conflict(let message) {
+        } catch TenancyRefusal.conflict(_, let message) {
             throw ContractRefusal("\(subject): \(message)", at: line)
         }
     }

@@ -80,7 +80,7 @@ extension ContractPlanner {
         }
         try await requireWritable(subject.part, of: topic, takesVersion: true)
         guard subject.numbers.last != .max else {
-            throw TenancyRefusal.conflict("subject '\(subject.name)' has no version number left")
+            throw TenancyRefusal.conflict(.limitReached, "subject '\(subject.name)' has no version number left")
         }
         if !topic.isNew {
             let check = try await schemaService.check(
@@ -89,7 +89,7 @@ extension ContractPlanner {
             if let objection = check.objection, objection.version != nil {
                 let reason = objection.reasons.first.map { ": \($0.message)" } ?? ""
                 throw TenancyRefusal.conflict(
-                    "it is not \(check.level.rawValue) compatible with the present one\(reason)")
+                    .incompatibleSchema, "it is not \(check.level.rawValue) compatible with the present one\(reason)")
             }
             for (breakage, role) in [(check.readers, "readers"), (check.writers, "writers")] {
                 guard let reason = breakage?.reasons.first else { continue }
@@ -99,12 +99,13 @@ extension ContractPlanner {
         // The registry holds a new schema to more rules than a stored one.
         let verdict = try await client.check(definition, in: subject.name)
         guard verdict.isCompatible else {
-            throw TenancyRefusal.conflict("the registry does not take it: \(verdict.messages.first ?? "")")
+            throw TenancyRefusal.conflict(
+                .upstreamRefused, "the registry does not take it: \(verdict.messages.first ?? "")")
         }
         let protection = topic.row.protection
         let review = try await SchemaReview.of(
             definition, after: subject.recent.first, under: protection, in: environment)
-        if let objection = review.objection { throw TenancyRefusal.conflict(objection) }
+        if let objection = review.objection { throw TenancyRefusal.conflict(.protected, objection) }
         if let raise = review.consequence(for: protection) { plan.notes.append("About the \(what): \(raise).") }
         if let edit = topic.row.edit(raisingTo: review.marked) {
             (topic.implied.classification, topic.implied.maskedFields) = (edit.classification, edit.maskedFields)
@@ -129,7 +130,8 @@ extension ContractPlanner {
             topic.implied.settings.merge(depth.settings(for: part)) { $1 }
             let settings = try await topic.isNew ? [:] : environment.topics.describe(name, readers: false).settings
             guard SchemaValidation(of: part, in: settings.merging(topic.implied.settings) { $1 }) == depth else {
-                throw TenancyRefusal.conflict("its 'validation' cannot differ in depth from that of the values")
+                throw TenancyRefusal.conflict(
+                    .wrongState, "its 'validation' cannot differ in depth from that of the values")
             }
             rules.validation = depth
             topic.terms.schemas[part]?.validation = depth.rawValue
@@ -149,17 +151,18 @@ extension ContractPlanner {
     private func requireWritable(_ part: RecordPart, of topic: PlannedTopic, takesVersion: Bool) async throws {
         let subject = part.subject(of: topic.terms.name)
         if let alias = try await client.config(of: subject).alias, !alias.isEmpty {
-            throw TenancyRefusal.conflict("subject '\(subject)' is an alias of '\(alias)': change the schema there")
+            throw TenancyRefusal.conflict(
+                .wrongState, "subject '\(subject)' is an alias of '\(alias)': change the schema there")
         }
         let mode = try await client.mode(of: subject)
         guard mode == .readWrite || !takesVersion && !mode.isReadOnly else {
-            throw TenancyRefusal.conflict("subject '\(subject)' is in the mode \(mode.rawValue)")
+            throw TenancyRefusal.conflict(.wrongState, "subject '\(subject)' is in the mode \(mode.rawValue)")
         }
         guard takesVersion else { return }
         let links = try JSONFields.elements(
             of: await client.call("GET", ["associations", "subjects", subject.rawValue]))
         if try links.contains(where: { try Association(resource: $0, link: $0).isFrozen }) {
-            throw TenancyRefusal.conflict("subject '\(subject)' is frozen")
+            throw TenancyRefusal.conflict(.wrongState, "subject '\(subject)' is frozen")
         }
     }
 }

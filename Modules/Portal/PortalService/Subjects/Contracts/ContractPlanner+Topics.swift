@@ -64,7 +64,7 @@ extension ContractPlanner {
         if let objectives = changes.objectives { (terms.completeness, terms.freshness) = objectives }
         let row = try await rehearse { [id = OwnedTopic.id(environment.name, name)] in try $0.find(OwnedTopic.self, id)
         }
-        guard let row else { throw TenancyRefusal.conflict("it is being changed: try again") }
+        guard let row else { throw TenancyRefusal.conflict(.busy, "it is being changed: try again") }
         var planned = PlannedTopic(terms: terms, row: row, isNew: present == nil, isUndoable: isUndoable)
         // Keys are validated to the depth of values, so values come first.
         for part in [RecordPart.value, .key] {
@@ -115,8 +115,10 @@ extension ContractPlanner {
         try await context.provisioner.lookAgain(at: name, in: environment)
         let id = OwnedTopic.id(environment.name, name)
         guard let topic = try await context.store.read({ try $0.find(OwnedTopic.self, id) }) else { return nil }
-        guard topic.tenant == plan.tenant else { throw TenancyRefusal.conflict("it does not belong to \(plan.tenant)") }
-        guard topic.state == .ready else { throw TenancyRefusal.conflict("it is being changed: try again") }
+        guard topic.tenant == plan.tenant else {
+            throw TenancyRefusal.conflict(.wrongState, "it does not belong to \(plan.tenant)")
+        }
+        guard topic.state == .ready else { throw TenancyRefusal.conflict(.busy, "it is being changed: try again") }
         return try await registry.terms(of: topic)
     }
 
@@ -137,7 +139,8 @@ extension ContractPlanner {
         }
         guard let violation = violations.first else { return }
         guard violation.isNegotiable else { throw violation.refusal }
-        throw TenancyRefusal.conflict("\(violation.message). For an exception, ask for the topic by itself first")
+        throw TenancyRefusal.conflict(
+            .wrongState, "\(violation.message). For an exception, ask for the topic by itself first")
     }
 
     /// Asks whether the cluster and the tenant's quota have room for all new partitions together.

@@ -52,7 +52,7 @@ struct ContractRun: SubjectService {
         switch action {
         case .createTopic(let topic):
             guard case .created = try await topicService.create(topic, of: plan.tenant, in: environment, by: account)
-            else { throw TenancyRefusal.conflict("it waits for an exception from a policy") }
+            else { throw TenancyRefusal.conflict(.wrongState, "it waits for an exception from a policy") }
         case .editTopic(let name, let edit):
             _ = try await topicService.update(name, in: environment, edit, by: account)
         case .register(let definition, let part, let topic):

@@ -81,7 +81,8 @@ extension ContractService {
             let plan = try await planImport(
                 of: pending.contract, into: pending.tenant, in: pending.environment, by: account)
             if let sentence = pending.firstUnaccepted(of: plan.commitments) {
-                throw TenancyRefusal.conflict("after a change that was made meanwhile, its plan says “\(sentence)”")
+                throw TenancyRefusal.conflict(
+                    .outdated, "after a change that was made meanwhile, its plan says “\(sentence)”")
             }
             return plan
         }

@@ -53,7 +53,8 @@ extension VisibleRegistry {
         do {
             live = try await environment.topics.describe(topic.name, readers: false)
         } catch let error as RPCError where error.code == .notFound {
-            throw TenancyRefusal.conflict("the cluster '\(topic.environment)' has no topic '\(topic.name)' now")
+            throw TenancyRefusal.conflict(
+                .outdated, "the cluster '\(topic.environment)' has no topic '\(topic.name)' now")
         }
         var terms = TopicContract(name: topic.name)
         (terms.description, terms.classification) = (topic.description, topic.classification)

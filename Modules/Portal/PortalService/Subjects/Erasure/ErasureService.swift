@@ -64,6 +64,7 @@ package struct ErasureService: SubjectService {
             let covered = try await start(wish, id: "", in: environment, validateOnly: true, by: account).topics
             guard archives.allSatisfy(covered.contains) else {
                 throw TenancyRefusal.conflict(
+                    .protected,
                     "a retirement has left an archive of '\(wish.topic)', which cluster '\(environment.name)' does not "
                         + "know as a copy of it: delete the archive first")
             }
@@ -86,8 +87,9 @@ package struct ErasureService: SubjectService {
             switch error.code {
             case .invalidRequest where error.message.contains("reference"):
                 throw TenancyRefusal.invalid(field: "reference", reason, validValue: "")
-            case .invalidRequest, .refused: throw TenancyRefusal.conflict(reason)
-            case .notSupported: throw TenancyRefusal.conflict("cluster '\(environment.name)' cannot erase: \(reason)")
+            case .invalidRequest, .refused: throw TenancyRefusal.conflict(.upstreamRefused, reason)
+            case .notSupported:
+                throw TenancyRefusal.conflict(.notConfigured, "cluster '\(environment.name)' cannot erase: \(reason)")
             default: throw error
             }
         }

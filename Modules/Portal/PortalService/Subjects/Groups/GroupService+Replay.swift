@@ -109,7 +109,7 @@ extension ClusterGroups {
         do {
             return try await change(admin)
         } catch let error as RPCError where error.reason == "NON_EMPTY_GROUP" {
-            throw TenancyRefusal.conflict("the consumer group '\(group)' has members: stop its consumers first")
+            throw TenancyRefusal.conflict(.inUse, "the consumer group '\(group)' has members: stop its consumers first")
         } catch let error as RPCError where error.code == .notFound {
             throw TenancyRefusal.notFound("consumer group", name: group)
         }

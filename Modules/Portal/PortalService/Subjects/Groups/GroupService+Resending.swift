@@ -83,13 +83,15 @@ extension GroupService {
     /// Why the account may not send dead letters of `source` to the topic `name`; nil if it may.
     func refusal(toResendFrom source: OwnedTopic, to name: String, for account: Account) async throws -> TenancyRefusal?
     {
-        guard name != source.name else { return .conflict("the letter names its own topic as the original one") }
+        guard name != source.name else {
+            return .conflict(.wrongState, "the letter names its own topic as the original one")
+        }
         do {
             let origin = try await store.read { rows in
                 _ = try rows.topics.ownedTopic(source.name, in: source.environment, for: account, as: .developer)
                 return try rows.find(OwnedTopic.self, OwnedTopic.id(source.environment, name))
             }
-            guard let origin else { return .conflict("its original topic '\(name)' does not exist") }
+            guard let origin else { return .conflict(.wrongState, "its original topic '\(name)' does not exist") }
             try await recordService.requireSender(to: origin, account)
             return nil
         } catch let refusal as TenancyRefusal {
@@ -119,6 +121,7 @@ extension GroupService {
             let (record, _) = letters.first(where: { $0.record.timestamp <= horizon })
         {
             throw TenancyRefusal.conflict(
+                .protected,
                 "letter \(record.place.partition):\(record.place.offset) is older than the erasures that the cluster "
                     + "lists, so it could bring an erased person back. Finish the cluster's upgrade")
         }
@@ -130,6 +133,7 @@ extension GroupService {
             else { continue }
             let (shortfall, remedy) = Self.shortfall(of: order, in: name, from: letter.topic)
             throw TenancyRefusal.conflict(
+                .protected,
                 "letter \(record.place.partition):\(record.place.offset) is older than erasure \(order.id) of "
                     + "'\(letter.topic)', which \(shortfall), so it could bring an erased person back. \(remedy)")
         }
@@ -189,9 +193,10 @@ extension GroupService {
 extension DeadLetter? {
     /// Why nobody can send a record of a dead-letter topic again.
     func obstacleToResending(hasValue: Bool) -> TenancyRefusal? {
-        guard let self else { return .conflict("no header names its original topic") }
+        guard let self else { return .conflict(.wrongState, "no header names its original topic") }
         // Brokers copy key and value only if the share group asks for it. An empty record would delete a key.
-        return self.convention == .share && !hasValue ? .conflict("the letter has no copy of the record") : nil
+        return self.convention == .share && !hasValue
+            ? .conflict(.wrongState, "the letter has no copy of the record") : nil
     }
 }
 

@@ -97,6 +97,7 @@ extension LakeService {
         }
         guard case let count = lost.reduce(0, { $0 + $1.recordCount }), count > 0 else { return }
         throw TenancyRefusal.conflict(
+            .needsConfirmation,
             "this deletes \(count) row\(count == 1 ? "" : "s") of \(lost.map(\.topic).joined(separator: ", ")). A new table gets only the "
                 + "records that its topic still has. To continue, add confirm=true to the query")
     }
@@ -104,7 +105,7 @@ extension LakeService {
     private func requireRoom(for topics: [OwnedTopic]) throws {
         let region = try requireAccess().region
         guard let obstacle = topics.compactMap({ $0.obstacle(toLakeIn: region) }).first else { return }
-        throw TenancyRefusal.conflict("its residency allows no table: \(obstacle)")
+        throw TenancyRefusal.conflict(.protected, "its residency allows no table: \(obstacle)")
     }
 }
 

@@ -50,6 +50,7 @@ package struct LakeService: SubjectService {
     package func requireAccess() throws -> LakeAccess {
         guard let access else {
             throw TenancyRefusal.conflict(
+                .notConfigured,
                 "this platform has no tables: an operator has to set myelin.lake.url, and run myelin-lake")
         }
         return access
@@ -81,11 +82,11 @@ package struct LakeService: SubjectService {
                 throw TenancyRefusal.forbidden(needs: "access to topic '\(entry.topic.name)'")
             }
             if let reason = try rows.lake.reasonToWithhold(entry, inRegion: region) {
-                throw TenancyRefusal.conflict("table '\(entry.table.fullName)' is withheld: \(reason)")
+                throw TenancyRefusal.conflict(.withheld, "table '\(entry.table.fullName)' is withheld: \(reason)")
             }
             guard entry.head.metadataFile != nil else {
                 let cause = entry.head.reason.map { ": \($0)" } ?? ""
-                throw TenancyRefusal.conflict("table '\(entry.table.fullName)' has no commit yet\(cause)")
+                throw TenancyRefusal.conflict(.busy, "table '\(entry.table.fullName)' has no commit yet\(cause)")
             }
             return entry
         }

@@ -48,7 +48,7 @@ struct MonthCloser: Sendable {
         let warnings = flaws.map { $1.warning(about: $0) }
         do {
             try await close(month, warnings: warnings)
-        } catch TenancyRefusal.conflict(let reason) {
+        } catch TenancyRefusal.conflict(_, let reason) {
             throw Delay(month: month, reason: reason)
         }
     }

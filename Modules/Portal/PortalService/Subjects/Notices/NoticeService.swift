@@ -40,8 +40,10 @@ package struct NoticeService: SubjectService {
     /// - Returns: Why it failed; nil if the mail server took it.
     package func testMail(for account: Account) async throws -> String? {
         let status = try await mailStatus(of: account)
-        guard status.hasServer else { throw TenancyRefusal.conflict("\(Undeliverable.noMailServer)") }
-        guard status.isProved else { throw TenancyRefusal.conflict("the address gets mail only once it is confirmed") }
+        guard status.hasServer else { throw TenancyRefusal.conflict(.wrongState, "\(Undeliverable.noMailServer)") }
+        guard status.isProved else {
+            throw TenancyRefusal.conflict(.wrongState, "the address gets mail only once it is confirmed")
+        }
         try messenger.tests.use(account.email, at: clock.instant)
         var trouble: String?
         do {

@@ -77,7 +77,8 @@ extension PatternService {
         for topic in parts.topics { try await provisioner.settle(topic) }
         let refusals = try await provisioner.declareCopies(of: [project], in: environment)
         if let (topic, reason) = refusals.min(by: <) {
-            throw TenancyRefusal.conflict("topic '\(topic)' cannot inherit the protection of its origin: \(reason)")
+            throw TenancyRefusal.conflict(
+                .protected, "topic '\(topic)' cannot inherit the protection of its origin: \(reason)")
         }
         for schema in plan.schemas {
             _ = try await schemaService.register(
@@ -103,7 +104,8 @@ extension PatternService {
             guard try await !environment.schemas.registry.versionNumbers(of: subject).isEmpty else { return true }
             guard isTopicNew else { return false }
             guard try await environment.schemas.registry.check(schema.definition, in: subject).isCompatible else {
-                throw TenancyRefusal.conflict("subject '\(subject)' has a schema already, which \(schema.path) breaks")
+                throw TenancyRefusal.conflict(
+                    .incompatibleSchema, "subject '\(subject)' has a schema already, which \(schema.path) breaks")
             }
             return true
         }

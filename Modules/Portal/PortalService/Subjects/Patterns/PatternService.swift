@@ -87,13 +87,14 @@ extension StoredRows {
 
     fileprivate func requireRoom(forPattern name: String) throws {
         guard try patterns().count(where: { !$0.isBuiltIn && $0.name != name }) >= Pattern.countMax else { return }
-        throw TenancyRefusal.conflict("\(Pattern.countMax) patterns have been added: remove one of them first")
+        throw TenancyRefusal.conflict(
+            .limitReached, "\(Pattern.countMax) patterns have been added: remove one of them first")
     }
 }
 
 extension Draft {
     fileprivate func requireChangeable(pattern name: String) throws {
         guard BuiltInPatterns.named(name) != nil, try find(Pattern.self, name) == nil else { return }
-        throw TenancyRefusal.conflict("pattern '\(name)' comes with Myelin: add a copy under another name")
+        throw TenancyRefusal.conflict(.wrongState, "pattern '\(name)' comes with Myelin: add a copy under another name")
     }
 }

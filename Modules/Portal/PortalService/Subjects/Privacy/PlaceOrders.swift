@@ -47,7 +47,7 @@ struct PlaceOrders: SubjectService {
             seen = Erasure(order, in: cluster.name)
             seen?.createdBy = request.createdBy
             (place.order, place.trouble) = (id, nil)
-        } catch TenancyRefusal.conflict(let reason) {
+        } catch TenancyRefusal.conflict(_, let reason) {
             place.trouble = reason
         } catch let error as RPCError where error.code == .notFound {
             place.end(at: clock.now, because: .deleted)

@@ -24,7 +24,7 @@ package struct PrivacyExport: SubjectService {
         var current: (place: PrivacyPlace, reader: PlaceReader)?
         for id in ids {
             guard let finds = try await store.read({ try $0.find(PrivacyFinds.self, id) }) else {
-                throw TenancyRefusal.conflict("the time of the export has ended")
+                throw TenancyRefusal.conflict(.outdated, "the time of the export has ended")
             }
             guard finds.attempt == request.attempt else { continue }
             if let place = try await store.read({ try $0.find(PrivacyPlace.self, finds.place) }),
@@ -43,7 +43,7 @@ package struct PrivacyExport: SubjectService {
     private func open(_ id: String) async throws -> (PrivacyPlace, PlaceReader) {
         guard let place = try await store.read({ try $0.find(PrivacyPlace.self, id) }),
             place.attempt == request.attempt
-        else { throw TenancyRefusal.conflict("the request was repeated") }
+        else { throw TenancyRefusal.conflict(.outdated, "the request was repeated") }
         let cluster = try environment(place.environment)
         return (place, try await PlaceReader(place, subjects, showsHits: true, in: cluster, store))
     }

@@ -111,7 +111,7 @@ package struct PrivacyService: SubjectService {
         try await store.read { rows in
             let request = try rows.privacy.request(id, for: account)
             guard let outcome = request.outcome else {
-                throw TenancyRefusal.conflict("privacy request '\(id)' has no report yet: it is running")
+                throw TenancyRefusal.conflict(.busy, "privacy request '\(id)' has no report yet: it is running")
             }
             let parts = try (0..<outcome.reportPartCount).map {
                 try rows.find(PrivacyReportPart.self, PrivacyReportPart.id(request, $0))?.text ?? ""
@@ -126,11 +126,14 @@ package struct PrivacyService: SubjectService {
             (try rows.privacy.request(id, for: account), try rows.find(PrivacySubjects.self, id))
         }
         guard request.action == .export else {
-            throw TenancyRefusal.conflict("privacy request '\(id)' is not an export")
+            throw TenancyRefusal.conflict(.wrongState, "privacy request '\(id)' is not an export")
         }
-        guard let end = request.exportEndsAt else { throw TenancyRefusal.conflict("the export is not ready yet") }
+        guard let end = request.exportEndsAt else {
+            throw TenancyRefusal.conflict(.busy, "the export is not ready yet")
+        }
         guard clock.now < end, let subjects else {
             throw TenancyRefusal.conflict(
+                .outdated,
                 "the export could be downloaded for \(PrivacyRequest.exportDayCount) days: make a new request")
         }
         return PrivacyExport(context: context, lakeService: lakeService, request: request, subjects: subjects)

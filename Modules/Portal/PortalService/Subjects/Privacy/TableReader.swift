@@ -45,7 +45,7 @@ struct TableReader {
             throw TenancyRefusal.notFound("table", name: place.topic)
         }
         guard !head.custody[owes: .fork], !head.custody[owes: .history] else {
-            throw TenancyRefusal.conflict("a lake worker has yet to move the table to its new folder")
+            throw TenancyRefusal.conflict(.busy, "a lake worker has yet to move the table to its new folder")
         }
         let (key, hashes) = try subjects.decoded()
         let sources: [SubjectReader.Source] =

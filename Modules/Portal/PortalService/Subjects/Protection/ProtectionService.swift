@@ -55,7 +55,7 @@ package struct ProtectionService: SubjectService {
         }
         guard concernsCluster else { return (review, nil, isSoleAdmin) }
         guard let live else {
-            throw TenancyRefusal.conflict("cluster '\(environment.name)' no longer has topic '\(name)'")
+            throw TenancyRefusal.conflict(.outdated, "cluster '\(environment.name)' no longer has topic '\(name)'")
         }
         var sent = edit
         if try await environment.protection.isAllowed() {

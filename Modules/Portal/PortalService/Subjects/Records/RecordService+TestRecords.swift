@@ -156,7 +156,7 @@ extension StoredRows {
         let step = try retirements.list(of: topic.name, in: topic.environment).last?.step ?? .kept
         guard topic.state != .removing, ![.readOnly, .hidden, .archiving, .restoring].contains(step) else {
             throw TenancyRefusal.conflict(
-                "topic '\(topic.name)' takes no records, because it is being retired or deleted")
+                .wrongState, "topic '\(topic.name)' takes no records, because it is being retired or deleted")
         }
     }
 }

@@ -64,7 +64,7 @@ package struct GrantService: SubjectService {
         let cluster = try self.environment(environment)
         try await cluster.topics.probeIfSilent()
         guard let obstacle = try await cluster.grants.obstacle(toMasking: topics) else { return }
-        throw TenancyRefusal.conflict(Self.refusal(of: cluster.name, obstacle))
+        throw TenancyRefusal.conflict(.wrongState, Self.refusal(of: cluster.name, obstacle))
     }
 
     private static func refusal(of cluster: String, _ obstacle: String) -> String {

@@ -28,6 +28,8 @@ extension RequestService {
             guard [.notFound, .refused, .invalidRequest].contains(error.code) else { throw error }
             obstacle = error.message
         }
-        if let obstacle { throw TenancyRefusal.conflict("\(copy.route.place) cannot have a copy: \(obstacle)") }
+        if let obstacle {
+            throw TenancyRefusal.conflict(.protected, "\(copy.route.place) cannot have a copy: \(obstacle)")
+        }
     }
 }

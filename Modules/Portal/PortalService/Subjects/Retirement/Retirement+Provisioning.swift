@@ -54,7 +54,7 @@ struct ClusterRetirement: ClusterPart {
 
     func baseline(of topic: String) async throws -> Retirement.Baseline {
         guard let description = try await admin.describeTopics([topic]).first, description.error?.code != .notFound
-        else { throw TenancyRefusal.conflict("cluster '\(cluster.name)' no longer has topic '\(topic)'") }
+        else { throw TenancyRefusal.conflict(.outdated, "cluster '\(cluster.name)' no longer has topic '\(topic)'") }
         guard let endOffsets = description.endOffsets else {
             throw ClusterTrouble.unable(environment: cluster.name, because: "a partition of '\(topic)' has no leader")
         }

@@ -47,7 +47,8 @@ package struct RetirementService: SubjectService {
         return try await settled { draft in
             // The baseline may have the rules of a retirement that has ended since.
             guard try draft.retirements.list(of: name, in: environment.name) == earlier else {
-                throw TenancyRefusal.conflict("an earlier retirement of topic '\(name)' has just changed: try again")
+                throw TenancyRefusal.conflict(
+                    .busy, "an earlier retirement of topic '\(name)' has just changed: try again")
             }
             return try draft.retirements.retireTopic(
                 id: id, name, in: environment.name, schedule: schedule, baseline: baseline, by: account)
@@ -64,7 +65,8 @@ package struct RetirementService: SubjectService {
             if let step,
                 try draft.retirements.retirement(of: topic, in: environment, for: account, as: .admin)?.step != step
             {
-                throw TenancyRefusal.conflict("the retirement of topic '\(topic)' has moved on: look at it again")
+                throw TenancyRefusal.conflict(
+                    .outdated, "the retirement of topic '\(topic)' has moved on: look at it again")
             }
             return try draft.retirements.advance(of: topic, in: environment, reason: reason, by: account)
         }

@@ -80,7 +80,8 @@ package struct SQLService: SubjectService {
     ) async throws -> QueryAnswer {
         let (settings, start) = (try lakeService.requireAccess().settings, clock.uptime)
         guard let state, settings[.sqlConcurrency] > 0 else {
-            throw TenancyRefusal.conflict("this portal answers no SQL, because myelin.sql.concurrency is 0")
+            throw TenancyRefusal.conflict(
+                .notConfigured, "this portal answers no SQL, because myelin.sql.concurrency is 0")
         }
         guard new.limit ?? 1 > 0 else {
             throw TenancyRefusal.invalid(field: "limit", "has to be at least 1", validValue: "100")
@@ -153,7 +154,8 @@ package struct SQLService: SubjectService {
         for entry in entries {
             let now = try await served(entry.table.fullName, in: cluster.name, to: account)
             guard TableCache.Edition(now) == TableCache.Edition(entry) else {
-                throw TenancyRefusal.conflict("table '\(entry.table.fullName)' was rewritten meanwhile: ask again")
+                throw TenancyRefusal.conflict(
+                    .busy, "table '\(entry.table.fullName)' was rewritten meanwhile: ask again")
             }
         }
         let result = try outcome.get()
@@ -215,7 +217,7 @@ package struct SQLService: SubjectService {
         case .refused(let cause): return invalid("cannot be run: \(cause)")
         case .timedOut: return invalid("was ended at its time limit of \(timeoutMilliseconds) ms. \(advice)")
         case .outOfMemory: return invalid("was ended at its memory limit (myelin.sql.memory.bytes). \(advice)")
-        case .notInstalled: return TenancyRefusal.conflict("\(fault)")
+        case .notInstalled: return TenancyRefusal.conflict(.wrongState, "\(fault)")
         case .cancelled, .couldNotStart, .failed:
             return ClusterTrouble.unable(environment: cluster.name, because: "\(fault)")
         }

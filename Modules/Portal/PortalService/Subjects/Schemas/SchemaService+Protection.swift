@@ -12,7 +12,8 @@ extension SchemaService {
         let review = try await SchemaReview.of(
             proposal, after: latest, under: topic.protection, in: try environment(topic.environment))
         if let objection = review.objection {
-            throw TenancyRefusal.conflict("the schema would weaken the protection of '\(topic.name)': \(objection)")
+            throw TenancyRefusal.conflict(
+                .protected, "the schema would weaken the protection of '\(topic.name)': \(objection)")
         }
         guard let edit = topic.edit(raisingTo: review.marked) else { return }
         // The request's conditions are for the registration.

@@ -46,7 +46,7 @@ package struct SchemaService: SubjectService {
             try rows.regions.requireNoMirror(topic, so: "its schemas are changed there")
             return topic
         }
-        guard topic.state != .removing else { throw TenancyRefusal.conflict("topic '\(name)' is being deleted") }
+        guard topic.state != .removing else { throw TenancyRefusal.conflict(.busy, "topic '\(name)' is being deleted") }
         try self.environment(environment).requireAnswers()
         return topic
     }
@@ -271,7 +271,7 @@ extension SchemaService {
         } catch let error as ParseError {
             throw TenancyRefusal.invalid(field: "schema", "is not a valid schema: \(error)", validValue: "")
         } catch let refusal as RegistryRefusal where [409, 422].contains(refusal.status) {
-            throw TenancyRefusal.conflict(refusal.message)
+            throw TenancyRefusal.conflict(.upstreamRefused, refusal.message)
         }
     }
 }
@@ -280,7 +280,8 @@ extension RegistryClient {
     /// The registry would apply a change to the subject that the alias names, which may be another tenant's.
     func requireNoAlias(_ subject: SubjectName) async throws {
         guard let alias = try await config(of: subject).alias, !alias.isEmpty else { return }
-        throw TenancyRefusal.conflict("subject '\(subject)' is an alias of '\(alias)': change the schema there")
+        throw TenancyRefusal.conflict(
+            .wrongState, "subject '\(subject)' is an alias of '\(alias)': change the schema there")
     }
 }
 

@@ -46,7 +46,7 @@ package struct ClusterTenants: ClusterPart {
         for outcome in groups.isEmpty ? [] : try await admin.deleteGroups(groups) {
             guard let error = outcome.error, error.code != .notFound else { continue }
             throw TenancyRefusal.conflict(
-                "group '\(outcome.groupID)' of cluster '\(cluster.name)' stays: \(error.message)")
+                .inUse, "group '\(outcome.groupID)' of cluster '\(cluster.name)' stays: \(error.message)")
         }
         let topics = Set(try await admin.topicsWithoutSizes(includingInternal: true).map(\.name))
         func remains() async throws -> [SubjectName] {
@@ -56,7 +56,8 @@ package struct ClusterTenants: ClusterPart {
         var (subjects, earlier) = (try await remains(), [SubjectName]())
         while let first = subjects.first {
             guard subjects != earlier else {
-                throw TenancyRefusal.conflict("subject '\(first)' of cluster '\(cluster.name)' is in use or read-only")
+                throw TenancyRefusal.conflict(
+                    .inUse, "subject '\(first)' of cluster '\(cluster.name)' is in use or read-only")
             }
             for subject in subjects { try await cluster.schemas.deleteSubject(subject) }
             (subjects, earlier) = (try await remains(), subjects)

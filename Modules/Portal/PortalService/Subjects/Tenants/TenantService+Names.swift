@@ -77,7 +77,7 @@ extension TenantService {
     private func checkIsFree(_ name: String, in environment: ClusterEnvironment, remedy: String) async throws {
         let freedAt = try await store.read { try $0.find(FreedName.self, name)?.freedAt }
         guard let found = try await environment.tenants.firstBearer(ofTenant: name, freedAt: freedAt) else { return }
-        throw TenancyRefusal.conflict("cluster '\(environment.name)' has the \(found) already: \(remedy)")
+        throw TenancyRefusal.conflict(.nameTaken, "cluster '\(environment.name)' has the \(found) already: \(remedy)")
     }
 
     /// Asks the clusters at once, and returns the names of those that answered in time. A refusal is thrown.

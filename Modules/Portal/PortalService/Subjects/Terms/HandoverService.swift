@@ -129,6 +129,7 @@ package struct HandoverService: SubjectService {
                 for reset in try await environment.admin.resetOffsets(request).partitions { _ = try reset.checked() }
             } catch {
                 throw TenancyRefusal.conflict(
+                    .upstreamRefused,
                     "the application has moved, but group '\(request.groupID)' lacks offsets (\(error.message)): "
                         + "repeat the move to complete it")
             }

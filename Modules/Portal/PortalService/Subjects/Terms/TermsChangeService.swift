@@ -31,7 +31,9 @@ package struct TermsChangeService: SubjectService {
             return (change, try draft.terms.begin(id)?.account)
         }
         try await reviewProducts(of: change)
-        if let author, let refusal = try await make(change, by: author) { throw TenancyRefusal.conflict(refusal) }
+        if let author, let refusal = try await make(change, by: author) {
+            throw TenancyRefusal.conflict(.wrongState, refusal)
+        }
         return change
     }
 
@@ -42,7 +44,9 @@ package struct TermsChangeService: SubjectService {
     /// Makes what is in force a product's terms. If readers lose by that, it announces so.
     package func accept(termsOf name: String, reason: String?, by account: Account) async throws {
         let product = try await store.read { try $0.products.product(name, for: account, as: .developer) }
-        guard product.isOffered else { throw TenancyRefusal.conflict("product '\(name)' has no terms in force") }
+        guard product.isOffered else {
+            throw TenancyRefusal.conflict(.wrongState, "product '\(name)' has no terms in force")
+        }
         if let waiting = try await termsService.proposal(
             for: .accept(product: name), in: product.environment, by: account)
         {
@@ -197,7 +201,7 @@ extension TenancyRefusal {
         case .alreadyExists(let what, let name): "there is \(what) '\(name)' already"
         case .forbidden(let needed): "it needs \(needed)"
         case .invalid(let field, let rule, _): "'\(field)' \(rule)"
-        case .conflict(let message): message
+        case .conflict(_, let message): message
         }
     }
 }

@@ -98,6 +98,7 @@ package struct TermsService: SubjectService {
             else { return nil }
             guard mayWait else {
                 throw TenancyRefusal.conflict(
+                    .noticePeriod,
                     "readers get notice of a part of this change, and a second person decides on another: make them "
                         + "one by one. \(impacts.map(\.text).joined(separator: " "))")
             }

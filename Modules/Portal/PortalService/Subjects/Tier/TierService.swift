@@ -52,7 +52,7 @@ package struct TierService: SubjectService {
                 _ = try await store.read {
                     try $0.topics.ownedTopic(name, in: environment.name, for: account, as: .admin)
                 }
-                throw TenancyRefusal.conflict("there is no deleted topic '\(name)' to restore")
+                throw TenancyRefusal.conflict(.wrongState, "there is no deleted topic '\(name)' to restore")
             }
             throw TenancyRefusal.notFound("deleted topic", name: name)
         }
@@ -66,7 +66,7 @@ package struct TierService: SubjectService {
             try await environment.tier.restore(planned, from: folder, validateOnly: true)
         } catch {
             guard [.invalidRequest, .refused, .alreadyExists, .notFound].contains(error.code) else { throw error }
-            throw TenancyRefusal.conflict(error.message)
+            throw TenancyRefusal.conflict(.upstreamRefused, error.message)
         }
         // The schemas come first, so that no consumer meets a record that it cannot decode.
         try await environment.schemas.restoreSchemas(row.schemas)

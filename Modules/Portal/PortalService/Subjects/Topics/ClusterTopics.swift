@@ -282,7 +282,7 @@ extension ClusterTopics {
             try await adjust(topic, partitionCount: edit.partitionCount ?? 0, edit.settings, validateOnly: true)
         } catch {
             guard error.code != .notFound else {
-                throw TenancyRefusal.conflict("cluster '\(cluster.name)' no longer has topic '\(topic)'")
+                throw TenancyRefusal.conflict(.outdated, "cluster '\(cluster.name)' no longer has topic '\(topic)'")
             }
             guard [.invalidRequest, .refused].contains(error.code) else { throw error }
             let live = try await admin.describeTopic(topic)

@@ -54,7 +54,7 @@ package struct PromotionService: SubjectService {
         let wanted = target ?? self.environment(after: origin.name)
         guard let target = others.first(where: { $0.name == wanted }) else {
             guard let other = others.first else {
-                throw TenancyRefusal.conflict("this portal has only one environment")
+                throw TenancyRefusal.conflict(.notConfigured, "this portal has only one environment")
             }
             throw TenancyRefusal.invalid(field: "to", "has to name another environment", validValue: other.name)
         }
@@ -64,7 +64,7 @@ package struct PromotionService: SubjectService {
             try await provisioner.isCatalogued(name, in: target) ? liveRow(name, in: target, for: account) : nil
         guard present.map({ $0.tenant == source.tenant }) ?? name.hasPrefix("\(source.tenant).") else {
             throw TenancyRefusal.conflict(
-                "tenant '\(source.tenant)' does not own the name '\(name)' in '\(target.name)'")
+                .wrongState, "tenant '\(source.tenant)' does not own the name '\(name)' in '\(target.name)'")
         }
         let allowsProtection = try await target.protection.isAllowed()
         let promotion = Promotion(of: source, over: present, allowsProtection: allowsProtection)
@@ -139,7 +139,7 @@ package struct PromotionService: SubjectService {
             try $0.topics.ownedTopic(name, in: environment.name, for: account, as: .developer)
         }
         guard topic.state == .ready else {
-            throw TenancyRefusal.conflict("topic '\(name)' is being changed in '\(environment.name)'")
+            throw TenancyRefusal.conflict(.busy, "topic '\(name)' is being changed in '\(environment.name)'")
         }
         try await environment.topics.probeIfSilent()
         return topic.with(try await environment.topics.describe(name, readers: false))

@@ -49,7 +49,7 @@ struct ErasureAPI: SubjectAPI {
             call.path("erasure"), in: call.query(.environment), for: call.account)
         guard let certificate else {
             let reasons = ["erasure '\(item.id)' has no certificate: it is \(item.stage.rawValue)."] + item.awaited
-            throw TenancyRefusal.conflict(reasons.joined(separator: " "))
+            throw TenancyRefusal.conflict(.busy, reasons.joined(separator: " "))
         }
         return try call.wantsText
             ? .second(CertificateFile(name: "erasure-\(item.id)", text: certificate.certificate))

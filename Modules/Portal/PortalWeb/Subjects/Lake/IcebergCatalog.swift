@@ -137,9 +137,9 @@ final class IcebergCatalog: RouterMiddleware {
                 action.outcome = .denied
                 await audit(action)
             }
-            guard case .conflict(let message) = refusal else { throw refusal }
+            guard case .conflict(let code, let message) = refusal else { throw refusal }
             // Clients repeat a request that gets 503, and show none of its words.
-            throw message.contains(" is withheld: ")
+            throw code == .withheld
                 ? Failure(status: .forbidden, type: "ForbiddenException", message: message)
                 : Failure(status: .notFound, type: "NoSuchTableException", message: message)
         }

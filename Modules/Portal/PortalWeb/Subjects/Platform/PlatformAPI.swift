@@ -78,7 +78,9 @@ struct PlatformAPI: SubjectAPI {
             AuditQuery { call.query(named: $0) }, in: call.query(.environment),
             before: call.number(.cursor, in: 0...Int.max), atMost: call.number(.limit, in: 1...500) ?? 50,
             for: call.account)
-        guard let page else { throw TenancyRefusal.conflict("the cluster keeps no audit log: set myelin.audit.enable") }
+        guard let page else {
+            throw TenancyRefusal.conflict(.notConfigured, "the cluster keeps no audit log: set myelin.audit.enable")
+        }
         return OK(List(page) { $0 })
     }
 

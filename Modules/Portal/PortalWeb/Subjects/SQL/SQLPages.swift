@@ -76,7 +76,7 @@ struct SQLPages: SubjectPages {
         do {
             let columns = try await service.sql.columns(of: name, in: visit.environment, for: visit.account)
             part = Properties(columns.map { ($0.name, TableView.Cell($0.type)) })
-        } catch TenancyRefusal.conflict(let cause) {
+        } catch TenancyRefusal.conflict(_, let cause) {
             part = Callout(Words.sentence(cause))
         }
         return .page(PageView(PageHead(heading: name), at: .sql, [Refreshing(id: "columns", from: nil, part)]))

@@ -37,7 +37,7 @@ extension TenantAPI {
             return refused(field, message, validValue: validValue)
         } catch TenancyRefusal.alreadyExists(_, let name) {
             return refused("name", "'\(name)' exists already")
-        } catch TenancyRefusal.conflict(let message) {
+        } catch TenancyRefusal.conflict(_, let message) {
             return refused("name", message)
         }
     }

@@ -283,9 +283,10 @@ extension TopicEdit {
                 .map { $0.split(whereSeparator: \.isWhitespace).joined(separator: " ") }.filter { !$0.isEmpty }
         }
         guard let seen = values.filled("seen") else { return }
-        guard let live = view.live else { throw TenancyRefusal.conflict("the cluster does not answer now") }
+        guard let live = view.live else { throw TenancyRefusal.conflict(.busy, "the cluster does not answer now") }
         guard try seen == view.topic.with(live).version() else {
             throw TenancyRefusal.conflict(
+                .outdated,
                 "the topic has changed since you opened this page. Reload to see the change, or save to overwrite it"
             )
         }
