@@ -52,7 +52,12 @@ package struct ErasureService: Sendable {
         order.orderedBy =
             "\(caller.client.principal)" + (request.orderedFor.isEmpty ? "" : " for \(request.orderedFor)")
         let erasure = try await place(order, validateOnly: request.validateOnly)
-        return erasure.description(in: await cluster.image(), for: caller)
+        let present = await cluster.image()
+        var description = erasure.description(in: present, for: caller)
+        if request.validateOnly {
+            description.verdict.leftOut = erasure.remarks(in: present).map { Admin.Flaw("topic:\(order.topic)", $0) }
+        }
+        return description
     }
 
     package func `repeat`(

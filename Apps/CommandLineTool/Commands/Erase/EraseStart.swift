@@ -45,8 +45,9 @@ struct EraseStart: ParsableCommand, NodeCommand {
         let listed = try readSubjects(in: context)
         request.subjects = listed.map(\.bytes)
         let planned = try await node.client.startErasure(request)
-        // The limits that every certificate has would only be noise here.
-        for limit in planned.limits where limit.hasPrefix("The ") {
+        // The limits begin with the gaps, each of which has a check. Those of every certificate would be noise here.
+        let gapCount = planned.verdict.checks.count { $0.name != "order" }
+        for limit in Array(planned.limits.prefix(gapCount)) + planned.verdict.leftOut.map(\.problem) {
             context.console.note("The order does not reach: \(limit)".printable)
         }
         guard !confirmation.validateOnly else {

@@ -22,7 +22,9 @@ struct LinkDrill: ParsableCommand, NodeCommand {
     @Argument(help: "The link.", completion: .links)
     var name: String
 
-    @Option(help: "How long the mirrors may take to reach the ends that the source has now.")
+    @Option(
+        help: ArgumentHelp(
+            "How long the mirrors may take to reach the ends that the source has now.", valueName: "duration"))
     var timeout = SecondsArgument(seconds: Admin.LinkDrillRequest.timeoutMillisecondsDefault / 1_000)
 
     @Flag(name: .customLong("dry-run"), help: "Do not keep the result.")

@@ -135,7 +135,7 @@ struct SwitchOptions: ParsableArguments {
         help: ArgumentHelp("Only these topics, by their names here. Default: all of the link.", valueName: "a,b"))
     var topics: [CommaList] = []
 
-    @Option(help: "How long it may take.")
+    @Option(help: ArgumentHelp("How long it may take.", valueName: "duration"))
     var timeout = SecondsArgument(seconds: 300)
 
     @OptionGroup var confirmation: ConfirmationOptions

@@ -55,13 +55,14 @@ extension Admin.ErasureStartRequest {
         for text in [reference, orderedFor]
         where text.unicodeScalars.count > Self.textCountMax || text != text.onOneLine {
             throw RPCError(
-                .invalidRequest, "a reference or name has one line of at most \(Self.textCountMax) characters")
+                .invalidRequest, "a reference or name has one line of at most \(Self.textCountMax) characters",
+                reason: "INVALID_REFERENCE")
         }
         let kept = Array("\(reference)\n\(id)".utf8)
         if subjects.contains(where: { $0.count >= Self.revealingByteCountMin && kept.contains($0.array) }) {
             throw RPCError(
                 .invalidRequest, "the reference or the id contains one of the subjects, and is kept permanently",
-                remedy: "Refer to the request by the number of its ticket.")
+                remedy: "Refer to the request by the number of its ticket.", reason: "INVALID_REFERENCE")
         }
     }
 }

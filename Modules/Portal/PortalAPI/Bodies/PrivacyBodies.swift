@@ -115,8 +115,11 @@ package struct PrivacyPlaceItem: APIBody {
     package var order: String?
     /// All of that in words, with what was not looked at.
     package var summary: String
+    /// True if some of its records were not looked at, and otherwise absent.
+    package var isIncomplete: Bool?
 
-    package init(_ place: PrivacyPlace, method: String, summary: String) {
+    package init(_ place: PrivacyPlace, method: String, summary: String, isIncomplete: Bool) {
+        self.isIncomplete = isIncomplete ? true : nil
         (environment, topic, reason, field) = (place.environment, place.topic, place.reason, place.field)
         tableOf = place.tableOf
         (phase, order, self.method, self.summary) = (place.phase, place.order, method, summary)
@@ -128,7 +131,7 @@ package struct PrivacyPlaceItem: APIBody {
         var place = PrivacyPlace("payments.orders", id: nil, in: "production", .named, of: .example)
         (place.field, place.order, place.tableOf) = ("key", "privacy-3f9c2a7be0d14c55", "payments.orders")
         (place.found, place.erased, place.possible) = (SubjectSet([0]), SubjectSet([0]), SubjectSet([1]))
-        return PrivacyPlaceItem(place, method: "read by key", summary: "erased: 1")
+        return PrivacyPlaceItem(place, method: "read by key", summary: "erased: 1", isIncomplete: true)
     }
 
     package static let schemaName = "PrivacyPlace"

@@ -32,7 +32,7 @@ package struct ErasureService: SubjectService {
         let order = try await place(wish, id: id, in: environment, validateOnly: false, by: account)
         // A cluster of an earlier release counts a repeated subject once.
         let counts = [wish.subjects.count, Set(wish.subjects.map { Array($0.utf8) }).count]
-        guard key == nil || counts.contains(Int(order.subjectCount)) else { throw ReusedKey() }
+        guard key == nil || counts.contains(Int(order.subjectCount)) else { throw RetryRefusal.reusedKey }
         memory.orders(in: environment) { $0[order.id] = order }
         var seen = Erasure(order, in: environment.name)
         seen.createdBy = account.email
@@ -85,7 +85,7 @@ package struct ErasureService: SubjectService {
         } catch {
             let reason = [error.message, error.remedy].filter { !$0.isEmpty }.joined(separator: ". ")
             switch error.code {
-            case .invalidRequest where error.message.contains("reference"):
+            case .invalidRequest where error.reason == "INVALID_REFERENCE":
                 throw TenancyRefusal.invalid(field: "reference", reason, validValue: "")
             case .invalidRequest, .refused: throw TenancyRefusal.conflict(.upstreamRefused, reason)
             case .notSupported:

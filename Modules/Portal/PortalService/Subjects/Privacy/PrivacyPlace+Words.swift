@@ -37,11 +37,18 @@ extension PrivacyPlace {
         Admin.Flaw("topic:\(environment)/\(topic)", "\(name) \(predicate)", remedy: remedy)
     }
 
+    private func isRunning(for request: PrivacyRequest) -> Bool {
+        request.state == .running && request.closedBy == nil && phase != .done
+    }
+
+    func isIncomplete(for request: PrivacyRequest) -> Bool {
+        unreadCount > 0 || foreignSource != nil || gap != nil && !isRunning(for: request)
+    }
+
     /// What was erased, found and not looked at.
     ///
     /// - Parameter runCountMax: Further positions of subjects are only counted.
     func summary(for request: PrivacyRequest, runCountMax: Int = .max) -> String {
-        let isRunning = request.state == .running && request.closedBy == nil && phase != .done
         var parts: [String] = []
         if !erased.isEmpty { parts.append("erased: \(erased.words(runCountMax))") }
         if !found.isEmpty {
@@ -52,7 +59,7 @@ extension PrivacyPlace {
             parts.append("possible: \(possible.words(runCountMax)) (\(Self.records(possibleCount)))")
         }
         if unreadCount > 0 { parts.append("not looked at: \(Self.records(unreadCount)) that could not be decoded") }
-        if isRunning {
+        if isRunning(for: request) {
             let doing =
                 phase == .waiting
                 ? "waits for the erasure of its origin" : phase == .scanning ? "being read" : "being erased"

@@ -27,7 +27,7 @@ package struct PrivacyService: SubjectService {
             let kept = try draft.find(PrivacySubjects.self, request.id)
             let isSame = try kept.map { $0 == PrivacySubjects(wish.subjects, of: $0.id, under: try $0.decoded().key) }
             guard isSame != false, request.action == new.action, request.subjectCount == new.subjectCount else {
-                throw ReusedKey()
+                throw RetryRefusal.reusedKey
             }
             return request
         }
@@ -102,7 +102,9 @@ package struct PrivacyService: SubjectService {
             let places = try ids.prefix(count).compactMap { try rows.find(PrivacyPlace.self, $0) }
             return Page(
                 items: places.compactMap { $0.counted(for: request) }.map {
-                    PrivacyPlaceItem($0, method: $0.method, summary: $0.summary(for: request, runCountMax: 20))
+                    PrivacyPlaceItem(
+                        $0, method: $0.method, summary: $0.summary(for: request, runCountMax: 20),
+                        isIncomplete: $0.isIncomplete(for: request))
                 }, next: ids.count > count ? start + count : nil)
         }
     }

@@ -68,6 +68,8 @@ package struct FoundRecords: Sendable {
     package var partitionCount = 0
     /// Why records may be missing or undecoded, in sentences.
     package var warnings: [String] = []
+    /// The warnings that explain why a record was left out, by its offset.
+    var omissions: [Int64: String] = [:]
     /// What the records of this scan have shown to be wrong with a condition.
     package var flaw: ConditionFlaw?
 }

@@ -40,6 +40,7 @@ struct RecordScan {
     private var expandedByteCount = 0
     private var hitByteCount = 0
     private var warnings: [String] = []
+    private var omissions: [Int64: String] = [:]
     private var furtherWarningCount = 0
 
     init(of topic: OwnedTopic, _ query: RecordQuery, registry: VisibleRegistry) {
@@ -81,7 +82,7 @@ struct RecordScan {
             warnings.append("\(furtherWarningCount) more records or batches were left out or cut.")
         }
         let unanswered = partitions.map(\.unanswered)
-        var found = FoundRecords(records: records, end: "\(bounds.end)", warnings: warnings)
+        var found = FoundRecords(records: records, end: "\(bounds.end)", warnings: warnings, omissions: omissions)
         // The few records that have arrived since an earlier scan prove nothing.
         if query.after == nil { found.flaw = filter.flaw(after: findings, hasHits: !records.isEmpty) }
         found.partitionCount = bounds.partitionCount
@@ -133,7 +134,9 @@ struct RecordScan {
         hitByteCount += progress.hitByteCount
         for offset in progress.tooLarge { warn(tooLargeToSearch: offset, of: scan.partition) }
         for offset in progress.unreadable {
-            warn("The batch at offset \(offset) of \(scan.partition) is damaged or too large, and was skipped.")
+            warn(
+                "The batch at offset \(offset) of \(scan.partition) is damaged or too large, and was skipped.",
+                omitting: offset)
         }
     }
 
@@ -236,10 +239,13 @@ struct RecordScan {
     }
 
     private mutating func warn(tooLargeToSearch offset: Offset, of partition: TopicPartition) {
-        warn("The record at offset \(offset) of \(partition) is too large to search, and was left out.")
+        warn(
+            "The record at offset \(offset) of \(partition) is too large to search, and was left out.", omitting: offset
+        )
     }
 
-    private mutating func warn(_ warning: String) {
+    private mutating func warn(_ warning: String, omitting offset: Offset? = nil) {
+        if let offset, omissions.count < Self.warningCountMax { omissions[offset.rawValue] = warning }
         guard !warnings.contains(warning) else { return }
         if warnings.count < Self.warningCountMax { warnings.append(warning) } else { furtherWarningCount += 1 }
     }

@@ -101,7 +101,7 @@ package struct RecordService: SubjectService {
         query.isTabular = isTabular
         let found = try await records(of: name, in: environment, matching: query, for: account, from: host)
         guard let record = found.records.first, record.offset == offset else {
-            if let warning = found.warnings.first(where: { $0.contains(" offset \(offset) of ") }) {
+            if let warning = found.omissions[offset] {
                 throw TenancyRefusal.conflict(.wrongState, warning)
             }
             throw TenancyRefusal.notFound("record", name: "\(name)/\(partition)/\(offset)")

@@ -53,7 +53,8 @@ extension LineagePages {
         let trouble = Self.trouble(of: place)
         let protection = [place.protection?.words, trouble].compactMap(\.self)
         // A cluster's id is wider than other text of its length. The table has all of it.
-        let isCluster = place.location.hasPrefix("cluster ") && place.location.count > Self.clusterCountMax
+        let isCluster =
+            place.environment == nil && place.cluster?.isEmpty == false && place.location.count > Self.clusterCountMax
         let location = isCluster ? "\(place.location.prefix(Self.clusterCountMax))…" : place.location
         var node = LineagePicture.Node(
             place.topic,

@@ -75,7 +75,7 @@ extension PrivacyPages {
                 .init(Words.capitalized(place.method)),
                 .init(
                     Words.capitalized(place.summary),
-                    isWarning: !place.possible.isEmpty || place.summary.contains("not looked at")),
+                    isWarning: !place.possible.isEmpty || place.isIncomplete == true),
                 .init(order == nil ? "" : "Order", href: order),
             ]
         }
