@@ -23,7 +23,8 @@ struct BenchDisk: ParsableCommand, ToolCommand {
     var folder = "."
 
     @Option(
-        help: ArgumentHelp("Time for each block size, such as 500ms or 1m; a number is in seconds.", valueName: "time"))
+        help: ArgumentHelp(
+            "Time for each block size, such as 500ms or 1m; a number is in seconds.", valueName: "duration"))
     var seconds = SecondsArgument(seconds: 2)
 
     @Option(help: ArgumentHelp("Bytes that are written to measure the bandwidth.", valueName: "size"))

@@ -133,7 +133,7 @@ struct PrivacyAudit: ParsableCommand, PortalCommand {
     @Option(help: ArgumentHelp("A part of the action's name.", valueName: "text"))
     var action: String?
 
-    @Option(help: ArgumentHelp("The first day or time, in ISO 8601.", valueName: "time"))
+    @Option(help: ArgumentHelp("The first day or time, or an age such as 2h.", valueName: "time"))
     var since: String?
 
     @Option(help: "How many at most.")

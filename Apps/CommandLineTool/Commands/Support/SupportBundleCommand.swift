@@ -39,7 +39,7 @@ struct SupportBundleCommand: ParsableCommand, ToolCommand {
             valueName: "url"))
     var metrics: [String] = []
 
-    @Option(help: ArgumentHelp("Time for collecting. One part may take a third of it.", valueName: "time"))
+    @Option(help: ArgumentHelp("Time for collecting. One part may take a third of it.", valueName: "duration"))
     var timeout = DurationArgument(milliseconds: 90_000)
 
     @OptionGroup var common: CommonOptions

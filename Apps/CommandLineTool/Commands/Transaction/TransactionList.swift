@@ -25,7 +25,8 @@ struct TransactionList: ParsableCommand, NodeCommand {
     var state: [String] = []
 
     @Option(
-        help: ArgumentHelp("Only open longer than this, such as 90s or 5m; a number is in seconds.", valueName: "age"))
+        help: ArgumentHelp(
+            "Only open longer than this, such as 90s or 5m; a number is in seconds.", valueName: "duration"))
     var olderThan: SecondsArgument?
 
     @OptionGroup var common: CommonOptions

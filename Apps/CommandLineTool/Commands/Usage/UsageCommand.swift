@@ -20,10 +20,10 @@ struct UsageCommand: ParsableCommand, PortalCommand {
 
     @OptionGroup var tenant: TenantArgument
 
-    @Option(help: ArgumentHelp("First day: a date or a month. Default: the start of the month.", valueName: "date"))
+    @Option(help: ArgumentHelp("First day: a date, a month or an age. Default: this month.", valueName: "time"))
     var from: String?
 
-    @Option(help: ArgumentHelp("Last day, which is included. Default: today.", valueName: "date"))
+    @Option(help: ArgumentHelp("Last day, which is included. Default: today.", valueName: "time"))
     var to: String?
 
     @Option(help: "What each row sums up.")
