@@ -14,7 +14,7 @@ from browser import Browser
 from node import BINARIES
 from portal import Pages, Portal
 from producer import Producer
-from test_portal_api import problem
+from api_world import problem
 from test_portal_contracts import registry
 from test_portal_pages import run, sign_in, snippet
 from test_portal_schemas import EMAIL, ID, Team, record, tag

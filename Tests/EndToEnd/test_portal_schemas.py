@@ -12,7 +12,7 @@ from browser import Browser
 from confluent_kafka import Consumer, KafkaException, TopicPartition
 from confluent_kafka.schema_registry import Schema, SchemaRegistryClient
 from producer import Producer
-from test_portal_api import new_key, problem, tenant_of
+from api_world import new_key, problem, tenant_of
 from test_portal_pages import sign_in
 from waiting import PATIENCE, until
 

@@ -11,7 +11,7 @@ import pytest
 import requests
 from portal import Pages
 from producer import Producer
-from test_portal_api import problem
+from api_world import problem
 from test_portal_pages import sign_in
 from test_portal_schemas import EMAIL, ID, NOTE, Team, record, tag
 from test_portal_terms import Shop

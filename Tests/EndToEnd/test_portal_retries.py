@@ -1,0 +1,184 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A request that is sent again with its Idempotency-Key takes effect once (docs/portal/api.md)."""
+
+import json
+import re
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from typing import Any, NamedTuple
+
+import pytest
+from api_world import World, body_of, logs_in, new_key, numbers, problem, tenant_of
+from node import ROOT
+from portal import Account, Portal
+from receivers import HookServer, MailServer
+from requests import Response
+from waiting import until
+
+
+@pytest.fixture(scope="module")
+def portal() -> Iterator[Portal]:
+    with MailServer() as mail, closing(Portal(**mail.settings | {"myelin.portal.webhook.hosts": "127.0.0.1"})) as made:
+        yield made
+
+
+def fresh_key() -> dict[str, str]:
+    return {"idempotency-key": f"key-{next(numbers)}"}
+
+
+def code(answer: Response, status: int) -> str:
+    return problem(answer, status)["type"].rpartition(":")[2]
+
+
+def with_another_token(account: Account) -> Account:
+    """Its retries cannot read the stored response, so they take the path of a retry after a crash."""
+    return Account(account.address, account.email)
+
+
+class Attempts(NamedTuple):
+    route: str
+    rule: str
+    first: Response
+    second: Response
+    # Only where the rule does not let the handler run again.
+    without_response: Response | None
+
+
+@pytest.fixture(scope="module")
+def attempts(portal: Portal) -> list[Attempts]:
+    """Sends every route that takes a key twice."""
+    world = World(portal)
+    document = world.admin.get("openapi.json").json()
+    others = {actor: with_another_token(world.actors[actor]) for actor in ("admin", "platform administrator")}
+
+    def send(method: str, path: str, operation: dict[str, Any]) -> Attempts:
+        world.known.clear()
+        actor = "admin" if world.may("admin", operation["x-myelin-role"], method, path) else "platform administrator"
+        names = {name: world.thing(name, path, actor) for name in re.findall(r"\{(\w+)\}", path)}
+        call = method, path[1:].format_map(names), body_of(document, operation, world)
+        key = fresh_key()
+        rule = operation["x-myelin-retry"]
+        first, second = (world.actors[actor].call(*call, headers=key) for _ in range(2))
+        return Attempts(f"{method} {path}", rule, first, second, None if rule == "repeated" else others[actor].call(*call, headers=key))
+
+    return [
+        send(method.upper(), path, operation) for path, operations in document["paths"].items()
+        for method, operation in operations.items() if operation["x-myelin-retry"] not in ("safe", "unprotected")]
+
+
+def test_every_changing_route_of_an_account_takes_a_key(portal: Portal) -> None:
+    for path, operations in portal.administrator.get("openapi.json").json()["paths"].items():
+        for method, operation in operations.items():
+            changes = method != "get" and not path.endswith(("/check", "/sql")) and operation["x-myelin-role"] != "anybody"
+            assert ("Idempotency-Key" in json.dumps(operation)) == changes, (method, path)
+            assert (operation["x-myelin-retry"] not in ("safe", "unprotected")) == changes, (method, path)
+
+
+def test_every_changing_route_answers_its_retry_as_before_without_running(attempts: list[Attempts]) -> None:
+    for route, _, first, second, _ in attempts:
+        assert first.status_code < 500, f"{route}: {first.text}"
+        assert (second.status_code, second.text) == (first.status_code, first.text), route
+        for header in ("etag", "content-type"):
+            assert second.headers.get(header) == first.headers.get(header), route
+        assert "idempotent-replayed" not in first.headers
+        assert not first.ok or second.headers["idempotent-replayed"] == "true", route
+    refused = {each.route: each.first.json()["detail"] for each in attempts if not each.first.ok}
+    assert not refused, json.dumps(refused, indent=1)
+
+
+def test_every_retry_without_the_response_follows_the_rule_of_its_route(attempts: list[Attempts]) -> None:
+    wrong = []
+    for route, rule, first, _, retry in attempts:
+        if not first.ok or retry is None:
+            continue
+        if rule == "at-most-once":
+            assert code(retry, 409) == "already-done", route
+        elif retry.status_code != first.status_code or any(
+                retry.json().get(name) != first.json().get(name) for name in ("id", "name", "request", "number")):
+            wrong.append(f"{route}: {first.text}, then {retry.text}")
+    assert not wrong, "\n".join(wrong)
+
+
+def test_the_manual_lists_every_code() -> None:
+    sources = [ROOT / "Modules/Portal/PortalAPI/ProblemCode.swift", ROOT / "Modules/Governance/Tenancy/Conflict.swift"]
+    text = "".join(source.read_text() for source in sources)
+    codes = {"".join(found) for found in re.findall(r'(?:name:|=) "([a-z-]+)"|^    case ([a-z]+)$', text, re.M)}
+    rows = re.findall(r"^\| [45]\d\d[^|]*\|([^|]*)", (ROOT / "docs/portal/api.md").read_text(), re.M)
+    assert set(re.findall(r"[a-z-]+", " ".join(rows))) == codes
+
+
+def topic_of(account: Account) -> str:
+    return account.post(f"tenants/{tenant_of(account)}/topics", {"name": "orders", "partitions": 1}).json()["name"]
+
+
+def test_a_record_that_is_sent_eight_times_at_once_is_stored_once(portal: Portal) -> None:
+    account = portal.account()
+    path = f"topics/{topic_of(account)}/records"
+    key = fresh_key()
+    with ThreadPoolExecutor(8) as pool:
+        answers = list(pool.map(lambda _: account.post(path, {"value": "refund 17"}, headers=key), range(8)))
+    assert [(answer.status_code, answer.json()["offset"]) for answer in answers] == [(201, 0)] * 8
+    assert code(account.post(path, {"value": "refund 18"}, headers=key), 422) == "reused-key"
+    assert len(account.get(path).json()["items"]) == 1
+
+
+def test_a_retried_reset_skips_no_new_record_and_a_refusal_frees_the_key(portal: Portal) -> None:
+    account = portal.account()
+    topic = topic_of(account)
+    group = f"groups/{topic}-reader"
+    key = fresh_key()
+    assert account.post(f"topics/{topic}/records", {"value": "old"}).ok
+    until(lambda: account.get(group).status_code == 404)
+    assert code(account.post(f"{group}/reset", {"to": "latest"}, headers=key), 404) == "not-found"
+    portal.node.myelin("group", "reset-offsets", f"{topic}-reader", "--topic", topic, "--to", "earliest", "--yes")
+    for _ in range(2):
+        assert account.post(f"{group}/reset", {"to": "latest"}, headers=key).json()["skipped"] == 1
+        assert account.post(f"topics/{topic}/records", {"value": "new"}).ok
+    assert account.post(f"{group}/reset", {"to": "latest", "dryRun": True}).json()["skipped"] == 2
+
+
+def test_a_retried_deletion_spares_a_new_topic_of_that_name(portal: Portal) -> None:
+    account = portal.account()
+    topic = topic_of(account)
+    key = fresh_key()
+    assert account.call("DELETE", f"topics/{topic}", headers=key).status_code == 204
+    assert account.post(f"tenants/{topic.partition('.')[0]}/topics", {"name": "orders", "partitions": 1}).ok
+    assert account.call("DELETE", f"topics/{topic}", headers=key).status_code == 204
+    assert account.get(f"topics/{topic}").ok
+
+
+@pytest.mark.parametrize("is_second_key", [False, True])
+def test_a_retry_gets_a_password_that_works_and_that_the_rows_do_not_reveal(portal: Portal, is_second_key: bool) -> None:
+    account = portal.account()
+    tenant = tenant_of(account)
+    older = new_key(account, tenant)
+    call = (f"applications/{older['name']}/keys", None) if is_second_key else (f"tenants/{tenant}/applications", {"name": "billing"})
+    key = fresh_key()
+    first, second = (account.post(*call, headers=key).json()["clientConfig"] for _ in range(2))
+    assert first == second and logs_in(second)
+    rows = portal.node.kcat("-C", "-t", "_portal", "-e", "-q").stdout
+    assert '"response"' in rows and first["sasl.password"] not in rows
+    third = with_another_token(account).post(*call, headers=key).json()["clientConfig"]
+    assert logs_in(third) and not logs_in(first)
+    assert logs_in(older["clientConfig"])
+    assert len(account.get(f"tenants/{tenant}/applications").json()["items"]) == (1 if is_second_key else 2)
+
+
+def test_after_a_crash_a_response_is_replayed_and_an_interrupted_message_is_not_sent_again(portal: Portal) -> None:
+    account = portal.account()
+    topic = topic_of(account)
+    record_key = fresh_key()
+    test_key = fresh_key()
+    with HookServer() as hooks, ThreadPoolExecutor(1) as pool:
+        sent = account.post(f"topics/{topic}/records", {"value": "once"}, headers=record_key).json()
+        hook = account.post(f"tenants/{topic.partition('.')[0]}/webhooks", {"url": f"{hooks.url}/slow"}).json()["id"]
+        interrupted = pool.submit(account.post, f"webhooks/{hook}/test", headers=test_key)
+        until(lambda: hooks.posts)
+        portal.node.kill()
+        assert interrupted.exception()
+        portal.node.start()
+        until(lambda: account.post("tenants", {"name": "after-the-crash"}).ok)
+        assert account.post(f"topics/{topic}/records", {"value": "once"}, headers=record_key).json() == sent
+        assert code(account.post(f"webhooks/{hook}/test", headers=test_key), 409) == "outcome-unknown"
+        assert len(hooks.posts) == 1
