@@ -154,17 +154,20 @@ def memory_after_load():
 
 # MARK: Allocations
 
-def allocations(value, batch, depth):
+def allocations(value: int, batch: int, depth: int, has_one_shard: bool = False) -> Case:
+    """With several shards, chance decides whether the requests of a run cross to another shard, which allocates more."""
     requests = 20_000 if batch == KIB else 2_000
 
     def measure(make_server):
         total = requests * batch
-        with make_server(synchronizes=False, capacity=2 * total, counts=True) as server:
+        with make_server(synchronizes=False, capacity=2 * total, counts=True, has_one_shard=has_one_shard) as server:
             report = server.load(
                 "produce", depth=depth, value=value, batch=batch, bytes=total, warmup=total // 4)
             return {"count": (report["allocations"] + report["reallocations"]) / report["requests"]}
 
     kind = "alone" if depth == 1 else f"{depth} in flight"
+    if has_one_shard:
+        kind = f"one shard/{kind}"
     return Case(f"allocations/{size(value)}/{size(batch)}/{kind}", {"count": "a request"}, measure, is_quick=True)
 
 
@@ -284,6 +287,7 @@ def all_cases():
         memory(0), memory(1000), memory_after_load(),
         *scale_cases(),
         *validation_cases(),
+        *(allocations(KIB, KIB, depth, has_one_shard=True) for depth in (1, 64)),
         *(allocations(value, batch, depth)
           for value, batch, deep in ((KIB, KIB, 64), (KIB, 64 * KIB, 8), (100, 64 * KIB, 8)) for depth in (1, deep)),
         *client_cases(),

@@ -140,9 +140,10 @@ class Target:
 class Server(Target):
     """A broker process on an empty folder of its own, or on one that an earlier process left."""
 
-    def __init__(self, folder, partitions=1, synchronizes=True, capacity=0, counts=None):
+    def __init__(self, folder, partitions=1, synchronizes=True, capacity=0, counts=None, has_one_shard=False):
         self.folder, self.partitions, self.counts = Path(folder), partitions, counts
         self.synchronizes, self.capacity = synchronizes, capacity
+        self.has_one_shard = has_one_shard
         self.port, self.registry_port, self.portal_port = free_ports(3)
         self.bootstrap = f"127.0.0.1:{self.port}"
         self.process = None
@@ -247,6 +248,8 @@ class Node(Server):
         command = [str(self.executable), "--data", str(self.folder), *port,
                    "--rpc-port", str(free_ports(1)[0]), "--admin-port", str(free_ports(1)[0]),
                    "--registry-port", str(self.registry_port), "--portal-port", str(self.portal_port)]
+        if self.has_one_shard:
+            command += ["--set", "num.network.threads=1"]
         return command + [word for setting in self.settings for word in ("--set", setting)]
 
     def __enter__(self):
