@@ -82,6 +82,7 @@ package enum DurationText {
     private static func terms(_ text: Substring, _ plainUnit: Unit?) throws(Refusal) -> [Term] {
         var rest = text
         var terms: [Term] = []
+        var previous: Unit?
         while !rest.isEmpty {
             let written = rest.take { $0.isDigit || "., ".contains($0) }
             let name = rest.take(while: \.isLetter)
@@ -92,8 +93,12 @@ package enum DurationText {
             let number = try ungrouped(written)
             guard number.first?.isDigit == true || terms.isEmpty else { throw .malformed }
             guard let unit else { throw isPlain ? .lacksUnit : .malformed }
-            // Grafana and Elasticsearch count months with M, and tools that ignore letter case count minutes.
-            guard name != "M" else { throw .ambiguous("\(number) months", or: "\(number) minutes") }
+            // Grafana and Elasticsearch count months with M, and tools that ignore letter case count minutes. An m
+            // looks like months where it follows years or precedes weeks or days.
+            let nextName = rest.drop { !$0.isLetter }.prefix(1).lowercased()
+            let mayBeMonths = name == "M" || name == "m" && (previous == .year || nextName == "w" || nextName == "d")
+            previous = unit
+            guard !mayBeMonths else { throw .ambiguous("\(number) months", or: "\(number) minutes") }
             let term = try Term(number, unit)
             if let refusal = term.doubtAboutSeparator { throw refusal }
             terms.append(term)

@@ -63,8 +63,8 @@ package struct TypedTime: Equatable, Sendable {
     }
 
     private static func fromCalendar(_ text: String) -> TypedTime? {
-        // In a query, a plus sign may stand for a space, or a space for the plus sign of a zone.
-        let parts = text.split { " +Tt".contains($0) }
+        // In a query, the plus sign of a zone arrives as a space unless the client has encoded it.
+        let parts = text.split { " Tt".contains($0) }
         guard let date = parts.first.map(String.init), text.hasPrefix(date) else { return nil }
         if date == text, let month = Month(date) { return TypedTime(days: month.days) }
         // West of Greenwich, the year 9999 ends on the first day of UTC's year 10000.
@@ -135,7 +135,8 @@ extension TypedTime {
 
     /// Reads an end of a period that is only searched. Any other number counts epoch milliseconds there, such as 0.
     package init(bound text: String, field: String, at now: Timestamp) throws {
-        let isOtherNumber = UInt64(text) != nil && Self.fromNumber(text) == nil
+        let isDate = text.count == 8 && text.hasPrefix("20")
+        let isOtherNumber = UInt64(text) != nil && !isDate && Self.fromNumber(text) == nil
         try self.init(isOtherNumber ? "@\(text)" : text, field: field, at: now)
     }
 }

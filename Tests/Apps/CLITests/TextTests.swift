@@ -45,7 +45,12 @@ struct TextTests {
         #expect(try StartText.read("1970-01-02", now: now) == .time(Timestamp(86_400_000)))
     }
 
-    @Test("what is no place is refused", arguments: ["", "first", "@", "@-1", "1.5", "-9223372036854775808", "10x"])
+    @Test(
+        "what is no place is refused",
+        arguments: [
+            "", "first", "@", "@-1", "1.5", "-9223372036854775808", "10x", "2027-12-31+09:00", "2027-12-31 +09:00",
+            "now+2h", "now-1d+2h",
+        ])
     func noStarts(text: String) { #expect(throws: (any Error).self) { try StartText.read(text, now: now) } }
 
     @Test("targets of an offset reset are read")

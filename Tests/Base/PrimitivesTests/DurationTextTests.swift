@@ -31,7 +31,8 @@ struct DurationTextTests {
         "an ambiguous form is refused with two readings that are both accepted",
         arguments: [
             ("6M", "6 months", "6 minutes"), ("1,095 days", "1095 days", "1.0950 days"),
-            ("1.500d", "1500 days", "1.50 days"),
+            ("1.500d", "1500 days", "1.50 days"), ("1y6m", "6 months", "6 minutes"),
+            ("6m 15d", "6 months", "6 minutes"),
         ])
     func ambiguous(text: String, one: String, other: String) throws {
         #expect(throws: DurationText.Refusal.ambiguous(one, or: other)) { try DurationText.read(text) }

@@ -28,8 +28,8 @@ struct ODCSDuration {
         if RetentionText.isUnlimited(typed) { return -1 }
         let text = typed.contains(where: \.isLetter) ? typed : typed + unit
         do throws(DurationText.Refusal) {
-            // Beside ODCS's units `d` and `y`, an `m` is as ambiguous as an `M`, unless it follows hours.
-            return try DurationText.read(text.contains(/h\s*\d+\s*m/) ? text : text.uppercased())
+            // Beside ODCS's units `d` and `y`, an `m` that stands alone is as ambiguous as an `M`.
+            return try DurationText.read(text.filter(\.isLetter) == "m" ? text.uppercased() : text)
         } catch {
             switch error {
             case .ambiguous: throw value.refusal("is '\(text)', which \(error)")

@@ -50,6 +50,10 @@ struct Call: Sendable {
 
     func query(_ parameter: Parameter) -> String? { query(named: parameter.name) }
 
+    /// As in a form, a plus sign in a time stands for a space: `2+days+ago`.
+    func time(named name: String) -> String? { FormValues(request.uri.query ?? "").filled(name) }
+    func time(_ parameter: Parameter) -> String? { time(named: parameter.name) }
+
     func query(named name: String) -> String? {
         request.uri.queryParameters[name[...]].flatMap { $0.isEmpty ? nil : String($0) }
     }

@@ -8,7 +8,7 @@ internal import Usage
 
 extension Call {
     /// The days that the `from` and `to` parameters select.
-    func days() throws -> ClosedRange<Day> { try ClosedRange(from: query(.firstDay), to: query(.lastDay)) }
+    func days() throws -> ClosedRange<Day> { try ClosedRange(from: time(.firstDay), to: time(.lastDay)) }
 
     /// The `month` parameter of the path.
     func month() throws -> Month { try Month.read(path("month")) }

@@ -21,15 +21,15 @@ struct CompletenessAPI: SubjectAPI {
 
     private func completeness(_ call: Call) async throws -> OK<TopicCompleteness> {
         let audit = try await service.completeness.audit(
-            of: call.path("topic"), in: call.query(.environment), from: call.query(.periodStart),
-            to: call.query(.periodEnd), for: call.account)
+            of: call.path("topic"), in: call.query(.environment), from: call.time(.periodStart),
+            to: call.time(.periodEnd), for: call.account)
         return OK(TopicCompleteness(audit))
     }
 
     private func pipeline(_ call: Call) async throws -> OK<PipelineCompleteness> {
         let audit = try await service.completeness.audit(
-            ofPipeline: call.query(.pipeline) ?? "", in: call.query(.environment), from: call.query(.periodStart),
-            to: call.query(.periodEnd), for: call.account)
+            ofPipeline: call.query(.pipeline) ?? "", in: call.query(.environment), from: call.time(.periodStart),
+            to: call.time(.periodEnd), for: call.account)
         return OK(PipelineCompleteness(audit))
     }
 

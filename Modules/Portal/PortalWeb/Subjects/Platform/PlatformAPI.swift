@@ -75,7 +75,8 @@ struct PlatformAPI: SubjectAPI {
     private func audit(_ call: Call) async throws -> OK<List<AuditRecordView>> {
         // An offset of the log may be larger than other cursors.
         let page = try await service.platform.auditRecords(
-            AuditQuery { call.query(named: $0) }, in: call.query(.environment),
+            AuditQuery { ["since", "until"].contains($0) ? call.time(named: $0) : call.query(named: $0) },
+            in: call.query(.environment),
             before: call.number(.cursor, in: 0...Int.max), atMost: call.number(.limit, in: 1...500) ?? 50,
             for: call.account)
         guard let page else {
