@@ -6,20 +6,36 @@ import re
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
+from dataclasses import dataclass
+from functools import cache
 from typing import Any, NamedTuple
 
 import pytest
 from api_world import World, body_of, logs_in, new_key, numbers, problem, tenant_of
 from node import ROOT
-from portal import Account, Portal
+from portal import PASSWORD, Account, Portal
 from receivers import HookServer, MailServer
 from requests import Response
 from waiting import until
 
+# These need a second cluster, an object store or a history. They are sent twice too, and get the same refusal.
+REFUSED_HERE = {
+    "POST /topics/{topic}/promotion", "POST /topics/{topic}/copies", "POST /topics/{topic}/undelete",
+    "POST /topics/{topic}/retirement/restore", "DELETE /topics/{topic}/archive", "POST /privacy-requests/{privacy}/repeat",
+    "POST /topics/{topic}/dead-letters/resend",
+}
+
 
 @pytest.fixture(scope="module")
-def portal() -> Iterator[Portal]:
-    with MailServer() as mail, closing(Portal(**mail.settings | {"myelin.portal.webhook.hosts": "127.0.0.1"})) as made:
+def mail() -> Iterator[MailServer]:
+    with MailServer() as server:
+        yield server
+
+
+@pytest.fixture(scope="module")
+def portal(mail: MailServer) -> Iterator[Portal]:
+    settings = mail.settings | {"myelin.portal.webhook.hosts": "127.0.0.1", "myelin.audit.enable": "true"}
+    with closing(Portal(**settings)) as made:
         yield made
 
 
@@ -31,9 +47,58 @@ def code(answer: Response, status: int) -> str:
     return problem(answer, status)["type"].rpartition(":")[2]
 
 
+@cache
 def with_another_token(account: Account) -> Account:
     """Its retries cannot read the stored response, so they take the path of a retry after a crash."""
     return Account(account.address, account.email)
+
+
+@dataclass
+class Call:
+    account: Account
+    names: dict[str, Any]
+    body: dict[str, Any] | None
+
+
+def prepare(call: Call, route: str, world: World, mail: MailServer) -> None:
+    """Gives a route what it needs to succeed, beyond the things that its path names."""
+    tenant = f"tenants/{world.tenant}"
+    match route:
+        case "PATCH /accounts/{account}" | "DELETE /accounts/{account}" | "POST /accounts/{account}/password-link":
+            call.account = world.portal.administrator
+            call.names["account"] = world.portal.account().email
+        case "PUT /me/password":
+            call.account = world.portal.account()
+            call.body = {"oldPassword": PASSWORD, "newPassword": f"another {PASSWORD}"}
+        case "POST /me/memberships":
+            call.account = world.portal.account()
+            member = f"{tenant}/members/{call.account.email}"
+            assert world.admin.call("PUT", member, {"role": "viewer"}).ok
+            call.body = {"code": world.admin.post(f"{member}/invitation").json()["code"]}
+        case "POST /me/proof":
+            call.body = {"code": re.findall(r"code=(\S+)", mail.wait_for(call.account.email, "Confirm").text)[0]}
+        case "DELETE /tenants/{tenant}":
+            call.names["tenant"] = tenant_of(call.account)
+        case "POST /tenants/{tenant}/join-requests":
+            call.account = world.stranger
+        case "DELETE /tenants/{tenant}/join-requests/{account}":
+            call.names["account"] = world.stranger.email
+        case "POST /erasures":
+            subject = {"settings": {"myelin.erasure.subject": "key"}}
+            assert call.account.call("PATCH", f"topics/{world.lasting_topic}", subject).ok
+        case "POST /groups/{group}/reset":
+            call.body = {"to": "latest"}
+        case "PATCH /topics/{topic}/schemas/{part}":
+            call.body = {"validation": "id"}
+        case "POST /requests/{request}/mask":
+            assert call.account.post(f"requests/{call.names['request']}/approve").ok
+        case "POST /topics/{topic}/retirement/advance" | "POST /topics/{topic}/retirement/keep":
+            assert call.account.post(f"topics/{call.names['topic']}/retirement").ok
+        case "DELETE /products/{product}":
+            draft = {"name": "draft", "topics": [world.lasting_topic]}
+            call.names["product"] = call.account.post(f"{tenant}/products", draft).json()["name"]
+        case "PUT /use-cases/{name}/confirmation":
+            assert world.admin.call("PATCH", f"use-cases/{call.names['name']}", {"value": call.body}).ok
 
 
 class Attempts(NamedTuple):
@@ -41,26 +106,28 @@ class Attempts(NamedTuple):
     rule: str
     first: Response
     second: Response
-    # Only where the rule does not let the handler run again.
-    without_response: Response | None
+    without_response: Response
 
 
 @pytest.fixture(scope="module")
-def attempts(portal: Portal) -> list[Attempts]:
+def attempts(portal: Portal, mail: MailServer) -> list[Attempts]:
     """Sends every route that takes a key twice."""
     world = World(portal)
     document = world.admin.get("openapi.json").json()
-    others = {actor: with_another_token(world.actors[actor]) for actor in ("admin", "platform administrator")}
 
     def send(method: str, path: str, operation: dict[str, Any]) -> Attempts:
         world.known.clear()
         actor = "admin" if world.may("admin", operation["x-myelin-role"], method, path) else "platform administrator"
         names = {name: world.thing(name, path, actor) for name in re.findall(r"\{(\w+)\}", path)}
-        call = method, path[1:].format_map(names), body_of(document, operation, world)
+        call = Call(world.actors[actor], names, body_of(document, operation, world))
+        prepare(call, f"{method} {path}", world, mail)
+        request = method, path[1:].format_map(call.names), call.body
         key = fresh_key()
         rule = operation["x-myelin-retry"]
-        first, second = (world.actors[actor].call(*call, headers=key) for _ in range(2))
-        return Attempts(f"{method} {path}", rule, first, second, None if rule == "repeated" else others[actor].call(*call, headers=key))
+        other = with_another_token(call.account)
+        first, second = (call.account.call(*request, headers=key) for _ in range(2))
+        third = other.call(*request, headers=key)
+        return Attempts(f"{method} {path}", rule, first, second, third)
 
     return [
         send(method.upper(), path, operation) for path, operations in document["paths"].items()
@@ -84,17 +151,17 @@ def test_every_changing_route_answers_its_retry_as_before_without_running(attemp
         assert "idempotent-replayed" not in first.headers
         assert not first.ok or second.headers["idempotent-replayed"] == "true", route
     refused = {each.route: each.first.json()["detail"] for each in attempts if not each.first.ok}
-    assert not refused, json.dumps(refused, indent=1)
+    assert refused.keys() == REFUSED_HERE, json.dumps(refused, indent=1)
 
 
 def test_every_retry_without_the_response_follows_the_rule_of_its_route(attempts: list[Attempts]) -> None:
     wrong = []
     for route, rule, first, _, retry in attempts:
-        if not first.ok or retry is None:
+        if not first.ok:
             continue
-        if rule == "at-most-once":
-            assert code(retry, 409) == "already-done", route
-        elif retry.status_code != first.status_code or any(
+        if retry.status_code == 409 and code(retry, 409) == "already-done":
+            continue
+        if rule != "resumed" or retry.status_code != first.status_code or any(
                 retry.json().get(name) != first.json().get(name) for name in ("id", "name", "request", "number")):
             wrong.append(f"{route}: {first.text}, then {retry.text}")
     assert not wrong, "\n".join(wrong)
@@ -163,6 +230,30 @@ def test_a_retry_gets_a_password_that_works_and_that_the_rows_do_not_reveal(port
     assert logs_in(third) and not logs_in(first)
     assert logs_in(older["clientConfig"])
     assert len(account.get(f"tenants/{tenant}/applications").json()["items"]) == (1 if is_second_key else 2)
+
+
+def test_a_late_retry_undoes_no_later_change(portal: Portal) -> None:
+    account = portal.account()
+    tenant = tenant_of(account)
+    topic = f"topics/{tenant}.orders"
+    requests = [
+        ("POST", f"tenants/{tenant}/topics", {"name": "orders", "partitions": 1, "settings": {"retention.ms": "1h"}}),
+        ("PATCH", topic, {"settings": {"retention.ms": "2h"}}), ("POST", f"tenants/{tenant}/applications", {"name": "billing"})]
+
+    def send_all(sender: Account) -> list[int]:
+        return [sender.call(*request, headers={"idempotency-key": request[1]}).status_code for request in requests]
+
+    def changes_in_cluster() -> int:
+        return sum("retention.ms" in json.dumps(entry) for entry in portal.audit("--resource", f"topic:{tenant}.orders"))
+
+    assert send_all(account) == [201, 200, 201]
+    assert account.call("PATCH", topic, {"settings": {"retention.ms": "30d"}}).ok
+    deployed = account.post(f"applications/{tenant}.billing/key").json()
+    count = changes_in_cluster()
+    assert send_all(with_another_token(account)) == [201, 200, 409]
+    assert changes_in_cluster() == count > 0
+    assert account.get(topic).json()["live"]["retentionMilliseconds"] == 30 * 86_400_000
+    assert logs_in(deployed["clientConfig"])
 
 
 def test_after_a_crash_a_response_is_replayed_and_an_interrupted_message_is_not_sent_again(portal: Portal) -> None:

@@ -8,7 +8,8 @@ package enum RetryRule: String, Sendable {
     /// The route changes nothing, so every attempt runs and the key is ignored.
     case safe
     /// The handler's first write of rows is its decision, and is stored with the key in one change. A retry gets that
-    /// decision back and finishes the work. A plain hash of the body is stored, so it must hold no guessable secret.
+    /// decision back and finishes the work. The decision has to return nothing or a `Codable` value.
+    /// A plain hash of the body is stored, so the body must hold no guessable secret.
     case resumed
     /// The handler brings about a state, so it runs again from its start.
     case repeated

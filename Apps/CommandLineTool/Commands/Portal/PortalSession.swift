@@ -171,7 +171,10 @@ package struct PortalSession: Sendable {
         } catch is CancellationError {
             throw CancellationError()
         } catch let fault as HTTPClientFault {
-            throw Failure("the portal at \(url) cannot be asked: \(fault)")
+            throw Failure(
+                "the portal at \(url) cannot be asked: \(fault)",
+                advice: retry == .safe
+                    ? [] : ["The request may have taken effect. Check that before you repeat the command."])
         } catch let fault as TLSFault {
             throw Failure(
                 "the portal at \(url) cannot be asked: \(fault)",

@@ -37,6 +37,13 @@ struct Provisioner: Sendable {
     /// - Parameter row: The version that the caller just read or wrote.
     /// - Throws: `ClusterTrouble.delayed`. The row then records the reason, and the portals' workers retry.
     func settle<R: Provisionable>(_ row: R) async throws {
+        guard ChangeTerms.isResuming else { return try await apply(row) }
+        // A resumed request has the row of its first attempt, which would undo all later changes in the cluster.
+        let current = try await store.read { try $0.find(R.self, row.id) }
+        if let current { try await apply(current) }
+    }
+
+    private func apply<R: Provisionable>(_ row: R) async throws {
         guard let environment = environments.first(where: { $0.name == row.environment }) else {
             // The environment was removed from the settings, so only the row can be deleted.
             if row.state == .removing { _ = try await store.change { try $0.confirm(row) } }

@@ -17,6 +17,8 @@ package final class RequestTrail: Sendable {
         package var rows: [RowKey] = []
         /// Whether the request only asks what a change would do.
         package var isDryRun = false
+        /// Whether an earlier request with the same `Idempotency-Key` has made the change.
+        package var isRetry = false
         /// Whether the request hands out unmasked records, and is therefore recorded although it only reads.
         package var isDisclosure = false
         /// What a form that was shown again was refused with.

@@ -16,12 +16,22 @@ package final class ChangeTerms: Sendable {
     /// Those of the request that the current task serves.
     @TaskLocal package static var current: ChangeTerms?
 
+    /// Whether an earlier attempt at the current request has stored its decision. The checks before that decision have
+    /// passed then, and the rows that it has written may have changed since.
+    static var isResuming: Bool { current?.isDecided == true }
+
     let key: RequestKey?
+    private let isDecided: Bool
     private let check = Mutex<Decision<Void>?>(nil)
     private let isUsed = Atomic(false)
 
-    /// - Parameter key: The key under which the decision is stored, so that a retry gets it back.
-    package init(key: RequestKey? = nil) { self.key = key }
+    /// - Parameters:
+    ///   - key: The key under which the decision is stored, so that a retry gets it back.
+    ///   - isDecided: Whether it is stored already.
+    package init(key: RequestKey? = nil, isDecided: Bool = false) {
+        self.key = key
+        self.isDecided = isDecided
+    }
 
     /// Runs `serve`, whose first write has to meet the terms, whichever service makes it.
     package func apply<Answer>(to serve: () async throws -> Answer) async rethrows -> Answer {

@@ -15,6 +15,7 @@ package struct RequestKey: Sendable {
     package let rule: RetryRule
     private let account: Account
     private let fingerprint: String
+    private let saltHash: String?
     /// A response may hold a password. Its key derives from the caller's token, which the portal does not store.
     private let cipher: AuthenticatedCipher
 
@@ -28,11 +29,12 @@ package struct RequestKey: Sendable {
         }
         self.account = account
         self.rule = rule
-        // The bodies of these routes include passwords and the people of an erasure, which a plain hash would let a
-        // reader of the rows guess. With another token such a request runs again, as its rule allows.
-        let salt = rule == .repeated ? "\(credential) " : ""
-        id = Secret.hash("\(salt)\(account.email) \(key)")
-        fingerprint = Secret.hash(Array(salt.utf8) + request)
+        id = Secret.hash("\(account.email) \(key)")
+        // Bodies include passwords, records and the people of an erasure, which a plain hash would let a reader of the
+        // rows guess. Only a resumed request has to be recognized under another token.
+        let salt = rule == .resumed ? nil : "\(credential) \(key) "
+        saltHash = salt.map { Secret.hash($0) }
+        fingerprint = Secret.hash(Array((salt ?? "").utf8) + request)
         cipher = AuthenticatedCipher(
             key: HashFunction.sha256.authenticationCode(of: Array(key.utf8), key: Array(credential.utf8)))
     }
@@ -42,17 +44,18 @@ package struct RequestKey: Sendable {
         guard let done = try rows.find(KeyedRequest.self, id), !done.isOver(at: now),
             account.isMeant(by: done.account, at: done.createdAt)
         else { return nil }
-        guard done.fingerprint == fingerprint else { throw RetryRefusal.reusedKey }
+        let isComparable = saltHash == nil || done.saltHash == nil || done.saltHash == saltHash
+        guard !isComparable || done.fingerprint == fingerprint else { throw RetryRefusal.reusedKey }
         return done
     }
 
     func newReceipt(at now: Timestamp) -> KeyedRequest {
-        KeyedRequest(id: id, account: account.email, fingerprint: fingerprint, createdAt: now)
+        KeyedRequest(id: id, account: account.email, fingerprint: fingerprint, saltHash: saltHash, createdAt: now)
     }
 
     /// The stored decision of the first attempt; nil if there was none, or if it has another type.
     func decision<Answer>(_ type: Answer.Type, in rows: some Rows, at now: Timestamp) throws -> Answer? {
-        guard let done = try receipt(in: rows, at: now) else { return nil }
+        guard let done = try receipt(in: rows, at: now), done.isDecided else { return nil }
         guard let text = done.answer else { return () as? Answer }
         guard done.answerType == "\(type)", let type = type as? any Decodable.Type else { return nil }
         return try JSONDecoder().decode(type, from: Data(text.utf8)) as? Answer
@@ -88,6 +91,8 @@ struct KeyedRequest: Tenancy.Row {
     var id: String
     var account: String
     var fingerprint: String
+    /// Tells whether two fingerprints were salted with the same token; nil without a salt.
+    var saltHash: String?
     /// The type of the decision's result; empty if no decision is stored.
     var answerType = ""
     /// JSON; nil where the decision gives none.
@@ -95,6 +100,8 @@ struct KeyedRequest: Tenancy.Row {
     var createdAt: Timestamp
     /// The encrypted response. It is nil until an attempt has completed, and empty if it is too large to keep.
     var response: String?
+
+    var isDecided: Bool { !answerType.isEmpty }
 
     func isOver(at now: Timestamp) -> Bool { createdAt.advanced(byMilliseconds: Self.lifeMilliseconds) < now }
 }

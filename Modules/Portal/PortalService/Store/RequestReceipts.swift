@@ -2,7 +2,7 @@
 
 internal import PortalAPI
 internal import Primitives
-package import Tenancy
+internal import Tenancy
 
 /// Remembers for a day what has become of the requests that have an `Idempotency-Key`, for all portals.
 package struct RequestReceipts: Sendable {
@@ -13,19 +13,29 @@ package struct RequestReceipts: Sendable {
 
     let store: TenancyStore
 
-    /// Returns the response of an earlier attempt, or nil if the handler has to run.
-    ///
+    package enum Start: Sendable {
+        /// An earlier attempt has completed.
+        case replay(StoredResponse)
+        /// An earlier attempt has stored its decision.
+        case resume
+        case run
+    }
+
     /// - Throws: `RetryRefusal` if the handler must not run and there is no response to give.
-    package func begin(_ key: RequestKey) async throws -> StoredResponse? {
+    package func begin(_ key: RequestKey) async throws -> Start {
         guard key.rule == .atMostOnce else {
-            return try await store.read { try key.receipt(in: $0, at: $0.now).flatMap(key.response) }
+            guard let receipt = try await receipt(of: key) else { return .run }
+            if let response = try key.response(in: receipt) { return .replay(response) }
+            // Without a decision, the receipt is that of a completed request.
+            guard receipt.isDecided else { throw RetryRefusal.alreadyDone }
+            return .resume
         }
-        return try await store.change { draft -> StoredResponse? in
+        return try await store.change { draft -> Start in
             guard let receipt = try key.receipt(in: draft, at: draft.now) else {
                 draft.put(key.newReceipt(at: draft.now))
-                return nil
+                return .run
             }
-            if let response = try key.response(in: receipt) { return response }
+            if let response = try key.response(in: receipt) { return .replay(response) }
             throw receipt.response == nil ? RetryRefusal.outcomeUnknown : RetryRefusal.alreadyDone
         }
     }
@@ -39,16 +49,22 @@ package struct RequestReceipts: Sendable {
         }
     }
 
-    /// Frees the key of a request that was refused, so that the client can try again.
-    package func release(_ key: RequestKey) async throws {
-        guard key.rule == .atMostOnce else { return }
-        try await store.change { $0.delete(key.newReceipt(at: $0.now)) }
+    /// Frees the key of a refused request, so that the client can try again. A refusal that follows a stored decision
+    /// is the request's outcome instead.
+    package func refuse(_ key: RequestKey, with response: StoredResponse) async throws {
+        guard let receipt = try await receipt(of: key), receipt.response == nil else { return }
+        if receipt.isDecided { return try await complete(key, with: response) }
+        try await store.change { $0.delete(receipt) }
+    }
+
+    private func receipt(of key: RequestKey) async throws -> KeyedRequest? {
+        try await store.read { try key.receipt(in: $0, at: $0.now) }
     }
 
     /// The decision of an interrupted attempt at the current request; nil if there was none. A handler asks for it
     /// where running its checks again would fail because that decision was stored.
-    package func earlierDecision<R: Tenancy.Row>(_ type: R.Type) async throws -> R? {
-        guard let key = ChangeTerms.current?.key else { return nil }
+    package func earlierDecision<Decision: Codable & Sendable>(_ type: Decision.Type) async throws -> Decision? {
+        guard ChangeTerms.isResuming, let key = ChangeTerms.current?.key else { return nil }
         return try await store.read { try key.decision(type, in: $0, at: $0.now) }
     }
 

@@ -140,7 +140,7 @@ extension Problem {
         case .alreadyDone:
             self.init(
                 .conflict, code: ProblemCode(.alreadyDone),
-                "the request with this Idempotency-Key was carried out, but its response cannot be given again")
+                "a request with this Idempotency-Key was carried out, but its response cannot be given again")
         }
     }
 }

@@ -36,23 +36,28 @@ actor RetryGuard {
     }
 
     private nonisolated func attempt(_ key: RequestKey, _ handle: Handler) async throws -> any Reply {
-        if let response = try await receipts.begin(key) {
-            RequestTrail.note { $0.fields = ["replayed"] }
+        let terms: ChangeTerms
+        switch try await receipts.begin(key) {
+        case .replay(let response):
+            RequestTrail.note { $0.isRetry = true }
             return ReplayedReply(stored: response)
+        case .resume:
+            RequestTrail.note { $0.isRetry = true }
+            terms = ChangeTerms(key: key, isDecided: true)
+        case .run: terms = ChangeTerms(key: key.rule == .resumed ? key : nil)
         }
         do {
-            let reply = try await ChangeTerms(key: key.rule == .resumed ? key : nil).apply(to: handle)
+            let reply = try await terms.apply(to: handle)
             await record { try await receipts.complete(key, with: .init(reply.response(), body: reply.content)) }
             return reply
         } catch {
             // After a failure of the portal or a cluster, the request may have taken effect.
             guard let problem = Problem(error), problem.details.status < 500 else { throw error }
+            let response = try StoredResponse(problem.response(), body: problem.details)
             if problem.hasProposedChange {
-                await record {
-                    try await receipts.complete(key, with: .init(problem.response(), body: problem.details))
-                }
+                await record { try await receipts.complete(key, with: response) }
             } else {
-                await record { try await receipts.release(key) }
+                await record { try await receipts.refuse(key, with: response) }
             }
             throw error
         }

@@ -66,7 +66,8 @@ struct AuditedRequests: RouterMiddleware {
             let environment = request.uri.queryParameters["environment"].map { "environment=\(Self.short($0))" }
             // A form that is refused is shown again, with the status of any page.
             let answer = outcome != .done && status == 200 ? Self.words(for: facts.refusal) : "status \(status)"
-            let parts = [facts.isSignIn ? call : nil, answer, environment].compactMap(\.self) + facts.fields
+            let retry = facts.isRetry ? "retry of an earlier request" : nil
+            let parts = [facts.isSignIn ? call : nil, answer, retry, environment].compactMap(\.self) + facts.fields
             action.detail = Self.short(parts.joined(separator: ", "), to: Self.detailLengthMax)
             await service.auditLog.write(action)
         }

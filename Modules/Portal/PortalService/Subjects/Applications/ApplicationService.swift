@@ -45,7 +45,18 @@ package struct ApplicationService: SubjectService {
         let application = try await store.change {
             try $0.applications.create(name, of: tenant, in: environment.name, as: program, by: account)
         }
-        return try await issue(application.replacementKey, to: try await provisioner.settled(application), by: account)
+        try await provisioner.settle(application)
+        let key = application.replacementKey
+        // A late retry must not end the keys that the application has got since, nor bring a revoked one back.
+        guard let current = try await store.read({ try $0.find(ClientApplication.self, application.id) }),
+            current.createdAt == application.createdAt,
+            current.replacementKey == key || current.keys.map(\.number) == [key.number]
+        else {
+            throw TenancyRefusal.conflict(
+                .outdated,
+                "application '\(application.user)' was created, but was deleted or had its keys changed since")
+        }
+        return try await issue(key, to: current, by: account)
     }
 
     /// Changes what an application is. It gains the names of the new program, and loses those of the old one.

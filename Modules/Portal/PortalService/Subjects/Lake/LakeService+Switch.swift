@@ -68,7 +68,7 @@ extension LakeService {
         let decide: ChangeTerms.Decision<Void> = {
             _ = try $0.lake.rebuild(topic, in: cluster.name, isTopicWhole: isWhole, by: account)
         }
-        if !isConfirmed { try await requireNoLoss(by: decide) }
+        if !isConfirmed, !ChangeTerms.isResuming { try await requireNoLoss(by: decide) }
         try await store.change(decide)
     }
 

@@ -26,15 +26,24 @@ package struct TermsChangeService: SubjectService {
         async throws -> PendingChange
     {
         // A due change is claimed at once. Otherwise the job could take it, and this call return before it is made.
-        let (change, author) = try await store.change { draft -> (PendingChange, Account?) in
+        let announced = try await store.change { draft in
             let change = try draft.terms.announce(id, of: product, reason: reason, isEarly: isEarly, by: account)
-            return (change, try draft.terms.begin(id)?.account)
+            return Announced(change: change, author: try draft.terms.begin(id)?.account)
         }
+        let change = announced.change
         try await reviewProducts(of: change)
-        if let author, let refusal = try await make(change, by: author) {
+        if let author = announced.author, let refusal = try await make(change, by: author) {
             throw TenancyRefusal.conflict(.wrongState, refusal)
         }
         return change
+    }
+
+    private struct Announced: Codable, Sendable {
+        let change: PendingChange
+        /// Set if this attempt has claimed the change. A retry leaves an interrupted change to the job.
+        var author: Account?
+
+        private enum CodingKeys: String, CodingKey { case change }
     }
 
     package func withdraw(_ id: String, of product: String, by account: Account) async throws {
@@ -44,6 +53,10 @@ package struct TermsChangeService: SubjectService {
     /// Makes what is in force a product's terms. If readers lose by that, it announces so.
     package func accept(termsOf name: String, reason: String?, by account: Account) async throws {
         let product = try await store.read { try $0.products.product(name, for: account, as: .developer) }
+        if ChangeTerms.isResuming {
+            try await termsService.review(product)
+            return
+        }
         guard product.isOffered else {
             throw TenancyRefusal.conflict(.wrongState, "product '\(name)' has no terms in force")
         }
@@ -82,6 +95,10 @@ package struct TermsChangeService: SubjectService {
         async throws -> ApprovalRequest
     {
         let request = try await requestService.request(id, for: account).request
+        if ChangeTerms.isResuming {
+            try await requestService.bringAbout(request)
+            return request
+        }
         let action = TermsAction.restrict(request: id, masks: masks)
         var waiting: AwaitsNotice?
         if let copy = request.copy, request.isGrantedCopy {

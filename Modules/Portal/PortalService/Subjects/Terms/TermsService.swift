@@ -62,6 +62,7 @@ package struct TermsService: SubjectService {
     /// - Parameter mayWait: False if the portal could not make the action later by itself.
     /// - Throws: `AwaitsNotice` if readers would lose something.
     func admit(_ action: TermsAction, in environment: String, mayWait: Bool = true, by account: Account) async throws {
+        guard !ChangeTerms.isResuming else { return }
         if let waiting = try await proposal(for: action, in: environment, mayWait: mayWait, by: account) {
             throw waiting
         }

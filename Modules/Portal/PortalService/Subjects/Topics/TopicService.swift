@@ -169,6 +169,11 @@ package struct TopicService: SubjectService {
     package func update(
         _ name: String, in environment: String? = nil, _ edit: TopicEdit, reason: String? = nil, by account: Account
     ) async throws -> OwnedTopic {
+        if let earlier = try await RequestReceipts(store: store).earlierDecision(EditDecision.self),
+            earlier.edit == edit
+        {
+            return try await carryOut(earlier)
+        }
         let (environment, id) = (try self.environment(environment), Secret.random(count: 12))
         let (review, live, isSoleAdmin) = try await protectionService.review(
             edit, of: name, in: environment, by: account)
@@ -181,13 +186,27 @@ package struct TopicService: SubjectService {
             waiting.isPartial = true
             throw waiting
         }
-        let (formerMasks, (topic, request)) = try await store.change { draft in
+        let decision = try await store.change { draft in
             let masks = try draft.find(OwnedTopic.self, OwnedTopic.id(environment.name, name))?.maskedFields ?? []
-            let outcome = try draft.protections.update(
+            let (topic, request) = try draft.protections.update(
                 name, in: environment.name, edit, over: live, orRequest: id, reason: reason, by: account,
                 isSoleAdmin: isSoleAdmin)
-            return (masks, outcome)
+            return EditDecision(edit: edit, formerMasks: masks, topic: topic, request: request)
         }
+        return try await carryOut(decision)
+    }
+
+    private struct EditDecision: Codable, Sendable {
+        let edit: TopicEdit
+        let formerMasks: [String]
+        let topic: OwnedTopic
+        let request: ApprovalRequest?
+    }
+
+    private func carryOut(_ decision: EditDecision) async throws -> OwnedTopic {
+        let formerMasks = decision.formerMasks
+        let topic = decision.topic
+        let request = decision.request
         if let request, let weakening = request.weakening {
             let step = request.state == .open ? "waits for a second person" : "had nobody else to decide"
             RequestTrail.note { $0.fields.insert("request \(request.id) \(step): \(weakening.auditText)", at: 0) }
