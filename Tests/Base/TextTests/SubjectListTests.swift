@@ -60,6 +60,21 @@ struct SubjectListTests {
         }
     }
 
+    @Test(
+        "a row of sums and the footer of a query are questioned",
+        arguments: ["id,name\n1001,Ann\n2003,Total", "name;id\nAnn;1001\nErgebnis;1", "id\n1001\n(1 row)"])
+    func sums(table: String) throws {
+        let refusal = try #require(self.refusal(table, .init(column: "id")))
+        #expect(refusal.problem.hasPrefix("line 3 ") && refusal.wayOut == .verbatim)
+        #expect(try SubjectList("id,total\n1001,5", .init(column: "id")).subjects == ["1001"])
+    }
+
+    @Test("rows between two stray quotation marks get a note")
+    func swallowedRows() throws {
+        let list = try SubjectList("id,n\n1001,\"Bud\n1002,x\n1003,Lee\"", .init(column: "id"))
+        #expect(list.notes.contains { $0.hasPrefix("line 2 has a quoted cell") })
+    }
+
     @Test("a separator inside quotation marks is a part of its cell")
     func quotedSeparator() throws {
         let table = "name,ticket,customer\n\"Example, Inc.\",10115,20001"

@@ -9,11 +9,14 @@ enum MangledSubjects {
         "jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec",
     ]
     private static let errors: Set = ["#N/A", "#VALUE!", "#REF!", "#NAME?", "#NUM!", "#DIV/0!", "#NULL!"]
-    /// What reports and databases write for a sum or for a missing value.
-    private static let placeholders: Set = [
-        "total", "totals", "subtotal", "grand total", "sum", "count", "null", "nil", "none", "nan", "n/a", "\\n",
-        "undefined", "unknown", "blank", "empty", "tbd",
+    private static let sums: Set = [
+        "total", "totals", "subtotal", "grand total", "sum", "summe", "gesamt", "ergebnis", "gesamtergebnis", "totale",
+        "totaal",
     ]
+    /// What reports and databases write in place of a key.
+    private static let placeholders = sums.union([
+        "count", "null", "nil", "none", "nan", "n/a", "\\n", "undefined", "unknown", "blank", "empty", "tbd",
+    ])
     /// A spreadsheet keeps 15 digits of a number, and writes zeros for the rest.
     private static let keptDigitCount = 15
 
@@ -42,6 +45,15 @@ enum MangledSubjects {
         ]
     }
 
+    /// A spreadsheet's total row has a sum or a count in the column of the keys, which may be another person's key.
+    static func questionSums(in rows: ArraySlice<[SubjectCell]>) throws(SubjectList.Refusal) {
+        guard let label = rows.joined().first(where: { sums.contains(word(in: $0.text)) }) else { return }
+        throw Refusal(
+            "line \(label.line) looks like a row of sums", remedy: "remove it if it is not a person", or: .verbatim)
+    }
+
+    private static func word(in text: String) -> String { text.lowercased().filter { !"()<>[]:".contains($0) } }
+
     private static func doubt(about text: String) -> (cause: String, remedy: String)? {
         if let mark = text.unicodeScalars.first(where: isInvisible) {
             let digits = String(mark.value, radix: 16, uppercase: true)
@@ -62,7 +74,7 @@ enum MangledSubjects {
 
     /// Questions what a report, a database's shell or a mail program puts around the keys.
     private static func doubt(aboutEntry text: String) -> (cause: String, remedy: String)? {
-        if placeholders.contains(text.lowercased().filter { !"()<>[]:".contains($0) }) {
+        if placeholders.contains(word(in: text)) || text.hasPrefix("(") && text.hasSuffix(")") {
             return ("looks like the label of a sum or of a missing value", "remove it if it is not a person's key")
         }
         if text.allSatisfy({ $0.isASCII && !$0.isLetter && !$0.isNumber }) {

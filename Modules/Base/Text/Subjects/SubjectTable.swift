@@ -45,6 +45,13 @@ struct SubjectTable {
             if row.contains(where: { !$0.text.isEmpty }) { rows.append(row) }
         }
         cells = try column.isEmpty ? onlyColumn(of: rows) : self.column(column, of: rows)
+        if !column.isEmpty, !options.isVerbatim, let first = cells.first {
+            try MangledSubjects.questionSums(in: rows.drop { $0[0].line < first.line })
+        }
+        // Two stray quotation marks make one cell of all the rows between them.
+        if let long = rows.joined().first(where: { $0.text.contains("\n") && $0.text.contains(separator) }) {
+            notes.append("line \(long.line) has a quoted cell that continues in the next lines, which count as one row")
+        }
     }
 
     /// Follows Excel's first line `sep=;`, or else takes the separator that most lines have outside quotes.
