@@ -232,6 +232,19 @@ def test_a_retry_gets_a_password_that_works_and_that_the_rows_do_not_reveal(port
     assert len(account.get(f"tenants/{tenant}/applications").json()["items"]) == (1 if is_second_key else 2)
 
 
+def test_an_erasure_is_ordered_once_although_its_generated_id_has_digits_of_its_people(portal: Portal) -> None:
+    account = portal.account()
+    topic = topic_of(account)
+    assert account.call("PATCH", f"topics/{topic}", {"settings": {"myelin.erasure.subject": "key"}}).ok
+    # The id is hexadecimal, and one in eight of all its runs of four digits is among these people.
+    wish = {"topic": topic, "subjects": [f"{number:04x}" for number in range(0, 0x10000, 8)]}
+    key = fresh_key()
+    answers = [account.post("erasures", wish, headers=key) for _ in range(2)]
+    assert [answer.status_code for answer in answers] == [202, 202], answers[0].text
+    assert code(account.post("erasures", wish | {"subjects": ["ann"]}, headers=key), 422) == "reused-key"
+    assert len(account.get("erasures").json()["items"]) == 1
+
+
 def test_a_late_retry_undoes_no_later_change(portal: Portal) -> None:
     account = portal.account()
     tenant = tenant_of(account)

@@ -58,8 +58,12 @@ extension Admin.ErasureStartRequest {
                 .invalidRequest, "a reference or name has one line of at most \(Self.textCountMax) characters",
                 reason: "INVALID_REFERENCE")
         }
-        let kept = Array("\(reference)\n\(id)".utf8)
-        if subjects.contains(where: { $0.count >= Self.revealingByteCountMin && kept.contains($0.array) }) {
+        // A generated id has short numbers in it by chance, so only its whole words count.
+        let dash = [UInt8(ascii: "-")]
+        let words = Array("-\(id)-".utf8)
+        let kept = Array(reference.utf8)
+        let revealing = subjects.filter { $0.count >= Self.revealingByteCountMin }
+        if revealing.contains(where: { kept.contains($0.array) || words.contains(dash + $0.array + dash) }) {
             throw RPCError(
                 .invalidRequest, "the reference or the id contains one of the subjects, and is kept permanently",
                 remedy: "Refer to the request by the number of its ticket.", reason: "INVALID_REFERENCE")
