@@ -18,7 +18,7 @@ from waiting import until
 PORTAL_SETTINGS = {"myelin.audit.enable": "true"}
 
 TWO_DAYS = ["2d", "48 Hours", "1d23h60m", "1.5d 12h", "P2D"]
-AMBIGUOUS_DURATIONS = {"6M": ("6 months", "6 minutes"), "1,095 days": ("1095 days", "1.0950 days")}
+AMBIGUOUS_DURATIONS = {"6M": ("6 months", "6 minutes"), "1,095 days": ("1095 days", "1.0950 days"), "1y6m": ("6 months", "6 minutes")}
 AMBIGUOUS_DATES = {"03/02/2099": ("2099-02-03", "2099-03-02")}
 AMBIGUOUS_TIMES = AMBIGUOUS_DURATIONS | AMBIGUOUS_DATES
 NOW = datetime.now(UTC).replace(microsecond=0)
@@ -128,7 +128,18 @@ def test_a_trim_prints_its_time_and_keeps_six_months(shop: Shop) -> None:
     assert "begins at offset 0" in done.stdout
 
 
-@pytest.mark.parametrize("text", TWO_DAYS_AGO)
+def test_an_epoch_time_in_another_unit_deletes_and_skips_nothing(shop: Shop) -> None:
+    assert "@1772366400000," in refusal(shop.tool("topic", "trim", "shop.orders", "--before", "@1772366400000000", "--yes"))
+    for text in ("@1772366400", "1772366400000"):
+        assert "'@1772366400000' or" in refusal(shop.tool("group", "reset-offsets", "shop.billing", "--to", text, "--yes"))
+
+
+def test_commands_that_delete_later_print_their_durations(shop: Shop) -> None:
+    assert "--archive is 6 minutes" in shop.tool("retire", "start", "shop.empty", "--archive", "6m", "--dry-run").stderr
+    assert "retention.ms is 6 minutes" in shop.tool("topic", "alter", "shop.empty", "--set", "retention.ms=6m", "--dry-run").stderr
+
+
+@pytest.mark.parametrize("text", TWO_DAYS_AGO, ids=range(len(TWO_DAYS_AGO)))
 def test_every_spelling_of_a_time_selects_the_same_records(shop: Shop, text: str) -> None:
     def searched(name: str) -> list[int]:
         return [item["offset"] for item in shop.account.get("topics/shop.orders/records", params={name: text}).json()["items"]]
@@ -160,7 +171,7 @@ def test_every_period_of_the_api_takes_the_same_forms(shop: Shop) -> None:
     for path, name in periods:
         try_field(lambda text, path=path, name=name: shop.account.get(path, params={name: text, "topics": "shop.orders,shop.empty"}))
     try_field(lambda text: shop.account.post("groups/shop.billing/reset", {"to": text, "dryRun": True}))
-    try_field(lambda text: shop.account.post("topics/shop.orders/schemas/value/traffic/check", {"validation": "id", "from": text}))
+    try_field(lambda text: shop.account.post("topics/shop.orders/schemas/value/traffic/check", {"schema": '"long"', "from": text}))
 
 
 def test_every_deadline_of_the_api_takes_the_same_forms(shop: Shop) -> None:

@@ -4,6 +4,7 @@ import ArgumentParser
 import Foundation
 import PortalAPI
 import Primitives
+import Tenancy
 
 /// The value of an option that takes a duration. Unlike `ExpressibleByArgument`, it can say why it refuses a text.
 protocol DurationOption: Sendable {
@@ -69,6 +70,13 @@ func explained<Value>(_ read: @escaping @Sendable (String) throws -> Value) -> @
         } catch {
             throw ValidationError("it \(error)")
         }
+    }
+}
+
+extension CommandEnvironment {
+    /// Says how a duration was read, for those that decide when data is deleted.
+    func tell(_ name: String, lasts milliseconds: Int64) {
+        console.note("\(name) is \(RetentionText.text(milliseconds: milliseconds))".printable)
     }
 }
 

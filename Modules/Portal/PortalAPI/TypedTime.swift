@@ -38,6 +38,10 @@ package struct TypedTime: Equatable, Sendable {
         var words = text.split(whereSeparator: \.isWhitespace)
         if words.last?.lowercased() == "utc" { words.removeLast() }
         let text = words.joined(separator: " ")
+        // GNU `date` counts seconds behind an @, and Kafka counts milliseconds.
+        if text.hasPrefix("@"), text.count == 11, let number = Int64(text.dropFirst()), number > 0 {
+            throw .ambiguous("\(text)000", or: TimeText.format(Timestamp(number)))
+        }
         if let time = Self.fromCalendar(text) ?? Self.fromNumber(text) {
             self = time
         } else if let now, let time = try Self.relative(text, to: now) {

@@ -66,6 +66,12 @@ struct GroupResetOffsets: ParsableCommand, NodeCommand {
             throw Failure("the group's coordinator is too old for --type", advice: ["Finish the upgrade first."])
         }
         let plan = planned.partitions
+        // An offset beyond the log moves the group to the end, so a timestamp without its @ would skip the backlog.
+        if target.kind == .offset, target.offset.rawValue >= 1_000_000_000_000,
+            target.offset.rawValue <= Date.timestamp.rawValue, plan.allSatisfy({ $0.newOffset < target.offset })
+        {
+            throw Failure.usage("'\(to.text)' could mean '@\(to.text)' or 'latest': write one of these")
+        }
         let new = planned.isNew && type == nil ? planned.groupType : nil
         if confirmation.validateOnly {
             return try await show(plan, OffsetResetReport(resets: plan, isPlan: true, newType: new), node, context)

@@ -85,6 +85,10 @@ struct RetireStart: ParsableCommand, RetirementChange {
     @OptionGroup var confirmation: ConfirmationOptions
     @OptionGroup var common: CommonPortalOptions
 
+    var periods: KeyValuePairs<String, WholeSeconds?> {
+        ["--asked": asked, "--read-only": readOnly, "--hidden": hidden, "--archive": archive]
+    }
+
     func change(after history: [RetirementItem]) throws -> PortalChange {
         if history.contains(where: \.isUnderWay) { throw Failure("\(topic.name) is being retired already") }
         let schedule = NewRetirement(

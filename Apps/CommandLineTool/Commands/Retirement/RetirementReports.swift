@@ -38,13 +38,18 @@ extension LatestRetirement: Tabular {
 protocol RetirementChange: PortalCommand {
     var topic: PortalTopicArgument { get }
     var confirmation: ConfirmationOptions { get }
+    /// The options that take a duration.
+    var periods: KeyValuePairs<String, WholeSeconds?> { get }
     /// - Parameter history: The topic's retirements, the newest first.
     /// - Throws: `Failure` if the change cannot follow them.
     func change(after history: [RetirementItem]) throws -> PortalChange
 }
 
 extension RetirementChange {
+    var periods: KeyValuePairs<String, WholeSeconds?> { [:] }
+
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        for case (let flag, let period?) in periods { context.tell(flag, lasts: period.milliseconds) }
         let latest = try await portal.call(topic.call(RetirementEndpoints.retirement))
         // An earlier topic of the same name may have left an archive.
         let history = try await portal.list(RetirementEndpoints.retirements).filter {

@@ -51,7 +51,10 @@ struct TopicTrim: ParsableCommand, NodeCommand {
                 $0.beforeOffset = offsets[TopicPartition(topic: name, partition: partition)] ?? TrimEnd.highWatermark
             }
         }
-        if let time = before.timestamp { context.console.note("--before is \(TimeText.format(time))") }
+        if let time = before.timestamp {
+            let remark = time > Date.timestamp ? " (in the future)" : ""
+            context.console.note("--before is \(TimeText.format(time))\(remark)")
+        }
         let planned = try await node.client.trimPartitions(trims, validateOnly: true)
         if confirmation.validateOnly || confirmation.yes, let fate = topic.fateOfCopies { context.console.note(fate) }
         if confirmation.validateOnly { return try await show(planned, "would delete", node, context) }
@@ -128,7 +131,12 @@ enum TrimEnd {
         } else if let number = Int64(text), !text.hasPrefix("-") {
             self = .offset(Offset(number))
         } else {
-            self = .time(try Timestamp(reading: text))
+            let time = try Timestamp(reading: text)
+            // Microseconds that are taken for milliseconds would delete every record.
+            guard text.count != 17 || !text.hasPrefix("@") else {
+                throw ValidationError("looks like microseconds: write \(text.dropLast(3)), or end to keep nothing")
+            }
+            self = .time(time)
         }
     }
 
