@@ -88,7 +88,7 @@ def test_usage_adds_up_however_it_is_grouped(company):
     assert "TOP MOVERS" in company.myelin("usage", company.shop.name)
     assert "nothing was used" in company.myelin("usage", "--from", "2020-01", "--to", "2020-01")
     assert "name a tenant" in company.root("usage", status=2)
-    assert "not a date" in company.myelin("usage", "--from", "soon", status=1)
+    assert "is not a time" in company.myelin("usage", "--from", "soon", status=1)
 
 
 def test_a_statement_is_the_same_in_every_form(company):

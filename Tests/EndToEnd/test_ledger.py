@@ -151,7 +151,7 @@ def test_a_tenant_sees_the_usage_that_it_pays_for(company):
     ("1770076800000", "1770163201", ("2026-02-03", "2026-02-04")),
     ("0", "9223372036854775807", ("1970-01-01", "9999-12-31")),
     ("", "2026-02-10", ("2026-02-01", "2026-02-10")),
-    ("2026-02-04", "2026-02-03", "to"), ("yesterday", "", "from"), ("", "2026-02-30", "to"), ("-1", "", "from")])
+    ("2026-02-04", "2026-02-03", "to"), ("lately", "", "from"), ("", "2026-02-30", "to"), ("-1", "", "from")])
 def test_periods_are_read_as_people_write_them(company, start, end, days):
     answer = company.sales.get("tenants/sales/usage", params={"from": start, "to": end}).json()
     assert (answer["field"] if "field" in answer else (answer["from"], answer["to"])) == days
