@@ -95,6 +95,7 @@ def test_a_filter_for_something_that_is_no_principal_matches_nothing(admin):
     assert len(listed(admin)) == 2
 
 
+@pytest.mark.long
 def test_one_request_adds_ten_thousand_rules_and_no_more(admin):
     rules = [binding(f"topic-{number}", user=f"User:app-{number % 100}") for number in range(10_001)]
     assert sorted(set(create(admin, *rules))) == [0, POLICY_VIOLATION]

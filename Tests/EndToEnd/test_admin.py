@@ -95,6 +95,7 @@ def test_an_illegal_name_is_refused_and_leaves_nothing_on_the_disk(node, admin, 
     assert sorted(str(path) for path in node.data.rglob("*")) == before
 
 
+@pytest.mark.long
 def test_the_longest_legal_name(own_node):
     """Its folders have names that are nearly as long as a file system allows, and get other names before they are removed."""
     node, name = own_node(), "a" * 249

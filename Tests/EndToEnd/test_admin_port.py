@@ -116,6 +116,7 @@ def test_without_brokers_a_portal_refuses_and_a_controller_still_answers(secure)
     until(lambda: portal.status(user="scraper") == 200, "the portal checks logins again")
 
 
+@pytest.mark.long
 def test_without_tls_only_a_portal_on_loopback_tells_costs():
     with closing(Cluster(brokers=1, controllers=1, portals=1)) as cluster:
         cluster.start()

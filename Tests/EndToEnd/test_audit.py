@@ -235,6 +235,7 @@ def test_an_orderly_stop_is_on_record(audited):
     assert audited.verify()["isWhole"]
 
 
+@pytest.mark.long
 def test_every_broker_writes_wherever_the_topic_is_led(own_cluster, topic):
     cluster = own_cluster(controllers=1, settings={"myelin.audit.enable": "true"})
     admins = [AdminClient({"bootstrap.servers": address}) for address in cluster.bootstrap.split(",")]

@@ -337,6 +337,7 @@ def test_sequences_of_an_idempotent_producer_are_held(sturdy, topic):
 # MARK: Bombs
 
 @pytest.mark.parametrize("codec", ["gzip", "lz4", "zstd"])
+@pytest.mark.long
 def test_records_that_are_nearly_alike_are_taken_however_far_they_shrink(sturdy, topic, codec):
     sheet = b" " * 900_000
     sent = produce(sturdy, topic, [sheet] * 20, **{
@@ -361,6 +362,7 @@ def bombs():
         4: zstandard.ZstdCompressor().compress(zeros)}
 
 
+@pytest.mark.long
 def test_bombs_stay_within_the_bound_at_their_peak(own_node, topic):
     node = own_node()
     create(node, topic)

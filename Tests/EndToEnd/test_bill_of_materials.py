@@ -34,6 +34,7 @@ def check(folder, advisories, *options):
         [SCRIPTS / "advisories", folder / "bill.json", folder / "all.zip", *options], capture_output=True, text=True)
 
 
+@pytest.mark.long
 def test_the_bill_names_packages_and_libraries_and_nothing_of_the_machine(tmp_path):
     pin = {"identity": "swift-nio", "location": "https://ann:secret@github.com/apple/swift-nio.git",
            "state": {"version": "2.10.0"}}

@@ -88,6 +88,7 @@ def test_what_is_typed_at_a_terminal_is_answered(node, topic):
     assert values(node, topic) == "<|first><|second>"
 
 
+@pytest.mark.long
 def test_it_is_said_what_a_record_waits_for(cluster, topic):
     cluster.create(topic, 1, 3, **{"min.insync.replicas": "3"})
     victim = next(one for one in (1, 2, 3) if one != cluster.leader(topic))
@@ -108,6 +109,7 @@ def test_it_is_said_what_a_record_waits_for(cluster, topic):
 @pytest.mark.parametrize("words", [
     "topic describe topic-", "--cluster {host} : {port} topic describe topic-",
     "topic describe --cluster = {host} : {port} topic-"])
+@pytest.mark.long
 def test_bash_completes_names_of_the_cluster(node, topic, words):
     """Bash gives completions the words as it takes them apart."""
     create(node, topic)

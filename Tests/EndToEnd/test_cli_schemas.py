@@ -17,6 +17,7 @@ from confluent_kafka.schema_registry.json_schema import JSONDeserializer, JSONSe
 from confluent_kafka.schema_registry.protobuf import ProtobufDeserializer, ProtobufSerializer
 from confluent_kafka.serialization import MessageField, SerializationContext
 from google.protobuf import descriptor_pb2, descriptor_pool, message_factory
+from marks import long
 from node import BINARIES, Node, clean_environment
 from producer import Producer
 from test_clients import create
@@ -145,7 +146,7 @@ def receive(node, topic):
         return consumer.poll(PATIENCE)
 
 
-@pytest.mark.parametrize("in_header", [False, True])
+@pytest.mark.parametrize("in_header", [False, *long(True)])
 @pytest.mark.parametrize("form", ["avro", "bytes", "json", "protobuf"])
 def test_records_of_serializers_are_shown_as_json_and_written_back(node, topic, form, in_header):
     copy = f"{topic}-copy"
@@ -227,7 +228,7 @@ def source():
         yield node
 
 
-@pytest.mark.parametrize("form", ["url", "json", "yaml", "console", "records", "list"])
+@pytest.mark.parametrize("form", ["url", *long("json", "yaml", "console", "records", "list")])
 def test_an_import_keeps_all_that_its_source_has(source, node_without_schemas, tmp_path, form):
     target, expected, path = node_without_schemas, schema(source, "export"), tmp_path / "dump"
     texts = {
@@ -306,6 +307,7 @@ def in_front_of(node, interfere):
 
 
 @pytest.mark.parametrize("stays_away", [False, True])
+@pytest.mark.long
 def test_an_import_that_fails_is_finished_by_the_same_command(source, node_without_schemas, stays_away):
     target, posts = node_without_schemas, []
 
@@ -323,6 +325,7 @@ def test_an_import_that_fails_is_finished_by_the_same_command(source, node_witho
     assert schema(target, "export") == schema(source, "export")
 
 
+@pytest.mark.long
 def test_a_registry_with_a_login_and_without_contexts_and_modes_can_be_read(source):
     def interfere(request):
         if request.headers["authorization"] not in ("Basic " + base64.b64encode(b"ann:se:cret").decode(), "Bearer t"):

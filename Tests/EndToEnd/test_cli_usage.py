@@ -104,6 +104,7 @@ def test_a_statement_is_the_same_in_every_form(company):
     assert "administrator" in myelin("statement", "all", status=1)
 
 
+@pytest.mark.long
 def test_a_correction_needs_consent_and_keeps_the_books_balanced(company):
     team, root = Team(company.portal, "lab"), company.root
     refund = ["statement", "correct", team.name, "--refund", "12,50", "--reason", "Load test"]
@@ -116,6 +117,7 @@ def test_a_correction_needs_consent_and_keeps_the_books_balanced(company):
     assert balance["debit"] == balance["credit"] > 0
 
 
+@pytest.mark.long
 def test_prices_read_back_however_the_file_is_saved(company, tmp_path):
     root, file = company.root, tmp_path / "prices"
     shown = root.json("price", "show")
@@ -141,6 +143,7 @@ def test_a_plan_and_chargeback_show_on_the_statement(company):
     root("price", "chargeback", "off", "--yes")
 
 
+@pytest.mark.long
 def test_a_budget_keeps_the_terms_that_are_not_named(company):
     shop, myelin = company.shop.name, company.myelin
     myelin("budget", "set", shop, "120", "--warn-at", "90%", "--slow-to", "1MiB")
@@ -163,6 +166,7 @@ def test_lineage_names_what_is_downstream(company):
         assert [json.loads(event)["job"]["name"] for event in events] == [job.name for job in jobs]
 
 
+@pytest.mark.long
 def test_completeness_fails_only_when_records_are_missed(company):
     assert "verdict all hops agree" in rows(company.root("completeness", company.orders, company.totals))
     team = Team(company.portal, "careless")
@@ -178,6 +182,7 @@ def test_completeness_fails_only_when_records_are_missed(company):
     assert f"skipped {topic}-0 {team.name}.skips 5-9 5" in rows(myelin("completeness", topic, status=1))
 
 
+@pytest.mark.long
 def test_setting_one_objective_keeps_the_other(company):
     topic, myelin = company.orders, company.myelin
     assert "percentage" in myelin("objective", "set", topic, "--complete", "199", "--dry-run", status=2)
@@ -189,6 +194,7 @@ def test_setting_one_objective_keeps_the_other(company):
     assert "no SLOs" in myelin("objective", topic)
 
 
+@pytest.mark.long
 def test_an_idle_topic_is_retired_and_restored(company):
     team = Team(company.portal, "attic")
     topic, myelin = team.topic("old"), company.tool(team.account)

@@ -9,6 +9,7 @@ import pytest
 from confluent_kafka import Consumer
 from confluent_kafka.admin import AdminClient, NewTopic
 from kafka import KafkaConsumer, KafkaProducer, TopicPartition
+from marks import long
 from producer import Producer
 from waiting import PATIENCE, PATIENCE_MS
 
@@ -61,7 +62,7 @@ def test_confluent_kafka(node, topic, codec, idempotent):
 
 
 @pytest.mark.parametrize("codec", CODECS)
-@pytest.mark.parametrize("acks", [0, 1, "all"])
+@pytest.mark.parametrize("acks", [*long(0, 1), "all"])
 def test_kafka_python(node, topic, codec, acks):
     create(node, topic)
     producer = KafkaProducer(

@@ -125,6 +125,7 @@ def brokers_known_by(address):
         return cluster_wire.metadata(connection, None).brokers
 
 
+@pytest.mark.long
 def test_a_reassignment_is_cancelled(own_cluster, topic):
     """The new replica's broker is away, so that the move cannot end by itself."""
     cluster = own_cluster(brokers=4)
@@ -211,6 +212,7 @@ def test_the_tool_produces_and_consumes_through_every_broker(cluster, topic):
         assert sorted(read.split()) == written
 
 
+@pytest.mark.long
 def test_a_cluster_that_serves_without_a_broker_is_degraded(own_cluster, topic):
     cluster = own_cluster()
     cluster.create(topic, 3)
@@ -233,6 +235,7 @@ def test_a_cluster_that_serves_without_a_broker_is_degraded(own_cluster, topic):
     assert doctor_results(cluster, "log-directory", "offline-partitions") == {"log-directory": "unknown", "offline-partitions": "passed"}
 
 
+@pytest.mark.long
 def test_health_notices_a_dead_controller_at_once_and_knows_what_it_cannot_know(own_cluster):
     cluster = own_cluster(controllers=3)
     until(lambda: told(cluster, "cluster", "health")["status"] == "healthy", "all is well")
@@ -272,6 +275,7 @@ def test_the_settings_of_a_broker_that_there_is_not_are_refused(cluster):
     assert described.returncode == 1 and "there is no broker 9" in described.stderr, described.stderr
 
 
+@pytest.mark.long
 def test_a_controller_gets_a_vote_only_where_it_answers(own_cluster):
     cluster = own_cluster(brokers=1, controllers=1)
     cluster.tool("add-controller")
@@ -318,6 +322,7 @@ def test_a_broker_is_drained_and_forgotten(own_cluster, topic):
     assert stored(cluster, topic) == records
 
 
+@pytest.mark.long
 def test_a_lone_controller_with_an_emptied_folder_is_found(own_cluster):
     cluster = own_cluster(brokers=1, controllers=1)
     # Each takes some records of the metadata log; a new one begins with fewer.

@@ -184,6 +184,7 @@ def test_a_consumer_reads_from_the_replica_in_its_rack(cluster, topic):
             cluster_wire.OFFSET_OUT_OF_RANGE, cluster_wire.OFFSET_NOT_AVAILABLE)
 
 
+@pytest.mark.long
 def test_the_leader_serves_every_rack_where_nearest_replicas_are_switched_off(own_cluster, topic):
     cluster = own_cluster(brokers=2, controllers=1, racks=["a", "b"], settings={"myelin.fetch.nearest.replica": "false"})
     cluster.create(topic, replicas=2)

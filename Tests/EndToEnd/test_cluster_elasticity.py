@@ -4,6 +4,7 @@
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
 from cluster import total
 from confluent_kafka.admin import AdminClient, ConfigResource, NewTopic
 from producer import Producer
@@ -45,6 +46,7 @@ def are_whole(throttles, topic):
             and any(name.startswith(f"{topic}/") for name in throttles))
 
 
+@pytest.mark.long
 def test_a_throttled_move_takes_its_time_and_takes_the_throttle_away(own_cluster, topic):
     cluster = own_cluster()
     cluster.create(topic, replicas=1)
@@ -64,6 +66,7 @@ def test_a_throttled_move_takes_its_time_and_takes_the_throttle_away(own_cluster
     assert total(metrics(cluster, source), "myelin_replication_throttled_seconds_total") > 1
 
 
+@pytest.mark.long
 def test_the_rate_of_writes_is_told_of_the_broker_that_leads(own_cluster, topic):
     # One partition cannot be placed better: it does not move, as its rate would be gone with its leader.
     cluster = own_cluster(settings={"myelin.balance.interval.ms": 2000})
@@ -94,6 +97,7 @@ def test_bytes_move_off_the_broker_that_has_most_though_counts_are_even(own_clus
     assert max(sizes.values()) < 80 * MIB, sizes
 
 
+@pytest.mark.long
 def test_replication_shows_in_the_metrics(cluster, topic):
     cluster.create(topic, 1)
     leader = cluster.leader(topic)

@@ -118,6 +118,7 @@ def pair(shared_pair):
         shared_pair.begin("broker", 2)
 
 
+@pytest.mark.long
 def test_a_broker_of_another_cluster_is_refused(pair, own_cluster):
     ours, theirs = pair, own_cluster(brokers=1, controllers=1)
     stranger, ours_controller = theirs.node("broker", 1), ours.node("controller", 1)
@@ -150,6 +151,7 @@ def test_a_copied_folder_of_a_controller_is_refused(request, tmp_path, controlle
     assert cluster.node("controller", 1)["state"] == "ready"
 
 
+@pytest.mark.long
 def test_a_voter_is_found_at_its_new_address(own_cluster, tmp_path, topic):
     cluster = own_cluster(brokers=1, controllers=3)
     voter = cluster.node("controller", next(one for one in (1, 2) if one != cluster.active_controller()))
@@ -196,6 +198,7 @@ def test_a_broker_with_an_older_folder_does_not_take_the_place_of_a_newer_one(ow
 
 
 @pytest.mark.parametrize("victims", [[1], [1, 2, 3]])
+@pytest.mark.long
 def test_a_broker_serves_clients_only_as_a_member(cluster, topic, victims):
     """Before, what it knows is of the time before its start: it would send clients to leaders and coordinators that are
     none, or tell them that there are no brokers, and librdkafka 2.16 then gives up every connection for good."""
@@ -225,6 +228,7 @@ def shifted(by):
     return {"LD_PRELOAD": str(needs.faketime()), "FAKETIME": by, "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
 
 
+@pytest.mark.long
 def test_a_controller_with_a_wrong_clock_is_refused_by_the_others(cluster, topic):
     """Were it active, it would refuse every broker whose clock is right."""
     cluster.create(topic)
@@ -247,6 +251,7 @@ def test_a_controller_with_a_wrong_clock_is_refused_by_the_others(cluster, topic
 
 
 @pytest.mark.parametrize("shift", ["+1h", "-1h"])
+@pytest.mark.long
 def test_a_broker_with_a_wrong_clock_is_refused(pair, shift):
     """A record's time, retention and every log line would be wrong by as much."""
     environment = shifted(shift)
@@ -273,6 +278,7 @@ def test_a_lost_disk_is_filled_again_by_the_others(cluster, topic):
         cluster.until_in_sync(topic)
 
 
+@pytest.mark.long
 def test_a_process_that_has_ended_is_not_waited_for(own_cluster, topic):
     """With time-outs of minutes, so that nothing else can bring the next leader."""
     cluster = own_cluster(controllers=3, settings={"broker.session.timeout.ms": 600_000})

@@ -100,6 +100,7 @@ def test_offsets_survive_all_nodes(cluster, topic):
     again.close()
 
 
+@pytest.mark.long
 def test_groups_are_spread_over_the_brokers_also_one_that_was_down_at_first(own_cluster):
     cluster = own_cluster(controllers=1, settings={"myelin.balance.interval.ms": 1000})
     cluster.stop("broker", 3)

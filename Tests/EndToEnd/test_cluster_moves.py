@@ -6,6 +6,7 @@ import time
 from contextlib import contextmanager
 
 import cluster_wire
+import pytest
 from confluent_kafka import TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 from producer import Producer
@@ -66,6 +67,7 @@ def slowdowns(cluster, broker):
     return total(metrics(cluster, broker), "myelin_move_slowdowns_total")
 
 
+@pytest.mark.long
 def test_a_move_keeps_its_rate_until_the_settings_change(own_cluster, topic):
     slow = 256 << 10
     cluster = own_cluster(settings=STILL | {"myelin.move.rate.min": slow, "myelin.move.rate.max": MIB})
@@ -88,6 +90,7 @@ def test_a_move_keeps_its_rate_until_the_settings_change(own_cluster, topic):
     assert cluster.partitions(topic)[0].replicas == [2]
 
 
+@pytest.mark.long
 def test_a_move_ends_though_more_is_written_than_the_least_rate(own_cluster, topic):
     least = 256 << 10
     # The maximum caps the default of the minimum.

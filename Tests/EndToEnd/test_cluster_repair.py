@@ -8,6 +8,7 @@ import cluster_wire
 import pytest
 import test_compaction
 from confluent_kafka import Consumer, TopicPartition
+from marks import long
 from producer import Producer
 from test_cluster_clients import produce, stored
 from waiting import PATIENCE, PATIENCE_MS, briefly, turns_until, until
@@ -183,7 +184,7 @@ def test_a_replica_is_copied_anew_when_the_others_have_compacted_what_is_damaged
     assert test_compaction.table(test_compaction.read(cluster.bootstrap, topic)) == {**dict(records), "end": b"x"}
 
 
-@pytest.mark.parametrize("number", [1, 2, 3])
+@pytest.mark.parametrize("number", [1, *long(2, 3)])
 def test_a_cut_file_does_not_take_acknowledged_records_along_when_all_nodes_were_killed(cluster, topic, number):
     """Whoever registers last is elected: it must not cut the others to what is left of its own log."""
     cluster.create(topic, 3, 3, **{"min.insync.replicas": "2"})
@@ -199,6 +200,7 @@ def test_a_cut_file_does_not_take_acknowledged_records_along_when_all_nodes_were
     assert stored(cluster, topic) == told
 
 
+@pytest.mark.long
 def test_a_file_cut_by_many_pieces_is_filled_before_its_broker_leads(cluster, topic):
     """More than can be taken over before it is time to ask the others again."""
     cluster.create(topic, 1, 3, **{"min.insync.replicas": "2"})

@@ -4,6 +4,7 @@
 import random
 import time
 
+import pytest
 from confluent_kafka import Consumer, TopicPartition
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic, OffsetSpec
 from producer import Producer
@@ -81,6 +82,7 @@ def until_small(bootstrap, topic, count):
         lambda: len(read(bootstrap, topic)))[0]
 
 
+@pytest.mark.long
 def test_last_values_stay_at_their_offsets_with_every_codec(own_node):
     node = own_node(settings=SETTINGS)
     admin = AdminClient({"bootstrap.servers": node.bootstrap})

@@ -61,6 +61,7 @@ def test_the_example_of_the_page(portal, person, tmp_path):
     reader.close()
 
 
+@pytest.mark.long
 def test_others_decide_on_access(person):
     owner, guest = person("olga@example.com"), person("gus@example.com")
     owner.apply("{tenants: [{name: stock}], topics: [stock.items]}")
@@ -119,6 +120,7 @@ def test_a_lost_topic_is_made_again_with_its_access(portal, person):
     assert lena.plan(text.replace("kafka-streams", "connect")) == "nothing to do\n"
 
 
+@pytest.mark.long
 def test_a_name_of_others_and_a_quota_are_found_before_anything_is_done(portal, person):
     quinn = person("quinn@example.com")
     portal.node.myelin("topic", "create", "taken.orders")

@@ -263,6 +263,17 @@ def test_every_meter_has_an_amount(demo: Demo, addresses: dict[str, str]) -> Non
     assert {line["meter"] for line in lines if line["amount"]} | of_tables == set(meters)
 
 
+def test_every_page_and_route_opens_in_some_role(addresses: dict[str, str], guests: dict[str, Guest]) -> None:
+    def opens(address: str, role: str) -> bool:
+        status = guests[role].open(address).status_code
+        assert status < 500, f"{address} as {role}: {status}"
+        return status == 200
+
+    unreached = {pattern for pattern, address in addresses.items() if not any(opens(address, role) for role in guests)}
+    assert len(addresses) > 150 and unreached == CLOSED.keys()
+
+
+@pytest.mark.long
 def test_every_page_and_route_opens_in_every_role(addresses: dict[str, str], guests: dict[str, Guest]) -> None:
     statuses = {
         pattern: {role: guest.open(address).status_code for role, guest in guests.items()}

@@ -237,6 +237,7 @@ def test_a_broker_that_no_node_could_reach_does_not_start(made):
     assert done.returncode == 2 and "does not name 127.0.0.1" in done.stderr and not (made.path / "data").exists()
 
 
+@pytest.mark.long
 def test_a_node_whose_clients_may_skip_the_name_starts_with_a_warning(made, own_node):
     node = own_node(settings={
         "listeners": "PLAINTEXT://127.0.0.1:0,SSL://127.0.0.1:0", "ssl.keystore.location": made.out / "certs/broker-1.pem"})

@@ -10,6 +10,7 @@ import pytest
 import wire
 from confluent_kafka import OFFSET_END, TopicPartition
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource
+from marks import long
 from node import Node
 from producer import Producer
 from test_clients import create
@@ -112,7 +113,7 @@ def alter(admin, topic, name, value):
         future.result(PATIENCE)
 
 
-@pytest.mark.parametrize("way", ["trim", "retention.ms", "retention.bytes"])
+@pytest.mark.parametrize("way", ["trim", *long("retention.ms", "retention.bytes")])
 def test_a_full_disk_has_room_as_soon_as_records_may_go(mounts, topic, way):
     """Not after the next regular look and the time that readers have: those are minutes."""
     disk = mounts("disk", "-t", "tmpfs", "-o", "size=64m", "tmpfs")

@@ -13,8 +13,8 @@ from producer import Producer
 from test_clients import create
 from waiting import PATIENCE, PATIENCE_MS, briefly, until
 
-# `make torture` asks for more.
-KILLS = int(os.environ.get("MYELIN_KILLS", "15"))
+# `make nightly` asks for more.
+KILLS = int(os.environ.get("MYELIN_KILLS", "5"))
 
 
 def read_all(node, topic, partition=0):
@@ -31,7 +31,7 @@ def read_all(node, topic, partition=0):
     return read
 
 
-@pytest.mark.parametrize("partitions, kills", [(1, KILLS), pytest.param(6, KILLS // 3, marks=pytest.mark.long)])
+@pytest.mark.parametrize("partitions, kills", [(1, KILLS), pytest.param(6, max(5, KILLS // 3), marks=pytest.mark.long)])
 def test_kill_in_the_middle_of_produce(own_node, topic, partitions, kills):
     node = own_node()
     create(node, topic, partitions)

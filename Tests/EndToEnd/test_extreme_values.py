@@ -171,6 +171,7 @@ def subject() -> Iterator[Subject]:
         subject.node.start().myelin("topic", "list")
 
 
+@pytest.mark.long
 def test_every_field_of_every_rpc_method(subject: Subject) -> None:
     for method in subject.rpc.methods.values():
         # Longer than Kafka's protocol can carry, should the node store it and list it there.
@@ -181,6 +182,7 @@ def test_every_field_of_every_rpc_method(subject: Subject) -> None:
                 assert b"does not decode" not in answer, answer
 
 
+@pytest.mark.long
 def test_every_field_of_every_admin_api_of_kafka(subject: Subject) -> None:
     for api in kafka_admin_apis():
         # The node closes an RPC connection that leaves its pings unanswered, and the later tests need this one.
@@ -202,6 +204,7 @@ def documented_settings(heading: str) -> Iterator[tuple[str, list[str], str]]:
         yield name, re.findall(r"-?\d+", allowed) if re.match(r"-?\d", allowed) else [], row
 
 
+@pytest.mark.long
 def test_every_setting_that_a_request_can_change(subject: Subject) -> None:
     resources = {
         "Topic settings": (1, "tuned"), "Broker settings": (2, ""), "Settings of groups": (3, "orders"),
@@ -233,6 +236,7 @@ def test_every_quota(subject: Subject) -> None:
 
 
 @pytest.mark.parametrize("end", [0, -1], ids=["lowest", "highest"])
+@pytest.mark.long
 def test_a_node_starts_and_stops_with_the_extremes_of_all_other_numbers(own_node: Any, end: int) -> None:
     sources = "".join(path.read_text() for path in (ROOT / "Modules/Coordinator/Settings").glob("*.swift"))
     settings = {}
@@ -260,6 +264,7 @@ def test_a_request_that_repeats_a_name_very_often_is_refused(subject: Subject) -
         assert not is_done and b"Send several requests" in answer, method
 
 
+@pytest.mark.long
 def test_only_unknown_topics_count_towards_the_limit_of_names(subject: Subject) -> None:
     unknown = [f"unknown-{number}" for number in range(20_000)]
     is_done, answer = subject.rpc.call("TopicDescribe", {"topics": ["orders", *unknown]})

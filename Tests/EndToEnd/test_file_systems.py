@@ -17,6 +17,7 @@ import needs
 import pytest
 import wire
 from cluster import Cluster, total
+from marks import long
 from node import Node
 from test_clients import create
 from waiting import until
@@ -82,7 +83,7 @@ def folder_on_overlay(ending: ExitStack) -> Path:
     return root / "merged"
 
 
-@pytest.fixture(params=["tmpfs", "overlayfs", "wrong hints"])
+@pytest.fixture(params=[*long("tmpfs", "overlayfs"), "wrong hints"])
 def pair(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> Iterator[Cluster]:
     """Two brokers and one controller."""
     with ExitStack() as ending:

@@ -114,6 +114,7 @@ def test_every_record_reaches_one_member_and_committed_offsets_survive_a_restart
     assert len(seen) == len(set(seen)) == 330
 
 
+@pytest.mark.long
 def test_a_member_keeps_its_group_over_a_restart_of_the_node(own_node, topic):
     node = own_node(settings={"group.initial.rebalance.delay.ms": 100})
     create(node, topic)
@@ -242,6 +243,7 @@ def test_offsets_expire(own_node, topic):
     assert committed(node, "idle", topic, 2) == [7, -1]
 
 
+@pytest.mark.long
 def test_a_thousand_groups(own_node, topic):
     node = own_node()
     create(node, topic)

@@ -5,6 +5,7 @@ import json
 import re
 import urllib.request
 
+import pytest
 from confluent_kafka import ConsumerGroupTopicPartitions, TopicPartition
 from confluent_kafka.admin import AdminClient
 from producer import Producer
@@ -82,6 +83,7 @@ def test_markers_and_aborted_records_are_no_lag(node, topic):
     assert lag(node, topic)["recordLag"] == 4
 
 
+@pytest.mark.long
 def test_removed_and_compacted_records_are_no_lag(own_node, topic):
     node = own_node(settings=SETTINGS)
     create(node, topic)

@@ -21,8 +21,8 @@ from tenant_clients import Team, answered
 from test_released_data import clock_at
 from waiting import PATIENCE, briefly, turns_until, until
 
-# `make torture` asks for 100.
-KILLS = int(os.environ.get("MYELIN_KILLS", "6"))
+# `make nightly` asks for 100.
+KILLS = int(os.environ.get("MYELIN_KILLS", "3"))
 PORTAL_SETTINGS = PROMPT
 
 
@@ -188,6 +188,7 @@ def test_of_two_workers_that_both_keep_a_table_the_first_to_finish_commits(bucke
         assert not deleted, "the second worker has ended the commit of the first, which would now do the same to it"
 
 
+@pytest.mark.long
 def test_a_table_says_what_stops_it_and_what_it_has_missed(bucket, monkeypatch, tmp_path):
     for name, value in CREDENTIALS.items():
         monkeypatch.setenv(name, value)

@@ -83,6 +83,7 @@ def test_create_shows_what_it_made_and_what_not(source, target):
     assert "Did you mean 'shop'" in refusal(target, "link", "status", "Shop")
 
 
+@pytest.mark.long
 def test_create_refuses_with_the_cause(source, target):
     (closed,) = free_ports(1)
     broken = target.folder / "broken.properties"
@@ -108,6 +109,7 @@ def test_create_refuses_with_the_cause(source, target):
     assert "bad" not in names(target)
 
 
+@pytest.mark.long
 def test_a_paused_link_copies_nothing_until_it_is_resumed(source, target):
     links.create(source, "slow")
     links.produce(source, "slow", [b"before"])
@@ -128,6 +130,7 @@ def test_a_paused_link_copies_nothing_until_it_is_resumed(source, target):
     until(lambda: findings(target, "slow") == [], "the doctor is content")
 
 
+@pytest.mark.long
 def test_alter_changes_the_selection_and_keeps_the_source(source, target):
     for topic in ("grow.a", "grow.b", "grow.c"):
         links.create(source, topic)
@@ -172,6 +175,7 @@ def test_delete_keeps_the_records_and_the_name_can_be_used_again(source, target)
     links.assert_same(source, target, "again")
 
 
+@pytest.mark.long
 def test_a_source_that_is_away_shows_everywhere_and_can_forget_its_copies(source, target):
     links.create(source, "away", 2)
     links.link(target, source, "away", "away")
@@ -201,6 +205,7 @@ def test_a_source_that_is_away_shows_everywhere_and_can_forget_its_copies(source
     assert "no link 'away'" in refusal(source, "link", "forget", "away", "--yes")
 
 
+@pytest.mark.long
 def test_rights_logins_and_the_audit(own_site):
     source, target = own_site(secure=True), own_site(secure=True)
     links.create(source, "safe")

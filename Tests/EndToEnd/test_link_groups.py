@@ -121,6 +121,7 @@ def test_a_clients_commit_outlasts_a_restart_and_a_conflict_is_named(source: Sit
     assert links.committed(target, "dropped", "orders").get(0, -1) < 0
 
 
+@pytest.mark.long
 def test_from_kafka_a_queue_may_repeat_jobs_and_streams_needs_its_topics(own_site: Callable[..., Site], target: Site) -> None:
     old = own_site(settings=QUICK)
     # A link knows Myelin by the name of this feature.

@@ -107,6 +107,7 @@ def test_a_mirror_keeps_what_the_brokers_of_its_source_keep_and_survives_a_refus
     target.myelin("link", "pause", "defaults")
 
 
+@pytest.mark.long
 def test_refused_settings_and_regular_expressions_are_named_before_a_link_exists(source: Site, target: Site) -> None:
     target.myelin("policy", "set", "small", "max.message.bytes=..2000000", "retention.ms=1..30d", "--topics", "r.*")
     links.create(source, "r.ledger", settings={"retention.ms": "-1", "max.message.bytes": "5000000", "segment.ms": "600000"})
@@ -123,6 +124,7 @@ def test_refused_settings_and_regular_expressions_are_named_before_a_link_exists
     target.myelin("link", "pause", "refusing")
 
 
+@pytest.mark.long
 def test_a_mirror_is_tiered_like_its_source_and_its_own_settings_never_travel_back(source: Site, target: Site) -> None:
     home = {"remote.storage.enable": "true", "local.retention.ms": "3600000", "retention.ms": "999999999"}
     links.create(source, "w.swing", settings=home)
@@ -195,6 +197,7 @@ def test_an_offset_waits_for_the_output_that_was_written_before_it(source, targe
     target.myelin("link", "pause", "pipeline")
 
 
+@pytest.mark.long
 def test_offsets_advance_and_a_drill_passes_under_constant_traffic(source, target):
     links.create(source, "c.busy")
     links.link(target, source, "busy", "c.busy")
@@ -331,6 +334,7 @@ def test_rights_follow_and_end_without_touching_those_of_the_standby(secure):
     target.myelin("link", "pause", "rights")
 
 
+@pytest.mark.long
 def test_a_user_who_cannot_log_in_is_named_until_it_is_created(secure: tuple[Site, Site]) -> None:
     source, standby = secure
     links.create(source, "n.orders")

@@ -38,6 +38,7 @@ def create(target, source, topic, file, *flags, address=None):
         *flags, check=False)
 
 
+@pytest.mark.long
 def test_a_file_of_a_java_client_works_and_outlasts_the_session(source, target, filled, tmp_path):
     authority = " \\\n  ".join((source.folder / "ca.pem").read_text().splitlines())
     file = tmp_path / "client.properties"
@@ -54,6 +55,7 @@ def test_a_file_of_a_java_client_works_and_outlasts_the_session(source, target, 
     assert links.mirror(target, filled, filled)["trouble"] is None
 
 
+@pytest.mark.long
 def test_a_refused_login_and_a_missing_right_stop_the_mirror_until_they_are_mended(source, target, filled):
     source.add_user("reader")
     rule = ("--user", "reader", "--operation", "read,describe-configs", "--topic", filled)

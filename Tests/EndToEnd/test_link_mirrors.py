@@ -169,6 +169,7 @@ def test_kill_9_on_either_side_loses_and_repeats_nothing(source, target, topic):
     assert_same(source, target, topic)
 
 
+@pytest.mark.long
 def test_a_new_leader_on_the_target_goes_on(source, own_cluster, topic):
     target = own_cluster(controllers=1)
     links.create(source, topic, 3)
@@ -202,6 +203,7 @@ def test_a_new_leader_on_the_source_is_followed(own_cluster, target, topic):
     assert_same(source, target, topic)
 
 
+@pytest.mark.long
 def test_a_source_that_is_not_myelin_is_mirrored(target, topic):
     """librdkafka's mock cluster is another implementation of the protocol, with three brokers and older versions."""
     producer = Producer({"test.mock.num.brokers": 3, "log_level": 0})

@@ -129,6 +129,7 @@ def primary(own_site):
     return portal.site
 
 
+@pytest.mark.long
 def test_a_standby_keeps_its_own_teams_and_says_what_it_lacks(primary, own_site):
     site = own_site("eu-north", settings=QUICK | {"myelin.portal.environment": "spare"})
     standby = SitePortal(site)

@@ -105,6 +105,7 @@ def test_a_mirror_cannot_be_made_unfit_to_take_over(source, target):
     assert trim(target).returncode == 0
 
 
+@pytest.mark.long
 def test_a_reversed_promotion_can_go_back_and_forth(source, target):
     links.create(source, "swing", 2)
     links.create(source, "stays")

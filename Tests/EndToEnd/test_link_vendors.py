@@ -70,6 +70,7 @@ def passed_checks(target: Site, link: str) -> set[str]:
 
 
 @pytest.mark.parametrize("fetch", [(4, 6), (4, 4)])
+@pytest.mark.long
 def test_event_hubs_is_mirrored_and_what_it_does_not_tell_never_passes(
     source: Site, target: Site, topic: str, script: Script, create: Create, fetch: tuple[int, int],
 ) -> None:

@@ -206,6 +206,7 @@ def test_a_token_for_some_audience_is_refused_where_none_is_expected(provider):
         guarded.node.close()
 
 
+@pytest.mark.long
 def test_keys_come_by_https_from_whom_the_system_trusts(provider, tmp_path):
     server = KeyServer(provider, tmp_path)
     trusted = {"SSL_CERT_FILE": str(server.certificate)}
@@ -345,6 +346,7 @@ def test_a_connection_can_log_in_again(guarded, mechanism):
             assert is_served(connection)
 
 
+@pytest.mark.long
 def test_clients_prove_themselves_again_without_losing_their_connection(provider):
     # librdkafka logs in again when a tenth of the session is left, which has to be enough on a busy machine too.
     guarded = Guarded(provider, **{"connections.max.reauth.ms": 40_000})

@@ -23,6 +23,7 @@ from kafka.structs import OffsetAndMetadata
 from kafka.structs import TopicPartition as PythonTopicPartition
 from lossy_proxy import (
     ADD_OFFSETS, ADD_PARTITIONS, END_TXN, INIT_PRODUCER_ID, PRODUCE, TXN_OFFSET_COMMIT, LossyProxy)
+from marks import long
 from node import Node, free_ports
 from producer import Producer
 from waiting import PATIENCE, briefly, until
@@ -337,7 +338,7 @@ def heal_after(proxy, name, loss):
     return thread
 
 
-@pytest.mark.parametrize("kind", [Confluent, PurePython, Async])
+@pytest.mark.parametrize("kind", [Confluent, *long(PurePython, Async)])
 def test_no_lost_request_or_answer_changes_what_was_committed(lossy, kind):
     node, proxy = lossy
     admin = AdminClient({"bootstrap.servers": f"127.0.0.1:{proxy.port}"})

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The portal's usage is what the logs hold and what consumers received, also when brokers and portals are killed.
 
-METERING_SECONDS=120 makes a long run of the last test; `make torture` does that.
+METERING_SECONDS=120 makes a long run of the last test; `make nightly` does that.
 """
 
 import os
@@ -178,6 +178,7 @@ class Traffic:
             thread.join()
 
 
+@pytest.mark.long
 def test_usage_is_what_the_log_holds_while_brokers_and_portals_are_killed():
     cluster = Cluster(controllers=1, portals=2, racks=["a", "a", "b"], settings=SETTINGS)
     chance, traffic = random.Random(SECONDS), None

@@ -94,6 +94,7 @@ def test_two_members_of_different_libraries_share_a_group(node, topic):
     other.close()
 
 
+@pytest.mark.long
 def test_a_large_topic_comes_through_the_credit_of_a_session(node, topic):
     create(node, topic, 1)
     producer = Producer({"bootstrap.servers": node.bootstrap, "linger.ms": 20})
@@ -140,6 +141,7 @@ def committed_values(bootstrap, topic):
     return sorted(found)
 
 
+@pytest.mark.long
 def test_each_order_has_one_invoice_though_everything_is_killed(own_cluster):
     cluster = own_cluster()
     for topic in ("orders", "invoices"):

@@ -51,6 +51,7 @@ def test_the_session_timeout_has_an_effect_on_a_broker(secure):
     assert "num.partitions" in ignored and "broker.session.timeout.ms" not in ignored
 
 
+@pytest.mark.long
 def test_an_upgrade_restarts_a_portal(secure):
     (before,) = told(secure, "version")["portals"]
     tool = f"{sys.executable} {TOOL} --dir {secure.directory} --binaries {BINARIES}"
@@ -68,6 +69,7 @@ def test_an_upgrade_notices_a_controller_that_was_not_restarted(secure):
     assert done.returncode == 1 and "controller 1 has not started again" in done.stderr, done.stderr
 
 
+@pytest.mark.long
 def test_the_doctor_finds_ending_certificates_and_refused_renewals(secure):
     certs(secure, "renew", *(f"{role}-1" for role in ROLES), "--days", "2")
     until(lambda: roles_with(secure, "expires in") == ROLES, "all three certificates are found to end")

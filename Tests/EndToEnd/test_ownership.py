@@ -4,6 +4,7 @@
 import json
 import re
 
+import pytest
 from confluent_kafka import KafkaError, KafkaException, TopicCollection
 from confluent_kafka.admin import AdminClient, NewTopic
 from node import PROMPT_PORTAL, Node
@@ -185,6 +186,7 @@ def test_a_deleted_tenant_keeps_its_name_until_it_is_freed(portal, tmp_path):
         assert f"{hr.name}." not in portal.node.myelin(kind, "list").stdout
 
 
+@pytest.mark.long
 def test_an_environment_that_is_down_or_removed_stops_nobody_and_gives_nothing_away():
     dev = Node().start()
     portal = Portal(**PROMPT_PORTAL, **{"myelin.portal.environments": f"dev={dev.cluster}"})

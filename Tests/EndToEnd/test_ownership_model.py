@@ -298,6 +298,7 @@ class Company:
 
 @pytest.mark.timeout(10 * STEP_COUNT)
 @pytest.mark.parametrize("seed", range(FIRST_SEED, LAST_SEED + 1))
+@pytest.mark.long
 def test_rights_and_bills_are_what_the_model_says(seed):
     with closing(Portal(**{"myelin.usage.interval.ms": 100})) as portal:
         company = Company(portal, seed)

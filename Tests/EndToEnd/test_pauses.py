@@ -6,6 +6,7 @@ import signal
 import threading
 import time
 
+import pytest
 from producer import Producer
 from waiting import briefly
 
@@ -15,6 +16,7 @@ def epochs(node, topic):
     return [partition["leaderEpoch"] for partition in described["topics"][0]["partitions"]]
 
 
+@pytest.mark.long
 def test_a_lone_node_keeps_its_leaders_while_the_disk_owes_it_something(own_node, topic):
     node = own_node()
     node.myelin("topic", "create", topic, "--partitions", "4")

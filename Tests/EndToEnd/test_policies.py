@@ -140,6 +140,7 @@ def test_policies_survive_a_crash_and_a_restart(own_node):
     assert "partitions=..2" in node.myelin("policy", "list").stdout
 
 
+@pytest.mark.long
 def test_a_released_node_takes_policies_when_its_upgrade_is_finalized(own_node, tmp_path):
     unpack(RELEASES[0] / "standalone.tar.zst", tmp_path / "data")
     node = own_node(data=tmp_path / "data")

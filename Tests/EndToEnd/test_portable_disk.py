@@ -53,6 +53,7 @@ def test_a_record_of_the_largest_size_by_default(node, topic):
     test_records.test_a_record_of_the_largest_size_by_default(node, topic)
 
 
+@pytest.mark.long
 def test_committed_offsets_survive_a_restart(own_node, topic):
     test_groups.test_every_record_reaches_one_member_and_committed_offsets_survive_a_restart(own_node, topic)
 
@@ -62,6 +63,7 @@ def test_kill_in_the_middle_of_produce(own_node, topic):
 
 
 @pytest.mark.parametrize("other", ["io_uring", "auto"])
+@pytest.mark.long
 def test_a_folder_goes_from_one_mechanism_to_the_other_and_back(own_node, topic, other):
     if other == "io_uring":
         needs.io_uring()

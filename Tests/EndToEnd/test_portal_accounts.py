@@ -80,6 +80,7 @@ def roles(team):
     return {one["email"]: one["role"] for one in team.get(f"tenants/{team.name}/members")["items"]}
 
 
+@pytest.mark.long
 def test_manage_users_and_reset_a_password(portal, browser):
     leaver, heir = Account(portal.address, "m.rossi@example.com", "Märta Rossi"), portal.account()
     answered(leaver.post("tenants", {"name": "claims"}), 201)
@@ -158,6 +159,7 @@ def test_a_forgotten_password_is_mailed_and_tells_strangers_nothing(portal, brow
         look(browser, page)
 
 
+@pytest.mark.long
 def test_a_mailed_invitation_and_a_mailed_proof_give_the_roles_that_wait(portal, browser, mail):
     hr, ops, email = Team(portal, "hr"), Team(portal, "ops"), "nia@example.com"
     for team in (hr, ops):
@@ -180,6 +182,7 @@ def test_a_mailed_invitation_and_a_mailed_proof_give_the_roles_that_wait(portal,
     assert ops.name in browser.text() and "not proved" not in browser.text()
 
 
+@pytest.mark.long
 def test_an_outsider_sees_who_a_team_is_and_asks_to_join(portal, browser):
     team, newcomer, other = Team(portal, "shop"), portal.account(), portal.account()
     team.application("checkout")
@@ -213,6 +216,7 @@ def test_an_outsider_sees_who_a_team_is_and_asks_to_join(portal, browser):
     assert "still has 1 application:" in browser.text()
 
 
+@pytest.mark.long
 def test_a_reader_gets_a_team_and_an_application_on_the_way_and_comes_back(portal, browser):
     topic = Team(portal, "pay").topic("orders")
     visit(browser, portal, portal.account(), f"applications/new?next=/topics/{topic}")
@@ -241,6 +245,7 @@ def test_a_suggested_name_makes_no_team_until_it_is_sent(portal, browser):
     assert account.get("tenants/shop-groesse").ok and browser.run("location.pathname") == "/topics/new"
 
 
+@pytest.mark.long
 def test_an_application_shows_its_address_its_use_and_its_groups(portal, browser):
     team = Team(portal, "stock")
     topic, application = team.topic("counts"), team.application("counter")
@@ -281,6 +286,7 @@ def test_a_token_expires_shows_its_last_use_and_may_only_read(portal, browser):
     assert len(left) == 1 and script.get("me").status_code == 401
 
 
+@pytest.mark.long
 def test_cost_centres_become_a_list_and_earlier_ones_keep_working(portal, browser):
     first, second, third = (Team(portal, "unit") for _ in range(3))
 

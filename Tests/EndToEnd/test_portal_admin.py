@@ -61,6 +61,7 @@ def test_see_brokers_and_their_health(portal, browser):
         json.loads(portal.node.myelin("doctor", "--output", "json", check=False).stdout)["findings"]))
 
 
+@pytest.mark.long
 def test_see_risks_and_the_most_important_topics(portal, browser):
     admin, shop, reports = portal.administrator, Team(portal, "shop"), Team(portal, "reports")
     orders, clicks = shop.topic("orders"), shop.topic("clicks", partitions=3)
@@ -107,6 +108,7 @@ def test_see_risks_and_the_most_important_topics(portal, browser):
     assert browser.run("document.querySelector('form[action$=\"/owner\"]') !== null")
 
 
+@pytest.mark.long
 def test_all_teams_are_listed_and_their_quotas_changed(portal, browser):
     team = Team(portal, "billing")
     browser.visit(f"admin/teams?team={team.name.upper()}")
@@ -131,6 +133,7 @@ def test_all_teams_are_listed_and_their_quotas_changed(portal, browser):
     assert team.get("default-quota") == {"storedBytes": 1 << 40, "consumedBytesPerSecond": 500_000_000}
 
 
+@pytest.mark.long
 def test_a_policy_is_previewed_saved_and_removed(portal, browser):
     team = Team(portal, "media")
     wide = team.topic("wide", partitions=4)
@@ -155,6 +158,7 @@ def test_a_policy_is_previewed_saved_and_removed(portal, browser):
     assert policy not in team.get("policies")["items"]
 
 
+@pytest.mark.long
 def test_drift_is_listed_and_a_topic_that_a_client_makes_is_none(portal, browser):
     team, guests = Team(portal, "stock"), Team(portal, "guests")
     maker, guest = team.application("maker"), guests.application("reader")
@@ -176,6 +180,7 @@ def test_drift_is_listed_and_a_topic_that_a_client_makes_is_none(portal, browser
     browser.examine("admin-access-rules")
 
 
+@pytest.mark.long
 def test_the_audit_log_tells_two_accounts_of_one_address_apart(portal, browser):
     admin, email = portal.administrator, "twice@example.com"
     assert Account(portal.address, email).get("accounts").status_code == 403
@@ -216,6 +221,7 @@ def test_the_administration_is_closed_to_other_accounts(portal):
         assert pages.session.post(f"{portal.address}/admin/{form}", data=fields).status_code == 403, form
 
 
+@pytest.mark.long
 def test_an_outage_shows_on_every_page_and_refuses_changes_with_its_cause(own_cluster, window):
     cluster = own_cluster(brokers=3, controllers=1, portals=1, settings=PROMPT_PORTAL | {"myelin.portal.password.cost": 4})
     admin = Account(cluster.node("portal", 1)["portal"], "root@example.com")

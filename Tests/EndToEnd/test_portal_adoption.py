@@ -176,6 +176,7 @@ def test_known_traffic_gives_what_follows_by_hand(company):
         assert observed["isTooEarly"] and observed["secondsNeeded"] == 7 * 86_400 > observed["seconds"]
 
 
+@pytest.mark.long
 def test_a_value_reaches_the_headline_with_a_second_person(company, browser):
     team, value = company.legal, {"kind": "make", "amountPerYear": 99_900_000_000}
     name = answered(team.account.post(f"tenants/{team.name}/use-cases", {"name": "dream", "stage": "pilot", "value": value}), 201)["name"]
@@ -204,6 +205,7 @@ def test_a_value_reaches_the_headline_with_a_second_person(company, browser):
     company.shows({})
 
 
+@pytest.mark.long
 def test_a_fact_that_is_taken_away_changes_just_its_own_figures(company):
     shop = company.shop
     change(shop.account, "DELETE", f"tenants/{shop.name}/members/{company.owner.email}")
@@ -239,6 +241,7 @@ def test_outsiders_see_no_costs_no_readers_of_topics_and_no_drafts(company, brow
     company.shows({})
 
 
+@pytest.mark.long
 def test_a_team_describes_changes_and_deletes_a_use_case(company, browser):
     browser.sign_in(company.hr.account)
     browser.visit("use-cases")
@@ -278,6 +281,7 @@ def test_a_team_describes_changes_and_deletes_a_use_case(company, browser):
     browser.examine("use-case")
 
 
+@pytest.mark.long
 def test_the_page_opens_its_facts_takes_a_goal_and_prints(company, browser):
     browser.sign_in(company.root)
     browser.visit("adoption")
@@ -316,6 +320,7 @@ def test_the_page_opens_its_facts_takes_a_goal_and_prints(company, browser):
     browser.examine("adoption-check")
 
 
+@pytest.mark.long
 def test_the_tool_offers_the_same(company, tmp_path):
     hr, root = Tool(company.portal, company.hr.account, tmp_path), Tool(company.portal, company.root, tmp_path)
     name = f"{company.hr.name}.rota"
@@ -339,6 +344,7 @@ def test_the_tool_offers_the_same(company, tmp_path):
     root("adoption", "remove-goal", "first-record")
 
 
+@pytest.mark.long
 def test_a_reader_stops_and_the_curve_outlives_the_portals_folder(company, browser, tmp_path):
     """The last test, because it leaves the company a month later."""
     node = company.portal.node

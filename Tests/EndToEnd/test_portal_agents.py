@@ -250,6 +250,7 @@ def test_the_transport_refuses_what_the_specification_says(portal):
 # Money
 
 
+@pytest.mark.long
 def test_see_cost_by_cost_centre_and_export_it(company, browser):
     answered(company.shop.account.call("PUT", f"tenants/{company.shop.name}/budget", {"amount": 100}))
     browser.sign_in(company.finance)
@@ -294,6 +295,7 @@ def test_finance_sees_the_value_and_no_data(company, browser):
     assert company.shop.name in shown.stdout and "FORECAST" in shown.stdout
 
 
+@pytest.mark.long
 def test_each_line_of_a_statement_can_be_checked(company, browser):
     browser.sign_in(company.shop.account)
     browser.visit(f"teams/{company.shop.name}/statements/{MONTH}")
@@ -304,6 +306,7 @@ def test_each_line_of_a_statement_can_be_checked(company, browser):
     browser.examine("statement")
 
 
+@pytest.mark.long
 def test_set_prices(company, browser):
     administrator, team = company.portal.administrator, Team(company.portal, "large")
 

@@ -22,7 +22,7 @@ from portal import PASSWORD, Account, Portal
 from receivers import HookServer, MailServer
 from waiting import PATIENCE, until
 
-# The requests that are generated for each operation. `make torture` asks for more, with a new seed each time.
+# The requests that are generated for each operation. `make nightly` asks for more, with a new seed each time.
 IS_LONG_FUZZ = "API_FUZZ_EXAMPLES" in os.environ
 FUZZ_EXAMPLES = int(os.environ.get("API_FUZZ_EXAMPLES", "2"))
 FUZZ_SEED = int(os.environ.get("API_FUZZ_SEED", random.randrange(1 << 31) if IS_LONG_FUZZ else 1))
@@ -34,13 +34,19 @@ PORTAL_SETTINGS = {"myelin.audit.enable": "true"}
 
 
 @pytest.fixture(scope="module")
-def walk(portal):
-    """Every actor calls every route of the document. The world, and each call as actor, method, path, operation, answer."""
-    world, calls = World(portal), []
+def world(portal):
+    return World(portal)
+
+
+def call_routes(world, only_forbidden=False):
+    """Every actor calls every route of the document. Returns each call as actor, method, path, operation, answer."""
+    calls = []
     document = world.admin.get("openapi.json").json()
     for path, operations in document["paths"].items():
         for method, operation in operations.items():
             for actor, account in world.actors.items():
+                if only_forbidden and world.may(actor, operation["x-myelin-role"], method.upper(), path):
+                    continue
                 real = path.lstrip("/")
                 for parameter in operation.get("parameters", []):
                     if parameter["in"] == "path":
@@ -50,11 +56,16 @@ def walk(portal):
                 calls.append((actor, method.upper(), path, operation, answer))
                 if method != "get" and answer.ok:
                     world.known.clear()
-    return world, calls
+    return calls
 
 
-def test_every_route_is_for_those_whom_it_names(walk):
-    (world, calls), wrong = walk, []
+@pytest.fixture(scope="module")
+def calls(world):
+    return call_routes(world)
+
+
+def check_rights(world, calls):
+    wrong = []
     for actor, method, path, operation, answer in calls:
         role = operation["x-myelin-role"]
         is_let_in = answer.status_code not in (401, 403, 404)
@@ -73,8 +84,17 @@ def test_every_route_is_for_those_whom_it_names(walk):
     assert len(calls) > 200
 
 
-def test_every_tool_of_agents_is_for_those_whom_its_route_names(walk):
-    (world, _), wrong = walk, []
+def test_every_route_refuses_those_whom_it_does_not_name(world):
+    check_rights(world, call_routes(world, only_forbidden=True))
+
+
+@pytest.mark.long
+def test_every_route_is_for_those_whom_it_names(world, calls):
+    check_rights(world, calls)
+
+
+def test_every_tool_of_agents_is_for_those_whom_its_route_names(world):
+    wrong = []
     document = world.admin.get("openapi.json").json()
 
     def send(account, method, **params):
@@ -93,8 +113,8 @@ def test_every_tool_of_agents_is_for_those_whom_its_route_names(walk):
     assert not wrong, "\n".join(wrong)
 
 
-def test_every_change_and_refusal_is_in_the_audit_log_with_its_person(portal, walk):
-    world, calls = walk
+@pytest.mark.long
+def test_every_change_and_refusal_is_in_the_audit_log_with_its_person(portal, world, calls):
     changes, refusals = set(), set()
     for actor, method, path, operation, answer in calls:
         action = f"{method} /api/v1{path}"
@@ -116,6 +136,7 @@ def reference_to_wrong_login(operation, answer):
 # The document
 
 
+@pytest.mark.long
 def test_the_document_is_openapi(portal):
     validate(portal.administrator.get("openapi.json").json())
 
@@ -175,6 +196,7 @@ def variants(value: Any) -> Iterator[Any]:
         yield from EXTREME_NUMBERS
 
 
+@pytest.mark.long
 def test_no_extreme_value_is_a_fault_of_the_portal(fuzzed: tuple[list[Target], HookServer]) -> None:
     """Generated requests seldom get past the first check. These are valid but for one value."""
     chance, wrong = random.Random(FUZZ_SEED), []
@@ -394,6 +416,7 @@ def test_a_topic_outside_the_guardrails_is_asked_for(portal):
     assert account.post(f"tenants/{tenant}/topics", wish, **key).json() == asked[0].json()
 
 
+@pytest.mark.long
 def test_lists_come_in_parts(portal):
     account = portal.account()
     names = [tenant_of(account) for _ in range(5)]

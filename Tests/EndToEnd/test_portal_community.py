@@ -135,6 +135,7 @@ def test_a_refusal_names_its_cause(company, change, field, cause):
     assert problem["field"] == field and cause in problem["detail"]
 
 
+@pytest.mark.long
 def test_an_account_cannot_write_without_end(company):
     # A refused edit counts too, and stores nothing.
     account = company.portal.account()
@@ -143,6 +144,7 @@ def test_an_account_cannot_write_without_end(company):
     assert count >= 200 and refusal.status_code == 429 and int(refusal.headers["retry-after"]) > 0
 
 
+@pytest.mark.long
 def test_the_tool_writes_and_searches(company, tmp_path):
     def tool(*arguments, account=company.stranger):
         token = account.session.headers["authorization"].split()[1]
@@ -165,6 +167,7 @@ def test_the_tool_writes_and_searches(company, tmp_path):
     assert "nothing was found" in tool("search", "gift") and "you follow nothing" in tool("post", "following")
 
 
+@pytest.mark.long
 def test_a_person_asks_in_the_browser(company):
     owner, administrator = company.shop.account, company.portal.administrator
     post(owner, "event", "Office hour: schemas that last", "Bring a schema.", startsAt="2099-03-05T14:00Z", place="Room 4")

@@ -345,6 +345,7 @@ def test_an_interrupted_import_is_completed_and_keeps_the_records_written_meanwh
         assert far.kcat("-C", "-t", first, "-e", "-q").stdout == "early\n"
 
 
+@pytest.mark.long
 def test_a_product_that_lacks_a_factor_stays_a_draft_and_a_deprecation_is_taken(team):
     text = EXAMPLE.replace("description: The refund's number", "description:")
     assert "stays a draft: it cannot be published yet. Not understandable" in plan(team, text)["warnings"][-1]
@@ -356,6 +357,7 @@ def test_a_product_that_lacks_a_factor_stays_a_draft_and_a_deprecation_is_taken(
     assert plan(team, exported(team.account, done["product"]))["changes"] == []
 
 
+@pytest.mark.long
 def test_the_tool_imports_and_exports(team, tmp_path):
     file, product = tmp_path / "refunds.yaml", f"{team.name}.refunds"
     file.write_text(EXAMPLE, encoding="utf-16")
@@ -372,6 +374,7 @@ def test_the_tool_imports_and_exports(team, tmp_path):
 # Files for plan and apply
 
 
+@pytest.mark.long
 def test_files_declare_products_use_cases_and_access(portal, shop, team):
     name = team.name
     imported(team, EXAMPLE.replace("status: active", "status: draft"))
@@ -403,6 +406,7 @@ def test_files_declare_products_use_cases_and_access(portal, shop, team):
 # Pages
 
 
+@pytest.mark.long
 def test_the_pages_show_a_contract_and_import_one(portal, shop, team, tmp_path):
     with closing(Visitor()) as browser:
         browser.sign_in(team.account)

@@ -136,6 +136,7 @@ def test_only_the_platform_sees_the_costs_of_other_teams(company, browser):
     assert "What it costs" not in browser.text()
 
 
+@pytest.mark.long
 def test_an_empty_page_teaches(portal, browser):
     browser.sign_in(portal.account())
     browser.click("=Costs")
@@ -147,6 +148,7 @@ def test_an_empty_page_teaches(portal, browser):
     assert "Nothing has been idle for 30 days" in browser.text()
 
 
+@pytest.mark.long
 def test_a_topic_shows_who_uses_it_and_who_would_break(company, browser):
     browser.sign_in(company.shop.account)
     for text in ("every record is stored", f"{company.reports.name} pays", "200 records in 30 days"):
@@ -159,6 +161,7 @@ def test_a_topic_shows_who_uses_it_and_who_would_break(company, browser):
     assert f"{company.reader.name}, which read it" in browser.text(".reasons")
 
 
+@pytest.mark.long
 def test_a_gap_is_named_and_objectives_are_set(portal, browser):
     team = Team(portal, "gaps")
     topic, job = team.topic("orders"), team.application("job")
@@ -183,6 +186,7 @@ def test_a_gap_is_named_and_objectives_are_set(portal, browser):
     assert "99 % of the time, every group is at most 5 minutes behind" in browser.text()
 
 
+@pytest.mark.long
 def test_an_idle_topic_is_retired_kept_deleted_and_restored(portal, browser):
     team = Team(portal, "old")
     topic = team.topic("faxes")
@@ -215,6 +219,7 @@ def test_an_idle_topic_is_retired_kept_deleted_and_restored(portal, browser):
     browser.reload_until(f"topics/{topic}", "record 2")
 
 
+@pytest.mark.long
 def test_every_page_is_for_everybody(company, browser):
     team, topic = f"teams/{company.shop.name}", f"topics/{company.topic}"
     browser.sign_in(company.portal.administrator)
@@ -230,6 +235,7 @@ def test_every_page_is_for_everybody(company, browser):
         assert not browser.errors, page
 
 
+@pytest.mark.long
 def test_a_topic_has_its_page_while_usage_is_unavailable(company, browser):
     node = company.portal.node
     node.stop()

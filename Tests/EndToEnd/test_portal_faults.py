@@ -88,7 +88,7 @@ class Killer:
         self.thread.join()
 
 
-@pytest.mark.parametrize("role", ["portal", "broker", "controller"])
+@pytest.mark.parametrize("role", ["portal", *(pytest.param(role, marks=pytest.mark.long) for role in ("broker", "controller"))])
 def test_each_thing_is_done_once_while_nodes_die(cluster, role):
     ann, bob, grants = Person(cluster), Person(cluster), []
     with Killer(cluster, role):
@@ -121,6 +121,7 @@ def partitions(client, topic):
     return len(found.partitions) if found else 0
 
 
+@pytest.mark.long
 def test_of_two_who_want_the_same_name_one_gets_it(cluster):
     ann, bob = Person(cluster), Person(cluster)
     with ThreadPoolExecutor(8) as pool:
@@ -136,6 +137,7 @@ def test_of_two_who_want_the_same_name_one_gets_it(cluster):
     assert listed[0] == listed[1] and set(names) <= {tenant["name"] for tenant in listed[0]}
 
 
+@pytest.mark.long
 def test_a_portal_that_was_away_knows_what_the_other_has_done(cluster):
     ann = Person(cluster)
     first, second = ann.portals
@@ -157,6 +159,7 @@ def test_a_portal_that_was_away_knows_what_the_other_has_done(cluster):
     assert first.get("tenants/meanwhile-last").status_code == 200
 
 
+@pytest.mark.long
 def test_an_index_can_be_deleted(cluster):
     ann = Person(cluster)
     ann.persist("tenants", {"name": "keepers"})
@@ -172,6 +175,7 @@ def test_an_index_can_be_deleted(cluster):
     assert {tenant["name"] for tenant in ann.get("tenants")["items"]} == {"keepers", "keepers-too"}
 
 
+@pytest.mark.long
 def test_applications_log_in_where_nobody_else_has_to(own_cluster):
     cluster = own_cluster(brokers=1, controllers=1, portals=1, settings={"myelin.portal.password.cost": 4})
     ann = Account(cluster.node("portal", 1)["portal"], "ann@example.com")
@@ -200,6 +204,7 @@ class OldNode(Node):
         return words[:place] + words[place + 2:]
 
 
+@pytest.mark.long
 def test_two_nodes_of_one_machine_start_without_a_word_about_portals():
     nodes = [OldNode(), OldNode()]
     try:
@@ -216,6 +221,7 @@ def test_two_nodes_of_one_machine_start_without_a_word_about_portals():
             node.close()
 
 
+@pytest.mark.long
 def test_a_node_serves_without_its_portal(own_node):
     node = own_node()
     node.kcat("-P", "-t", "greetings", input="hello\n")
@@ -247,6 +253,7 @@ def test_applications_find_a_node_after_a_restart(own_node):
     {"listeners": "INSIDE://127.0.0.1:{},USERS://127.0.0.1:{}",
      "listener.security.protocol.map": "INSIDE:PLAINTEXT,USERS:SASL_PLAINTEXT"},
 ])
+@pytest.mark.long
 def test_listeners_of_a_node_stay_as_they_were_set(own_node, listeners):
     ports = free_ports(2)
     settings = {name: value.format(*ports) for name, value in listeners.items()}

@@ -172,9 +172,11 @@ def show(browser, text):
         addCopyButtons(document)""")
 
 
-@pytest.mark.parametrize(("width", "dark", "options"), [
-    pytest.param(*LOOKS[0], id="narrow and dark"), pytest.param(*LOOKS[1], id="wide and light", marks=pytest.mark.long)])
-def test_axe_finds_nothing_serious_and_nothing_scrolls_sideways(company, site, browser, width, dark, options):
+@pytest.mark.parametrize(("width", "dark", "options", "routes"), [
+    pytest.param(*LOOKS[0], ("/sign-in", "/", "/topics/*", "/products/*"), id="main pages"),
+    pytest.param(*LOOKS[0], None, id="narrow and dark", marks=pytest.mark.long),
+    pytest.param(*LOOKS[1], None, id="wide and light", marks=pytest.mark.long)])
+def test_axe_finds_nothing_serious_and_nothing_scrolls_sideways(company, site, browser, width, dark, options, routes):
     browser.open(f"{company.portal.address}/help")
     browser.show(width, dark)
     show(browser, f"<h1>Faulty</h1><p id=pale>Pale</p><pre class=tag>{500 * 'x'}</pre>")
@@ -183,6 +185,8 @@ def test_axe_finds_nothing_serious_and_nothing_scrolls_sideways(company, site, b
 
     found = []
     for (person, path), text in site.items():
+        if routes and path not in routes:
+            continue
         show(browser, text)
         found += [f"{path} as {person}: {one}" for one in browser.findings(options)]
         if width == WIDE:

@@ -132,6 +132,7 @@ def test_the_api_has_a_share_group_with_its_dead_letters_lineage_and_completenes
     until(lambda: fates() == [(queue.group, 3, 0)])
 
 
+@pytest.mark.long
 def test_the_pages_show_a_share_group(queue, browser):
     browser.sign_in(queue.team.account)
     browser.reload_until("groups", "share group")
@@ -140,6 +141,7 @@ def test_the_pages_show_a_share_group(queue, browser):
     browser.examine("share-group")
 
 
+@pytest.mark.long
 def test_a_share_group_is_replayed_and_deleted(portal):
     queue = Queue(portal)
     moved = answered(queue.team.account.post(f"groups/{queue.group}/reset", {"to": "earliest"}))
@@ -155,6 +157,7 @@ def test_a_share_group_is_replayed_and_deleted(portal):
     assert lag(portal, queue.group) == (4, 6, 0)
 
 
+@pytest.mark.long
 def test_a_revoked_right_is_named_as_the_cause(portal):
     owner, team = Team(portal, "owner"), Team(portal, "guest")
     topic, dead = owner.topic("jobs"), owner.topic("failed", settings={ENABLE: "true"})
@@ -186,6 +189,7 @@ def test_a_revoked_right_is_named_as_the_cause(portal):
         assert f"'{dead}' may not be written" in team.get(f"groups/{group}")["explanation"]
 
 
+@pytest.mark.long
 def test_a_group_on_its_way_to_the_consumer_protocol(portal, browser):
     team = Team(portal, "shop")
     topic, application, group = team.topic("orders", partitions=2), team.application("billing"), f"{team.name}.billing"

@@ -72,6 +72,7 @@ def company(portal):
     return Company(portal)
 
 
+@pytest.mark.long
 def test_see_lag(portal, company, browser):
     group = commit(company.daily, "main / <b>ü", {company.topic: 3})
     browser.sign_in(company.reports.account)
@@ -238,6 +239,7 @@ def test_a_dead_letter_keeps_the_masks_and_the_rights_of_its_original_topic(port
     assert len(answered(company.reports.account.post(path, wish))["sent"]) == 1
 
 
+@pytest.mark.long
 def test_follow_a_pipeline(portal, browser):
     team = Team(portal, "flow")
     carts, orders, invoices = (team.topic(name) for name in ("carts", "orders", "invoices"))
@@ -267,6 +269,7 @@ def test_follow_a_pipeline(portal, browser):
     assert "Only the teams that own or use" in browser.text() and billing.name not in browser.text()
 
 
+@pytest.mark.long
 def test_check_completeness(portal, browser):
     team = Team(portal, "late")
     topic, job = team.topic("orders"), team.application("job")

@@ -140,7 +140,7 @@ def test_two_teams_help_themselves(secure):
         consumer = reader(daily, "sales.orders", 3)
         assert read(consumer, 3) == ["one coffee", "one tea"]
     assert sorted(kcat(daily, "-C", "-e", "-q", "-t", "sales.orders").split("\n")) == ["", "one coffee", "one tea"]
-    with pytest.raises(AssertionError, match="TOPIC_AUTHORIZATION_FAILED"):
+    with pytest.raises(KafkaException, match="TOPIC_AUTHORIZATION_FAILED"):
         write(daily, "sales.orders", "one that is not his to write")
 
     with step("Ann ends the access, and every broker refuses"):
@@ -150,7 +150,10 @@ def test_two_teams_help_themselves(secure):
     assert read(reader(shop, "sales.orders", 3), 3) == ["one coffee", "one tea"]
 
 
+@pytest.mark.long
 def test_the_pages_lead_to_a_first_event(secure, tmp_path):
+    # The first account administers the platform, and gets another Home.
+    newcomer(secure)
     with contextlib.closing(Browser()) as browser:
         # The portal's certificate is signed by the cluster's own authority.
         browser.call("Security.setIgnoreCertificateErrors", ignore=True)

@@ -145,6 +145,7 @@ def test_mail_goes_only_to_those_who_may_get_it_and_want_it(portal, mail, browse
 
 
 @pytest.mark.filterwarnings("ignore:Requiring AUTH")
+@pytest.mark.long
 def test_a_test_mail_shows_what_the_mail_server_has_answered(portal, mail, browser, monkeypatch):
     team = Team(portal, "shop")
     prove(team)
@@ -235,6 +236,7 @@ def test_a_webhook_has_a_test_button_and_its_last_delivery_in_sight(portal, hook
     assert "/button" not in browser.text()
 
 
+@pytest.mark.long
 def test_readers_are_told_of_a_retirement_and_of_a_breaking_schema(portal):
     owner, reader, former, bystander = (Team(portal, name) for name in ("shop", "web", "reports", "other"))
     topic = owner.topic("orders")
@@ -264,6 +266,7 @@ def test_readers_are_told_of_a_retirement_and_of_a_breaking_schema(portal):
     assert not bystander.get("notices")["items"]
 
 
+@pytest.mark.long
 def test_home_shows_what_needs_me_my_topics_my_lag_and_my_cost(portal, browser):
     plan = {"name": "standard", "rates": [{"meter": "bytesIn", "tiers": [{"from": 0, "price": "90000"}]}]}
     answered(portal.administrator.call("PUT", f"prices/{time.strftime('%Y-%m', time.gmtime())}", {"plans": [plan]}))
@@ -305,6 +308,7 @@ def test_home_shows_what_needs_me_my_topics_my_lag_and_my_cost(portal, browser):
 
 
 @pytest.mark.filterwarnings("ignore:Requiring AUTH")
+@pytest.mark.long
 def test_two_portals_deliver_each_notice_once(portal, mail, hooks, tmp_path):
     """The second portal has a mail server of its own, which speaks TLS from the first byte."""
     owner, reader = Team(portal, "shop"), Team(portal, "web")

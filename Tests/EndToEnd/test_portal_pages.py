@@ -131,6 +131,7 @@ def test_a_stranger_sends_a_first_record_and_shares_the_topic(portal, open_brows
     assert not ann.errors and not ben.errors
 
 
+@pytest.mark.long
 def test_pages_work_without_scripts(portal, open_browser, tmp_path):
     cleo = open_browser(scripts=False)
     register(cleo, portal, "Cleo")
@@ -144,6 +145,7 @@ def test_pages_work_without_scripts(portal, open_browser, tmp_path):
     assert "hello from press.editor" in cleo.text()
 
 
+@pytest.mark.long
 def test_a_topic_outside_the_usual_bounds_is_decided_on(portal, open_browser):
     portal.node.myelin("policy", "set", "sizes", "partitions=1..12", "--topics", "lab.*")
     somebody, browser = portal.account(), open_browser()
@@ -175,6 +177,7 @@ def test_a_topic_outside_the_usual_bounds_is_decided_on(portal, open_browser):
     assert "Owned by lab" in administrator.text()
 
 
+@pytest.mark.long
 def test_keys_tokens_members_and_passwords_are_changed(portal, open_browser, tmp_path):
     person, browser = portal.account(), open_browser()
     person.post("tenants", {"name": "ward"})
@@ -222,6 +225,7 @@ def test_keys_tokens_members_and_passwords_are_changed(portal, open_browser, tmp
     assert not [one for one in browser.errors if "status of 422" not in str(one)]
 
 
+@pytest.mark.long
 def test_the_programs_trust_the_cluster_by_the_certificate_that_the_page_gives(open_browser, tmp_path):
     for arguments in (["init"], ["issue", "broker", "--node", "broker", "--cluster", "test", "--host", "127.0.0.1"]):
         subprocess.run(

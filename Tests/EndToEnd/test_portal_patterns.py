@@ -79,6 +79,7 @@ def test_a_file_is_taken_in_once_although_its_program_is_killed(team, tmp_path):
     assert sorted(event["amount_cents"] for event in project.values("")) == [100 * number + 50 for number in range(count)]
 
 
+@pytest.mark.long
 def test_a_file_that_is_saved_again_or_corrected_adds_only_what_is_new(team: Team, tmp_path: Path) -> None:
     project = Project(team, "file-import", "invoices", tmp_path)
     for amounts, status, said in [
@@ -116,6 +117,7 @@ def test_a_project_from_another_teams_masked_product_runs_from_its_download(port
     ("PROTOBUF", """syntax = "proto3"; package tills; import "google/protobuf/timestamp.proto"; message Other {}
         message Outer { message Sale { int32 till_id = 1; google.protobuf.Timestamp at = 2; } }""", b"\4\2\0\x08\7\x12\2\x08\1")],
     ids=["JSON", "PROTOBUF"])
+@pytest.mark.long
 def test_retries_start_from_a_topic_in_any_format(team: Team, tmp_path: Path, form: str, schema: str, payload: bytes) -> None:
     topic = team.topic("sales")
     tag = answered(team.account.post(f"topics/{topic}/schemas/value/versions", {"schema": schema, "format": form}), 201)["id"].to_bytes(5)
@@ -219,6 +221,7 @@ def test_a_faulty_pattern_is_refused_with_its_cause(portal, body, cause):
     answered(portal.administrator.get("patterns/faulty"), 404)
 
 
+@pytest.mark.long
 def test_the_tool_adds_uses_replaces_and_removes_a_pattern(portal, team, tmp_path):
     def myelin(account, *words):
         variables = {"MYELIN_PORTAL": portal.address, "MYELIN_TOKEN": account.session.headers["authorization"].split()[1]}
@@ -257,6 +260,7 @@ def test_the_tool_adds_uses_replaces_and_removes_a_pattern(portal, team, tmp_pat
     use(team, "export", "nightly", 409)
 
 
+@pytest.mark.long
 def test_the_pages_lead_from_a_pattern_to_its_key_and_download(portal, team):
     with closing(Visitor()) as browser:
         browser.sign_in(portal.administrator)

@@ -175,6 +175,7 @@ def test_a_setting_that_the_portal_cannot_follow_is_refused(setting):
             node.start()
 
 
+@pytest.mark.long
 def test_without_its_cluster_a_portal_is_not_ready_and_audits_later():
     settings = PROMPT_PORTAL | {"myelin.portal.password.cost": 4, "myelin.audit.enable": "true"}
     with closing(Cluster(brokers=1, controllers=1, portals=1, settings=settings)) as cluster:

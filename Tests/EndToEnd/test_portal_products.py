@@ -7,6 +7,7 @@ import struct
 from contextlib import closing
 from datetime import UTC, datetime, timedelta
 
+import pytest
 from portal import Pages
 from tenant_clients import Team, answered
 from test_portal_topics import tool
@@ -183,6 +184,7 @@ def test_drafts_and_confidential_fields_are_found_by_no_outsider(portal, browser
         assert shown in html and not any(word in html for word in ("merger", "Takeovers", "bonusAmount", "orderId", "the employee")), page
 
 
+@pytest.mark.long
 def test_make_publish_and_ask_for_a_product_in_a_browser(portal, browser):
     tills, fraud = Team(portal, "tills"), Team(portal, "fraud")
     (orders, record), refunds = described_topic(tills, "orders"), tills.topic("refunds")
@@ -233,6 +235,7 @@ def test_make_publish_and_ask_for_a_product_in_a_browser(portal, browser):
     scorer.read(orders, 500, "scorer", partition=0)
 
 
+@pytest.mark.long
 def test_a_product_with_one_topic_is_one_thing_at_both_addresses(portal):
     tills, fraud = Team(portal, "tills"), Team(portal, "fraud")
     topic, scorer = described_topic(tills, "orders")[0], fraud.application("scorer")
@@ -265,6 +268,7 @@ def test_a_product_with_one_topic_is_one_thing_at_both_addresses(portal):
     assert f"<h1>{topic}</h1>" in reader.text(f"/topics/{topic}")
 
 
+@pytest.mark.long
 def test_deprecate_a_product_in_a_browser(portal, browser):
     tills, fraud = Team(portal, "tills"), Team(portal, "fraud")
     product, successor = (published(tills, name, [described_topic(tills, name)[0]]) for name in ("sales", "baskets"))
@@ -285,6 +289,7 @@ def test_deprecate_a_product_in_a_browser(portal, browser):
     until(lambda: not notices(fraud.account, "deprecated"))
 
 
+@pytest.mark.long
 def test_the_tool_and_the_gate(portal):
     shop, reports = Team(portal, "shop"), Team(portal, "reports")
     product, daily = f"{shop.name}.raw", reports.application("daily")

@@ -187,6 +187,7 @@ def test_a_test_record_follows_its_key(portal):
     assert problem(send(value="open", partition=3), 422)["field"] == "partition"
 
 
+@pytest.mark.long
 def test_a_search_crosses_large_records_and_the_gaps_of_compaction(portal, browse):
     """Many small records come last, so the scan backward guesses far too many of the large ones for its next step."""
     team = Team(portal, settings={"cleanup.policy": "compact", "segment.ms": "1", "min.cleanable.dirty.ratio": "0"})
@@ -284,6 +285,7 @@ def test_a_record_is_sent_by_the_schemas_and_the_tool_does_the_same(portal):
     ("AVRO", ORDER), ("JSON", '{"type": "object", "properties": {"email": {"type": "string"}, "paid": {"type": "boolean"}}}'),
     ("PROTOBUF", 'syntax = "proto3"; package shop; message Order { string email = 1; repeated int64 items = 2; }'),
 ], ids=["Avro", "JSON", "Protobuf"])
+@pytest.mark.long
 def test_the_sample_programs_use_the_schema(portal, browse, tmp_path, format, schema):
     team = Team(portal)
     team.register(schema, format=format)
@@ -306,6 +308,7 @@ def test_the_sample_programs_use_the_schema(portal, browse, tmp_path, format, sc
 # What a person came to do
 
 
+@pytest.mark.long
 def test_find_a_record_by_key_or_time(shop, browse):
     browser = browse(shop, "")
     browser.click("=Records")
@@ -335,6 +338,7 @@ def test_find_a_record_by_key_or_time(shop, browse):
     assert not browser.errors
 
 
+@pytest.mark.long
 def test_ask_a_question_of_the_table_and_take_the_answer_along(portal, browse):
     team = Team(portal, maskedFields=["email"])
     team.register(ORDER)
@@ -363,6 +367,7 @@ def test_ask_a_question_of_the_table_and_take_the_answer_along(portal, browse):
     assert cells == [["9", "SPRING"], ["2", ""], ["1", ""], ["0", ""]] and not browser.errors
 
 
+@pytest.mark.long
 def test_send_a_test_event_from_the_page(portal, browse):
     team = Team(portal, classification="personal", maskedFields=["customer.email"])
     team.register(ORDER)
@@ -393,6 +398,7 @@ def test_send_a_test_event_from_the_page(portal, browse):
     assert not browser.errors
 
 
+@pytest.mark.long
 def test_see_whom_a_schema_change_or_deletion_breaks(portal, browse):
     owner, reader = Team(portal, maskedFields=["email"]), Team(portal)
     owner.let_in(reader, "read")

@@ -112,6 +112,7 @@ def test_residency_refuses_a_request_and_its_approval(portal):
     until(lambda: not shop.get(f"topics/{orders}/copies")["regions"])
 
 
+@pytest.mark.long
 def test_pages_make_a_copy_and_tell_of_its_stop_until_it_goes_on(portal):
     shop, browser = Team(portal, "shop"), Visitor()
     orders = shop.topic("orders")
@@ -152,6 +153,7 @@ def test_pages_make_a_copy_and_tell_of_its_stop_until_it_goes_on(portal):
         browser.close()
 
 
+@pytest.mark.long
 def test_a_copy_outlives_its_link_and_a_silent_cluster_shows_no_error(portal):
     """The last test: it removes the link, and stops the cluster."""
     shop = Team(portal, "shop")

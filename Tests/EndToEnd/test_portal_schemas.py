@@ -327,6 +327,7 @@ def browse(portal):
         browser.close()
 
 
+@pytest.mark.long
 def test_a_schema_is_added_and_changed_in_the_form(portal, browse):
     owner, reader = Team(portal), Team(portal)
     owner.let_in(reader, "read")
@@ -354,6 +355,7 @@ def test_a_schema_is_added_and_changed_in_the_form(portal, browse):
     assert not browser.errors
 
 
+@pytest.mark.long
 def test_the_form_checks_without_scripts(portal, browse):
     team = Team(portal)
     team.register(record(ID))
@@ -372,6 +374,7 @@ def test_the_form_checks_without_scripts(portal, browse):
     assert team.account.get(team.schemas).json()["versionCount"] == 1
 
 
+@pytest.mark.long
 def test_every_schema_page_is_for_everybody(portal, browse):
     text = "</textarea></pre><script>document.title = 'run'</script> {{csrf}} \u202eabc " + 300 * "x"
     long = {"name": 120 * "n", "type": "string", "doc": text}

@@ -118,6 +118,7 @@ def test_the_tool_and_an_agent_get_exact_and_bounded_answers(portal, shop, tmp_p
     assert len(answer["rows"]) == 3 and answer["isCut"]
 
 
+@pytest.mark.long
 def test_a_runaway_query_is_confined_and_ends_when_its_caller_leaves(portal, shop):
     body, account = json.dumps({"query": ENDLESS}), shop.team.account
     with socket.create_connection(("127.0.0.1", portal.node.portal_port)) as connection:

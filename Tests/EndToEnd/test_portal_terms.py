@@ -108,6 +108,7 @@ def test_data_rules_are_terms(portal):
     assert shop.promised("schema") == "version 4" and not terms["breaches"] and f"version: {terms['version']}.0.0+" in contract
 
 
+@pytest.mark.long
 def test_the_tool_names_who_loses_by_a_move_or_an_early_retirement(portal, tmp_path):
     shop, heir = Shop(portal), Team(portal, "heir")
     till, file = shop.team.application("till"), tmp_path / "heir.yaml"
@@ -140,6 +141,7 @@ def test_a_large_quiet_cluster_reviews_its_products_after_each_change():
             until(lambda: any(text in notice for notice in shop.told("terms.breached")))
 
 
+@pytest.mark.long
 def test_a_change_past_the_portal_is_a_breach_and_the_pages_lead_through_a_change(portal, browser):
     shop = Shop(portal)
     portal.node.myelin("topic", "alter", shop.topic, "--set", "retention.ms=3600000", "--yes")

@@ -215,6 +215,7 @@ def test_the_archive_of_a_tiered_topic_is_tiered(portal):
     assert team.get("deleted-topics")["items"] == []
 
 
+@pytest.mark.long
 def test_the_pages(portal):
     team = Team(portal, "shop")
     topic, browser = f"{team.name}.orders", Visitor()

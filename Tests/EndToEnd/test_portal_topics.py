@@ -71,6 +71,7 @@ def tool(portal, account, *arguments):
         stdin=subprocess.DEVNULL, env=clean_environment() | {"MYELIN_TOKEN": token})
 
 
+@pytest.mark.long
 def test_get_a_team_topic_and_key_and_send_an_event(portal, browser, tmp_path):
     browser.become(None)
     register(browser, portal, "Tess")
@@ -83,6 +84,7 @@ def test_get_a_team_topic_and_key_and_send_an_event(portal, browser, tmp_path):
     assert "None yet" not in browser.text(".facts")
 
 
+@pytest.mark.long
 def test_ask_for_and_approve_access(portal, browser):
     shop, newcomer = Team(portal, "shop"), portal.account()
     answered(shop.account.call("PATCH", f"tenants/{shop.name}", {"contact": "https://chat.example.com/shop"}))
@@ -175,6 +177,7 @@ def test_search_by_field_or_tag(portal, browser):
     assert [(item["name"], item["matchedFields"]) for item in listed["topics"]] == [(secret, ["holderIban"])]
 
 
+@pytest.mark.long
 def test_change_retention_or_partitions(portal, browser):
     team = Team(portal, "books")
     topic = team.topic("ledger", settings={"compression.type": "zstd"})
@@ -212,6 +215,7 @@ def test_change_retention_or_partitions(portal, browser):
     assert live()["settings"]["max.message.bytes"] == "3000000"
 
 
+@pytest.mark.long
 def test_a_new_topic_is_told_its_policy_in_days_and_an_exception_has_a_reason(portal, browser):
     team = Team(portal, "tax")
     portal.node.myelin("policy", "set", team.name, "retention.ms=..30d", "--topics", f"{team.name}.*")
@@ -271,6 +275,7 @@ def test_a_topic_is_promoted_with_its_schema(portal, browser):
     assert violation["field"] == "value schema" and "BACKWARD" in violation["rule"]
 
 
+@pytest.mark.long
 def test_retire_and_restore_a_topic(portal, browser):
     owner, reader = Team(portal, "old"), Team(portal, "reader")
     topic, application = owner.topic("faxes"), reader.application("archive")

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 import requests
+from marks import long
 from portal import Pages
 from producer import Producer
 from api_world import problem
@@ -68,7 +69,7 @@ def evidence(answer):
     return answer["verdict"]["checks"][0]["evidence"]
 
 
-@pytest.mark.parametrize("strategy", ["TopicName", "TopicRecordName"])
+@pytest.mark.parametrize("strategy", ["TopicName", *long("TopicRecordName")])
 def test_a_trial_fails_the_records_that_the_brokers_then_refuse(portal, strategy):
     team, other = Team(portal, settings={"confluent.value.subject.name.strategy": strategy}), Team(portal, classification="confidential")
     schema, encode = FORMATS["AVRO"]
@@ -98,7 +99,7 @@ def test_a_trial_fails_the_records_that_the_brokers_then_refuse(portal, strategy
     assert not team.set(checksRules=False).json()["checksRules"]
 
 
-@pytest.mark.parametrize("masks", [[], ["email"]])
+@pytest.mark.parametrize("masks", [*long([]), ["email"]])
 @pytest.mark.parametrize("form", FORMATS)
 def test_conditions_are_tried_on_the_data_and_learn_nothing_of_a_masked_field(portal, form, masks):
     team = Team(portal, maskedFields=masks)
@@ -276,6 +277,7 @@ def test_a_form_leads_to_the_change_that_waits_for_its_notice(portal):
     assert f"/products/{shop.product}/terms" in pages.submit(rules, rules, level="NONE", validation="id")
 
 
+@pytest.mark.long
 def test_both_forms_try_before_they_apply(portal, browser):
     team = Team(portal, maskedFields=["email"])
     schema, encode = FORMATS["AVRO"]

@@ -171,6 +171,7 @@ def write_to_all(node, topics, partitions):
     assert producer.flush(PATIENCE) == 0
 
 
+@pytest.mark.long
 def test_a_low_soft_limit_of_open_files_does_not_bound_partitions(own_node):
     needs.open_files(4_096)
     node, topics = own_node(wrapper=limited("-Sn", 1_024)), ["a", "b", "c"]
@@ -181,6 +182,7 @@ def test_a_low_soft_limit_of_open_files_does_not_bound_partitions(own_node):
     write_to_all(node, topics, 400)
 
 
+@pytest.mark.long
 def test_partitions_beyond_the_limit_of_open_files_are_refused(own_node):
     node = own_node(wrapper=limited("-n", 1_024))
     assert "descriptors=1024" in node.says(" is ready ")
@@ -325,6 +327,7 @@ def partitions_by_default(node):
     return len(found["partitions"])
 
 
+@pytest.mark.long
 def test_flags_win_over_the_environment_and_that_over_the_file(tmp_path):
     path = tmp_path / "node.yaml"
     path.write_text("num:\n  partitions: 2\n")

@@ -267,6 +267,7 @@ def test_the_command_line_sets_lists_and_removes(node, quotas):
     assert list(quotas.all()) == [(("ip", None),)]
 
 
+@pytest.mark.long
 def test_every_broker_of_a_cluster_holds_a_quota(cluster, topic):
     cluster.create(topic, partitions=3, replicas=1)
     body = [wire.produce_body(topic, wire.batch([wire.record(b"x" * 5_000)]), partition=n) for n in range(3)]
@@ -294,6 +295,7 @@ def test_every_broker_of_a_cluster_holds_a_quota(cluster, topic):
     until(lambda: waits() == [0, 0, 0], "no leader makes producers wait")
 
 
+@pytest.mark.long
 def test_quotas_survive_a_restart(own_node):
     node = own_node()
     node.myelin("quota", "set", "--user", "ann", "--fetch", "1MiB")

@@ -177,6 +177,7 @@ def test_the_client_settings_of_the_manual_work(secure):
     assert client.get_latest_version("shop.carts-value").schema_id == number
 
 
+@pytest.mark.long
 def test_the_port_stands_beside_the_listener_that_is_named_and_takes_tokens(own_node, tmp_path):
     provider = Provider(tmp_path)
     inside, outside = free_ports(2)
@@ -199,6 +200,7 @@ def test_a_page_of_another_site_changes_nothing(node):
     assert answer.status_code == 403
 
 
+@pytest.mark.long
 def test_the_port_can_stay_closed(own_node):
     node = own_node(settings={"myelin.registry.http.enable": "false"})
     with pytest.raises(ConnectionRefusedError):

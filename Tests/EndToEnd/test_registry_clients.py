@@ -18,6 +18,7 @@ from confluent_kafka.schema_registry import Schema, SchemaReference, SchemaRegis
 from confluent_kafka.serialization import MessageField, SerializationContext, SerializationError
 from google.protobuf import descriptor_pb2
 from grpc_tools import protoc
+from marks import long
 from producer import Producer
 from registry import Registry, compact, guid, record
 from waiting import PATIENCE
@@ -87,7 +88,7 @@ class Library:
         return message
 
 
-@pytest.fixture(params=["plain", "asyncio"])
+@pytest.fixture(params=["plain", *long("asyncio")])
 def library(request, own_node):
     with asyncio.Runner() as runner:
         library = Library(own_node(), runner if request.param == "asyncio" else None)
@@ -317,6 +318,7 @@ def test_a_value_comes_back_however_the_serializer_finds_its_schema(library, ord
     assert carry(**unregistered, **{"normalize.schemas": True}).value() == normalized
 
 
+@pytest.mark.long
 def test_each_strategy_names_its_subject(library, order):
     for strategy, field, subject in [
         ("TOPIC", MessageField.KEY, "orders-key"),
@@ -331,6 +333,7 @@ def test_each_strategy_names_its_subject(library, order):
         assert read(order.deserializer(conf=conf), message, field) == order.value
 
 
+@pytest.mark.long
 def test_a_topic_is_associated_with_a_subject_of_any_name(library):
     client = library.client()
     client.register_schema("purchases", ORDER)
@@ -363,6 +366,7 @@ def test_a_reader_of_the_latest_version_gets_defaults_and_a_breaking_writer_is_r
     assert refusal(library.carry, library.make(avro, "AvroSerializer", schema_str=record("Refund")), {}) == (409, 40901)
 
 
+@pytest.mark.long
 def test_a_context_in_the_url_keeps_a_client_within_it(library):
     library.client().register_schema("orders-value", TEXT)
     message = library.carry(library.make(avro, "AvroSerializer", "/contexts/.test", schema_str=ORDER), {"id": "o-1"})
@@ -370,6 +374,7 @@ def test_a_context_in_the_url_keeps_a_client_within_it(library):
     assert read(library.make(avro, "AvroDeserializer", "/contexts/.test"), message) == {"id": "o-1"}
 
 
+@pytest.mark.long
 def test_a_protobuf_descriptor_is_stored_as_text_and_comes_back(library, messages):
     reason = messages.Refund.Reason(text="late")
     message = library.carry(library.make(protobuf, "ProtobufSerializer", msg_type=type(reason)), reason)

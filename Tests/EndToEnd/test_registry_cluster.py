@@ -59,6 +59,7 @@ def test_of_two_schemas_that_exclude_each_other_one_is_registered(cluster, topic
             assert registries[turn % 3].get(path) == [1]
 
 
+@pytest.mark.long
 def test_a_registry_does_not_look_empty_while_no_controller_can_confirm_it(own_cluster):
     cluster = own_cluster(brokers=1, controllers=1)
     registry = Registry(urls(cluster)[0])

@@ -23,6 +23,7 @@ from confluent_kafka import (
 from confluent_kafka.admin import (
     AclBinding, AclBindingFilter, AclOperation, AclPermissionType, AdminClient, ResourcePatternType, ResourceType)
 from logins import add_user
+from marks import long
 from node import Node
 from portal import Account
 from producer import Producer
@@ -254,7 +255,7 @@ class Visitor:
             consumer.close()
 
 
-@pytest.mark.parametrize("has_indexes", [True, False], ids=["indexes", "topics-only"])
+@pytest.mark.parametrize("has_indexes", [True, *long(False)], ids=["indexes", "topics-only"])
 def test_the_accounts_keys_bills_and_schemas_of_a_release_are_whole(own_node, tmp_path, has_indexes):
     unpack(WITH_PORTAL / "standalone.tar.zst", tmp_path)
     for file in [] if has_indexes else list(tmp_path.glob("data/portal/*.sqlite*")):

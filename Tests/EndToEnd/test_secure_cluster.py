@@ -209,6 +209,7 @@ def certificates(cluster):
     return {port: ssl.get_server_certificate(tuple(port.rsplit(":", 1))) for port in ports}
 
 
+@pytest.mark.long
 def test_certificates_of_all_nodes_change_under_load(secure, topic):
     secure.myelin("topic", "create", topic, "--replication-factor", "3")
     load = Load(secure.client, topic, topic)

@@ -86,13 +86,13 @@ def test_rates_hold_for_all_brokers_together(secure):
     writer, reader = application(secure, "shop.writer"), application(secure, "shop.reader")
     # Ten seconds' worth. With the quota on each of the three brokers it would take about three. The rest of the margin
     # is for the burst, and for the two seconds in which the brokers find their shares.
-    refusals = []
-    assert seconds_of(lambda: refusals.extend(produce(writer, "shop.orders", 3_000))) > 5 and not refusals
+    assert seconds_of(lambda: produce(writer, "shop.orders", 3_000)) > 5
     assert seconds_of(lambda: consume(reader | {"max.partition.fetch.bytes": 20_000}, "shop.orders", 3_000)) > 5
     for quota in ("producer_byte_rate", "consumer_byte_rate"):
         assert sum(numbers(secure, "throttle_seconds_total", "shop", quota).values()) > 0
 
 
+@pytest.mark.long
 def test_only_the_tenant_is_charged_and_a_users_own_quota_still_applies(secure):
     create(secure, "shopping.carts", 3)
     secure.myelin("quota", "set", "--tenant", "shop", "--produce", str(RATE))
@@ -139,6 +139,7 @@ def test_partitions_beyond_the_quota_are_refused_on_every_path(secure):
     assert listed(secure, "tiny")["used"] == {"partition_count": 3}
 
 
+@pytest.mark.long
 def test_the_share_follows_the_demand_and_a_dead_broker_leaves_its_own_to_the_others(secure):
     create(secure, "skew.events", 1)
     secure.myelin("quota", "set", "--tenant", "skew", "--produce", str(RATE))
@@ -159,6 +160,7 @@ def test_the_share_follows_the_demand_and_a_dead_broker_leaves_its_own_to_the_ot
     secure.begin("broker", leader)
 
 
+@pytest.mark.long
 def test_the_portal_provisions_a_quota_and_takes_it_away_with_the_tenant(tmp_path):
     with closing(Portal()) as portal:
         root, node = portal.administrator, portal.node

@@ -229,6 +229,7 @@ def test_nothing_is_deleted_while_the_manifest_is_missing_or_the_store_is_ahead(
     assert numbers_in(node, topic) == list(range(110))
 
 
+@pytest.mark.long
 def test_the_rate_limit_holds_uploads_back_until_it_is_raised(node, topic):
     rate = "remote.log.manager.copy.max.bytes.per.second"
     create(node, topic, {"myelin.tier.piece.bytes": "200000"})

@@ -78,6 +78,7 @@ def test_clients_outlast_a_fault(node, bucket, topic, fault, cause):
     assert found == [value(number) for number in range(180)]
 
 
+@pytest.mark.long
 def test_a_store_that_does_not_answer_misses_its_deadline(s3_server, own_node, topic):
     with closing(Bucket(s3_server)) as bucket:
         settings = QUICK | bucket.settings | {"myelin.store.request.timeout.ms": 500}
@@ -91,6 +92,7 @@ def test_a_store_that_does_not_answer_misses_its_deadline(s3_server, own_node, t
         node.says(WORKS)
 
 
+@pytest.mark.long
 def test_wrong_credentials_are_named_and_can_be_replaced_in_their_file(s3_server, own_node, topic, tmp_path):
     needs.need(s3_server.is_strict, "MinIO is not installed (it comes from micromamba), and moto checks no signatures")
     file = tmp_path / "credentials"

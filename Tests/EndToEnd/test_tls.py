@@ -177,6 +177,7 @@ def test_clients_are_served_by_their_certificates(secured, topic, client):
         assert client(secured, topic, certificate, authority) is None
 
 
+@pytest.mark.long
 def test_large_fetches_arrive_whole(secured):
     """Several 10 MB in one answer, with a client that reads slower than the node could send."""
     topic, count, size = "tls-large", 60, 900_000

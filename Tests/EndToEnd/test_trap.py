@@ -4,6 +4,7 @@
 import signal
 from collections.abc import Callable
 
+import pytest
 from node import Node
 from waiting import PATIENCE, until
 
@@ -17,6 +18,7 @@ def test_a_server_that_traps_says_where_and_ends(own_node: Callable[..., Node]) 
     assert not any("Backtracing" in line for line in node.errors)
 
 
+@pytest.mark.long
 def test_an_operator_can_turn_backtraces_on(own_node: Callable[..., Node]) -> None:
     node = own_node(environment={"SWIFT_BACKTRACE": "enable=yes,interactive=no,symbolicate=off"})
     node.process.send_signal(signal.SIGILL)

@@ -121,6 +121,7 @@ def test_the_active_controller_tells_of_the_quorum(cluster):
         assert (check.returncode, check.stdout + check.stderr) == (0, "")
 
 
+@pytest.mark.long
 def test_every_panel_has_data_and_no_alert_is_raised(cluster, prometheus, topic):
     cluster.create(topic, 3)
     consumer = Consumer({
@@ -168,6 +169,7 @@ def test_a_dead_broker_is_seen(cluster, prometheus, topic):
     until(lambda: shown() == [0, 0, 0, 1, 0], "all is well again")
 
 
+@pytest.mark.long
 def test_lost_controllers_are_seen(cluster, prometheus, topic):
     active = cluster.active_controller()
     lost, _ = [number for number in (1, 2, 3) if number != active]

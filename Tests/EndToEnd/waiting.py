@@ -42,7 +42,7 @@ def until(
         if asked - began > seconds:
             raise _failure(seconds, what or _place(condition), facts() if facts else value)
         now = time.monotonic()
-        time.sleep(min(max(FIRST_PAUSE, (now - began) / 4, now - asked), LONGEST_PAUSE))
+        time.sleep(min(max(FIRST_PAUSE, (now - began) / 4, 3 * (now - asked)), LONGEST_PAUSE))
 
 
 def turns_until(condition: Callable[[], object], what: str = "", facts: Facts | None = None) -> Iterator[None]:
