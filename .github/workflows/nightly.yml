@@ -40,14 +40,15 @@ jobs:
           - torture-disk torture-power-cut torture-disk-fails torture-damage torture-tier groups exactly-once
           - torture-rolling-restart torture-upgrade torture-encrypt torture-membership
           - simulator-quorum simulator-controllers simulator-replicas simulator-transactions
-          - simulator-groups simulator-brokers simulator-links
+          - simulator-groups simulator-brokers simulator-links fixed-seeds
           - simulator-recovery
           - mutants
           - fuzz
           - sanitizers
           - librdkafka common-programs patterns kafka-differential
           - oracles contracts lakehouse
-          - deployment packages
+          - deployment
+          - packages
           - benchmarks
     env:
       PARTS: ${{ matrix.parts }}

@@ -35,30 +35,34 @@ def exactly_once(run: StageRun) -> None:
 
 
 def end_to_end(run: StageRun) -> None:
-    """Five files at a time, because they wait most of their time."""
-    run.suite(*PYTEST, "Tests/EndToEnd", "-m", "not long", "-n", "5", "--dist", "loadfile", report_option="--junitxml")
+    """Three files at a time. The compiler uses the time in which they wait, and more files only add idle nodes."""
+    run.suite(*PYTEST, "Tests/EndToEnd", "-m", "not long", "-n", "3", "--dist", "loadfile", report_option="--junitxml")
 
 
 def simulation(run: StageRun) -> None:
     """Seeds that once failed, then the same ones each time, so that chance does not judge a commit."""
-    seeds = os.environ.get("MYELIN_SIMULATION_SEEDS", "1..120")
-    run.check(".build/release/simulator", "--regressions", "Tests/simulator/Seeds/found.txt", "--seeds", seeds, "--floor")
+    seeds = os.environ.get("MYELIN_SIMULATION_SEEDS", "1..30")
+    run.check(".build/release/simulator", "--regressions", "Tests/simulator/Seeds/found.txt", "--seeds", seeds)
 
 
 def scenes(run: StageRun) -> None:
     """Two simulated clusters, and an operator's steps."""
-    run.check(".build/release/simulator", "--scene", "recovery", "--seeds", "1..36")
-    run.check(".build/release/simulator", "--scene", "erasure", "--seeds", "1..16")
+    run.check(".build/release/simulator", "--scene", "recovery", "--seeds", "1..8")
+    run.check(".build/release/simulator", "--scene", "erasure", "--seeds", "1..4")
 
 
 def deployment(run: StageRun) -> None:
-    """Units, manifests, alerts, the package and the image, as far as they can be checked without their machines."""
-    for subject in ("systemd", "kubernetes", "prometheus"):
-        run.check(f"infra/{subject}/verify")
+    """Units, alerts and the chart, as far as they can be checked without their machines."""
+    run.check("infra/systemd/verify")
+    run.check("promtool", "check", "config", "infra/prometheus/prometheus.yml")
     if (ROOT / ".build/helm/bin/helm").exists():
         run.check("infra/helm/verify")
     else:
         run.skipped.append("the chart and the Compose file: helm and docker-compose come from micromamba")
+
+
+def package(run: StageRun) -> None:
+    """The Debian package and the image, each with a node that runs from it."""
     # The checks expect one package, and that of an earlier commit has another name.
     run.command("rm", "-rf", ".build/package")
     run.check("env", "ARCHIVE_LEVEL=1", "infra/package/build")
@@ -82,25 +86,26 @@ Phase = list[list[Stage]]
 # Downloads, debootstrap and SwiftPM's first minute each use one processor at most, so they share a phase.
 BUILDING: Phase = [[BUILD], [INSTALL, *INSTALLED_LINTERS], [FORMAT]]
 TESTING: Phase = [
-    [Stage("end-to-end", end_to_end, budget=1300, needs="build")],
+    [Stage("end-to-end", end_to_end, budget=1150, needs="build")],
     [
-        Stage("torture", torture, budget=160, needs="build"),
-        Stage("exactly-once", exactly_once, budget=60, needs="build"),
-        Stage("deployment", deployment, budget=120, needs="build"),
+        Stage("torture", torture, budget=110, needs="build"),
+        Stage("exactly-once", exactly_once, budget=30, needs="build"),
+        Stage("deployment", deployment, budget=25, needs="build"),
         Stage("fuzzers", checking("Tests/Fuzz/run", "--replay"), budget=10, needs="build"),
     ],
     [BUILD_TESTS],
-    [Stage("simulation", simulation, budget=120, gives_way=True, needs="build")],
+    [Stage("simulation", simulation, budget=100, gives_way=True, needs="build")],
 ]
-# The unit tests with deadlines wait most of their time, which the last two lanes use.
+# The unit tests with deadlines wait most of their time, which the last lane uses.
 UNIT_TESTING: Phase = [
     *([stage] for stage in [UNITS, *TIMED_UNITS]),
-    [Stage("scenes", scenes, budget=90, gives_way=True, needs="build")],
-    [Stage("docs", checking("infra/ci/docs"), budget=40, gives_way=True, needs="build")],
+    [Stage("scenes", scenes, budget=45, gives_way=True, needs="build")],
 ]
 EVERYTHING: list[Phase] = [BUILDING, TESTING, UNIT_TESTING]
+PACKAGE = Stage("package", package, needs="build")
+DOCS = Stage("docs", checking("infra/ci/docs"), needs="build")
 # These run only by name.
-EXTRAS: Phase = [[*SANITIZERS, Stage("mutants", checking("Tests/simulator/mutants"))]]
+EXTRAS: Phase = [[*SANITIZERS, PACKAGE, DOCS, Stage("mutants", checking("Tests/simulator/mutants"))]]
 
 STAGES = {stage.name: stage for phase in [*EVERYTHING, EXTRAS] for lane in phase for stage in lane}
 GROUPS = {"check": LINTERS, "timed-units": TIMED_UNITS, "sanitizers": SANITIZERS}

@@ -9,7 +9,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from pipeline.nightly import Groups, Part, Prerequisite, Work
-from pipeline.plan import BUILD, BUILD_TESTS, PYTEST, checking
+from pipeline.plan import BUILD, BUILD_TESTS, DOCS, PACKAGE, PYTEST, checking
 from pipeline.results import Night
 from pipeline.stage import PYTHON, ROOT, Stage, StageRun
 from pipeline.units import RUNNER, SANITIZERS, pattern
@@ -119,6 +119,13 @@ def simulation(scene: str) -> Part:
     return part(f"simulator-{scene}", work, minutes)
 
 
+def fixed_seeds(run: StageRun, _: Night) -> None:
+    """CI runs the first of these seeds, which are too few to reach every fault and milestone."""
+    run.check(".build/release/simulator", "--regressions", "Tests/simulator/Seeds/found.txt", "--seeds", "1..120", "--floor")
+    run.check(".build/release/simulator", "--scene", "recovery", "--seeds", "1..36")
+    run.check(".build/release/simulator", "--scene", "erasure", "--seeds", "1..16")
+
+
 def mutants(run: StageRun, night: Night) -> None:
     short_scenes = ["quorum", "replicas", "transactions", "groups"]
     run.check("Tests/simulator/mutants", *(short_scenes if night.is_quick else []))
@@ -162,6 +169,12 @@ def deployment(place: str, *prerequisites: Prerequisite) -> Part:
     return part(f"deployment-{place}", one_size(work), 60, AS_ROOT, *prerequisites, tools="deployment")
 
 
+def manifests(run: StageRun, _: Night) -> None:
+    """Every overlay of Kubernetes, and every alert on made-up series."""
+    run.check("infra/kubernetes/verify")
+    run.check("infra/prometheus/verify")
+
+
 def thresholds(run: StageRun, night: Night) -> None:
     """Only the benchmarks that have a threshold. None of them is judged against Kafka."""
     files = (ROOT / "Benchmarks/Thresholds").glob("*.json")
@@ -184,7 +197,7 @@ GROUPS: Groups = {
         part("ownership-model", ownership_model, 90),
     ],
     "torture": [*map(torture_row, torture_rows()), torture_script("groups"), torture_script("exactly-once")],
-    "simulator": [simulation(scene) for scene in scenes()],
+    "simulator": [*map(simulation, scenes()), part("fixed-seeds", fixed_seeds, 30)],
     "searches": [part("mutants", mutants, 260, builds=[]), part("fuzz", fuzz, 180, builds=[])],
     "sanitizers": [part(stage.name, one_size(stage.work), 130, builds=[]) for stage in SANITIZERS],
     "outside": [
@@ -196,9 +209,11 @@ GROUPS: Groups = {
         part("lakehouse", lakehouse, 90, MICROMAMBA, tools="lakehouse"),
         part("kafka-differential", kafka_differential, 30, KAFKA, JAVA),
     ],
-    "deployment": [deployment("machines"), deployment("kubernetes", MICROMAMBA)],
+    "deployment": [deployment("machines"), deployment("kubernetes", MICROMAMBA), part("manifests", manifests, 10)],
     "packages": [
+        part("package", one_size(PACKAGE.work), 30),
         part("release", one_size(checking("make", "release")), 90, AS_ROOT, tools="release"),
+        part("client-reference", one_size(DOCS.work), 10),
         part("verify-client", one_size(checking(PYTHON, "infra/package/verify-client")), 40),
     ],
     "benchmarks": [part("thresholds", thresholds, 90, tools="bench")],
