@@ -3,6 +3,7 @@
 
 import json
 import socket
+import struct
 from contextlib import closing, suppress
 from pathlib import Path
 
@@ -118,10 +119,13 @@ def test_the_tool_and_an_agent_get_exact_and_bounded_answers(portal, shop, tmp_p
     assert len(answer["rows"]) == 3 and answer["isCut"]
 
 
-@pytest.mark.long
 def test_a_runaway_query_is_confined_and_ends_when_its_caller_leaves(portal, shop):
-    body, account = json.dumps({"query": ENDLESS}), shop.team.account
+    body = json.dumps({"query": ENDLESS})
+    # The audit log would merge this failure with the recent ones of the team's account.
+    account = portal.account()
     with socket.create_connection(("127.0.0.1", portal.node.portal_port)) as connection:
+        # Closing then resets the connection. A client that only ends its output may still wait for the answer.
+        connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
         connection.sendall(
             f"POST /api/v1/sql HTTP/1.1\r\nHost: portal\r\nAuthorization: {account.session.headers['authorization']}\r\n"
             f"Content-Length: {len(body)}\r\n\r\n{body}".encode())
