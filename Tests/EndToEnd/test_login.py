@@ -90,6 +90,9 @@ def provider(tmp_path_factory):
 @pytest.fixture(scope="module")
 def guarded(provider):
     guarded = Guarded(provider)
+    # So that the log has a refused login, whichever tests of this file run.
+    with wire.Connection(guarded.port) as connection:
+        assert log_in(connection, "PLAIN", f"\0{guarded.add_user()[0]}\0wrong-{CANARY}")[0] != 0
     yield guarded
     written = "".join(guarded.node.errors)
     guarded.node.close()

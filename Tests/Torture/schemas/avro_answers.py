@@ -55,7 +55,8 @@ class Generator:
         elif kind == "enum":
             schema = {"type": "enum", "name": name, "symbols": self.chance.sample(SYMBOLS, 3)}
         else:
-            schema = {"type": "fixed", "name": name, "size": self.chance.randint(0, 3)}
+            # fastavro refuses a size of 0.
+            schema = {"type": "fixed", "name": name, "size": self.chance.randint(1, 4)}
         self.names.append(name)  # Only now: a value of a type that holds itself might never end.
         return schema
 
