@@ -230,8 +230,8 @@ def test_nothing_is_answered_that_the_document_does_not_say(fuzzed: tuple[list[T
         if method == "POST" and path.endswith("/check"):
             # What is wrong is their answer.
             lines.append("checks.negative_data_rejection.enabled = false")
-        if path == "/erasures/check":
-            # Its Allow is right to name GET, which reads an erasure with the id `check`.
+        if path in ("/erasures/check", "/privacy-requests/check"):
+            # Its Allow is right to name GET, which reads an erasure or a request with the id `check`.
             lines.append("checks.allow_header_conformance.enabled = false")
     (tmp_path / "schemathesis.toml").write_text("\n".join(lines))
     environment = {"SCHEMATHESIS_HOOKS": str(Path(__file__).with_name("api_fuzz_hooks.py")), "WEBHOOK_RECEIVER": hooks.url}
