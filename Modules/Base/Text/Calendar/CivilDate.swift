@@ -79,6 +79,7 @@ extension CivilDate: CustomStringConvertible {
 
 extension SignedInteger {
     /// Rounds the quotient down, so that the remainder of a time before 1970 is not negative.
+    @inlinable
     package func floorDivided(by divisor: Self) -> (quotient: Self, remainder: Self) {
         let (quotient, remainder) = quotientAndRemainder(dividingBy: divisor)
         return remainder < 0 ? (quotient - 1, remainder + divisor) : (quotient, remainder)

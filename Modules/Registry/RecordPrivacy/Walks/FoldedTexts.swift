@@ -23,6 +23,7 @@ struct FoldedTexts {
     static func isLetter(_ byte: UInt8) -> Bool { (byte | 0x20) &- UInt8(ascii: "a") < 26 }
 
     mutating func reset() {
+        guard !texts.isEmpty else { return }
         let isSmall = bytes.capacity + texts.capacity <= Self.keptCapacityMax
         if isSmall { texts.removeAll(keepingCapacity: true) } else { self = FoldedTexts() }
     }

@@ -31,8 +31,8 @@ struct MaskedValues {
         folded.reset()
         probe.reset()
         shownPlaces.removeAll(keepingCapacity: true)
-        shownIntegers.removeAll(keepingCapacity: true)
-        shownOthers.removeAll(keepingCapacity: true)
+        if !shownIntegers.isEmpty { shownIntegers.removeAll(keepingCapacity: true) }
+        if !shownOthers.isEmpty { shownOthers.removeAll(keepingCapacity: true) }
     }
 
     mutating func hide(_ scalar: Scalar, _ budget: WorkBudget) {

@@ -28,7 +28,7 @@ package struct ConnectSchemaCache: Sendable {
     package init() {}
 
     /// Nil unless `content` is an object with exactly a valid `schema` and a `payload`, in either order.
-    mutating func split(_ content: SharedBytes) -> (schema: ConnectSchema, payload: Range<Int>)? {
+    package mutating func split(_ content: SharedBytes) -> (schema: ConnectSchema, payload: Range<Int>)? {
         var scanner = JSONScanner(content)
         var schema: ConnectSchema?
         var payload: Range<Int>?
