@@ -34,8 +34,7 @@ class Person:
         self.session.trust_env = False
         login = {"email": email(name), "password": password}
         if is_new:
-            # The name is at the top of every page, which has no room for the surname too.
-            self.call("POST", "accounts", login | {"name": f"{name.split()[0]} (made up)"})
+            self.call("POST", "accounts", login | {"name": name})
         self.session.headers["authorization"] = f"Bearer {self.call('POST', 'tokens', login)['token']}"
 
     def call(self, method: str, path: str, body: Any = None) -> Any:

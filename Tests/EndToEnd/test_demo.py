@@ -15,6 +15,7 @@ from typing import NamedTuple
 from urllib.parse import urlencode, urlsplit
 
 import pytest
+import yaml
 from demo_tour import API, Guest, archive_usage, queries, registered
 from extremes import EXTREME_TEXTS
 from node import BINARIES, DEADLINE_FACTOR, ROOT, clean_environment
@@ -104,6 +105,15 @@ def test_the_company_has_grown_in_every_month(administrator: Account) -> None:
     assert len(teams) >= 3 and teams == sorted(set(teams)) and teams[-1] == 5
 
 
+def test_the_history_skips_no_month_on_any_date() -> None:
+    """A month gets its figures only if the node runs in it. The first run has no traffic yet, and stores none."""
+    teams = yaml.safe_load((ROOT / "Apps/demo/retailer.yaml").read_text())["teams"]
+    runs = sorted({0, *(team["daysAgo"] for team in teams.values())})[:-1]
+    for today in (date(2027, 1, 1) + timedelta(days) for days in range(365 + 366)):
+        months = [(today - timedelta(days_ago)).month for days_ago in range(runs[-1] + 1)]
+        assert {months[days_ago] for days_ago in runs} == set(months) and len(set(months)) >= 3, today
+
+
 def test_the_past_is_billed_and_agrees_with_the_logs(demo: Demo) -> None:
     for days_ago in (89, 60, 30, 1):
         statement = answered(demo.administrator.get(f"tenants/tills/statements/{demo.first_day - timedelta(days_ago):%Y-%m}"))
@@ -146,7 +156,7 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
                 return [pattern for pattern in patterns if not re.search(pattern, text)]
 
             until(lambda: not missing() or reloading and browser.open(browser.run("location.href")), f"step {step}", missing)
-            assert "(made up)" in browser.text("header")
+            assert "history are made up" in browser.text(".site-banner")
             if "too early" in browser.text().lower():
                 too_early.add(step)
             browser.screenshots(f"tour-{step}")

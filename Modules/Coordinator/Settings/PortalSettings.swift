@@ -48,6 +48,9 @@ let portalSettings: [SettingDefinition] = [
         meaning: "Email address that may register the first administrator's account although "
             + "myelin.portal.registration is false. It has no effect once the portal has an administrator."),
     SettingDefinition(
+        "myelin.portal.banner", .string, default: nil, .nonEmpty,
+        meaning: "A line of plain text at the top of the portal's pages, which is also shown before sign-in."),
+    SettingDefinition(
         "myelin.portal.webhook.hosts", .list, default: "",
         meaning: "Webhook hosts that may resolve to a private address. All others must have a public address."),
     SettingDefinition(
@@ -118,6 +121,7 @@ extension BrokerKey where Value == String? {
     public static var portalClientTrust: Self { Self("myelin.portal.client.truststore.location") }
     public static var portalCertificatePath: Self { Self("myelin.portal.ssl.keystore.location") }
     public static var portalFirstAdmin: Self { Self("myelin.portal.first.admin") }
+    public static var portalBanner: Self { Self("myelin.portal.banner") }
     public static var portalAddress: Self { Self("myelin.portal.address") }
     public static var portalProviderIssuer: Self { Self("myelin.portal.oidc.issuer") }
     public static var portalProviderClientID: Self { Self("myelin.portal.oidc.client.id") }

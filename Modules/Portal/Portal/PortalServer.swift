@@ -59,7 +59,7 @@ public struct PortalServer: Sendable {
             messenger: messenger, lake: lake, logger: logger)
         let site = PortalSite(
             service: service, address: settings.address, provider: settings.identityProvider,
-            proxies: settings.trustedProxies)
+            proxies: settings.trustedProxies, banner: settings.banner)
         do {
             let listener = try await site.listen(host: settings.host, port: settings.port, tls: settings.tls)
             let address = settings.address ?? "\(settings.tls == nil ? "http" : "https")://\(listener.address)"

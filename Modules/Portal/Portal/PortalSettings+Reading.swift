@@ -43,6 +43,7 @@ extension PortalSettings {
         let setup = StoreSetup(settings, standaloneFolder: nil) { _ in }
         _ = try (setup.lakeLocation(), setup.credentialVendor())
         lake = settings
+        banner = settings[.portalBanner]
         admins = settings[.portalAdmins]
         allowsRegistration = settings[.allowsPortalRegistration]
         firstAdmin = settings[.portalFirstAdmin]

@@ -14,6 +14,8 @@ public struct PortalSettings: Sendable {
     public var dataDirectory: String
     /// Where browsers reach the portal, for links in messages; nil: where it listens.
     public var address: String?
+    /// A line of plain text at the top of the pages.
+    public var banner: String?
     /// Emails of the platform's administrators; empty: the first account that registers is one.
     public var admins: [String] = []
     /// The identity provider's groups whose members are the platform's administrators.

@@ -25,6 +25,8 @@ struct Layout: PageContent {
     let apiHref = PagePath.apiDescription
     var title: String
     var content: String
+    /// The operator's text from `myelin.portal.banner`.
+    var banner: String?
     /// A sentence for each cluster that is not well.
     var outages: [String] = []
     /// Where an administrator finds the cause.

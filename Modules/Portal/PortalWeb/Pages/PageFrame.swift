@@ -10,8 +10,13 @@ internal import Tenancy
 final class PageFrame: Sendable {
     let service: SelfService
     let identity: Identity
+    private let banner: String?
 
-    init(service: SelfService, identity: Identity) { (self.service, self.identity) = (service, identity) }
+    init(service: SelfService, identity: Identity, banner: String? = nil) {
+        self.service = service
+        self.identity = identity
+        self.banner = banner
+    }
 
     /// The pages and forms of all subjects.
     var routes: [PageRoute] { Subject.all.flatMap { $0.pages.init(frame: self).routes } }
@@ -21,6 +26,7 @@ final class PageFrame: Sendable {
         _ page: PageView, for session: Session?, status: HTTPTypes.HTTPResponse.Status = .ok, crumbs: [PageLink] = []
     ) async throws -> Response {
         var layout = Layout(title: page.tab.map { "\($0) · \(page.title)" } ?? page.title, content: page.content.html)
+        layout.banner = banner
         layout.outages = service.platform.health.compactMap(\.warning)
         (layout.notice, layout.setback) = (page.notice?.text, page.setback)
         if let session {

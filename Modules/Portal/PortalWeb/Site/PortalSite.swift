@@ -12,12 +12,18 @@ package struct PortalSite: Sendable {
     private let address: String?
     private let provider: IdentityProviderSettings?
     private let proxies: TrustedProxies
+    private let banner: String?
 
     /// - Parameters:
     ///   - address: Where browsers reach the portal; nil if that is where it listens.
     ///   - provider: Where people can sign in without a password of the portal. It needs `address`.
-    package init(service: SelfService, address: String?, provider: IdentityProviderSettings?, proxies: TrustedProxies) {
+    ///   - banner: A line of plain text at the top of the pages.
+    package init(
+        service: SelfService, address: String?, provider: IdentityProviderSettings?, proxies: TrustedProxies,
+        banner: String? = nil
+    ) {
         (self.service, self.address, self.provider, self.proxies) = (service, address, provider, proxies)
+        self.banner = banner
     }
 
     package func listen(host: String, port: Int, tls: TLSContext?) async throws -> HTTPListener {
@@ -30,7 +36,7 @@ package struct PortalSite: Sendable {
         router.add(middleware: AuditedRequests(service: service))
         router.add(middleware: CurrentRows(service: service))
         APIServer(service: service, identity: identity).add(to: router)
-        PortalPages(frame: PageFrame(service: service, identity: identity)).add(to: router)
+        PortalPages(frame: PageFrame(service: service, identity: identity, banner: banner)).add(to: router)
         ManualPages.add(to: router)
         if let provider, let address {
             ProviderSignIn(

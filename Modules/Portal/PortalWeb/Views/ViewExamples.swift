@@ -6,7 +6,8 @@ internal import Usage
 extension Layout {
     static let examples = [
         Layout(
-            assetVersion: "1", title: "Topics", content: "<h1>Topics</h1>", outages: ["Two of three brokers are down."],
+            assetVersion: "1", title: "Topics", content: "<h1>Topics</h1>", banner: "This is a test system.",
+            outages: ["Two of three brokers are down."],
             clustersHref: PlatformPath.admin, notice: "Saved.",
             setback: Setback(cause: "The name is too long.", culprit: "name"), person: "Ann Lee",
             isAccount: true, search: "orders", menu: menu(at: .topics, waiting: 2, isAdministrator: true),
