@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Publishes a tag such as v0.1.0: the files of `make release` as a GitHub release, and image and chart in GitHub's registry.
+# Publishes a tag such as v0.5.0: the files of `make release` as a GitHub release, and image and chart in GitHub's registry.
 name: release
 
 on:

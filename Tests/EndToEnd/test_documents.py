@@ -36,6 +36,14 @@ def test_links_lead_somewhere(page):
             assert anchor in anchors, f"{page} links to {target}"
 
 
+@pytest.mark.parametrize("files, before", [
+    ("infra/helm/myelin/Chart.yaml", "(?:version|appVersion): "), ("infra/kubernetes/overlays/*/kustomization.yaml", "newTag: "),
+    ("docs/operations/*.md", "myelin[-_:]"), ("docs/reference/packages.md", "(?:myelin[-_:]|tags/v)")])
+def test_the_version_that_is_named_is_the_current_one(files: str, before: str) -> None:
+    current = re.findall(r'releaseVersion = "(.*)"', (ROOT / "Modules/Base/Primitives/Release.swift").read_text())
+    assert {named for file in ROOT.glob(files) for named in re.findall(before + r"(\d+\.\d+\.\d+)", file.read_text())} == set(current)
+
+
 def test_every_target_of_make_that_is_named_exists():
     targets = set(re.findall(r"^([a-z-]+):", (ROOT / "Makefile").read_text(), re.M))
     for page in PAGES:
