@@ -22,6 +22,8 @@ FIELDS = ("selector", "podSelector", "serviceName", "podManagementPolicy", "volu
           "type", "maxUnavailable")
 # What the name of a generated ConfigMap ends in.
 HASH = re.compile(r"(myelin-(?:\w+-)?(?:settings|identity|defaults))-\w{10}\b")
+# The image's tag, which an upgrade is meant to change.
+TAG = re.compile(r"(?<=myelin:)\d+\.\d+\.\d+")
 
 
 def pod_facts(pod: Object) -> Iterator[tuple[str, object]]:
@@ -64,7 +66,7 @@ def object_facts(document: Object) -> Iterator[tuple[str, object]]:
 
 
 def facts(*command: str | Path) -> Facts:
-    text = HASH.sub(r"\1", subprocess.check_output(command, text=True))
+    text = TAG.sub("any", HASH.sub(r"\1", subprocess.check_output(command, text=True)))
     return {f"{one['kind']} {one['metadata'].get('namespace', '')}/{one['metadata']['name']}, {name}": value
             for one in yaml.load_all(text, yaml.CSafeLoader) if one for name, value in object_facts(one)}
 
