@@ -364,12 +364,7 @@ extension BrokerShard {
     private func divergence(of target: FetchTarget, in partition: Partition) -> EpochEnd? {
         guard target.lastFetchedEpoch != .none else { return nil }
         guard let end = lookup.endBound(of: target.lastFetchedEpoch, in: partition) else {
-            // A later leader whose records are all older has lost the reader's epoch, even if its log is longer.
-            guard partition.isLeader, target.lastFetchedEpoch < partition.leaderEpoch else { return nil }
-            let logEnd = partition.log.logEndOffset
-            guard logEnd > partition.log.logStartOffset else { return nil }
-            let last = partition.log.epoch(of: Offset(logEnd.rawValue - 1))
-            return last == .none ? nil : EpochEnd(epoch: last, endOffset: logEnd)
+            return lookup.end(ofAbsent: target.lastFetchedEpoch, in: partition)
         }
         let diverges = end.epoch < target.lastFetchedEpoch || end.endOffset < target.fetchOffset
         return diverges ? end : nil

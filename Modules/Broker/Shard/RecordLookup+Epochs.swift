@@ -44,6 +44,18 @@ extension RecordLookup {
         return end
     }
 
+    /// For a past epoch that is newer than all of a leader's records, the end of the last record's epoch.
+    ///
+    /// A reader that has records of `epoch` learns from it that the leader has lost them, even if its log is longer.
+    package func end(ofAbsent epoch: LeaderEpoch, in partition: Partition) -> EpochEnd? {
+        let logEnd = partition.log.logEndOffset
+        guard partition.isLeader, epoch < partition.leaderEpoch, logEnd > partition.log.logStartOffset else {
+            return nil
+        }
+        let last = partition.log.epoch(of: Offset(logEnd.rawValue - 1))
+        return last == .none ? nil : EpochEnd(epoch: last, endOffset: logEnd)
+    }
+
     /// Whether the local log begins in `epoch` or earlier, and so has its end.
     private func knowsLocally(_ epoch: LeaderEpoch, in partition: Partition) -> Bool {
         let first = partition.log.epoch(of: partition.log.logStartOffset)

@@ -51,7 +51,9 @@ struct OffsetForLeaderEpochHandler {
         // With no answer, or with the high watermark, which lags after an election, a consumer would conclude that
         // records were lost.
         shard.lookup.endOffset(of: epoch, in: partition) { found in
-            let unwritten = EpochEnd(epoch: epoch, endOffset: partition.log.logEndOffset)
+            let unwritten =
+                shard.lookup.end(ofAbsent: epoch, in: partition)
+                ?? EpochEnd(epoch: epoch, endOffset: partition.log.logEndOffset)
             reply(found.map { $0 ?? unwritten }.mapError(\.kafkaCode))
         }
     }

@@ -36,7 +36,8 @@ struct EpochEndTests {
         elect()
         elect()
         #expect(try end(of: 1, in: cluster) == [1, 3])
-        #expect(try end(of: 2, in: cluster) == [2, 3])
+        // A client that has read records of epoch 2 from another leader must learn that this log lacks them.
+        #expect(try end(of: 2, in: cluster) == [1, 3])
         #expect(try end(of: 3, in: cluster) == [3, 3])
         #expect(try end(of: 4, in: cluster) == [-1, -1])
         try cluster.produce(1, to: "payments")
