@@ -105,6 +105,37 @@ struct LostRowsTests {
         #expect(table.returnable(to: 0, logStart: .zero).isEmpty)
     }
 
+    /// The topic has lost the offsets 0 to 2 of generation 0, and then 0 to 3 of generation 1.
+    private func twiceLost() throws -> TablePositions {
+        var table = try positions(at: 0)
+        table.lost.lose(0..<3, of: 0, ending: 0, at: Timestamp(1))
+        table.lost.lose(0..<4, of: 0, ending: 1, at: Timestamp(2))
+        return table
+    }
+
+    @Test(
+        "a record whose row has expired has come back if a later one has, whatever row has its offset",
+        arguments: [("abc", 0, 3), ("abc", 1, 0), ("aQc", 0, 0), ("a", 0, 0)])
+    func returningAfterExpiry(topic: String, day: Int, next: Int) throws {
+        var table = try twiceLost()
+        var both = window(from: 0, topic: topic, table: String(" bc".prefix(topic.count)))
+        both.rows += marks("W", from: 0, generation: 1)
+        both.expiredDays = day..<day + 1
+        table.regain(table.lost.ranges, within: both)
+        #expect(table[0].offset == Offset(Int64(next)))
+        #expect(table.lost.ranges.map(\.from) == [Int64(next), 0])
+    }
+
+    @Test("an erased row stands for a record of its own history, and not for an unread one of another")
+    func returningAfterErasure() throws {
+        var table = try twiceLost()
+        for offset in [Offset(0), Offset(3)] { table.noteErased(offset, of: 0, at: Timestamp(5)) }
+        var both = window(from: 0, topic: "abcd", table: " bc")
+        both.rows += marks("WXY", from: 0, generation: 1)
+        table.regain(table.lost.ranges, within: both)
+        #expect(table[0].offset == Offset(3))
+    }
+
     @Test("messages and stored metadata mark a table as released nodes do")
     func kindOfCopy() {
         let request = Admin.CopyAnnounceRequest(table: "t")

@@ -21,7 +21,7 @@ extension TablePositions {
     /// - Parameter window: It ends at the position or at the log's end, and has the rows that are not lost.
     package mutating func rewind(within window: LogWindow) {
         let index = window.partition
-        let last = window.agreement(erased: erasedSpan(of: index)).last
+        let last = window.lastShared(erased: erasedSpan(of: index))
         // Compaction and erasures take records without a trace. Only another record or a shorter log shows a loss.
         guard last == window.records.last else {
             return last.map { resume(index, after: $0) } ?? move(index, to: window.offsets.lowerBound)
@@ -44,7 +44,7 @@ extension TablePositions {
     /// - Parameter window: It begins with the next record, and has the rows of `ranges`.
     package mutating func regain(_ ranges: [LostRows.Range], within window: LogWindow) {
         let index = window.partition
-        let (last, shared) = window.agreement(erased: erasedSpan(of: index))
+        let (last, shared) = window.returned(from: ranges, of: lost, erased: erasedSpan(of: index))
         // The markers of transactions tell nothing, and must not end the comparison.
         guard last != nil || window.records.isEmpty && window.offsets.lowerBound == self[index].offset else { return }
         let end = last?.offset.next ?? window.offsets.upperBound

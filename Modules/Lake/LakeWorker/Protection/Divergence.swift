@@ -91,7 +91,6 @@ struct Divergence {
             if let offset = try await displacedRow(in: window) {
                 window.records.append(RecordMark(offset: offset, time: nil))
             }
-            window.expiredDays = try await Expiry.expiredDays(of: round.table())
             next.rewind(within: window)
         }
         guard next != positions else { return }
@@ -181,8 +180,14 @@ struct Divergence {
         // What a pass has concluded from the topic's records may not hold any more.
         memory.protection.passes = [:]
         memory.protection.erasure = nil
+        memory.survey = MaskSurvey.Memory()
+        let hasRegained = changed.contains { next[$0].offset > positions[$0].offset }
         try await round.commit(change, positions: next) {
             $0.lostRows = next.lost.abridged
+            // Every refill has passed over the rows that were lost at its time.
+            if hasRegained, $0.custody.masking.refillCount > 0 {
+                $0.custody.masking.refill(from: positions.offsets.map(\.rawValue))
+            }
             // The current state takes only rows beyond the offsets that it has seen.
             if changed.contains(where: { next[$0].offset < positions[$0].offset }) { $0.current?.discard() }
         }
@@ -194,6 +199,7 @@ struct Divergence {
     {
         var windows = empty
         for (place, window) in empty.enumerated() {
+            windows[place].expiredDays = try await Expiry.expiredDays(of: round.table())
             var next = window.offsets.lowerBound
             while next < window.offsets.upperBound {
                 let wanted = next..<window.offsets.upperBound
