@@ -91,7 +91,7 @@ extension Story {
         try set(LakeOptions(current: !isOn, retentionDays: isOn ? 0 : nil))
     }
 
-    private func set(_ options: LakeOptions) throws {
+    func set(_ options: LakeOptions) throws {
         try site.decide { try $0.lake.set(options, of: Stage.topic, in: Stage.environment, by: admin) }
     }
 }

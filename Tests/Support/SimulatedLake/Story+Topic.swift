@@ -39,6 +39,11 @@ extension Story {
             stage.tell("trim partition \(index) to \(start)")
             return changeLogs { site.cluster.logs[index].trim(to: start) }
         }
+        compact(index)
+    }
+
+    func compact(_ index: Int) {
+        let log = site.cluster.logs[index]
         for record in log.records { record.isCompacted = log.records.last { $0.person == record.person } !== record }
         stage.tell("compact the records \(log.records.filter(\.isCompacted).map(\.number))")
         stage.count(.compacted, log.records.count(where: \.isCompacted))
@@ -67,13 +72,19 @@ extension Story {
         } else {
             new.truncate(to: offset(in: old))
         }
+        elect(new, in: index)
+        if stage.chance(1, in: 2) { produce(in: site) }
+    }
+
+    func elect(_ replica: ModelLog, in index: Int) {
+        let old = site.cluster.logs[index]
+        var new = replica
         new.elect(after: old.epoch)
         formerLeaders[index] = old
         stage.tell(
             "elect a leader of partition \(index) with \(new.start)..<\(new.end): records \(new.records.map(\.number))")
         changeLogs { site.cluster.logs[index] = new }
         if old.records.contains(where: { $0.removedAt != nil }) { stage.count(.election) }
-        if stage.chance(1, in: 2) { produce(in: site) }
     }
 
     func changeSchema() {

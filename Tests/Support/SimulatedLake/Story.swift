@@ -59,6 +59,17 @@ final class Story {
     func play() async throws {
         let kinds: [Step] = [.produce, .trim] + (0..<4).map { _ in stage.pick(Self.drawnSteps) }
         try begin()
+        if let script = Script(rawValue: world.seed % 100) {
+            try await follow(script)
+        } else {
+            try await takeRandomSteps(of: kinds)
+        }
+        try await catchUp()
+        site.end()
+        while stage.workerCount > 0 { await stage.tasks.sleep(.seconds(1)) }
+    }
+
+    private func takeRandomSteps(of kinds: [Step]) async throws {
         for _ in 0..<stage.number(in: 6...12) {
             await rest()
             disturb()
@@ -68,9 +79,6 @@ final class Story {
             try site.certify()
             try await take(site.rows.entry?.openLoss != nil && stage.chance(1, in: 2) ? .decide : stage.pick(kinds))
         }
-        try await catchUp()
-        site.end()
-        while stage.workerCount > 0 { await stage.tasks.sleep(.seconds(1)) }
     }
 
     private func begin() throws {
