@@ -118,6 +118,8 @@ struct TableDescribe: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
         commandName: "describe", abstract: "Shows a topic's table: its state, lag, size and columns.",
         discussion: """
+            It also takes the name that the table or its current state has in SQL.
+
             EXAMPLES:
               myelin table describe shop.orders
             """, aliases: ["show"])
@@ -126,6 +128,11 @@ struct TableDescribe: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        var topic = topic
+        if try await portal.find(topic.call(LakeEndpoints.table)) == nil {
+            let tables = try await portal.list(LakeEndpoints.tables, query: topic.environment.query)
+            topic.name = tables.first { $0.namesInSQL.contains(topic.name.lowercased()) }?.topic ?? topic.name
+        }
         try context.show(try await portal.verbatim(topic.call(LakeEndpoints.table)), as: common.output)
     }
 }
@@ -194,6 +201,8 @@ extension LakeTableView: TableRow, Tabular {
     static let columns: [Column] = [
         .text("TABLE"), .text("TOPIC"), .text("STATE"), .number("COMPLETE UP TO"), .number("ROWS"), .number("SIZE"),
     ]
+
+    fileprivate var namesInSQL: [String] { [fullName] + (currentTable.map { ["\(namespace).\($0.name)"] } ?? []) }
 
     var cells: [Cell] {
         [
