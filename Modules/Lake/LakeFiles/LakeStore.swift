@@ -78,6 +78,32 @@ public struct LakeStore: Sendable {
         return files.reversed()
     }
 
+    /// The summary of the highest version in a table's folder. It is nil without a version, and empty if that is damaged.
+    public func newestSummary(inFolder name: String) async throws -> [String: String]? {
+        guard let newest = try await metadataFiles(inFolder: name).first else { return nil }
+        do { return try await metadata(at: newest.url).currentSnapshot?.summary ?? [:] } catch is DamagedFileFault {
+            return [:]
+        }
+    }
+
+    /// The other folders whose tables have the same environment, namespace and name.
+    ///
+    /// - Complexity: One request for each folder, and one more.
+    public func namesakes(ofFolder name: String) async throws -> [String] {
+        let own = Self.prefix(of: name)
+        // A table's name has no dash, and its uuid has four.
+        let stem = own.split(separator: "-", omittingEmptySubsequences: false).dropLast(5).joined(separator: "-") + "-"
+        var folders: [String] = []
+        var last: String?
+        while let object = try await store.list(stem, after: last).first {
+            let path = object.name.split(separator: "/").prefix(Self.folderDepth).joined(separator: "/")
+            if path != object.name, path + "/" != own { folders.append(path + "/") }
+            // This character follows the slash, so the next page begins after the folder.
+            last = path == object.name ? path : path + "0"
+        }
+        return folders
+    }
+
     static func prefix(of folder: String) -> String { folder.hasSuffix("/") ? folder : folder + "/" }
 
     func forEachObject(below prefix: String, _ visit: (String) async throws -> Void) async throws {

@@ -96,10 +96,12 @@ public struct LakeCustody: Codable, Hashable, Sendable {
 
 extension LakeHead {
     /// `NAMESPACE.NAME-UUID`, by which brokers, certificates and `myelin table forget` know the table.
-    public var copyName: String {
+    public var copyName: String { Self.copyName(ofFolder: folder) }
+
+    public static func copyName(ofFolder folder: String) -> String {
         let path = folder.split(separator: "/").suffix(2).joined(separator: ".")
-        // It has to be a valid topic name.
-        return "\(path.dropLast(id.count + 1).prefix(200))-\(id)"
+        // It has to be a valid topic name. The uuid and its dash have 37 characters.
+        return "\(path.dropLast(37).prefix(200))\(path.suffix(37))"
     }
 }
 

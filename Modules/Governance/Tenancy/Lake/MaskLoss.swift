@@ -40,7 +40,7 @@ public struct MaskLoss: Codable, Hashable, Sendable {
     /// - Parameter namingColumns: Only the table's readers may know its columns.
     public func text(namingColumns: Bool) -> String {
         let clause =
-            "a mask would delete values from \(rowCount) row\(rowCount == 1 ? "" : "s") that its topic no longer has"
+            "a mask would delete values from \(rowCount) row\(rowCount == 1 ? "" : "s") that its topic cannot restore"
         guard namingColumns else { return clause }
         var parts = sortedColumns.prefix(Self.spelledCountMax).map { "\($0.path) in \($0.rowCount)" }
         if columns.count > parts.count { parts.append("and \(columns.count - parts.count) more") }

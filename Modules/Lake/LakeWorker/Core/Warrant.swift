@@ -6,7 +6,7 @@ package import Tenancy
 /// Why a commit may remove files or columns. `TableRound.commit` refuses a change that its warrant does not cover.
 ///
 /// - SeeAlso: docs/decisions/0060-loss-gate.md
-package enum Warrant: Sendable {
+package enum Warrant: Equatable, Sendable {
     /// The new files have the rows of the old ones: they were merged, or read from the topic again.
     case sameRows
     /// An order and a configured retention are acceptances in themselves.

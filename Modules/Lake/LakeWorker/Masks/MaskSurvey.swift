@@ -3,7 +3,10 @@
 internal import AdminProtocol
 internal import Iceberg
 internal import LakeRows
+internal import MaskedReading
 internal import Primitives
+internal import RecordBatch
+internal import SchemaRegistry
 internal import Tenancy
 internal import WireProtocol
 
@@ -15,20 +18,22 @@ struct MaskSurvey {
         /// By partition, the first row that loses a value and whose record the topic has. Once retention passes it,
         /// the file is counted again.
         var firstSupplied: [Int: Offset] = [:]
+        /// The schemas that the records need, and whether the registry had each. A change has the file counted again.
+        var schemas: [SchemaTag: Bool] = [:]
     }
 
     struct Memory {
-        /// All that the findings depend on, besides retention.
+        /// All that the findings depend on, besides retention and their `schemas`.
         var basis = ""
         /// By the file's path.
         var findings: [String: Finding] = [:]
         var isUnfinished = false
     }
 
-    /// The rows of one file whose records the topic may have, by partition.
+    /// The rows of one file whose records the topic may have, by partition and offset.
     private struct Candidates {
         var finding = Finding()
-        var rows: [Int: [(offset: Offset, time: Timestamp, columns: Set<String>)]] = [:]
+        var rows: [Int: [Offset: (time: Timestamp, needs: SchemaNeeds, columns: Set<String>)]] = [:]
         /// Rows that lose the same columns share one set.
         var sets: Set<Set<String>> = []
     }
@@ -45,9 +50,11 @@ struct MaskSurvey {
         let accepted = round.head.custody.wasCompacted ? round.entry.table.acceptedLoss : nil
         let basis = "\(masker.id) \(masker.rows.schemaGUIDs) \(positions.generation) \(accepted ?? "")"
         let known = memory.survey.basis == basis ? memory.survey.findings : [:]
+        try await resolve(known.values.flatMap(\.schemas.keys))
         memory.survey = Memory(basis: basis)
         for file in table.files {
-            guard let finding = known[file.path], finding.firstSupplied.allSatisfy({ round.mayHave($1, in: $0) })
+            guard let finding = known[file.path], finding.firstSupplied.allSatisfy({ round.mayHave($1, in: $0) }),
+                finding.schemas.allSatisfy({ isKnown($0) == $1 })
             else { continue }
             memory.survey.findings[file.path] = finding
         }
@@ -74,14 +81,21 @@ struct MaskSurvey {
                 return found.finding.loss.add(rowLosing: columns)
             }
             let shared = found.sets.insert(columns).memberAfterInsert
-            found.rows[row.partition, default: []].append((row.offset, row.timestamp, shared))
+            found.rows[row.partition, default: [:]][row.offset] = (row.timestamp, SchemaNeeds(of: row), shared)
         }
         var finding = found.finding
         for (partition, rows) in found.rows.sorted(by: { $0.key < $1.key }) {
-            let present = try await round.offsets(among: rows.map(\.offset.rawValue), of: partition)
-            for row in rows {
-                if present[row.offset.rawValue] == row.time {
-                    finding.firstSupplied[partition] = min(finding.firstSupplied[partition] ?? row.offset, row.offset)
+            var present: [Offset: [SchemaTag]] = [:]
+            try await round.read(rows.keys.map(\.rawValue), of: partition) { record in
+                guard let row = rows[record.offset], row.time == record.timestamp else { return }
+                present[record.offset] = row.needs.tags(in: record)
+            }
+            let tags = Set(present.values.joined())
+            try await resolve(tags)
+            for tag in tags { finding.schemas[tag] = isKnown(tag) }
+            for (offset, row) in rows {
+                if present[offset]?.allSatisfy({ finding.schemas[$0] == true }) == true {
+                    finding.firstSupplied[partition] = min(finding.firstSupplied[partition] ?? offset, offset)
                 } else {
                     finding.loss.add(rowLosing: row.columns)
                 }
@@ -89,6 +103,13 @@ struct MaskSurvey {
         }
         return finding
     }
+
+    private func resolve(_ tags: some Sequence<SchemaTag>) async throws {
+        for tag in tags { round.masking.expect(tag) }
+        try await round.askRegistry(round.masking.resolve)
+    }
+
+    private func isKnown(_ tag: SchemaTag) -> Bool { round.masking.schema(tag) != nil }
 }
 
 extension TableRound {

@@ -96,14 +96,13 @@ struct Remasking {
         let loss = MaskLoss(
             rowCount: count.rowCount, columns: count.columns, learnedMasks: masker.newLearnedMasks, change: masker.id,
             since: shown?.since ?? round.wallClock)
-        // A worker of an earlier release would delete the values without asking.
-        if !isCovered, table.summary[TableChange.layoutKey] == nil {
-            try await round.commit(TableChange(summary: [TableChange.layoutKey: "2"]))
-        }
-        try await round.write { head in
+        func show(in head: inout LakeHead) {
             head.custody.masking.change?.loss = isCovered ? accepted : loss
             head.custody.masking.change?.isAccepted = isCovered && accepted != nil
         }
+        // Only a commit shuts out the earlier releases.
+        if !isCovered, table.summary[TableChange.layoutKey] == nil { try await round.commit(TableChange(), head: show) }
+        try await round.write(head: show)
         return isCovered
     }
 

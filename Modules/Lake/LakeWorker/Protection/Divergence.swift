@@ -171,8 +171,6 @@ struct Divergence {
         var change = TableChange()
         if next.generation > 0, positions.generation == 0, let metadata = try await round.table()?.metadata {
             change.schema = OwnColumn.generation.added(to: metadata.schema, lastColumnID: metadata.lastColumnID)
-            // A worker of an earlier release would write rows without their generation.
-            change.summary[TableChange.layoutKey] = "2"
         }
         memory.reading.goal = nil
         memory.reading.dueAt = nil

@@ -14,7 +14,9 @@ internal import Tenancy
 ///
 /// It copies all rows. `Divergence` then finds those whose records the failover or the restore has lost.
 struct Inheritance {
-    private static let dayKey = "myelin.inherited-day"
+    private static let dayKey = TableLineage.inheritedDayKey
+    /// The `versionName` of the table with which the copy began.
+    private static let originKey = "myelin.forked-from"
     private static let gapCause = "left behind"
 
     private let round: TableRound
@@ -41,7 +43,10 @@ struct Inheritance {
                 $0.note(gaps)
             }
         }
-        if round.head.metadataFile == nil { try await begin(after: source) }
+        if round.head.metadataFile == nil {
+            try await followForgottenFork(of: source, heritage)
+            try await begin(after: source)
+        }
         let (positions, end) = (try await round.positions(), round.now + TableRound.sliceDuration)
         let later = try await rows(of: source, after: positions)
         let lastDay = try await round.table()?.summary[Self.dayKey].flatMap { Int($0) } ?? .min
@@ -78,6 +83,30 @@ struct Inheritance {
             return table.summary[Self.dayKey, default: ""].isEmpty ? try lake.name(of: file.url) : nil
         }
         return nil
+    }
+
+    /// A backup can be older than an earlier fork, which has all of the source's rows and has continued since. This
+    /// ends the round if there is such a fork. If both folders have changed, the fork stays a former table.
+    private func followForgottenFork(of source: IcebergTable, _ heritage: LakeCustody.Heritage) async throws {
+        // A standby's rows are up to date, so it would only find the fork of a clone.
+        guard round.head.custody.predecessors?.contains(where: { $0.folder == heritage.folder }) != true else { return }
+        let lake = round.tools.lake
+        var forks: [(heritage: LakeCustody.Heritage, updatedAt: Timestamp)] = []
+        for folder in try await lake.namesakes(ofFolder: heritage.folder) {
+            guard try await lake.newestSummary(inFolder: folder)?[Self.originKey] == source.versionName else {
+                continue
+            }
+            var next = heritage
+            next.folder = folder
+            guard let fork = try await self.source(next), fork.summary[Self.dayKey, default: ""].isEmpty else {
+                continue
+            }
+            next.metadataFile = try lake.name(of: fork.metadataPath)
+            forks.append((next, fork.metadata.updatedAt))
+        }
+        guard let latest = forks.max(by: { $0.updatedAt < $1.updatedAt }) else { return }
+        try await round.write { $0.custody.heritage = latest.heritage }
+        throw RoundEnd.unfinished
     }
 
     /// After a failback from a cluster with another lake, the folder from before the failover has the history.
@@ -149,8 +178,7 @@ struct Inheritance {
         for (index, offset) in positions.offsets.enumerated() { positions.move(index, to: offset) }
         var summary = source.summary.filter { $0.key.hasPrefix("myelin.") }
         summary[Self.dayKey] = "\(Int.min)"
-        // A worker of an earlier release would not compare the rows with the topic.
-        summary[TableChange.layoutKey] = "2"
+        summary[Self.originKey] = source.versionName
         let isMasked =
             [Intake.masksKey, Intake.learnedMasksKey].contains { summary[$0]?.isEmpty == false }
             || OwnColumn.subjectHashes.field(in: source.metadata.schema) != nil
@@ -164,6 +192,10 @@ struct Inheritance {
             if summary[Intake.visibleKeysKey] == "true" { $0.custody.masking.visibleKeys = .allowed }
         }
     }
+}
+
+extension IcebergTable {
+    fileprivate var versionName: String { "\(metadata.uuid) \(metadata.version)" }
 }
 
 extension LakeStore {

@@ -107,7 +107,7 @@ extension TableProtection {
 
 extension SourceCluster {
     /// Has the brokers keep a folder as a former copy, which certificates name until an operator has deleted it.
-    fileprivate func leave(_ head: LakeHead, as name: String) async throws {
+    func leave(_ head: LakeHead, as name: String) async throws {
         // No topic has the id zero, so the copy is one of an earlier topic of this name.
         _ = try await brokers.announceCopies(
             .init(of: name, [.with { ($0.name, $0.sourceTopic) = (name, head.topic) }]))

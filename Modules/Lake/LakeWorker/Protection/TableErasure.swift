@@ -25,7 +25,7 @@ struct ErasurePass {
 
 /// Carries out the orders that wait for a table, and confirms them when no file has the people any more.
 struct TableErasure {
-    /// A pass waits for the brokers. If they take longer than this, an extra one lets the table be served meanwhile.
+    /// A pass waits for the brokers. If they take longer than this, the table leaves the outside catalog too.
     private static let patience = Duration.seconds(60)
 
     private let round: TableRound
@@ -65,13 +65,21 @@ struct TableErasure {
             head.erasures = (open.filter { !done.contains($0) } + done).suffix(400)
             if planned.isReplay { head.custody[owes: .replay] = false }
         }
-        for id in planned.confirmed.sorted() where round.head.custody.awaitsUploads == nil {
-            let unreadCount = memory.protection.erasure?.unreadCounts[id] ?? 0
-            try await brokers.confirm(
-                .init(id, by: round.head, scannedCount: round.head.recordCount, unreadCount: unreadCount, remains))
+        if !planned.confirmed.isEmpty, round.head.custody.awaitsUploads == nil {
+            try await confirm(planned.confirmed, remains)
         }
         memory.protection.erasure = nil
         throw RoundEnd.unfinished
+    }
+
+    private func confirm(_ ids: Set<String>, _ remains: Remains?) async throws {
+        let strays = try await StrayFolders(round).find()
+        for id in ids.sorted() {
+            let unreadCount = memory.protection.erasure?.unreadCounts[id] ?? 0
+            try await brokers.confirm(.init(id, by: round.head, unreadCount: unreadCount, strays: strays, remains))
+        }
+        // The brokers name them for the orders that begin from now on.
+        try await StrayFolders(round).announce(strays)
     }
 
     /// Withholds the table for every order that it lacks.
@@ -85,18 +93,23 @@ struct TableErasure {
         let history = answer.history.filter { $0.topicID == round.topic.topicID }
         let (waiting, known) = (answer.awaitingIDs, memory.protection.ordersSeenAt)
         memory.protection.ordersSeenAt = Dictionary(waiting.map { ($0, known[$0] ?? round.now) }) { $1 }
-        let lacking = waiting.filter { !round.head.erasures.contains($0) }
+        let running = history.filter(\.isRunning).map(\.id).filter(waiting.contains)
+        let lacking = waiting.filter { running.contains($0) || !round.head.erasures.contains($0) }
+        memory.protection.isErasureDelayed = running.contains {
+            round.head.outsideFile == nil || round.now - (known[$0] ?? round.now) > Self.patience
+        }
         try await round.write { head in
+            // An earlier release has served the table before the brokers were done.
+            head.erasures.removeAll(where: running.contains)
             head.custody[owes: .erasure] = !lacking.isEmpty
             head.custody.tallies = head.custody.tallies.filter { waiting.contains($0.key) }
         }
         // No order can be confirmed while files may arrive, so only those that withhold the table need a pass.
         let due = round.head.custody.awaitsUploads == nil ? waiting : lacking
-        let finished = Set(due).subtracting(history.filter(\.isRunning).map(\.id))
-        let overdue = lacking.filter { round.now - (known[$0] ?? round.now) > Self.patience }
+        let finished = Set(due).subtracting(running)
         // An order that withholds the table waits for its own pass, since the topic may still have its records.
         let replayed = isReplay ? history.map(\.id).filter { !lacking.contains($0) } : []
-        var wanted = finished.union(overdue).union(replayed)
+        var wanted = finished.union(replayed)
         guard !wanted.isEmpty || isReplay else { return nil }
         var pass = ErasurePass(confirmed: finished, isReplay: isReplay)
         while !wanted.isEmpty {
@@ -203,15 +216,20 @@ extension SourceBrokers {
 extension TableRound {
     /// The timestamps of those of these records that the topic has.
     func offsets(among wanted: [Int64], of index: Int) async throws -> [Int64: Timestamp] {
+        var present: [Int64: Timestamp] = [:]
+        try await read(wanted, of: index) { present[$0.offset.rawValue] = $0.timestamp }
+        return present
+    }
+
+    /// Visits those of these records that the topic has.
+    func read(_ wanted: [Int64], of index: Int, _ visit: (Record) -> Void) async throws {
         let all = Set(wanted)
         var rest = wanted.sorted()[...]
-        var present: [Int64: Timestamp] = [:]
         while let first = rest.first {
             let next = try await source.read(topic, partition: index, at: Offset(first)) { record, _ in
-                if all.contains(record.offset.rawValue) { present[record.offset.rawValue] = record.timestamp }
+                if all.contains(record.offset.rawValue) { visit(record) }
             }
             rest = rest.drop { $0 < next.rawValue }
         }
-        return present
     }
 }

@@ -17,7 +17,7 @@ internal import Text
 /// - SeeAlso: docs/decisions/0061-row-identity.md
 struct TableIdentity {
     /// In the summary of a table whose keys are all hashed: the number of rows whose key was lost before that.
-    private static let lostKeysKey = "myelin.lost-keys"
+    static let lostKeysKey = "myelin.lost-keys"
 
     private let round: TableRound
 
@@ -127,7 +127,7 @@ struct TableIdentity {
         guard let table = try await round.table() else { return 0 }
         let lostCount = table.files.reduce(0) { $0 + (counts[$1.path] ?? 0) }
         try await addColumns(of: identity, isMasked: false)
-        try await round.commit(TableChange(summary: [Self.lostKeysKey: "\(lostCount)", TableChange.layoutKey: "2"]))
+        try await round.commit(TableChange(summary: [Self.lostKeysKey: "\(lostCount)"]))
         return lostCount
     }
 

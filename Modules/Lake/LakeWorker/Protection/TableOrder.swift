@@ -110,16 +110,18 @@ package struct TableOrder {
 }
 
 extension Admin.ErasureConfirmRequest {
-    /// - Parameter unreadCount: The rows of which nothing tells whether they are the subjects'.
-    init(_ order: String, by head: LakeHead, scannedCount: Int64 = 0, unreadCount: Int64 = 0, _ remains: Remains?) {
+    /// - Parameters:
+    ///   - unreadCount: The rows of which nothing tells whether they are the subjects'.
+    ///   - strays: The names of the table's `StrayFolders`.
+    init(_ order: String, by head: LakeHead, unreadCount: Int64, strays: [String], _ remains: Remains?) {
         self.init(
             order, byTable: head.copyName, uuid: head.id, head.custody.tallies[order] ?? .init(),
-            scannedCount: scannedCount, unreadCount: unreadCount, remains)
+            scannedCount: head.recordCount, unreadCount: unreadCount, strays: strays, remains)
     }
 
     init(
         _ order: String, byTable name: String, uuid: String, _ tally: LakeCustody.Tally, scannedCount: Int64 = 0,
-        unreadCount: Int64 = 0, _ remains: Remains?
+        unreadCount: Int64 = 0, strays: [String] = [], _ remains: Remains?
     ) {
         self.init(table: name)
         id = order
@@ -145,6 +147,12 @@ extension Admin.ErasureConfirmRequest {
                     ? Admin.Check(
                         "versions", compared: 1, of: 1, "", flaws: [.init("versions", problem, remedy: remedy)])
                     : Admin.Check("versions", unknownBecause: problem, remedy: remedy))
+        }
+        if let stray = strays.first {
+            checks.append(
+                Admin.Check(
+                    "folders", unknownBecause: "the former table \(stray), which no lake worker has erased",
+                    remedy: "Follow 'myelin doctor tables' for each former table, and repeat the order."))
         }
         erasure.verdict = Admin.Verdict(checks)
     }

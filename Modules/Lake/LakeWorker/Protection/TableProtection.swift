@@ -12,11 +12,15 @@ internal import WireProtocol
 struct ProtectionMemory {
     /// Whether the lake has been searched for commits that the rows lack.
     var isFolderChecked = false
+    /// Whether the lake has been searched for `StrayFolders`.
+    var areStraysAnnounced = false
     var announced: Admin.AnnouncedCopy?
     /// The topic's orders when none of them needed work.
     var settledOrders: OrderWatch.Orders?
     /// When each order that waits for the table was first seen.
     var ordersSeenAt: [String: Instant] = [:]
+    /// Whether the table has to stay out of the outside catalog until the brokers have finished an order.
+    var isErasureDelayed = false
     var erasure: ErasurePass?
     /// By file, the rows without a key that the pass of `TableIdentity` has met.
     var lostKeyCounts: [String: Int] = [:]
@@ -63,6 +67,11 @@ struct TableProtection {
         }
         protection.maskedFields = round.head.maskedFields
         try await announce(protection, isKnown: isKnown)
+        // A fork gets its lineage with its rows.
+        guard !round.memory.protection.areStraysAnnounced, !round.head.custody[owes: .history] else { return }
+        let strays = StrayFolders(round)
+        try await strays.announce(strays.find())
+        round.memory.protection.areStraysAnnounced = true
     }
 
     /// Repeats a purge once no file of an interrupted worker can arrive any more.

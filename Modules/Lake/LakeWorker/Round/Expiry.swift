@@ -90,8 +90,6 @@ struct Expiry {
         let staying = table.files.filter { !removed.contains($0.path) } + change.added
         var change = change
         change.summary[Self.keptDayKey] = "\(max(days.upperBound, Self.expiredDays(of: table).upperBound))"
-        // A worker of an earlier release would confirm an erasure while earlier snapshots still have these rows.
-        change.summary[TableChange.layoutKey] = "2"
         try await round.commit(change, warrant: .retention) { head in
             head.errorCount = max(0, head.errorCount - lostErrorCount)
             if !ColumnCoverage.hasRawValues(staying, schema) { head.hasRawValues = nil }

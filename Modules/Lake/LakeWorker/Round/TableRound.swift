@@ -136,7 +136,7 @@ final class TableRound {
     ///   - change: The first one of a table has its schema.
     ///   - warrant: Needed by a change that removes files or columns.
     ///   - positions: Nil to keep the table's.
-    ///   - edit: Changes the head in the same write.
+    ///   - edit: Changes the head in the same write. It is called twice, and must change nothing else.
     /// - Throws: `RoundEnd.overtaken` if another commit came first.
     func commit(
         _ change: TableChange, warrant: Warrant? = nil, positions: TablePositions? = nil, readByteCount: Int = 0,
@@ -146,17 +146,32 @@ final class TableRound {
         let positions = if let positions { positions } else { try await self.positions() }
         change.summary.merge(positions.summary) { $1 }
         change.snapshotPolicy = tools.snapshotPolicy
-        change.summary["myelin.topic-id"] = "\(entry.table.topicID)"
+        if head.metadataFile == nil { change.summary.merge(lineage(after: change.summary).summary) { $1 } }
+        change.summary[TableLineage.topicKey] = "\(entry.table.topicID)"
         let base = try await base(orNewWith: change.schema ?? IcebergSchema(fields: []))
         if let objection = Warrant.objection(to: change, of: base.metadata.schema, under: warrant, head.custody.masking)
         {
             let reason = "The lake worker has refused a commit that would lose data. Its log says why."
             throw TablePause(cause: "worker", reason: reason, details: objection)
         }
-        // A worker of an earlier release would not apply a mask that begins with `payload.` to these rows.
-        if OwnColumn.hasConnectRows(change.schema ?? base.metadata.schema) {
-            change.summary[TableChange.layoutKey] = "2"
-        }
+        var edited = head
+        edit(&edited)
+        // Each line says what a worker of an earlier release would do wrong. Later versions keep the layout.
+        let hazards = [
+            // It would not apply a mask that begins with `payload.` to these rows.
+            OwnColumn.hasConnectRows(change.schema ?? base.metadata.schema),
+            // It would write rows without their generation.
+            positions.generation > 0,
+            // It would not compare a fork's rows with the topic.
+            head.custody[owes: .history],
+            // It would write no hashes of keys, and leave erased rows in the current state, which rests on those.
+            change.summary[TableIdentity.lostKeysKey] != nil,
+            // It would confirm an erasure while earlier snapshots still have expired rows.
+            warrant == .retention,
+            // It would delete the masked values without asking.
+            edited.maskLoss != nil,
+        ]
+        if hazards.contains(true) { change.summary[TableChange.layoutKey] = "2" }
         let table = try await uploading { try await $0.prepare(change, on: base, at: wallClock) }
         let file = try tools.lake.name(of: table.metadataPath)
         (next.metadataFile, next.snapshotID, next.committedAt) = (file, table.metadata.currentSnapshot?.id, wallClock)

@@ -100,7 +100,7 @@ struct CurrentState {
 
     /// Nil if the history has no new row.
     private func nextPass() async throws -> StatePass? {
-        if round.head.current?.basisFile == nil { try await prepareHistory() }
+        if round.head.current?.basisFile == nil { _ = try await TableIdentity(round).completeKeyHashes() }
         guard let history = try await round.table() else { return nil }
         let positions = try await round.positions()
         let engine = try round.stateEngine(for: history)
@@ -123,14 +123,6 @@ struct CurrentState {
         let served = tables.served.metadata
         return tables.progress.rules == start.rules && !round.tools.lake.hasMoved(served)
             && Set(layout.schema.allFields.map(\.id)).isSuperset(of: served.schema.allFields.map(\.id))
-    }
-
-    private func prepareHistory() async throws {
-        _ = try await TableIdentity(round).completeKeyHashes()
-        // A worker of an earlier release would certify an erasure, and leave the rows in the state's files.
-        if try await round.table()?.summary[TableChange.layoutKey] == nil {
-            try await round.commit(TableChange(summary: [TableChange.layoutKey: "2"]))
-        }
     }
 
     /// Commits two empty tables. Their versions continue from the head's, which no earlier state has passed. So a sweep

@@ -62,7 +62,14 @@ struct BrokersPort: SourceBrokers, RegistrySource {
     // MARK: Copies and erasures
 
     func linkStatus(_ request: Admin.LinkStatusRequest) async throws(RPCError) -> Admin.LinkStatusResponse {
-        try await call { site in .with { $0.copies = site.cluster.copies.sorted().map(ModelCluster.copy) } }
+        try await call { site in
+            var status = Admin.LinkStatusResponse()
+            status.copies = site.cluster.copies.sorted().map(ModelCluster.copy)
+            status.formerCopies = site.cluster.formerCopies.sorted().map { name in
+                .with { $0.copy = ModelCluster.copy(name) }
+            }
+            return status
+        }
     }
 
     func announceCopies(_ request: Admin.CopyAnnounceRequest) async throws(RPCError) -> Admin.CopyAnnounceResponse {
