@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Primitives
+package import Primitives
 internal import Text
 
 /// The schemas that records carry in themselves, by their text. The cache starts anew when it is full.
