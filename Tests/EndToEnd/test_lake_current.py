@@ -9,6 +9,7 @@ from lake_workers import PROMPT, Table
 from portal import Portal
 from producer import Producer
 from tenant_clients import Team, answered
+from test_portal_topics import tool
 from waiting import until
 
 PORTAL_SETTINGS = PROMPT | {"myelin.lake.file.bytes": 8192}
@@ -41,6 +42,7 @@ def test_the_state_has_the_last_value_of_each_key_for_the_topics_readers(portal:
     assert answer["rows"] == [[2, 6]] and "have no key" in answer["warnings"][0]
     assert answered(other.account.post("sql", {"query": "SHOW TABLES"}))["rows"] == [[table.name], [f"{table.name}_current"]]
     assert [one["name"] for one in shop.get("tables")["items"]] == ["prices"]
+    assert "current state" in tool(portal, shop.account, "table", "describe", f"{table.name}_current").stdout
     answered(shop.account.call("PUT", table.path, {"current": False}))
     assert not shop.account.post("sql", query).ok
     until(lambda: not list(table.folder().glob("*/*/*.*")), "the state's files are deleted")

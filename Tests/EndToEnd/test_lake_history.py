@@ -4,6 +4,7 @@
 import secrets
 import shutil
 import time
+import uuid
 from collections.abc import Callable
 from contextlib import closing
 from pathlib import Path
@@ -14,7 +15,7 @@ from portal import Portal
 from tenant_clients import Team, answered
 from test_cluster_restore import QUICK, TIERED, Platform
 from test_erasure_verdicts import erase
-from test_lake_protection import BY_KEY, PROMPT, filled, rows, stored, until_forked, write
+from test_lake_protection import BY_KEY, PROMPT, doubts, filled, rows, stored, until_doctor, until_forked, write
 from waiting import until
 
 
@@ -65,6 +66,47 @@ def test_a_restore_keeps_all_rows_and_an_erasure_tells_their_generations_apart(t
         table.until(state="current", records=2)
         assert rows(table, "customer", "_offset", "_generation") == [("dan", 0, 1), ("bob", 1, None)]
         assert "canary" not in stored(table.folder())
+
+
+@pytest.mark.long
+def test_a_backup_from_before_a_fork_gets_that_forks_rows_and_names_its_folder(tmp_path: Path) -> None:
+    settings = stores(tmp_path)
+    with closing(Platform(settings=settings).start()) as lost:
+        lost.account()
+        shop = Team(lost, "shop")
+        topic, table = filled(lost, shop, "ann", settings=BY_KEY)
+        lost.myelin("cluster", "snapshot")
+        first = table.folder()
+        lost.kill()
+    shutil.copytree(tmp_path / "store", tmp_path / "backup")
+    with closing(Platform(settings=settings)) as lost:
+        restore(lost, shop)
+        until_forked(table, first, 1)
+        write(lost, topic, "bob")
+        table.until(state="current", records=2)
+        second = table.folder()
+        lost.kill()
+    shutil.rmtree(tmp_path / "store")
+    (tmp_path / "backup").rename(tmp_path / "store")
+
+    with closing(Platform(settings=settings)) as node:
+        restore(node, shop)
+        until_forked(table, first, 2)
+        assert sorted(rows(table, "customer")) == ["ann", "bob"]
+        assert f"table:{topic}-{second.name[-36:]}" in doubts(erase(node, topic, "bob"))
+
+
+def test_an_erasure_does_not_pass_beside_an_unknown_folder_of_its_table(tmp_path: Path) -> None:
+    with closing(Portal(**PROMPT, **{"myelin.lake.url": f"file://{tmp_path}/lake"})) as portal:
+        node = portal.node
+        topic, table = filled(node, Team(portal, "shop"), "ann", "bob", settings=BY_KEY)
+        other = uuid.uuid4()
+        stray = shutil.copytree(table.folder(), table.folder().with_name(f"sales-{other}"))
+        assert "folders" in doubts(erase(node, topic, "ann"))
+        until_doctor(node, "No lake worker keeps it")
+        shutil.rmtree(stray)
+        node.myelin("table", "forget", f"{topic}-{other}", "--yes")
+        assert erase(node, topic, "bob")["verdict"]["result"] == "passed"
 
 
 @pytest.mark.long

@@ -154,6 +154,23 @@ def test_a_suspected_renaming_that_needs_no_acceptance_is_told_and_can_be_undone
 
 
 @pytest.mark.long
+@pytest.mark.parametrize("is_permanent", [False, True])
+def test_rows_count_once_their_schema_is_permanently_deleted(own_portal: Portal, is_permanent: bool) -> None:
+    shop, registry = Team(own_portal, "shop"), Registry(own_portal.node.registry)
+    topic, table = filled(own_portal.node, shop, "ann")
+    registry.register(f"{topic}-value", record("Sale", "customer", "card", "store"))
+    registry.call("DELETE", f"/subjects/{topic}-value/versions/1")
+    if is_permanent:
+        registry.call("DELETE", f"/subjects/{topic}-value/versions/1?permanent=true")
+    set_masks(own_portal, shop, topic, "card")
+    if is_permanent:
+        assert counts(table.loss())["card"] == 1
+    else:
+        table.until(state="current")
+    assert ("card of ann" in stored(table.folder())) == is_permanent
+
+
+@pytest.mark.long
 def test_text_lines_count_once_compaction_has_removed_their_records(portal: Portal) -> None:
     node, shop = portal.node, Team(portal, "shop")
     topic = shop.topic("lines", settings={"cleanup.policy": "compact"})

@@ -45,7 +45,8 @@ extension Story {
         try site.decide { try $0.lake.acceptLoss(loss.name, of: Stage.topic, in: Stage.environment, by: admin) }
     }
 
-    func erase() async {
+    /// - Parameter wait: Lasts for as long as the brokers take.
+    func erase(during wait: () async throws -> Void) async rethrows {
         let place = site.cluster.orders.count
         let person = "person-\(exchange(&people[stage.number(in: 0...3)], with: 104 + place))"
         let order = ModelCluster.Order(
@@ -54,7 +55,7 @@ extension Story {
         site.cluster.orders.append(order)
         oracle.erasedPeople.insert(person)
         noteOrders()
-        await rest()
+        try await wait()
         stage.tell("the brokers have erased \(person)")
         site.cluster.orders[place].hasFound = site.cluster.records.contains { $0.person == person }
         site.cluster.orders[place].isRunning = false

@@ -13,6 +13,12 @@ extension Story {
         case returnAfterMask = 17
         /// A mask meets rows whose offsets lie within the log, but whose records are gone.
         case maskAfterCompaction = 18
+        /// A cluster comes back twice from one backup, and only the first one's fork has some of the rows.
+        case restoreBeforeFork = 19
+        /// A mask meets rows whose records the topic has, but whose schema is permanently deleted.
+        case maskWithoutSchema = 20
+        /// The brokers need more than a minute for an erasure.
+        case slowErasure = 21
     }
 
     func follow(_ script: Script) async throws {
@@ -28,6 +34,9 @@ extension Story {
             setMasks(masks)
             try await fillTable()
             try await whileRecordsAreLost { setMasks([]) }
+        case .restoreBeforeFork: try await restoreTwice()
+        case .maskWithoutSchema: try await maskWithoutSchema(masks)
+        case .slowErasure: try await eraseSlowly()
         case .maskAfterCompaction:
             site.cluster.isCompacted = true
             try await fillTable()
@@ -35,6 +44,51 @@ extension Story {
             try await fillTable()
             setMasks(masks)
         }
+    }
+
+    private func restoreTwice() async throws {
+        produce(in: site)
+        try await catchUp()
+        let rows = site.rows
+        let copies = site.cluster.copies
+        try replaceCluster(isFailover: false)
+        produce(in: site)
+        try await catchUp()
+        changeLogs { for (index, log) in site.cluster.logs.enumerated() { site.cluster.logs[index].trim(to: log.end) } }
+        backup = rows
+        site.cluster.copies = copies
+        site.cluster.formerCopies = []
+        try replaceCluster(isFailover: false)
+        try await catchUp()
+        let known = site.cluster.copies.union(site.cluster.formerCopies)
+        world.check(known.isSuperset(of: oracle.folders.values), "the brokers know every folder", "\(known.sorted())")
+    }
+
+    private func maskWithoutSchema(_ masks: [String]) async throws {
+        while site.cluster.records.allSatisfy(\.isTombstone) { produce(in: site) }
+        try await catchUp()
+        let schemas = site.cluster.schemas
+        site.cluster.schemas.deleteFirstVersion()
+        setMasks(masks)
+        await expect("a record without its schema supplies no value") { site.rows.entry?.openLoss != nil }
+        site.cluster.schemas.restore(schemas)
+        produce(in: site)
+        await expect("a loss ends when its schema is back") { site.rows.entry?.openLoss == nil }
+    }
+
+    private func eraseSlowly() async throws {
+        produce(in: site)
+        try await catchUp()
+        try await erase {
+            await stage.tasks.sleep(.seconds(75))
+            let reason = try site.rows.entry.flatMap { try site.rows.lake.reasonToWithhold($0, inRegion: nil) }
+            world.check(reason != nil, "a table is withheld while the brokers erase", "it is served")
+        }
+    }
+
+    private func expect(_ rule: String, _ holds: () -> Bool) async {
+        for _ in 0..<30 where !holds() { await stage.tasks.sleep(.seconds(1)) }
+        world.check(holds(), rule, "not within 30 s")
     }
 
     /// Produces, and gives the workers up to ten seconds to catch up.

@@ -103,7 +103,7 @@ final class Story {
         case .decide: try decide()
         case .mask: changeMasks()
         case .schema: changeSchema()
-        case .erase: await erase()
+        case .erase: await erase(during: rest)
         case .retention: try await age()
         case .current: try switchCurrent()
         case .partition: addPartition()
@@ -139,7 +139,7 @@ final class Story {
     }
 
     /// An erasure may wait for an hour for the uploads of a worker that was interrupted.
-    private func catchUp() async throws {
+    func catchUp() async throws {
         world.isDisturbed = false
         stage.tell("the faults end")
         let end = stage.now

@@ -46,6 +46,17 @@ struct ModelSchemas {
         image.position = image.position.next
     }
 
+    mutating func deleteFirstVersion() {
+        image.replay(.versionRemoved(VersionKey(RecordPart.value.subject(of: Stage.topic), 1)))
+        image.position = image.position.next
+    }
+
+    mutating func restore(_ backup: ModelSchemas) {
+        let position = image.position.next
+        self = backup
+        image.position = position
+    }
+
     /// The numbers of the fields that have or had one of these names.
     func fields(named names: [String]) -> Set<Int> {
         names.isEmpty ? [] : Set(versions.joined().filter { names.contains($0.name) }.map(\.number))
