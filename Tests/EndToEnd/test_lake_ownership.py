@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Whichever of a cluster and its clone starts first, the lake loses no file without an operator's claim."""
+"""Neither a clone of a cluster nor a rollback of its disks deletes files that the lake needs."""
 
 import json
 import shutil
+from collections.abc import Callable
 from contextlib import closing
 from pathlib import Path
 
@@ -12,7 +13,9 @@ from node import Node
 from portal import Portal
 from tenant_clients import Team
 from test_cluster_restore import Platform
-from test_lake_protection import BY_KEY, filled, findings, rows, stored, until_doctor, write
+from test_lake_protection import BY_KEY, filled, findings, rows, stored, until_doctor, until_forked, write
+from test_lake_stored import WRITTEN_AT
+from test_released_data import RELEASED, clock_at, unpack
 from waiting import until
 
 
@@ -57,24 +60,78 @@ def test_a_disk_clone_that_starts_first_deletes_nothing_and_the_original_claims_
         assert rows(table, "customer") == ["ann", "bob"] and table.folder() == folder
 
 
-def test_after_a_reboot_records_arrive_and_an_erasure_waits_for_the_claim(tmp_path: Path) -> None:
+def test_after_a_reboot_the_current_state_continues_and_an_erasure_waits_for_the_claim(tmp_path: Path) -> None:
     with closing(Portal(**PROMPT, **{"myelin.lake.url": f"file://{tmp_path}/lake"})) as portal:
         node = portal.node
         topic, table = filled(node, Team(portal, "shop"), "ann-canary", settings=BY_KEY)
+        Table(table.account, topic, current=True).until_current()
         folder = table.folder()
         node.stop()
         before = set(folder.rglob("*"))
         # This changes the folder's mark as a reboot does.
         (node.data / "meta.properties").touch()
         node.start()
-        node.myelin("erase", "start", "--topic", topic, "--subject=ann-canary", "--yes")
-        until_doctor(node, "an erasure is not applied")
         write(node, topic, "bob")
-        table.until(state="withheld", records=2)
+        assert table.until_current()["records"] == 2
+        replaced = set(folder.glob("current/data/*.parquet")) - before
+        write(node, topic, "cy")
+        until(lambda: replaced and not any(path.exists() for path in replaced), "the worker deletes its own files of the state")
+
+        started = node.myelin("erase", "start", "--topic", topic, "--subject=ann-canary", "--yes", "--output", "json")
+        command = "myelin tier claim --only lake"
+        assert command in until_doctor(node, "an erasure is not applied")["remedy"]
+        assert command in " ".join(node.myelin("erase", "status", json.loads(started.stdout)["id"]).stdout.split())
+        write(node, topic, "dan")
+        assert command in table.until(state="withheld", records=4)["reason"]
         until_doctor(node, "may be clones")
         assert before <= set(folder.rglob("*"))
 
         assert json.loads(node.myelin("tier", "claim", "--yes", "--output", "json").stdout)["lakeRequested"]
-        table.until(state="current", records=1)
+        table.until(state="current", records=3)
         until(lambda: not findings(node), "the doctor finds nothing", lambda: findings(node))
-        assert rows(table, "customer") == ["bob"] and "canary" not in stored(folder)
+        assert rows(table, "customer") == ["bob", "cy", "dan"] and "canary" not in stored(folder)
+
+
+@pytest.mark.parametrize("is_dropped", [False, pytest.param(True, marks=pytest.mark.long)])
+def test_a_rollback_by_a_single_commit_deletes_none_of_its_files(tmp_path: Path, is_dropped: bool) -> None:
+    with closing(Portal(**PROMPT, **{"myelin.lake.url": f"file://{tmp_path}/lake"})) as portal:
+        node = portal.node
+        topic, table = filled(node, Team(portal, "shop"), "ann")
+        folder, version = table.folder(), table.load().metadata.last_sequence_number
+        node.stop()
+        # The folder keeps its mark, as on a file system that is rolled back without a reboot.
+        backup = shutil.copytree(node.data, tmp_path / "backup", ignore=shutil.ignore_patterns("meta.properties"))
+        write(node.start(), topic, "bob")
+        table.until(state="current", records=2)
+        assert table.load().metadata.last_sequence_number == version + 1
+        node.stop()
+        before = set(folder.rglob("*"))
+        for path in list(node.data.rglob("*")):
+            if path.is_file() and path.name != "meta.properties":
+                path.unlink()
+        shutil.copytree(backup, node.data, dirs_exist_ok=True)
+
+        write(node.start(), topic, "cy")
+        until_doctor(node, "rolled back")
+        if is_dropped:
+            assert table.account.call("DELETE", f"{table.path}?confirm=true").ok
+        claim(node)
+        if is_dropped:
+            until_doctor(node, "No lake worker keeps it any more")
+        else:
+            until_forked(table, folder, 3)
+            assert sorted(rows(table, "customer")) == ["ann", "bob", "cy"]
+        assert set(folder.rglob("*")) == before
+
+
+@pytest.mark.long
+def test_a_cluster_from_an_earlier_release_keeps_renewing_the_stamp_that_stops_its_copies(
+        own_node: Callable[..., Node], tmp_path: Path) -> None:
+    unpack(RELEASED / "lake-1.tar.zst", tmp_path)
+    lake = (tmp_path / "data/lake").rename(tmp_path / "lake")
+    own_node(data=tmp_path / "data", settings=PROMPT | {"myelin.lake.url": f"file://{lake}"}, environment=clock_at(WRITTEN_AT, tmp_path))
+    [stamp] = until(lambda: list(lake.glob("_claim-*")), "the lake has a stamp")
+    first = stamp.read_text()
+    until(lambda: stamp.read_text() != first, "the stamp is renewed")
+    stamp.unlink()
+    until(stamp.exists, "the stamp is put back")

@@ -8,7 +8,7 @@ public enum StateFolder: String, CaseIterable, Sendable {
     case current, basis
 
     /// - Parameter path: Ends with `data/NAME` or `metadata/NAME`.
-    static func contains(_ path: String) -> Bool {
+    public static func contains(_ path: String) -> Bool {
         path.split(separator: "/").dropLast(2).last.flatMap { Self(rawValue: String($0)) } != nil
     }
 
@@ -20,11 +20,13 @@ public enum StateFolder: String, CaseIterable, Sendable {
 
 extension LakeStore {
     /// Deletes what was replaced up to this version of a table with one snapshot. It reads none of its files.
-    public func sweep(state committed: IcebergTable, isErasing: Bool = false) async throws {
+    public func sweep(
+        state committed: IcebergTable, isErasing: Bool = false, where mayDelete: (String) -> Bool = { _ in true }
+    ) async throws {
         var reached = ReachedObjects(committed.metadata, at: committed.metadataPath)
         for manifest in committed.manifests { reached.include(manifest) }
         try await forEachObject(below: "\(folder(of: committed.metadata))/") {
-            if reached.isGarbage($0, isErasing: isErasing) { try await store.delete($0) }
+            if reached.isGarbage($0, isErasing: isErasing), mayDelete($0) { try await store.delete($0) }
         }
     }
 

@@ -124,5 +124,10 @@ struct LakeCustodyTests {
         #expect(try kinds(world, atSeconds: 360) == [] && kinds(world, atSeconds: 361) == [.behind])
         try change { ($0.state, $0.gaps) = (.stopped, [.init(partition: 0, from: 1, to: 2, cause: "", at: .none)]) }
         #expect(try kinds(world, atSeconds: 361) == [.stopped, .gap])
+        try change {
+            $0.outsideTrouble = "The outside catalog has an earlier version."
+            $0.upkeepTrouble = LakeHead.claimTrouble
+        }
+        #expect(try kinds(world, atSeconds: 361) == [.stopped, .gap, .troubled, .unclaimed])
     }
 }

@@ -51,7 +51,9 @@ struct TablePlannerTests {
         table.expireAt = second(0)
         #expect(table.steps(among: .purgeLateUploads, .purge, .read, .keepState, .expire, .sweep).count == 6)
         table.mayDelete = false
-        #expect(table.steps(among: .purgeLateUploads, .purge, .read, .keepState, .expire, .sweep) == [.read])
+        #expect(
+            table.steps(among: .purgeLateUploads, .purge, .read, .keepState, .expire, .sweep) == [.read, .keepState])
+        table.stateAt = nil
         #expect(table.round.due.inBackground == nil)
     }
 

@@ -76,7 +76,8 @@ extension Erasure {
         }
         let mirrors = awaitedCopies(in: image).map {
             $0.isTable
-                ? "A lake worker has yet to erase the table \($0.name). 'myelin doctor tables' tells if none can."
+                ? "A lake worker has yet to erase the table \($0.name). 'myelin doctor tables' tells if none can, "
+                    + "or if the lake needs 'myelin tier claim --only lake' after a reboot of all brokers."
                 : "Link \($0.link) of cluster \($0.cluster) has yet to confirm the erasure from its mirror \($0.name)."
         }
         let searcher = storeSearcher(in: image).map { [$0] } ?? []

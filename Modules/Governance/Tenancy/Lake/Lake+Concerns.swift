@@ -5,12 +5,21 @@ public import Primitives
 /// Something about a table that an operator has to know.
 public struct LakeConcern: Hashable, Sendable {
     public enum Kind: Sendable {
-        case unattended, stopped, behind, withheld, undecided, gap, troubled, remains
+        case unattended, stopped, behind, withheld, undecided, gap, troubled, remains, unclaimed
     }
 
     public let kind: Kind
     /// A clause that names no field.
     public let problem: String
+}
+
+extension LakeHead {
+    /// The `upkeepTrouble` of every table while the cluster may be a clone of the lake's owner.
+    public static let claimTrouble =
+        "Erasures, new masks and retention wait, because all brokers have restarted on machines that may be clones. "
+        + "If this cluster is the original, run 'myelin tier claim --only lake'."
+
+    public var awaitsClaim: Bool { upkeepTrouble == Self.claimTrouble }
 }
 
 extension Lake {
@@ -40,10 +49,11 @@ extension Lake {
             add(.behind, "it is \(age / 60_000) minutes behind its topic")
         }
         add(
-            entry.openLoss == nil ? .withheld : .undecided,
+            entry.openLoss != nil ? .undecided : head.awaitsClaim ? .unclaimed : .withheld,
             try reasonToWithhold(entry, inRegion: region).map { "it is withheld: \($0)" })
         add(.gap, head.gaps.last.map { "it lacks offsets \($0.from) to \($0.to - 1) of partition \($0.partition)" })
-        add(.troubled, head.outsideTrouble ?? head.upkeepTrouble)
+        add(.troubled, head.outsideTrouble)
+        add(head.awaitsClaim ? .unclaimed : .troubled, head.upkeepTrouble)
         add(.troubled, head.hasUnmappedSchema == true ? "a schema has no columns, so its records are errors" : nil)
         if head.custody.awaitsUploads == true {
             add(

@@ -6,8 +6,8 @@ internal import Tenancy
 
 /// The claim of an earlier release, whose workers know no owner record.
 ///
-/// They put a stamp `RUN TIME` into this row and then into the lake, and stop at a stamp that their row lacks. So where
-/// a lake has a stamp, this release obeys it too, and renews it once in each run to shut earlier copies out.
+/// They put a stamp `RUN TIME` into this row and then into the lake, and stop at a stamp that their row lacks. So this
+/// release obeys the stamp too, and keeps renewing it to shut out the copies that run an earlier release.
 package struct ReleasedClaim: Codable, Sendable {
     package static let kind = "lake-claim"
     /// A paused worker's stamp may land after this many starts of other workers.

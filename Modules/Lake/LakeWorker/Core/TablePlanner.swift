@@ -53,8 +53,7 @@ package struct TablePlanner: Sendable {
     private static let publishInterval = Duration.seconds(10)
     /// A catalog that is behind sends its readers to files that the table has given up, so those stay longer.
     private static let catalogGrace = Duration.seconds(86_400)
-    /// Each version of the current state may replace all its files, so it would fill a lake without deletions.
-    private static let deletingSteps: [TableStep] = [.purgeLateUploads, .purge, .keepState, .expire, .sweep]
+    private static let deletingSteps: [TableStep] = [.purgeLateUploads, .purge, .expire, .sweep]
 
     package var now: Instant
     package var state = LakeHead.State.current
@@ -119,7 +118,7 @@ package struct TablePlanner: Sendable {
         let reading = isQuiet ? now + rest : min(readAt ?? now, now + Self.waitMax)
         let chores: [Instant?] = [
             isSurveying || isRefilling ? now : nil,
-            mayDelete ? stateAt : nil,
+            stateAt,
             mergeAt,
             mayDelete ? expireAt : nil,
             isCatalogBehind ? now + Self.publishInterval : mayDelete ? sweepAt : nil,

@@ -25,6 +25,8 @@ actor LakeLeaseDriver {
 
     let name: String
     private let clusterID: String
+    /// Whether a worker of an earlier release would take the tables' folders for its own.
+    private let needsStamp: Bool
     private let rows: WorkerRows
     private let tools: WorkerTools
     private let began: Instant
@@ -44,13 +46,14 @@ actor LakeLeaseDriver {
     /// Of the latest request to the store that has failed.
     private var fault = ObjectStoreFault(.slow, "the lease of the lake cannot be taken within myelin.lake.lease.ms")
 
-    init(_ name: String, clusterID: String, rows: WorkerRows, tools: WorkerTools) {
+    init(_ name: String, in cluster: Admin.ClusterInfoResponse, rows: WorkerRows, tools: WorkerTools) {
         self.name = name
-        self.clusterID = clusterID
+        clusterID = cluster.clusterID
+        needsStamp = cluster.lifeName == cluster.clusterID
         self.rows = rows
         self.tools = tools
         began = tools.now
-        lease = StoreLease(clusterID, tools, isOriginal: false)
+        lease = StoreLease(cluster.clusterID, tools, isOriginal: false)
         row = LakeOwner(id: name)
         released = ReleasedStamp(of: name, rows: rows, tools: tools)
     }
@@ -75,7 +78,7 @@ actor LakeLeaseDriver {
                 try await review()
                 try await drive(isKeeper: isKeeper)
             }
-            if isOwner { released = try await released.renewedOnce() }
+            if isOwner, needsStamp { released = try await released.renewed() }
         } catch let fault as ObjectStoreFault {
             self.fault = fault
             hasFailed = true

@@ -64,7 +64,7 @@ actor LakeOwnership {
         let generation = mirror?.generation ?? 0
         let name = cluster.lifeName + (cluster.isRestored ? "-restored" : "") + (generation > 0 ? "-\(generation)" : "")
         if driver?.name != name {
-            driver = LakeLeaseDriver(name, clusterID: cluster.clusterID, rows: rows, tools: tools)
+            driver = LakeLeaseDriver(name, in: cluster, rows: rows, tools: tools)
             standing = .idle
             tools.store.permit.withLock { $0 = .until(tools.now) }
         }

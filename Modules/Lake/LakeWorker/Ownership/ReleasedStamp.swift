@@ -7,7 +7,7 @@ internal import Tenancy
 
 /// The stamp of a `ReleasedClaim`, as a worker has last read it from the lake.
 struct ReleasedStamp: Sendable {
-    /// Nil in a lake that no earlier release has used.
+    /// Nil if the lake has none.
     private(set) var text: String?
     /// Whether an earlier release would have renewed it by now.
     private(set) var hasStoodStill = false
@@ -44,21 +44,28 @@ struct ReleasedStamp: Sendable {
         return next
     }
 
-    func renewedOnce() async throws -> Self {
-        guard text != nil, !isRenewed else { return self }
+    /// Writes a new stamp at the start of a run and once in a lease, which stops the copies that were made before it.
+    func renewed() async throws -> Self {
+        guard !isRenewed || tools.now - changedAt >= tools.lease else { return self }
+        var next = try await refreshed()
+        guard !next.isForeign else { return next }
         let stamp = "\(tools.run) \(tools.wallClock.rawValue)"
-        try await adopt(with: [stamp])
+        try await next.adopt(with: [stamp])
         try await tools.store.put(object, [SharedBytes(stamp)])
-        var next = self
+        next.claim.adopt([stamp])
+        next.text = stamp
+        next.changedAt = tools.now
+        next.hasStoodStill = false
         next.isRenewed = true
         return next
     }
 
     func adopt(with others: [String] = []) async throws {
-        guard let text else { return }
+        let stamps = [text].compactMap(\.self) + others
+        guard !stamps.isEmpty else { return }
         try await rows.change { draft in
             var claim = try Self.claim(in: draft)
-            claim.adopt([text] + others)
+            claim.adopt(stamps)
             draft.put(claim)
         }
     }

@@ -26,13 +26,14 @@ struct TableCustody {
             let version = head.metadataFile.flatMap(ObjectName.version) ?? 0
             let exists =
                 head.metadataFile.map { file in files.contains { $0.url == round.tools.lake.url(of: file) } } ?? true
-            // A crash leaves at most the next version. Anything later was built on commits that these rows have lost.
-            // So was any file of a table without an owner, since a worker sets that first.
+            let lacksCommit = try await round.rows.lackCommit(among: files, after: head, in: round.tools.lake)
+            // The rows have also lost any file of a table without an owner, since a worker sets that first.
             if let newest = files.first,
-                newest.version > version + 1 || !exists && newest.version >= version
+                lacksCommit || !exists && newest.version >= version
                     || head.custody.owner == nil && version == 0
             {
-                try await fork(from: try round.tools.lake.name(of: newest.url))
+                // The newest file may be a failed commit's. The copy finds the latest whole one after the head's.
+                try await fork(from: (exists ? head.metadataFile : nil) ?? round.tools.lake.name(of: newest.url))
             }
             guard exists else {
                 throw TablePause(
@@ -88,7 +89,10 @@ extension TableProtection {
             let isOwn =
                 clusterID.map { owner == tools.owner(ofTopicsIn: $0) } ?? owner.hasPrefix(tools.owner(ofTopicsIn: ""))
             var (isGone, refusal) = (false, Remains?.none)
-            if isOwn, !custody[owes: .fork] {
+            if isOwn, !custody[owes: .fork],
+                try await !rows.lackCommit(
+                    among: tools.lake.metadataFiles(inFolder: head.folder), after: head, in: tools.lake)
+            {
                 isEarly = try await rows.expectUploads(to: head.id, tools)
                 refusal = try await Remains.after { try await tools.lake.deleteFolder(head.folder) }
                 isGone = refusal == nil && (custody.lakeURL == url || tools.settings[.lakeURL] == nil)

@@ -33,6 +33,8 @@ final class TableRound {
     private var uploads: [DataFile] = []
     /// Set while the worker is entered in `LakeUploads`, and the store has confirmed all that it has sent since.
     private var enteredAt: Instant?
+    /// The count of `CommitAttempts` at the latest entry.
+    private var attempt = 0
 
     var head: LakeHead { entry.head }
     var now: Instant { tools.now }
@@ -110,12 +112,13 @@ final class TableRound {
         let known = enteredAt.take()
         let entry = known.flatMap { now - $0 < LakeUploads.permit / 2 ? $0 : nil } ?? now
         if entry != known {
-            try await rows.change { [head, tools] draft in
+            attempt = try await rows.change { [head, tools] draft in
                 guard try draft.find(LakeHead.self, head.id)?.version == head.version else { throw RoundEnd.overtaken }
                 try draft.changeUploads(to: head.id, tools) {
                     if known != nil { $0.leave(tools.id) }
                     $0.enter(tools.id, at: tools.wallClock)
                 }
+                return try draft.countAttempt(on: head.id)
             }
         }
         var lake = tools.lake
@@ -172,7 +175,10 @@ final class TableRound {
             edited.maskLoss != nil,
         ]
         if hazards.contains(true) { change.summary[TableChange.layoutKey] = "2" }
-        let table = try await uploading { try await $0.prepare(change, on: base, at: wallClock) }
+        let table = try await uploading { lake in
+            change.summary[CommitAttempts.summaryKey] = "\(attempt)"
+            return try await lake.prepare(change, on: base, at: wallClock)
+        }
         let file = try tools.lake.name(of: table.metadataPath)
         (next.metadataFile, next.snapshotID, next.committedAt) = (file, table.metadata.currentSnapshot?.id, wallClock)
         (next.recordCount, next.byteCount) = (Int64(table.recordCount), Int64(table.byteCount))

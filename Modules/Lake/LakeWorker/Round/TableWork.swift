@@ -37,6 +37,8 @@ struct TableWork: Sendable {
                 guard let head = try rows.find(LakeHead.self, uuid) else { return (nil, nil) }
                 return (head, try rows.lake.entry(OwnedTopic.id(head.environment, head.topic)))
             }
+            // The brokers may have been rolled back under a running worker.
+            if head?.metadataFile != memory.head?.metadataFile { memory.protection.isFolderChecked = false }
             memory.head = head
             if head?.quietRun != tools.run || head?.state != .current { memory.quiet = nil }
             guard var head else { return nil }
@@ -107,6 +109,7 @@ struct TableWork: Sendable {
         }
         try await rows.change { [tools] draft in
             try draft.changeUploads(to: head.id, tools) { $0 = LakeUploads(id: head.id) }
+            if let attempts = try draft.find(CommitAttempts.self, head.id) { draft.delete(attempts) }
             draft.delete(head)
         }
         return nil

@@ -37,7 +37,7 @@ struct Upkeep {
 
     init(_ round: TableRound) {
         self.round = round
-        trouble = round.head.upkeepTrouble == TablePause.unclaimed.reason ? nil : round.head.upkeepTrouble
+        trouble = round.head.awaitsClaim ? nil : round.head.upkeepTrouble
     }
 
     private var memory: TableMemory { round.memory }
@@ -81,7 +81,7 @@ struct Upkeep {
                 head.outsideFile = memory.upkeep.published.file ?? head.outsideFile
             }
             head.outsideTrouble = outsideTrouble
-            head.upkeepTrouble = round.tools.store.mayDelete ? trouble : TablePause.unclaimed.reason
+            head.upkeepTrouble = round.tools.store.mayDelete ? trouble : LakeHead.claimTrouble
         }
     }
 

@@ -42,7 +42,7 @@ struct CurrentState {
     /// Nil while there is nothing to do.
     func dueAt(from now: Instant) -> Instant? {
         let state = round.head.current
-        guard isOn || state != nil else { return nil }
+        guard isOn || state != nil && round.tools.store.mayDelete else { return nil }
         // Retention must not drop rows while a basis still has them.
         guard isOn || state?.basisFile == nil else { return now }
         let hasWork = !isOn || isBehind || state?.trouble != nil
@@ -95,7 +95,7 @@ struct CurrentState {
         }
         memory.current.pass = nil
         memory.current.restsUntil = round.now + min((round.now - pass.beganAt) / 2, .seconds(30))
-        if let basis = memory.current.tables?.basis { try await round.tools.lake.sweep(state: basis) }
+        if let basis = memory.current.tables?.basis { try await sweep(state: basis) }
     }
 
     /// Nil if the history has no new row.
@@ -129,7 +129,7 @@ struct CurrentState {
     /// for an earlier state takes none of their files.
     private func begin(_ layout: StateLayout, at start: StateProgress) async throws {
         try await round.write { $0.current?.discard() }
-        try await round.purgeState()
+        if round.tools.store.mayDelete { try await round.purgeState() }
         func table(_ part: StateFolder, _ schema: IcebergSchema) -> IcebergTable {
             let head = round.head
             return IcebergTable(
@@ -143,17 +143,22 @@ struct CurrentState {
 
     private func sweep() async throws {
         if let sweep = memory.current.sweep, sweep.at <= round.now {
-            try await round.tools.lake.sweep(state: sweep.table)
+            try await self.sweep(state: sweep.table)
             memory.current.sweep = nil
         }
         guard memory.current.sweep == nil, memory.current.sweptFile != round.head.current?.metadataFile else { return }
         if let tables = try await round.stateTables() {
             let delay = min(.milliseconds(round.tools.settings[.lakeDeleteDelayMilliseconds]), Self.deleteDelayMax)
             // A worker may have died between its commit and its sweep.
-            if memory.current.sweptFile == nil { try await round.tools.lake.sweep(state: tables.basis) }
+            if memory.current.sweptFile == nil { try await sweep(state: tables.basis) }
             memory.current.sweep = (tables.served, round.now + delay)
         }
         memory.current.sweptFile = round.head.current?.metadataFile
+    }
+
+    /// What has to stay until the lake is claimed goes with the first sweep afterwards.
+    private func sweep(state table: IcebergTable) async throws {
+        try await round.tools.lake.sweep(state: table, where: round.tools.store.allowsDeleting)
     }
 
     private func remove() async throws {

@@ -53,7 +53,9 @@ private struct KnownReport: Sendable {
 
 extension StoredRows {
     /// For jobs that rest while the rows stay the same. Lake workers renew their lease and the lake's all the time.
-    func positionBesidesHeartbeats() throws -> Int64 { try rows.position(ignoring: [LakeLease.kind, "lake-owner"]) }
+    func positionBesidesHeartbeats() throws -> Int64 {
+        try rows.position(ignoring: [LakeLease.kind, "lake-owner", "lake-claim"])
+    }
 
     package func hasLiveLakeWorker() throws -> Bool {
         try all(LakeLease.self, where: "seenAt", upTo: .max, atMost: .max).contains { $0.isLive(at: now) }
@@ -90,6 +92,7 @@ extension Admin.Finding {
             case .behind: "That is normal while it reads its topic's history. Otherwise add lake workers."
             case .withheld: "Its worker ends that by itself, unless it is stopped."
             case .undecided: "'myelin table describe TOPIC' shows the columns, and the commands that decide."
+            case .unclaimed: "Run 'myelin tier claim --only lake', unless this cluster is a copy of another."
             case .gap: "Raise the topic's retention. Rebuilding the table ends this warning, and its older history."
             case .remains: "Let the lake's credentials list and delete old versions, and lift any lock on them."
             }

@@ -63,9 +63,9 @@ extension LakeService {
             lagSeconds: table.lagSeconds)
         (view.state, view.reason) = (.init(rawValue: standing.state.rawValue) ?? .stopped, standing.reason)
         if let reason = try rows.lake.reasonToWithhold(entry, inRegion: access?.region, isForReader: isReader) {
-            // A worker that is stopped cannot end what withholds the table.
-            let cause = standing.state == .stopped ? standing.reason.map { " \($0)" } : nil
-            (view.state, view.reason) = (.withheld, reason.asSentence + (cause ?? ""))
+            // A worker that is stopped, or waits for a claim, cannot end what withholds the table.
+            let cause = standing.state == .stopped ? standing.reason : head.awaitsClaim ? head.upkeepTrouble : nil
+            (view.state, view.reason) = (.withheld, reason.asSentence + (cause.map { " \($0)" } ?? ""))
         }
         (view.completeUntil, view.lagRecords) = (entry.completeUntil.map(Moment.init), head.lagRecords)
         (view.records, view.errorRecords) = (head.recordCount, head.errorCount)
