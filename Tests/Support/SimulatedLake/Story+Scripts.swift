@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import AdminProtocol
 import Primitives
 import SimulatedCluster
 import Tenancy
@@ -19,6 +20,10 @@ extension Story {
         case maskWithoutSchema = 20
         /// The brokers need more than a minute for an erasure.
         case slowErasure = 21
+        /// The brokers' disks are rolled back, often by a single commit, while the workers keep running.
+        case rollback = 26
+        /// All machines reboot, and nobody claims the lake.
+        case reboot = 27
     }
 
     func follow(_ script: Script) async throws {
@@ -37,6 +42,8 @@ extension Story {
         case .restoreBeforeFork: try await restoreTwice()
         case .maskWithoutSchema: try await maskWithoutSchema(masks)
         case .slowErasure: try await eraseSlowly()
+        case .rollback: try await rollBack()
+        case .reboot: try await reboot()
         case .maskAfterCompaction:
             site.cluster.isCompacted = true
             try await fillTable()
@@ -84,6 +91,36 @@ extension Story {
             let reason = try site.rows.entry.flatMap { try site.rows.lake.reasonToWithhold($0, inRegion: nil) }
             world.check(reason != nil, "a table is withheld while the brokers erase", "it is served")
         }
+    }
+
+    private func rollBack() async throws {
+        produce(in: site)
+        try await catchUp()
+        let rows = site.rows
+        let ends = site.cluster.logs.map(\.end)
+        produce(in: site)
+        try await catchUp()
+        // Until the fork, the oracle only guards the files of the latest version.
+        site.oracle = nil
+        site.rollBack(to: rows)
+        changeLogs { for (index, end) in ends.enumerated() { site.cluster.logs[index].truncate(to: end) } }
+        claim()
+        await expect("a table forks after a rollback") { site.rows.entry?.head.id != rows.entry?.head.id }
+        oracle.beginMove(from: site)
+        site.oracle = oracle
+        produce(in: site)
+    }
+
+    private func reboot() async throws {
+        try set(LakeOptions(current: true))
+        produce(in: site)
+        try await catchUp()
+        site.end()
+        site.cluster.info.brokers[0].folder?.mount = 1
+        site.start(workerCount: workerCount)
+        await expect("deletions pause after a reboot") { site.rows.entry?.head.awaitsClaim == true }
+        try await fillTable()
+        produce(in: site)
     }
 
     private func expect(_ rule: String, _ holds: () -> Bool) async {

@@ -33,6 +33,8 @@ final class Installation {
     func start(workerCount: Int) { workers = (0..<workerCount).map { WorkerProcess($0, of: self) } }
     func end() { for worker in exchange(&workers, with: []) { worker.end() } }
 
+    func rollBack(to earlier: MemoryRows) { rows = earlier }
+
     /// Does what a portal does.
     @discardableResult
     func decide<Answer>(_ body: (inout Draft) throws -> Answer) rethrows -> Answer {
