@@ -29,6 +29,9 @@ public struct OwnedTopic: ProvisionedRow {
     public var seenAfter: TopicID?
     /// True while the topic exists only in the cluster from which this one has taken over.
     public var isLeftBehind: Bool?
+    /// True while it is withheld as the storage of a Kafka Connect worker, and false once a platform administrator
+    /// has opened it.
+    public var isWorkerStorage: Bool?
     /// The owning tenant; empty if unknown.
     public var tenant: String
     /// The tenant that the name points to, if another one owns the topic.
@@ -58,6 +61,7 @@ public struct OwnedTopic: ProvisionedRow {
     public mutating func takeNotes(from current: OwnedTopic) {
         (trouble, topicID) = (current.trouble, topicID ?? current.topicID)
         (seenAfter, isLeftBehind, inCluster) = (current.seenAfter, current.isLeftBehind, current.inCluster)
+        isWorkerStorage = current.isWorkerStorage
     }
 
     /// All settings of the row are applied again after an edit, which must not undo what others have set in the

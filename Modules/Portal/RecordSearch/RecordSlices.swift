@@ -31,6 +31,15 @@ struct RecordSlices {
         if ConnectorSettings.areIn(key: key, value: value) { value = SharedBytes(maskedValue.text) }
     }
 
+    /// The uncompressed records of a batch.
+    static func records(of batch: Batch, _ decompressor: Decompressor) throws -> SharedBytes {
+        // Compaction and erasure leave batches without records.
+        guard batch.header.recordCount > 0 else { return .empty }
+        try batch.verifyChecksum()
+        guard let codec = batch.header.codec else { throw RecordsError.unknownCodec(batch.header.attributes) }
+        return try decompressor.decompress(batch.payload, codec: codec)
+    }
+
     /// Where each record begins in the uncompressed records of a batch.
     static func positions(in records: SharedBytes) throws(DecodeError) -> [Int] {
         var (reader, positions) = (ByteReader(records), [Int]())

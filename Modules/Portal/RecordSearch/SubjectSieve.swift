@@ -97,7 +97,7 @@ package struct SubjectSieve: Sendable {
         defer { budget.renew() }
         for batch in batches where progress.rest.overlaps(batch.header.baseOffset..<batch.header.nextOffset) {
             do {
-                let records = try Self.records(of: batch, decompressor)
+                let records = try RecordSlices.records(of: batch, decompressor)
                 for (index, position) in try RecordSlices.positions(in: records).enumerated() {
                     let slices = try RecordSlices(at: position, in: records, of: batch.header)
                     guard progress.rest.contains(slices.offset) else { continue }
@@ -115,14 +115,6 @@ package struct SubjectSieve: Sendable {
             if isEnough(progress) { return }
         }
         progress.rest = end..<end
-    }
-
-    private static func records(of batch: Batch, _ decompressor: Decompressor) throws -> SharedBytes {
-        // Compaction and erasure leave batches without records.
-        guard batch.header.recordCount > 0 else { return .empty }
-        try batch.verifyChecksum()
-        guard let codec = batch.header.codec else { throw RecordsError.unknownCodec(batch.header.attributes) }
-        return try decompressor.decompress(batch.payload, codec: codec)
     }
 
     /// - Returns: False if the record has to be looked at again.

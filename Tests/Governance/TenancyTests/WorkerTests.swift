@@ -177,6 +177,90 @@ struct WorkerTests {
             ])
     }
 
+    // MARK: Names that the portal has not handed out
+
+    private mutating func recognize(
+        _ name: String = configs, writers: Set<String>, readers: Set<String> = [], workers: Set<String> = []
+    ) throws {
+        let id = try #require(try world.rows.find(OwnedTopic.self, "production/\(name)")?.topicID)
+        let users = StorageUsers(writers: writers, readers: readers)
+        _ = try world.rows.decide {
+            try $0.workers.recognize(name, id: id, in: "production", usedBy: users, workers: workers)
+        }
+    }
+
+    private mutating func assign(_ name: String = configs, to users: [String], by person: TenancyWorld.Person) throws {
+        _ = try world.act(as: person) { try $0.workers.assign(name, in: "production", to: users, by: $1) }
+    }
+
+    private mutating func open(by person: TenancyWorld.Person) throws {
+        _ = try world.act(as: person) { try $0.workers.open(Self.configs, in: "production", by: $1) }
+    }
+
+    @Test("a recognized topic loses nothing, not even to a new worker of its name, and only the platform opens it")
+    mutating func withholding() throws {
+        try create(as: .client)
+        try see([Self.configs])
+        for share in sharings { try world.act(as: .platformAdmin, share) }
+        try recognize(writers: ["pay.cdc"], readers: ["pay.bill", "web.shop"])
+        #expect(try readers() == ["pay.cdc"])
+        _ = try world.act(as: .admin) {
+            try $0.applications.setProgram(.connect, of: "pay.cdc", in: "production", by: $1)
+        }
+        try review()
+        let table = try #require(try world.rows.lake.entry("production/\(Self.configs)"))
+        #expect(try world.rows.lake.reasonToWithhold(table, inRegion: nil)?.contains("storage topic") == true)
+        let product = try #require(try world.rows.products.list(ofTopic: Self.configs, in: "production").first)
+        #expect(try world.rows.products.topics(of: product).map(\.name) == [Self.configs])
+
+        #expect(throws: TenancyRefusal.self) { try open(by: .admin) }
+        try open(by: .platformAdmin)
+        try recognize(writers: ["pay.cdc"])
+        try review()
+        #expect(try readers() == ["pay.bill", "pay.cdc", "web.shop"])
+        #expect(try world.rows.lake.reasonToWithhold(table, inRegion: nil) == nil)
+    }
+
+    @Test("the writers keep a recognized topic, and the team's readers that are workers or may be")
+    mutating func followers() throws {
+        try create(as: .client)
+        try see(["pay.group", "pay.crashed", "pay.orphan"])
+        try recognize(
+            "pay.group", writers: ["pay.cdc"], readers: ["pay.bill", "web.shop"], workers: ["pay.bill", "web.shop"])
+        #expect(try world.rows.workers.storage("pay.group", in: "production")?.users == ["pay.bill", "pay.cdc"])
+        try recognize("pay.crashed", writers: [""], readers: ["pay.cdc"])
+        #expect(try readers(of: "pay.crashed") == ["pay.cdc"])
+        try recognize("pay.orphan", writers: [])
+        #expect(try readers(of: "pay.orphan").isEmpty)
+        try assign("pay.orphan", to: ["pay.cdc"], by: .admin)
+        #expect(try readers(of: "pay.orphan") == ["pay.cdc"])
+    }
+
+    @Test("a team names its own workers, and only for a topic that it does not share")
+    mutating func naming() throws {
+        try see([Self.configs, "pay.state"])
+        for users in [[], ["web.shop"], ["pay.nobody"]] {
+            #expect(throws: TenancyRefusal.self) { try assign("pay.state", to: users, by: .admin) }
+        }
+        try assign("pay.state", to: ["pay.bill"], by: .admin)
+        try create(as: .client)
+        #expect(try readers(of: "pay.state") == ["pay.bill"])
+        try world.act(as: .platformAdmin, sharings[0])
+        #expect(throws: TenancyRefusal.self) { try assign(to: ["pay.cdc"], by: .admin) }
+        try assign(to: ["web.shop"], by: .platformAdmin)
+        #expect(throws: TenancyRefusal.self) { try assign(to: ["pay.cdc"], by: .admin) }
+    }
+
+    @Test("nobody opens a reserved name, or gives it to another application")
+    mutating func reservedNames() throws {
+        try create()
+        try see(Self.names)
+        #expect(throws: TenancyRefusal.self) { try open(by: .platformAdmin) }
+        #expect(throws: TenancyRefusal.self) { try assign(to: ["pay.bill"], by: .platformAdmin) }
+        try recognize(writers: ["pay.bill"])
+        #expect(try readers() == ["pay.cdc"])
+    }
+
     @Test("a new worker's file has Avro, also while the registry does not answer")
     mutating func settings() throws {
         let worker = try create()

@@ -9,6 +9,6 @@ struct TopicCommand: ParsableCommand {
             TopicCreate.self, TopicList.self, TopicDescribe.self, TopicAlter.self, TopicDelete.self, TopicProduce.self,
             TopicConsume.self, TopicTrim.self, TopicRestore.self, TopicSearchCommand.self, TopicPromote.self,
             TopicKeep.self, TopicDeleted.self, TopicUndelete.self, TopicCopiesCommand.self, TopicPlaces.self,
-            TopicTraffic.self, TopicErase.self, TopicErasures.self, TopicCertificate.self,
+            TopicTraffic.self, TopicErase.self, TopicErasures.self, TopicCertificate.self, TopicWorkersCommand.self,
         ])
 }

@@ -24,6 +24,9 @@ public struct WorkerTopic: ProvisionedRow {
     var tenant: String
     /// The user of the worker's application.
     public var worker: String
+    /// Nil if the portal has handed out the name. Otherwise the users that keep their access, of which `worker` is
+    /// the first. There may be none.
+    public internal(set) var withheldFor: [String]?
     /// It is chosen once, because a new key's file must not change the format of existing topics.
     var converter: Converter
     public var state = ProvisioningState.requested
@@ -39,13 +42,20 @@ public struct WorkerTopic: ProvisionedRow {
         tenant = NameClaim.tenant(ofTopic: name) ?? ""
     }
 
+    /// Whether a platform administrator can open the topic again, with all that it had.
+    public var isWithheld: Bool { withheldFor != nil }
+    public var users: [String] { withheldFor ?? [worker] }
+
     /// Why nobody else gets its records, as a clause.
-    public var reason: String { "'\(name)' is a storage topic of the Kafka Connect worker \(worker)" }
+    public var reason: String {
+        "'\(name)' is a storage topic of "
+            + (users.isEmpty ? "an unknown Kafka Connect worker" : "the Kafka Connect worker \(listing(users))")
+    }
     public var refusal: TenancyRefusal { .forbidden(needs: "the worker's own key, because \(reason)") }
 
     /// Whether the application is the worker, under its first name or after moves to other tenants.
     func admits(_ application: ClientApplication) -> Bool {
-        application.program.isWorker && application.users.contains(worker)
+        (application.program.isWorker || isWithheld) && application.users.contains(where: users.contains)
     }
 
     /// The three storage topics that the settings of a worker name.

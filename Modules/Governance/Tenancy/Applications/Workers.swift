@@ -14,8 +14,15 @@ extension Workers {
     ///
     /// The answer does not wait until `reserve` has stored the row.
     public func storage(_ name: String, in environment: String) throws -> WorkerTopic? {
+        try stored(name, in: environment) ?? storageByName(name, in: environment)
+    }
+
+    /// Reads no row for most names.
+    private func storageByName(_ name: String, in environment: String) throws -> WorkerTopic? {
         let original = UnmirroredTopic.origin(of: name) ?? name
-        guard WorkerTopic.Store.allCases.contains(where: { original.hasSuffix($0.suffix) }) else { return nil }
+        guard original != name || WorkerTopic.Store.allCases.contains(where: { name.hasSuffix($0.suffix) }) else {
+            return nil
+        }
         if let own = try own(name, in: environment) { return own }
         var origin = original == name ? nil : try own(original, in: environment)
         if let mirror = try find(TopicMirror.self, OwnedTopic.id(environment, name)),
@@ -23,7 +30,10 @@ extension Workers {
         {
             origin = try own(mirror.sourceTopic, in: source)
         }
-        return origin.map { WorkerTopic(name, in: environment, of: $0.worker, converter: $0.converter) }
+        guard let origin else { return nil }
+        var copy = WorkerTopic(name, in: environment, of: origin.worker, converter: origin.converter)
+        copy.withheldFor = origin.withheldFor
+        return copy
     }
 
     /// Like `storage`, and also knows the archives that earlier releases have made of such topics.
@@ -33,6 +43,11 @@ extension Workers {
     }
 
     public func isStorage(_ topic: OwnedTopic) throws -> Bool { try storage(topic.name, in: topic.environment) != nil }
+
+    /// Whether the topic is storage for good. A topic that is only withheld keeps its grants and its products.
+    func isReserved(_ topic: OwnedTopic) throws -> Bool {
+        try storageByName(topic.name, in: topic.environment)?.isWithheld == false
+    }
 
     public func requireNoStorage(_ topic: OwnedTopic) throws {
         if let storage = try storage(topic.name, in: topic.environment) { throw storage.refusal }
@@ -57,7 +72,7 @@ extension Workers {
             .filter { $0.environment == environment }
         let reserved = try all(WorkerTopic.self, where: "environment", is: environment).map(\.name)
         return try Set(topics + workers.flatMap { WorkerTopic.names(of: $0.user) })
-            .subtracting(reserved).filter { try storage($0, in: environment) != nil }.sorted()
+            .subtracting(reserved).filter { try storageByName($0, in: environment) != nil }.sorted()
     }
 
     /// The reservations that have neither a worker, nor a topic, nor anything from which the topic could be restored.
@@ -70,7 +85,7 @@ extension Workers {
         }
     }
 
-    private func stored(_ name: String, in environment: String) throws -> WorkerTopic? {
+    func stored(_ name: String, in environment: String) throws -> WorkerTopic? {
         try find(WorkerTopic.self, OwnedTopic.id(environment, name)).flatMap { $0.state == .removing ? nil : $0 }
     }
 
@@ -93,6 +108,7 @@ extension Workers {
         else { return nil }
         // Connect makes all three. A lone `shop.order-status` is a team's data that happens to have such a name.
         let existing = try existingTopics(of: worker)
+        if existing.contains(where: { $0.name == name && $0.isWorkerStorage == false }) { return nil }
         if existing.map(\.name) == [name], store != .config || existing[0].createdAt < worker.createdAt { return nil }
         return WorkerTopic(name, in: environment, of: worker.user)
     }
@@ -108,8 +124,8 @@ extension Workers<Draft> {
         let existing = try existingTopics(of: application)
         let mayTake = account.isPlatformAdmin && existing.count == WorkerTopic.Store.allCases.count
         for topic in existing {
-            let holder = try storage(topic.name, in: environment)?.worker ?? (mayTake ? user : nil)
-            guard holder == user, topic.tenant == application.tenant else {
+            let isOwn = try storage(topic.name, in: environment)?.users.contains(user) ?? mayTake
+            guard isOwn, topic.tenant == application.tenant else {
                 throw TenancyRefusal.conflict(
                     .nameTaken,
                     "topic '\(topic.name)' exists, and would become a storage topic that only \(user) reads: choose "
@@ -118,7 +134,9 @@ extension Workers<Draft> {
             }
         }
         let kept = existing.isEmpty ? converter : try self.converter(of: application)
-        for name in WorkerTopic.names(of: user) {
+        // Forged records must not lead to a reservation, which nobody can undo.
+        let withheld = try existing.map(\.name).filter { try stored($0, in: environment)?.isWithheld == true }
+        for name in WorkerTopic.names(of: user) where !withheld.contains(name) {
             try store(WorkerTopic(name, in: environment, of: user, converter: kept))
         }
     }
@@ -143,7 +161,7 @@ extension Workers<Draft> {
     /// Also ends what reads the topic: grants, regional copies, its place in products, its table and its retirement.
     private mutating func store(_ row: WorkerTopic) throws {
         put(row)
-        guard let topic = try find(OwnedTopic.self, row.id) else { return }
+        guard !row.isWithheld, let topic = try find(OwnedTopic.self, row.id) else { return }
         let copies = try draft.regions.copies(of: topic).compactMap { try find(ApprovalRequest.self, $0.request) }
         let requests =
             try draft.access.liveRequests(in: AccessScope(environment: row.environment, topic: row.name))

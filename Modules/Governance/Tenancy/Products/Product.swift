@@ -108,7 +108,7 @@ extension Products {
     /// Those of a product's topics that its tenant still has.
     public func topics(of product: Product) throws -> [OwnedTopic] {
         try product.topics.compactMap { try find(OwnedTopic.self, OwnedTopic.id(product.environment, $0)) }
-            .filter { try $0.tenant == product.tenant && $0.state != .removing && !rows.workers.isStorage($0) }
+            .filter { try $0.tenant == product.tenant && $0.state != .removing && !rows.workers.isReserved($0) }
     }
 
     /// Nil if the owner has left the tenant, or the account is disabled or deleted.

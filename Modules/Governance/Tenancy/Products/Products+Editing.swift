@@ -143,7 +143,7 @@ extension Products<Draft> {
             if try !product.topics.contains(topic.name) && draft.retirements.isRetiring(topic) {
                 throw refusal("has '\(name)', which is being retired")
             }
-            try draft.workers.requireNoStorage(topic)
+            if !product.topics.contains(topic.name) { try draft.workers.requireNoStorage(topic) }
             topics[topic.name] = topic
         }
         return topics.values.sorted { $0.name < $1.name }

@@ -75,7 +75,8 @@ extension Products<Draft> {
     ///
     /// - Returns: False if the topic is gone instead.
     mutating func keepReaders(of name: String, leaving product: Product) throws -> Bool {
-        guard let topic = try livingTopic(name, of: product), !topic.tenant.isEmpty, try !draft.workers.isStorage(topic)
+        guard let topic = try livingTopic(name, of: product), !topic.tenant.isEmpty,
+            try !draft.workers.isReserved(topic)
         else { return false }
         // The new grants would otherwise outlast the product's end, or the announced loss of the topic.
         let ends = try draft.terms.pending(for: product.name).filter { change in

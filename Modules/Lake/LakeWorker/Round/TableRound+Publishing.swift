@@ -15,6 +15,7 @@ extension TableRound {
     /// An erasure that can proceed only publishes its result, because each would otherwise empty all tables briefly.
     private var mustWithdraw: Bool {
         head.custody.lacksMasks || entry.topic.obstacle(toLakeIn: tools.settings.regionOfLake) != nil
+            || entry.topic.isWorkerStorage == true
             || lacksErasure && (!tools.store.mayDelete || memory.protection.isErasureDelayed)
     }
 

@@ -144,3 +144,12 @@ extension ApplicationView {
             names: application.claims.map { ClaimedNames(resource: $0.resource, prefix: $0.name) })
     }
 }
+
+/// The Kafka Connect workers that keep their state in a topic.
+package struct TopicWorkers: APIBody {
+    package var applications: [String]
+
+    package init(applications: [String]) { self.applications = applications }
+
+    package static let example = TopicWorkers(applications: ["payments.cdc"])
+}

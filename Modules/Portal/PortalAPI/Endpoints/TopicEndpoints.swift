@@ -32,6 +32,12 @@ package enum TopicEndpoints {
     package static let adoptTopic = Endpoint<Adoption, TopicItem>(
         .put, "topics/{topic}/owner", "Say whose a topic is that the cluster has", .platformAdmin, query: [.environment]
     )
+    package static let assignWorkers = Endpoint<TopicWorkers, NoContent>(
+        .put, "topics/{topic}/workers", "Withhold a storage topic of Kafka Connect from all but its workers", .admin,
+        query: [.environment])
+    package static let openTopic = Endpoint<NoContent, NoContent>(
+        .delete, "topics/{topic}/workers", "Open a topic that is withheld as a storage topic", .platformAdmin,
+        query: [.environment])
     package static let deleteTopic = Endpoint<NoContent, NoContent>(
         .delete, "topics/{topic}", "Delete a topic with its records", .admin, query: [.environment], isVersioned: true)
 }

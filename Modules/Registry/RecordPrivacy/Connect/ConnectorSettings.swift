@@ -4,7 +4,7 @@ package import Primitives
 
 /// The records in which a Kafka Connect worker stores its connectors' settings and its session key.
 ///
-/// They hold passwords. The portal closes the storage topics that it knows by name, and this finds them in any other.
+/// They hold passwords. The portal recognizes a storage topic by them, and hides them in any other topic.
 /// - SeeAlso: docs/portal/programs.md#storage-topics
 package enum ConnectorSettings {
     /// How the key and the value begin, and a member that Connect always writes.

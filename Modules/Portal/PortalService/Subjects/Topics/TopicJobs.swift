@@ -19,6 +19,13 @@ extension Job {
         return { _ in try await reconciler.round() }
     }
     .paced(.vigilant)
+
+    /// Finds the storage topics of Kafka Connect whose names the portal has not handed out, and withholds them.
+    package static let storageTopics = Job("storage topics", seconds: 2, in: .eachEnvironment, needs: .account) {
+        worker, environment in
+        var watch = StorageWatch(worker: worker, environment: environment)
+        return { _ in try await watch.round() }
+    }
 }
 
 /// Compares one cluster with the rows.

@@ -33,6 +33,10 @@ struct TopicAPI: SubjectAPI {
                 .offered(on: TopicPath.promotion(of: ":topic"), by: "topic promote"),
             Route(TopicEndpoints.adoptTopic, use: adoptTopic)
                 .offered(on: TopicPath.owner(of: ":topic"), by: "apply"),
+            Route(TopicEndpoints.assignWorkers, use: assignWorkers)
+                .offered(on: TopicPath.workers(of: ":topic"), by: "topic workers"),
+            Route(TopicEndpoints.openTopic, use: openTopic)
+                .offered(on: TopicPath.open(":topic"), by: "topic workers"),
             Route(TopicEndpoints.deleteTopic, use: deleteTopic)
                 .offered(on: TopicPath.delete(":topic"), by: "topic delete"),
         ]
@@ -175,6 +179,17 @@ struct TopicAPI: SubjectAPI {
         let preview = try await service.promotions.previewPromotion(
             of: call.path("topic"), in: call.query(.environment), to: wish.to, by: call.account)
         return OK(PromotionView(preview, request: nil))
+    }
+
+    private func assignWorkers(_ call: Call, _ workers: TopicWorkers) async throws -> Done {
+        try await service.topics.assign(
+            call.path("topic"), in: call.query(.environment), toWorkers: workers.applications, by: call.account)
+        return Done()
+    }
+
+    private func openTopic(_ call: Call) async throws -> Done {
+        try await service.topics.open(call.path("topic"), in: call.query(.environment), by: call.account)
+        return Done()
     }
 
     private func adoptTopic(_ call: Call, _ adoption: Adoption) async throws -> OK<TopicItem> {

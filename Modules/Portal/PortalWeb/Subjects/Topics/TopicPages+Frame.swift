@@ -105,7 +105,8 @@ extension TopicPages {
     func tags(_ view: TopicView) -> [Tag] {
         tags(view.topic, isRetiring: view.isRetiring)
             + (view.residency.map { [Tag("stays in \($0)", .sensitive)] } ?? [])
-            + (view.storage.map { [Tag("only for the worker \($0.worker)", .sensitive)] } ?? [])
+            + (view.storage.map { [Tag($0.isWithheld ? "withheld" : "only for the worker \($0.worker)", .sensitive)] }
+                ?? [])
     }
 
     func tags(_ topic: OwnedTopic, isRetiring: Bool) -> [Tag] {
@@ -132,6 +133,9 @@ extension TopicPages {
         }
         if topic.isLeftBehind == true {
             intro.warnings.append("No link has mirrored it: it is only in the cluster from which this one took over.")
+        }
+        if let storage = view.storage, storage.isWithheld {
+            intro.warnings.append("It is withheld, because \(storage.reason). A platform administrator can open it.")
         }
         if let trouble = topic.trouble {
             intro.warnings.append("The cluster does not have it like this yet: \(trouble.reason). It is tried again.")

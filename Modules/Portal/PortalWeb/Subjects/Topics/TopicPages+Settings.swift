@@ -107,7 +107,7 @@ extension TopicPages {
     }
 
     private func settingsPage(_ view: TopicView, _ form: FormView, _ visit: Visit) async -> PageAnswer {
-        let actions = await actions(on: view, visit)
+        let actions = await workerActions(on: view, visit) + actions(on: view, visit)
         let side: [(any PageContent)?] = [
             view.weakening.map {
                 Callout(

@@ -27,6 +27,8 @@ struct TopicPages: SubjectPages {
                     try visit.part("topic"), of: visit.values["team"], in: visit.environment, by: visit.account)
                 return .seeOther(href(topic), .saved)
             },
+            .post(TopicPath.workers(of: ":topic"), assignWorkers),
+            .post(TopicPath.open(":topic"), openTopic),
             .get(TopicPath.access(to: ":topic"), showTopicAccess),
             .post(TopicPath.access(to: ":topic"), askForAccess),
             .get(TopicPath.promotion(of: ":topic"), showPromotion),

@@ -9,7 +9,7 @@ enum TopicsSubject {
         api: TopicAPI.self, pages: TopicPages.self,
         contents: [TopicIntro.self, TopicGlimpse.self, TopicPrograms.self, ArrivalView.self],
         styles: [PackageResources.topics_css],
-        jobs: [.reconciliation, .topicActivity, .topicFields],
+        jobs: [.reconciliation, .storageTopics, .topicActivity, .topicFields],
         provisionedRows: [OwnedTopic.self],
         indexedMembers: ["classification", "state", "takenFrom", "tenant"],
         searchedMembers: [
@@ -25,6 +25,8 @@ enum TopicPath {
     static func edit(_ topic: String) -> PagePath { PagePath("topics", topic, "edit") }
     static func delete(_ topic: String) -> PagePath { PagePath("topics", topic, "delete") }
     static func owner(of topic: String) -> PagePath { PagePath("topics", topic, "owner") }
+    static func workers(of topic: String) -> PagePath { PagePath("topics", topic, "workers") }
+    static func open(_ topic: String) -> PagePath { PagePath("topics", topic, "open") }
     static func promotion(of topic: String) -> PagePath { PagePath("topics", topic, "promotion") }
     static func access(to topic: String) -> PagePath { PagePath("topics", topic, "access") }
 }
