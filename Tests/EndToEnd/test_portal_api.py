@@ -27,7 +27,7 @@ from waiting import PATIENCE, until
 IS_LONG_FUZZ = "API_FUZZ_EXAMPLES" in os.environ
 FUZZ_EXAMPLES = int(os.environ.get("API_FUZZ_EXAMPLES", "2"))
 FUZZ_SEED = int(os.environ.get("API_FUZZ_SEED", random.randrange(1 << 31) if IS_LONG_FUZZ else 1))
-FINAL_STEPS = ("/approve", "/reject", "/revoke", "/owner", "/retirement", "/retire", "/deprecate")
+FINAL_STEPS = ("/approve", "/reject", "/revoke", "/owner", "/retirement", "/retire", "/deprecate", "/workers")
 PORTAL_SETTINGS = {"myelin.audit.enable": "true"}
 
 

@@ -89,7 +89,7 @@ def test_forged_records_only_withhold_a_table(portal: Portal, catalog: OutsideCa
     until(lambda: catalog.snapshots(table.name))
     assert not forger.write(topic, [CONNECTOR] * 2)
     until(lambda: table.name in catalog.emptied)
-    assert "storage topic" in shop.account.post("sql", {"sql": f"SELECT * FROM {table.name}"}).text
+    assert "storage topic" in shop.account.post("sql", {"query": f"SELECT * FROM {table.name}"}).text
 
     Pages(portal.address, portal.administrator).submit(f"/topics/{topic}/edit", f"/topics/{topic}/open")
     assert "kept" in table.load().scan().to_arrow()["_value"].to_pylist()
