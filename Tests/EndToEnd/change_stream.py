@@ -159,6 +159,19 @@ class ChangeStream:
         self._compare_masked_records()
         self._compare_table({number: row for number, row in self.rows.items() if number not in ERASED})
 
+    def check_renaming(self) -> None:
+        """Call this last, after `email` has become `contact` and one more record has the row of customer 1."""
+        self.events = [*self.events, ("u", 1)]
+        assert b"@example" in self.owner.read(self.topic)[-1].value
+        assert not PERSONAL.search(self.owner.account.get(f"topics/{self.topic}/records/download").text)
+        records = self.reader.read(self.topic)
+        assert len(records) == len(self.events) and not PERSONAL.search(str(records)), PERSONAL.findall(str(records))
+        until(lambda: "contact" in str(self._call("GET", f"topics/{self.topic}")["maskedFields"]), "the mask on the new name")
+        until(lambda: "contact" in str(self._call("GET", "notices")), "the owner's notice")
+        assert self.table.until(state="current", records=len(self.events))["errorRecords"] == 0
+        row = str(self._call("POST", "sql", {"query": f"SELECT * FROM {self.table.name} ORDER BY _offset DESC LIMIT 1"})["rows"])
+        assert "192.0.2.1" in row and not PERSONAL.search(row), row
+
     def _call(self, method: str, path: str, body: object = None) -> Any:
         answer = self.owner.account.call(method, path, body)
         assert answer.ok, f"{method} {path}: {answer.text}"

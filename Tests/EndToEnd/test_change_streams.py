@@ -6,6 +6,7 @@ import pytest
 from change_stream import UNALTERED_COUNT, ChangeStream, Party
 from lake_workers import PROMPT
 from portal import Portal
+from producer import Producer
 from programs import create
 from tenant_clients import Team
 
@@ -24,3 +25,9 @@ def test_a_captured_table_is_queried_shared_masked_and_erased(portal: Portal, fo
     stream.check_table(captured.database())
     stream.share_masked()
     stream.erase()
+    if form != "avro":
+        key, value, _ = captured.Capture.load(form).records[0]
+        producer = Producer(owner.client)
+        producer.produce(topic, value.replace(b'"email"', b'"contact"'), key)
+        assert producer.flush() == 0
+        stream.check_renaming()

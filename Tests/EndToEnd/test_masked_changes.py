@@ -14,6 +14,7 @@ from confluent_kafka import Consumer, TopicPartition
 from confluent_kafka.schema_registry import SchemaRegistryClient
 from confluent_kafka.schema_registry.avro import AvroDeserializer
 from confluent_kafka.serialization import MessageField, SerializationContext
+from producer import Producer
 from test_masked_reads import Shop, consume
 from waiting import briefly, turns_until
 
@@ -40,7 +41,9 @@ def test_only_the_masked_columns_change(shop: Shop, topic: str, form: str) -> No
             return avro(value, SerializationContext(topic, MessageField.VALUE))
         return json.loads(value)["payload"] if form == "json" else json.loads(value)
 
-    shop.offer(topic, {"myelin.masked.fields": ",".join([*MASKED, "version", "table", "type"])})
+    # Three masks name no column, and no portal lists the known ones.
+    known = " ".join([*captured.database()["types"], "fax"])
+    shop.offer(topic, {"myelin.masked.fields": ",".join([*MASKED, "version", "table", "type"]), "myelin.masked.columns": known})
     for written, read in zip(replay(shop, form, topic), consume(shop, topic), strict=True):
         assert (read.key(), read.headers(), read.value() is None) == (written.key, written.headers, written.value is None)
         if written.value is None:
@@ -77,3 +80,21 @@ def test_an_erasure_finds_the_row(shop: Shop, topic: str, form: str, place: str,
     left = [captured.EVENTS[offset] for _, offset in links.dump(shop, topic)]
     assert left == [(operation, row) for operation, row in captured.EVENTS if row != 4 or operation not in operations]
     assert [(one["found"], one["unreadRecordCount"]) for one in order["findings"]] == [([1], 0)]
+
+
+@pytest.mark.parametrize("form", ["json", pytest.param("schemaless", marks=pytest.mark.long)])
+def test_a_renamed_column_escapes_neither_its_mask_nor_an_erasure(shop: Shop, topic: str, form: str) -> None:
+    shop.offer(topic, {"myelin.masked.fields": "email", "myelin.erasure.subject": "field:email"})
+    producer = Producer({"bootstrap.servers": shop.bootstrap})
+    for key, value, _ in captured.Capture.load(form).records[:2]:
+        producer.produce(topic, value.replace(b'"email"', b'"contact"'), key, partition=0)
+    assert producer.flush() == 0
+    with closing(Consumer({**shop.crm, "group.id": topic})) as consumer:
+        consumer.assign([TopicPartition(topic, 0, 0)])
+        for _ in turns_until(lambda: f"waits at offset 0 of {topic}" in "".join(shop.errors), "the log has the reason"):
+            message = consumer.poll(briefly(0.02))
+            assert message is None or message.error()
+    shop.myelin("topic", "alter", topic, "--set", "myelin.masked.fields=contact")
+    assert [b"@example" in one.value() for one in consume(shop, topic)] == [False, False]
+    order = links.tool(shop, "erase", "start", "--topic", topic, "--subject=customer1@example.com", "--yes", "--wait")
+    assert [one["unreadRecordCount"] for one in order["findings"]] == [1]

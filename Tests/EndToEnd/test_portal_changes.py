@@ -15,6 +15,7 @@ from test_portal_pages import sign_in
 from test_portal_privacy import finished, make
 from test_portal_records import found, parts
 from test_portal_schemas import ID, Team, record, tag
+from waiting import until
 
 FORMS = [one if one == "avro" else pytest.param(one, marks=pytest.mark.long) for one in captured.FORMS]
 # It changes the columns email and visits, and has the former row.
@@ -37,6 +38,7 @@ def test_a_change_event_is_its_row_with_and_without_masks(portal: Portal, form: 
     path, prefix = f"topics/{team.topic}/records", "payload." if form == "json" else ""
     for masks in ([], ["name", "email", "value"]):
         assert team.account.call("PATCH", f"topics/{team.topic}", {"maskedFields": masks}).ok
+        until(lambda: events(team, field="id=10") == "c10", "the review of the columns, since none is called value")
         assert events(team, field="city=Bath") == events(team, field=f"{prefix}after.city=Bath") == "u1"
         assert events(team, field="_operation=delete") == events(team, field=f"{prefix}op=d") == "d2 d4 d6"
         assert events(team, key='{"id": 4}') == "r4 d4 x4"

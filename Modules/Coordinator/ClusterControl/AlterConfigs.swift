@@ -167,7 +167,7 @@ public struct ReplaceConfigs: ControllerCommand {
             for entry in state.image.configEntries(of: resource)
             where !names.contains(entry.name) && !state.isAgreed(entry.name, on: resource)
                 && !Protection.settingNames.contains(entry.name) && entry.name != CopyOrigin.settingName
-                && entry.name != ForeignIDMarks.settingName
+                && entry.name != ForeignIDMarks.settingName && entry.name != Protection.knownColumnsName
             {
                 records.append(.configRemoved(resource, name: entry.name))
             }
@@ -206,6 +206,9 @@ extension MetadataImage {
             MaskedKeys(setting: configValue(MaskedKeys.settingName, of: resource)) != .visible
         {
             throw .weakensProtection("the check of masked readers' keys")
+        }
+        if own[Protection.knownColumnsName] ?? "" != configValue(Protection.knownColumnsName, of: resource) ?? "" {
+            throw .weakensProtection("the check for renamed columns")
         }
         let guarded = [Protection.classificationName, Protection.maskedFieldsName]
         let weakenings = Protection(settings: own).weakenings(from: protection(of: name))

@@ -45,6 +45,8 @@ public struct Protection: Hashable, Sendable {
 
     public static let classificationName = "myelin.classification"
     public static let maskedFieldsName = "myelin.masked.fields"
+    /// It is no part of a protection, because a copy with further masks needs a list of its own.
+    public static let knownColumnsName = "myelin.masked.columns"
     public static let subjectName = "myelin.erasure.subject"
     /// Sorted.
     public static let settingNames = [classificationName, subjectName, maskedFieldsName, Residency.settingName]

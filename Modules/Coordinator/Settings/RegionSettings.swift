@@ -39,6 +39,11 @@ let personalDataSettings: [SettingDefinition] = [
         meaning: "Fields that readers with a masked grant do not get, such as card,customer.phone. Copies inherit "
             + "them, and removing one needs Alter on the cluster."),
     SettingDefinition(
+        Protection.knownColumnsName, .list, default: "",
+        meaning: "Known columns of a change stream in JSON, such as customers:id name email. Masked readers wait at a "
+            + "row that lacks a masked column and has an unknown one. The portal keeps the list, and changing it "
+            + "needs Alter on the cluster."),
+    SettingDefinition(
         MaskedKeys.settingName, .string, default: MaskedKeys.checked.rawValue,
         .oneOfInAnyCase(MaskedKeys.allCases.map(\.rawValue)),
         meaning: "What readers with a masked grant get of keys without fields. checked: those that give no masked "

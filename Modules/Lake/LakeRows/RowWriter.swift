@@ -69,6 +69,12 @@ package final class RowWriter {
         set { plans.masks.showsKeys = newValue }
     }
 
+    /// The value of `myelin.masked.columns`; nil if renamed columns are not looked for.
+    package var knownColumns: String? {
+        get { plans.masks.knownColumns }
+        set { plans.masks.knownColumns = newValue }
+    }
+
     /// Whether columns that the masks hide stay in the schema and get no values, instead of `MaskedColumns`.
     package var keepsMaskedColumns: Bool {
         get { plans.keepsMaskedColumns }
@@ -185,8 +191,8 @@ package final class RowWriter {
             guard let record = next, record.offset < call.end else { return }
             guard record.offset >= call.result.nextOffset else { continue }
             guard let place = call.place(for: record.timestamp) else { return }
-            if let tag = try call.composer.compose(record, originHeaders: watchedHeaders) {
-                return call.result.end = .missingSchema(tag)
+            if let end = try call.composer.compose(record, originHeaders: watchedHeaders) {
+                return call.result.end = end
             }
             call.takeRow(of: record, at: place)
             for header in record.headers where watchedHeaders.contains(header.key) {

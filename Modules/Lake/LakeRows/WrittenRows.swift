@@ -22,6 +22,8 @@ package struct WrittenRows: Sendable {
         case limit
         /// The next record names a schema that the image lacks. The caller catches up, and asks again.
         case missingSchema(SchemaTag)
+        /// In the next record, a masked column may have another name. It waits for other masks or known columns.
+        case unknownColumn
         /// The next batch has a wrong checksum or length.
         case corruptBatch
     }

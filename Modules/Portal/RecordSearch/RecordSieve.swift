@@ -216,7 +216,7 @@ package struct RecordSieve: Sendable {
         var failure: (DecodingFailure, RecordPart)?
         defer { progress.failure = failure }
         guard let remainder = view.remainder(toSearch: record, readsValue: filter.readsValues, budget) else {
-            failure = (.withheld, .value)
+            failure = (view.hasUnknownColumn ? .unknownColumn : .withheld, .value)
             if case .failed(let reason) = schemas.read(.value, of: record, budget) { failure = (reason, .value) }
             return false
         }

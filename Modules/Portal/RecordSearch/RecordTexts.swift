@@ -49,7 +49,7 @@ package struct RecordTexts: Sendable {
         value = record.value.map { _ in .hidden }
         key = record.key.map { _ in .hidden }
         guard let remainder else {
-            failure = failure ?? .withheld
+            failure = view.hasUnknownColumn ? .unknownColumn : failure ?? .withheld
             return
         }
         value = ShownPart(.value, of: remainder, reading, view, budget).flatMap { Self.part($0, budget) } ?? value

@@ -16,6 +16,8 @@ package struct TopicMask: Hashable, Sendable {
     package var keepsRowDeletions = false
     /// Whether Protobuf without an id, if it cannot be read, ends the work like a missing schema, with the id 0.
     package var awaitsSubject = false
+    /// The value of `myelin.masked.columns`; nil if renamed columns are not looked for.
+    package var knownColumns: String?
 
     package init(fields: [String], scope: SchemaScope) { (self.fields, self.scope) = (fields, scope) }
 }
@@ -35,6 +37,8 @@ package struct MaskedBatches: Sendable {
         case corruptBatch
         /// The next batch has a tombstone or a delete event whose key may be a masked value.
         case lostDeletion(Offset)
+        /// The next batch has a captured row in which a masked column may have another name.
+        case unknownColumn(Offset)
     }
 
     /// Whole batches, with the offsets, producers, sequences and transactions of their originals.

@@ -86,7 +86,7 @@ struct MaskedRecord {
     }
 
     private mutating func maskValue() throws(SubjectReader.Gap) {
-        guard let value = record.value else { return }
+        guard let value = record.value else { return try checkColumns() }
         let header = Inspection.schemaHeader(for: .value, of: record)
         guard header != nil || !value.isEmpty else { return }
         let masked: SharedBytes?
@@ -94,8 +94,15 @@ struct MaskedRecord {
             (masked, valueHeader) = (part.bytes, part.header)
         } else {
             masked = try inspection.walk(plain: value, as: .value, from: .bare)
+            try checkColumns()
         }
         if let masked { (record.value, isChanged) = (masked, true) }
+    }
+
+    private func checkColumns() throws(SubjectReader.Gap) {
+        guard inspection.columnCheck?.doubts(record, inspection) == true else { return }
+        inspection.hasUnknownColumn = true
+        throw .ambiguous
     }
 
     // MARK: The key

@@ -71,6 +71,22 @@ package final class MaskedTopic {
         set { terms = makeTerms(showsKeys: newValue) }
     }
 
+    /// See `TopicMask.knownColumns`.
+    package var knownColumns: String? {
+        get { inspection.columnCheck?.setting }
+        set {
+            if newValue != knownColumns { inspection.columnCheck = ColumnCheck(fields: fields, knownColumns: newValue) }
+        }
+    }
+
+    /// Whether `mask` has refused the last record because a masked column may have another name in it.
+    package var hasUnknownColumn: Bool { inspection.hasUnknownColumn }
+
+    /// Whether `mask` has hidden a value of the last row that may be the one at this path, under another name.
+    package func mayHaveHidden(column path: String) -> Bool {
+        !inspection.values.hidden.isEmpty && place(below: [path], from: .top) == nil
+    }
+
     private func makeTerms(showsKeys: Bool) -> MaskedRecord.Terms {
         var mask = TopicMask(fields: fields + learnedMasks, scope: SchemaScope(topic: topic))
         mask.showsKeys = showsKeys

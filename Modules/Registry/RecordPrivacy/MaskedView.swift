@@ -31,6 +31,9 @@ package struct MaskedView {
         }
     }
 
+    /// Whether the last record has no remainder because a masked column may have another name in it.
+    package var hasUnknownColumn: Bool { inspection.hasUnknownColumn }
+
     /// The same but for white space, by a faster walk. It only serves to rule a record out of a search.
     ///
     /// - Parameter readsValue: If not, the value may be left empty.

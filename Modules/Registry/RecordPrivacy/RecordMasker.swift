@@ -68,6 +68,8 @@ package final class RecordMasker {
     func inspecting<Value>(by mask: TopicMask, registry: RegistryImage, _ work: (Inspection) -> Value) -> Value {
         let inspection =
             inspections[mask] ?? Inspection(TopicPlans(.masking(mask.fields), .registry(RegistryImage(), mask.scope)))
+        inspection.columnCheck =
+            inspection.columnCheck ?? ColumnCheck(fields: mask.fields, knownColumns: mask.knownColumns)
         let knownByteCount = inspections.updateValue(inspection, forKey: mask) == nil ? 0 : inspection.plans.byteCount
         defer {
             // The values of the last record share the memory of its batch.
@@ -179,6 +181,7 @@ package final class RecordMasker {
         while true {
             var masked: MaskedRecord?
             do { masked = try MaskedRecord(record, inspection, terms, isLatest: isLatest) } catch {
+                if inspection.hasUnknownColumn { throw Stop(end: .unknownColumn(record.offset)) }
                 if case .missingSchema(let tag, _) = error, !isLatest { throw Stop(end: .missingSchema(tag)) }
                 if terms.awaitsSubject, !isLatest, record.value.map(Self.isLikeProtobuf) == true {
                     throw Stop(end: .missingSchema(.id(SchemaID(0))))

@@ -44,12 +44,16 @@ package final class SubjectReader: Sendable {
         package var gap: Gap?
         /// Whether the gap is in the bytes of a field, while the record around them was decoded.
         package var isGapEmbedded = false
+        /// Whether it is a database's row without one of the paths, whose column may have been renamed.
+        package var lacksColumn = false
     }
 
     /// Proof: an inspection is either in the list of idle ones, or with the one thread that has taken it from there.
     private struct Loan: @unchecked Sendable {
         /// One for each path, since a record can have one and lack another.
         let inspections: [Inspection]
+        /// For `values(inRowOf:)`, made on first use.
+        var rows: [Inspection] = []
     }
 
     private static let unavailable = SharedBytes(ChangeEvent.unavailableText)
@@ -59,6 +63,8 @@ package final class SubjectReader: Sendable {
 
     private let source: Source
     private let paths: [String]
+    /// For each path, whether it is the last name of its column. `email|contact` are two names of one.
+    private let endsColumn: [Bool]
     private let schemas: TopicPlans.Schemas
     /// Whether the topic's keys are known to have no schemas, so that one which looks like a tag is a binary number.
     private let hasPlainKeys: Bool
@@ -75,6 +81,7 @@ package final class SubjectReader: Sendable {
         self.hasEarlierPeers = hasEarlierPeers
         (self.source, schemas) = (source, .registry(registry, scope))
         paths = Self.paths(of: source)
+        endsColumn = Self.columnEnds(in: source)
         hasPlainKeys =
             isLatest && scope.hasSubject(for: .value, in: registry) && !scope.hasSubject(for: .key, in: registry)
     }
@@ -90,6 +97,7 @@ package final class SubjectReader: Sendable {
     ) {
         (self.source, schemas, hasPlainKeys) = (source, .given(versions: versions, schema), false)
         hasEarlierPeers = false
+        endsColumn = Self.columnEnds(in: source)
         paths = Self.paths(of: source)
     }
 
@@ -100,10 +108,35 @@ package final class SubjectReader: Sendable {
         return listed.map(String.init)
     }
 
+    private static func columnEnds(in source: Source) -> [Bool] {
+        guard case .field(let entry) = source else { return [true] }
+        return entry.split { $0 != "|" && paths(of: .field(String($0))).isEmpty }.flatMap { column in
+            paths(of: .field(String(column))).indices.reversed().map { $0 == 0 }
+        }
+    }
+
+    private func inspection(at path: String) -> Inspection { Inspection(TopicPlans(.subjects(at: path), schemas)) }
+
+    private func borrow() -> Loan { idle.withLock { $0.popLast() } ?? Loan(inspections: paths.map(inspection)) }
+
+    /// All strings and numbers in the rows of a record that `lacksColumn`. Any of them may be its subject.
+    package func values(inRowOf record: Record) -> [SharedBytes] {
+        var loan = borrow()
+        defer { idle.withLock { [loan] in $0.append(loan) } }
+        if loan.rows.isEmpty { loan.rows = (ChangeEvent.rowFields + ["*"]).map(inspection) }
+        var values: [SharedBytes] = []
+        // The wildcard is for a row without an envelope.
+        for inspection in loan.rows where values.isEmpty || inspection !== loan.rows.last {
+            var gap: Gap?
+            _ = walk(.value, of: record, inspection, gap: &gap)
+            values += (inspection.values.hidden + inspection.spellings).map(\.text)
+            inspection.begin(notingValues: true)
+        }
+        return values
+    }
+
     package func read(_ record: Record) -> Reading {
-        let loan =
-            idle.withLock { $0.popLast() }
-            ?? Loan(inspections: paths.map { Inspection(TopicPlans(.subjects(at: $0), schemas)) })
+        let loan = borrow()
         defer {
             // The values of the record share the memory of its batch.
             for inspection in loan.inspections { inspection.begin(notingValues: true) }
@@ -129,7 +162,14 @@ package final class SubjectReader: Sendable {
                 if whole.gap == .ambiguous { reading.gap = .ambiguous }
             }
         case .field:
-            for inspection in loan.inspections { readPath(in: record, inspection, into: &reading) }
+            var lacksAllNames = true
+            for (inspection, isLast) in zip(loan.inspections, endsColumn) {
+                let isLacking = readPath(in: record, inspection, into: &reading)
+                lacksAllNames = lacksAllNames && isLacking
+                guard isLast else { continue }
+                if lacksAllNames { reading.lacksColumn = true }
+                lacksAllNames = true
+            }
         }
         let identifiers = reading.subjects.compactMap(Self.identifier)
         // A key that is itself JSON has been decoded already.
@@ -198,8 +238,11 @@ package final class SubjectReader: Sendable {
 
     /// Only a field with the whole path yields subjects, because a guess would erase other people's records. If the
     /// record has only a deeper one, the path may be wrong, so the record must not count as looked at.
-    private func readPath(in record: Record, _ inspection: Inspection, into reading: inout Reading) {
+    ///
+    /// - Returns: Whether the record has a database's row, and no field at the path.
+    private func readPath(in record: Record, _ inspection: Inspection, into reading: inout Reading) -> Bool {
         var (fit, isInDoubt) = (PathMatcher.Fit.absent, false)
+        var isChange = false
         for part in RecordPart.allCases {
             guard walk(part, of: record, inspection, gap: &reading.gap) else { continue }
             // An outbox's bytes may have the field, under a schema that the registry lacks.
@@ -207,6 +250,7 @@ package final class SubjectReader: Sendable {
                 reading.gap = gap
                 reading.isGapEmbedded = true
             }
+            isChange = isChange || inspection.isChange
             fit = max(fit, inspection.plans.matcher.fit)
             if inspection.isInDoubt {
                 isInDoubt = true
@@ -218,6 +262,7 @@ package final class SubjectReader: Sendable {
         }
         if reading.subjects.contains(Self.unavailable) { isInDoubt = true }
         if isInDoubt || fit == .loose, reading.gap == nil { reading.gap = .ambiguous }
+        return isChange && fit == .absent
     }
 
     /// - Returns: Whether the inspection has seen all fields of the part.

@@ -16,5 +16,6 @@ struct FieldMaskTests {
         let mask = FieldMask(["emial, Phone", "first name", "customer.phone", "shop.phone"])
         let fields = [["first_name"], ["shop"], ["customer"], ["customer", "phone"]]
         #expect(mask.unmatched(among: fields) == ["emial", "shop.phone"])
+        #expect(FieldMask(["straße"]).unmatched(among: [["stra_e"]]) == [])
     }
 }

@@ -15,6 +15,7 @@ final class Topic {
     var showsKeys = false
     var keepsDeletions = false
     var keepsRowDeletions = false
+    var knownColumns: String?
 
     @discardableResult
     func register(
@@ -49,6 +50,7 @@ final class Topic {
         var mask = TopicMask(fields: fields.isEmpty ? [] : [fields], scope: scope)
         (mask.showsKeys, mask.keepsDeletions) = (showsKeys, keepsDeletions)
         mask.keepsRowDeletions = keepsRowDeletions
+        mask.knownColumns = knownColumns
         return masker.mask(
             SharedBytes(joining: batches.map(\.bytes)), by: mask, registry: image, isLatest: isLatest,
             byteCountMax: byteCountMax)

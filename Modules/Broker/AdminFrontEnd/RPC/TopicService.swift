@@ -77,7 +77,8 @@ struct TopicService: RPCSubject {
             ($0.byteCount, $0.recordCount) = (-1, -1)
             $0.mirror = Admin.MirrorStatus(of: topic.id, in: view.image)
             $0.cleanupPolicy = view.configs.topicEntry("cleanup.policy", of: name)?.value ?? ""
-            $0.protection = (Protection.settingNames + [CopyOrigin.settingName]).compactMap { setting in
+            let names = Protection.settingNames + [CopyOrigin.settingName, Protection.knownColumnsName]
+            $0.protection = names.compactMap { setting in
                 view.image.configValue(setting, of: .topic(name)).map { value in
                     .with { ($0.name, $0.value) = (setting, value) }
                 }

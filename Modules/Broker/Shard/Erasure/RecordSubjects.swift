@@ -50,6 +50,7 @@ final class RecordSubjects: SubjectDecoder {
             }
             if case .missingSchema = reading.gap, readers.generation == nil || !isCurrent { return nil }
             subjects.candidates += reading.subjects
+            if reading.lacksColumn { subjects.suspects += readers.bySource[place].values(inRowOf: record) }
             guard reading.gap != nil else { continue }
             subjects.isComplete = false
             guard reading.gap != .ambiguous, !reading.isGapEmbedded else { continue }

@@ -269,6 +269,11 @@ package final class Masking {
                 "\(reader) stops at the deletion at offset \(offset) of \(topic)-\(item.run.partition.index), whose key may be a masked value",
                 limitedBy: "masked deletion")
         }
+        if let offset = item.unknownColumn, item.result.isDeferred {
+            shard.logger.warning(
+                "\(reader) waits at offset \(offset) of \(topic)-\(item.run.partition.index), where a masked column may have a name that myelin.masked.columns lacks",
+                limitedBy: "unknown column")
+        }
         guard let first = item.result.withheld.first?.lowerBound else { return }
         shard.logger.warning(
             "\(reader) does not get \(item.withheldCount) records of \(topic)-\(item.run.partition.index) that cannot be masked, the first at offset \(first)",

@@ -20,6 +20,8 @@ final class MaskingPass: @unchecked Sendable {
         var isUnreadable = false
         /// The tombstone at which it has ended, because the reader may not get its key.
         var lostDeletion: Offset?
+        /// The record at which it has ended, because a masked column may have another name there.
+        var unknownColumn: Offset?
     }
 
     enum Step: Sendable { case working, needsSchema, finished }
@@ -84,6 +86,9 @@ final class MaskingPass: @unchecked Sendable {
                 return .needsSchema
             case .lostDeletion(let offset):
                 items[place].lostDeletion = offset
+                endItem(isDeferred: true)
+            case .unknownColumn(let offset):
+                items[place].unknownColumn = offset
                 endItem(isDeferred: true)
             case .complete, .corruptBatch:
                 items[place].isUnreadable = true

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 internal import ClusterSecurity
 package import Metadata
 internal import Primitives
@@ -47,6 +48,9 @@ struct TopicMasks {
         mask.awaitsSubject = origins.isEmpty && !mask.scope.hasForeignIDs
         mask.keepsRowDeletions = keys(of: topic) != .bestEffort
         mask.keepsDeletions = mask.keepsRowDeletions && PartitionSettings(configs, topic: topic).compacts
+        if image.allowsFitness {
+            mask.knownColumns = image.configValue(Protection.knownColumnsName, of: .topic(topic)) ?? ""
+        }
         return mask
     }
 }

@@ -42,7 +42,8 @@ package struct FieldMask: Sendable {
     package func unmatched(among fields: [[String]]) -> [String] {
         let fields = Set(fields.map { $0.flatMap(FieldPath.steps(ofMember:)) })
         func hides(_ path: FieldPath) -> Bool { fields.contains { path.passing($0).isComplete } }
-        return entries.filter { !hides(FieldPath(name: $0)) }.flatMap(FieldPath.list)
-            .filter { !hides(FieldPath(path: $0)) }
+        func isMatched(_ text: String) -> Bool { FieldPath.readings(of: text).contains(where: hides) }
+        // An entry is either one name, which stays the same without its separators, or a list.
+        return entries.map(FieldPath.list).filter { !isMatched($0.joined()) }.joined().filter { !isMatched($0) }
     }
 }

@@ -7,7 +7,8 @@ public import Settings
 // what the cluster has beyond both is somebody else's addition and stays, and what only the row lacks was given up.
 extension OwnedTopic {
     /// The settings that `inCluster` holds.
-    public static let protectionSettings = Protection.settingNames + [CopyOrigin.settingName]
+    public static let protectionSettings =
+        Protection.settingNames + [CopyOrigin.settingName, Protection.knownColumnsName]
     /// The settings that stand for `classification` and `maskedFields`, and so are never among a row's `settings`.
     public static let catalogueSettings = [
         Protection.classificationName: "classification", Protection.maskedFieldsName: "maskedFields",
@@ -31,6 +32,9 @@ extension OwnedTopic {
         shown.classification = Protection.Classification(rawValue: classification.rawValue)
         return shown
     }
+
+    /// The value of `myelin.masked.columns`.
+    public var knownColumns: String { inCluster?[Protection.knownColumnsName] ?? "" }
 
     /// The topics whose records it holds.
     public var origins: [CopyOrigin] { CopyOrigin.list(setting(CopyOrigin.settingName)) }

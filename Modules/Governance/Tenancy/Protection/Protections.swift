@@ -69,6 +69,10 @@ extension Protections {
                 field: MaskedKeys.settingName, "can be made visible only by an operator of the cluster",
                 validValue: MaskedKeys.checked.rawValue)
         }
+        if settings[Protection.knownColumnsName] != nil {
+            throw TenancyRefusal.invalid(
+                field: Protection.knownColumnsName, "can be changed only by an operator of the cluster", validValue: "")
+        }
         if case let mark = TopicKey<Bool>.hasForeignSchemaIDs.name, settings[mark] ?? "true" != "true" {
             throw TenancyRefusal.invalid(
                 field: mark, "can be removed only by an operator of the cluster", validValue: "true")
@@ -102,6 +106,15 @@ extension Protections {
             noted.takeOverProtection(from: own)
             return try noted != topic || !repairs(of: topic).isEmpty
         }.map(\.name)
+    }
+
+    /// The masked topics, without the mirrors that have all their masks from a source in the catalogue.
+    public func topicsWithOwnMasks(in environment: String) throws -> [OwnedTopic] {
+        try all(OwnedTopic.self, where: "environment", is: environment).filter { topic in
+            guard topic.state != .removing, topic.topicID != nil, !topic.maskedFields.isEmpty else { return false }
+            let source = try rows.regions.mirror(topic).flatMap(rows.regions.source(of:))
+            return !Set(source?.maskedFields ?? []).isSuperset(of: topic.maskedFields)
+        }
     }
 
     /// The values to add to a topic's settings in its cluster. A link does that for a mirror that follows its source.
@@ -167,6 +180,21 @@ extension Protections<Draft> {
         topic.raise(to: protection)
         if topic != before { try put(topic, after: before) }
         try tellAdmins(of: topic, step: "schema", reason)
+    }
+
+    /// Tells a topic's administrators what the review of its new columns has found.
+    public mutating func tell(ofSuspects suspects: [String], unmatchedMasks: [String], in topic: OwnedTopic) throws {
+        if !suspects.isEmpty {
+            try tellAdmins(
+                of: topic, step: "renamed",
+                "\(topic.name) now also masks \(listing(suspects)), because a masked column may have been renamed. "
+                    + "If that is wrong, remove the mask under Settings.")
+        }
+        guard !unmatchedMasks.isEmpty else { return }
+        try tellAdmins(
+            of: topic, step: "unmatched",
+            "No column of \(topic.name) matches the mask on \(listing(unmatchedMasks)). If the column has another "
+                + "name by now, masked readers see it: add that name under Settings.")
     }
 
     /// Stores a topic's row. A new mask applies at once, so the teams that read the topic masked are told of it.

@@ -51,11 +51,20 @@ final class RecordHasher {
         for (reader, seal) in readers ?? [] {
             let found = reader.read(record)
             seal.write(
-                found.subjects, isComplete: found.gap == nil, partition: Int(partition), offset: record.offset,
+                found.subjects, isComplete: found.gap == nil && !(found.lacksColumn && mayLoseSubject(record, plans)),
+                partition: Int(partition), offset: record.offset,
                 to: cell)
         }
         line.append(subjectsMember)
         line.append(base64: cell.finished)
         line.append(",")
+    }
+
+    /// A renamed column stays masked, so neither the row's values nor its hashes would tell of the person.
+    private func mayLoseSubject(_ record: Record, _ plans: TablePlans) -> Bool {
+        let masked = zip(identity.sources, readers ?? []).filter { source, _ in
+            if case .field(let path) = source { plans.masks.mayHaveHidden(column: path) } else { false }
+        }
+        return !masked.isEmpty && masked.allSatisfy { $1.reader.read(record).lacksColumn }
     }
 }

@@ -54,8 +54,8 @@ final class RowComposer {
         return Row.days.contains(day) ? day : nil
     }
 
-    /// - Returns: The tag of a schema that the registry may yet bring; nil if `row` has the line.
-    func compose(_ record: Record, originHeaders: [SharedBytes]) throws(MaskedColumns) -> SchemaTag? {
+    /// - Returns: Why the record has to wait; nil if `row` has the line.
+    func compose(_ record: Record, originHeaders: [SharedBytes]) throws(MaskedColumns) -> WrittenRows.End? {
         while true {
             var missing: SchemaTag?
             var keyText: SharedBytes?
@@ -66,6 +66,7 @@ final class RowComposer {
                     masked: masked.marked(likeLetter: record, by: originHeaders),
                     keyText: masked.key == record.key ? keyText : text(ofKeyOf: masked))
             } catch {
+                if plans.masks.hasUnknownColumn { return .unknownColumn }
                 var cause = "it is not valid JSON, Avro or Protobuf, is too large, or its schema id is ambiguous"
                 if case .missingSchema(let tag, _) = error {
                     (missing, cause) = (isLatest ? nil : tag, "its schema is not known for this topic")
@@ -74,7 +75,7 @@ final class RowComposer {
             }
             guard try plans.settle() else { continue }
             addHashes(of: record, keyText: keyText, originHeaders: originHeaders)
-            return missing
+            return missing.map(WrittenRows.End.missingSchema)
         }
     }
 

@@ -127,6 +127,7 @@ struct Intake {
         writer.keepsMaskedColumns = round.head.custody[owes: .masks]
         let context = round.setting(TopicKey<String>.schemaContext.name)
         writer.identity = identity
+        writer.knownColumns = round.setting(Protection.knownColumnsName) ?? ""
         writer.showsKeys = round.head.custody.masking.visibleKeys == .allowed
         writer.home.context = context.map { SchemaScope(topic: round.topic.name, contextSetting: $0).context }
         writer.home.holdsCopies = round.topic.mirror != nil || round.setting(CopyOrigin.settingName)?.isEmpty == false

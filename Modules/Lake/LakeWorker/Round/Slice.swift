@@ -25,6 +25,7 @@ struct Slice {
     private static let patience = Duration.seconds(2)
 
     private struct MissingSchema: Error {}
+    private struct UnknownColumn: Error {}
 
     private let round: TableRound
     private let writer: RowWriter
@@ -65,6 +66,11 @@ struct Slice {
                     do {
                         let hasRoom = try await add(batches, of: index, endingAt: next)
                         if !hasRoom { (isCut, _) = (true, ended.insert(index)) }
+                    } catch is UnknownColumn {
+                        let reason =
+                            "A record may have a masked column under a new name, and waits for the portal's review."
+                        obstacle = TablePause(cause: "columns", reason: reason, mayPass: true)
+                        ended.insert(index)
                     } catch is MissingSchema {
                         let reason = "A record names a schema that the topic's cluster link has not copied yet."
                         (obstacle, _) = (TablePause(cause: "registry", reason: reason), ended.insert(index))
@@ -118,7 +124,7 @@ struct Slice {
     }
 
     /// - Returns: Whether the slice has room for more of this partition.
-    /// - Throws: `MissingSchema` after adding the records before one that has to wait.
+    /// - Throws: `MissingSchema` or `UnknownColumn` after adding the records before one that has to wait.
     private mutating func add(_ batches: [Batch], of index: Int, endingAt end: ReadPosition) async throws -> Bool {
         let waitedEnd = round.memory.reading.schemaGraces[index]?.waitedEnd ?? .zero
         let waited = batches.prefix { $0.header.baseOffset < waitedEnd }
@@ -168,6 +174,11 @@ struct Slice {
             if case .missingSchema = rows.end {
                 try await noteMissingSchema(in: index, fetchedUntil: end.offset)
                 throw MissingSchema()
+            }
+            if case .unknownColumn = rows.end {
+                guard try await !round.source.brokers.clusterInfo().checksColumns else { throw UnknownColumn() }
+                writer.knownColumns = nil
+                continue
             }
             guard hasMoved else {
                 throw ClientError(.malformedAnswer, "offset \(rows.nextOffset) of partition \(index) cannot be read")

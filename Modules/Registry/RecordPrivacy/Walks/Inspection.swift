@@ -59,6 +59,14 @@ final class Inspection {
     private(set) var embeddedGap: SubjectReader.Gap?
     /// Whether the value is a change event that deletes its row.
     private(set) var deletesRow = false
+    /// Whether the value is a database's row or a change of one, in any format.
+    private(set) var isChange = false
+    /// Nil if renamed columns are not looked for.
+    var columnCheck: ColumnCheck?
+    /// Of the last JSON document, if there is a `columnCheck`.
+    private(set) var capturedRow: CapturedRow?
+    /// Whether the record was refused because a masked column may have another name in it.
+    var hasUnknownColumn = false
     /// Whether a connector has written the key, so that it stands for a row.
     var isAboutRow = false
     /// Other ways to write the subjects in `values`, such as the number that a decimal's Base64 stands for.
@@ -72,6 +80,9 @@ final class Inspection {
         budget.renew()
         embeddedGap = nil
         deletesRow = false
+        isChange = false
+        capturedRow = nil
+        hasUnknownColumn = false
         isAboutRow = false
         if !spellings.isEmpty { spellings = [] }
         values.reset(for: value ?? .empty)
@@ -101,7 +112,13 @@ final class Inspection {
     /// An envelope's own texts are compared with the masked values, also in a record without key and headers.
     func meetEnvelope() { notesValues = true }
 
+    func meet(row: @autoclosure () -> CapturedRow?) {
+        isChange = true
+        if columnCheck != nil, embeddingCount == 0 { capturedRow = row() }
+    }
+
     func meet(operation: UInt8) {
+        if operation != UInt8(ascii: "t") { isChange = true }
         if operation == UInt8(ascii: "d"), embeddingCount == 0 { deletesRow = true }
     }
 

@@ -72,7 +72,11 @@ struct JSONWalk {
     func pass(whole value: JSONValue, _ schema: ConnectSchema? = nil, in state: PathState) throws(DecodeError)
         -> MaskedJSON?
     {
-        guard let event = ChangeEvent(value) else { return try pass(value, schema, at: .data, in: state) }
+        guard let event = ChangeEvent(value) else {
+            if let row = CapturedRow(flattened: value, schema) { inspection.meet(row: row) }
+            return try pass(value, schema, at: .data, in: state)
+        }
+        if event.row != nil { inspection.meet(row: CapturedRow(event)) }
         inspection.meetEnvelope()
         if event.operation == .delete { inspection.meet(operation: UInt8(ascii: "d")) }
         return try pass(value, schema, at: .envelope, in: state)

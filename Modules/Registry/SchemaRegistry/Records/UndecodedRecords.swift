@@ -14,6 +14,8 @@ package enum DecodingFailure: Sendable {
     case tooLarge
     /// A masked reader does not get the record.
     case withheld
+    /// A masked reader waits at the record.
+    case unknownColumn
 
     /// Continues "the value …", and quotes nothing of the record.
     package var reason: String {
@@ -25,6 +27,7 @@ package enum DecodingFailure: Sendable {
         case .mismatch: "does not fit its schema"
         case .tooLarge: "is too large to decode"
         case .withheld: "has no fields that a mask can follow"
+        case .unknownColumn: "may have a masked column under a new name, and is hidden until its columns are reviewed"
         }
     }
 }

@@ -98,7 +98,9 @@ package struct ErasureRule: Sendable {
         guard let reading = try decoder.subjects(of: record) else { return nil }
         guard isReached else {
             // A subject's letter that does not name its origin may be another topic's. It stays, and is counted.
-            if reading.candidates.contains(where: { !matches(of: $0).isEmpty }) { counts.unreadRecordCount += 1 }
+            if (reading.candidates + reading.suspects).contains(where: { !matches(of: $0).isEmpty }) {
+                counts.unreadRecordCount += 1
+            }
             return false
         }
         var isFound = false
@@ -109,7 +111,9 @@ package struct ErasureRule: Sendable {
             }
         }
         if isFound, !counts.hasDecodedMatch { counts.hasDecodedMatch = try !matchesRawBytes(record) }
-        if !isFound, !reading.isComplete { counts.unreadRecordCount += 1 }
+        if !isFound, !reading.isComplete || reading.suspects.contains(where: { !matches(of: $0).isEmpty }) {
+            counts.unreadRecordCount += 1
+        }
         return isFound
     }
 
@@ -141,6 +145,8 @@ package struct DecodedSubjects: Sendable {
     package var candidates: [SharedBytes]
     /// False if the record could not be decoded, so that it may be about somebody else as well.
     package var isComplete: Bool
+    /// Values of which one may be the subject under another name. A match keeps the record, and counts it as unread.
+    package var suspects: [SharedBytes] = []
 
     package init(_ candidates: [SharedBytes], isComplete: Bool) {
         (self.candidates, self.isComplete) = (candidates, isComplete)

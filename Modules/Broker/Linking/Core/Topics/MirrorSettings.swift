@@ -206,11 +206,21 @@ package struct MirrorSettings: Sendable {
             addEdges()
         } else if name == Protection.classificationName || name == Protection.maskedFieldsName {
             protect(by: name)
+        } else if name == Protection.knownColumnsName, hasOtherMasks {
+            if copied.contains(name), !isOperators(name) { give(name, nil) }
         } else if context.follows(role) {
             follow(name, role)
         } else if role == .local, copied.contains(name), source != nil {
             give(name, nil)
         }
+    }
+
+    /// The source's known columns were reviewed under the source's masks, and hold for no others.
+    private var hasOtherMasks: Bool {
+        guard let source else { return false }
+        let theirs = Protection { source[$0]?.text }.maskedFields
+        return !Set(theirs).isSuperset(of: Protection(settings: present).maskedFields)
+            || refusals.contains { $0.name == Protection.maskedFieldsName }
     }
 
     /// Adds the source's edges under the names that their origins have here. The link removes none.

@@ -37,7 +37,7 @@ package enum SettingRole: Sendable {
             .binding,
             [
                 "myelin.residency", "myelin.erasure.subject", "myelin.classification", "myelin.masked.fields",
-                "myelin.copy.of", "myelin.masked.keys", "myelin.schema.ids.foreign",
+                "myelin.copy.of", "myelin.masked.columns", "myelin.masked.keys", "myelin.schema.ids.foreign",
             ]
         ),
         (.cleanup, ["cleanup.policy"]),

@@ -16,12 +16,16 @@ final class MaskedReader: @unchecked Sendable {
     init(_ masking: TopicMasking) { self.masking = masking }
 
     /// - Parameter work: Gets nil if there are no fields. It must not use this reader again.
-    func viewing<Value: Sendable>(masking fields: [String], _ work: (MaskedView?) -> Value) -> Value {
+    func viewing<Value: Sendable>(masking fields: [String], knownColumns: String?, _ work: (MaskedView?) -> Value)
+        -> Value
+    {
         guard !fields.isEmpty else { return work(nil) }
         let isLatest = masking.registry != nil
         let (scope, registry) = masking.view
+        var mask = TopicMask(fields: fields, scope: scope)
+        mask.knownColumns = knownColumns
         return lock.withLock { _ in
-            masker.viewing(by: TopicMask(fields: fields, scope: scope), registry: registry, isLatest: isLatest, work)
+            masker.viewing(by: mask, registry: registry, isLatest: isLatest, work)
         }
     }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminProtocol
 internal import MaskedReading
 internal import Primitives
 internal import RecordBatch
@@ -16,6 +17,9 @@ struct RecordMasks: Sendable {
     private var own: FieldMask
     /// The masked fields of the topics that dead letters have named so far.
     private var originFields: [String: [String]] = [:]
+    private var originColumns: [String: String] = [:]
+    /// Nil if the cluster does not look for renamed columns yet.
+    private let knownColumns: String?
     private let masking: TopicMasking
     private let reader: MaskedReader
     /// The sieve holds this one while it has its candidates confirmed.
@@ -28,6 +32,7 @@ struct RecordMasks: Sendable {
         reader = MaskedReader(masking)
         sievesReader = MaskedReader(masking)
         self.cluster = cluster
+        knownColumns = cluster.health.info.checksColumns ? topic.knownColumns : nil
     }
 
     mutating func add(_ tagged: [String]) {
@@ -73,11 +78,16 @@ struct RecordMasks: Sendable {
 
     /// Runs `work` with the masks of a record; with nil if it has none.
     func viewing<Value: Sendable>(_ record: Record, _ work: (MaskedView?) -> Value) -> Value {
-        reader.viewing(masking: fields + fieldsOfOrigins(of: record), work)
+        let columns = knownColumns.map { own in
+            ([own] + Self.origins(in: record.headers).compactMap { originColumns[$0] }).joined(separator: ",")
+        }
+        return reader.viewing(masking: fields + fieldsOfOrigins(of: record), knownColumns: columns, work)
     }
 
     /// Runs `work` with the topic's own masks. It may call `viewing`.
-    func sifting(_ work: (MaskedView?) -> Void) { sievesReader.viewing(masking: fields, work) }
+    func sifting(_ work: (MaskedView?) -> Void) {
+        sievesReader.viewing(masking: fields, knownColumns: knownColumns, work)
+    }
 
     private func fieldsOfOrigins(of record: Record) -> [String] {
         Set(Self.origins(in: record.headers)).sorted().flatMap { originFields[$0] ?? [] }
@@ -96,9 +106,18 @@ struct RecordMasks: Sendable {
         let unknown = Set(records.flatMap { Self.origins(in: $0.headers) }).filter { originFields[$0] == nil }
         guard !unknown.isEmpty else { return }
         let found = try await store.read { [topic] rows in
-            try unknown.map { ($0, try rows.topics.masksOfDeadLetters(from: $0, in: topic.environment)) }
+            try unknown.map { name in
+                let origin = try rows.find(OwnedTopic.self, OwnedTopic.id(topic.environment, name))
+                return (
+                    name, try rows.topics.masksOfDeadLetters(from: name, in: topic.environment), origin?.knownColumns
+                )
+            }
         }
-        for (name, fields) in found { originFields[name] = fields }
+        for (name, fields, columns) in found {
+            originFields[name] = fields
+            // An origin's columns were reviewed under the origin's masks alone.
+            if Set(fields).isSuperset(of: topic.maskedFields) { originColumns[name] = columns }
+        }
         try? await prepare()
     }
 

@@ -27,9 +27,10 @@ package struct LiveTopic: Sendable {
     /// nil unless the topic is tiered.
     package var tier: TierView?
 
-    /// The settings that the topic overrides, apart from its classification and its masks, which the catalogue shows.
+    /// The settings that the topic overrides, apart from its classification, masks and known columns.
     package var overrides: [String: String] {
         settings.filter { ownSettings.contains($0.key) && OwnedTopic.catalogueSettings[$0.key] == nil }
+            .filter { $0.key != Protection.knownColumnsName }
     }
 
     /// Comparable with `OwnedTopic.inCluster`.
@@ -41,6 +42,7 @@ package struct LiveTopic: Sendable {
     /// Removes the settings that name fields.
     mutating func withholdFieldNames() {
         settings[Protection.maskedFieldsName] = nil
+        settings[Protection.knownColumnsName] = nil
         if case .field = Protection(settings: settings).subject { settings[Protection.subjectName] = nil }
     }
 

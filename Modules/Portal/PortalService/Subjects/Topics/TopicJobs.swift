@@ -11,6 +11,13 @@ internal import Tenancy
 internal import WireProtocol
 
 extension Job {
+    /// Lists the columns of masked change streams in JSON, and masks those that may have been renamed.
+    package static let columnWatch = Job("columns", seconds: 2, in: .eachEnvironment, needs: .account) {
+        var watch = ColumnWatch(worker: $0, environment: $1)
+        return { _ in try await watch.round() }
+    }
+    .paced(.vigilant)
+
     /// Follows the topics that clients create and delete, and repairs the access rules and the protection that differ
     /// from the rows.
     package static let reconciliation = Job("reconciliation", seconds: 2, in: .eachEnvironment, needs: .account) {

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import Logging
+internal import RecordPrivacy
+internal import RowStore
+internal import Settings
+internal import Tenancy
+
+/// Masked readers wait at a doubtful row until this has decided, so a late round delays them and shows them nothing.
+struct ColumnWatch {
+    private struct Watched {
+        var topic: OwnedTopic
+        var sample = ColumnSample()
+        /// An uptime.
+        var dueAt = Duration.zero
+        /// What the last review has found nothing to change in.
+        var settled: (rows: [CapturedRow], settings: [String: String]?)?
+    }
+
+    /// A round begins no further topic after this, and the job then rests ten times as long as it has worked.
+    private static let roundMax = Duration.milliseconds(500)
+    /// For a topic that has only other records, or that has failed.
+    private static let longPause = Duration.seconds(30)
+
+    let worker: PortalWorker
+    let environment: ClusterEnvironment
+    private var watched: [String: Watched] = [:]
+    private var rowsPosition: Int64?
+
+    init(worker: PortalWorker, environment: ClusterEnvironment) {
+        self.worker = worker
+        self.environment = environment
+    }
+
+    mutating func round() async throws -> Duration {
+        guard environment.health.info.checksColumns else { return .zero }
+        try await followCatalogue()
+        let start = worker.clock.uptime
+        let due = watched.values.filter { $0.dueAt <= start }
+            .sorted { ($0.dueAt, $0.topic.origins.count) < ($1.dueAt, $1.topic.origins.count) }
+        for var entry in due where worker.clock.uptime < start + Self.roundMax {
+            do {
+                try await entry.sample.advance(in: entry.topic.name, of: environment)
+                try await review(&entry)
+                entry.dueAt = start + (entry.sample.hasOnlyOtherRecords ? Self.longPause : .zero)
+            } catch {
+                try Task.checkCancellation()
+                entry.dueAt = start + (entry.sample.rows.isEmpty ? .zero : Self.longPause)
+                if !entry.sample.rows.isEmpty {
+                    worker.service.logger.warning(
+                        "the columns of topic '\(entry.topic.name)' were not reviewed: \(error)")
+                }
+            }
+            watched[entry.topic.name] = entry
+        }
+        return min(worker.clock.uptime - start, Self.roundMax) * 10
+    }
+
+    private mutating func followCatalogue() async throws {
+        let position = try await worker.store.read { try $0.rows.position(of: [OwnedTopic.kind, TopicMirror.kind]) }
+        guard position != rowsPosition else { return }
+        let topics = try await worker.store.read { [name = environment.name] in
+            try $0.protections.topicsWithOwnMasks(in: name)
+        }
+        let before = exchange(&watched, with: [:])
+        for topic in topics {
+            if before[topic.name]?.topic.topicID == topic.topicID { watched[topic.name] = before[topic.name] }
+            watched[topic.name, default: Watched(topic: topic)].topic = topic
+        }
+        rowsPosition = position
+    }
+
+    private func review(_ entry: inout Watched) async throws {
+        let topic = entry.topic
+        // A copy may have no record from before a renaming.
+        let rows = entry.sample.rows(with: topic.origins.compactMap { watched[$0.topic]?.sample })
+        guard !entry.sample.rows.isEmpty, entry.settled?.rows != rows || entry.settled?.settings != topic.inCluster,
+            let own = try await environment.protection.ownSettings(of: topic.name)
+        else { return }
+        let known = KnownColumns(own[Protection.knownColumnsName] ?? "")
+        let fields = Protection(settings: own).maskedFields
+        let review = try await ColumnSample.worker.run { _ in ColumnReview(rows, fields: fields, known: known) }
+        guard review.known != known else { return entry.settled = (rows, topic.inCluster) }
+        var settings = [Protection.knownColumnsName: review.known.description]
+        if !review.suspects.isEmpty { settings[Protection.maskedFieldsName] = review.suspects.joined(separator: ",") }
+        // The notice goes first, because no later review would find these columns again.
+        try await worker.store.change {
+            try $0.protections.tell(ofSuspects: review.suspects, unmatchedMasks: review.unmatchedMasks, in: topic)
+        }
+        guard review.known.description.utf8.count <= CopyOrigin.settingByteCountMax else {
+            throw ClusterTrouble.unable(environment: environment.name, because: "the list of columns is too long")
+        }
+        if let refusal = try await environment.protection.add([(topic.name, settings)])[topic.name] {
+            throw ClusterTrouble.unable(environment: environment.name, because: refusal)
+        }
+        try await worker.provisioner.refresh([topic.name], in: environment)
+    }
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// The value of `myelin.masked.columns`: the columns that are either masked, or are no masked column under a new name.
+///
+/// `customers:id contact -email,orders:*` says that `customers` no longer has `email`, and accepts all of `orders`.
+/// - SeeAlso: docs/registry/masked-fields.md#renamed-columns-in-json
+package struct KnownColumns: Equatable, Sendable, CustomStringConvertible {
+    static let wildcard = "*"
+    /// Stands in place of a table for the columns of all keys, because a tombstone does not name its table.
+    static let keys = "(key)"
+
+    /// By table and column, whether the table still has the column.
+    var tables: [String: [String: Bool]] = [:]
+
+    package init(_ setting: String) {
+        for entry in setting.split(separator: ",") {
+            let parts = entry.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
+            let table = parts.count == 2 ? String(parts[0].filter { !$0.isWhitespace }) : Self.wildcard
+            for word in parts[parts.count - 1].split(whereSeparator: \.isWhitespace) {
+                tables[table, default: [:]][String(word.drop { $0 == "-" })] = word.first != "-"
+            }
+        }
+    }
+
+    package var description: String {
+        tables.map { table, columns in
+            "\(table):" + columns.sorted { $0.key < $1.key }.map { $1 ? $0 : "-\($0)" }.joined(separator: " ")
+        }.sorted().joined(separator: ",")
+    }
+
+    /// How the setting writes a name. Masks ignore the characters that this replaces.
+    static func spelling(_ name: String) -> String {
+        name.isEmpty ? "_" : String(name.map { $0.isLetter || $0.isNumber || $0 == "." ? $0 : "_" })
+    }
+
+    func columns(of table: String) -> [String: Bool] {
+        (tables[table] ?? [:]).merging(tables[Self.wildcard] ?? [:]) { own, _ in own }
+    }
+
+    /// Those of these columns that are neither listed nor masked.
+    func unknown(among names: some Sequence<String>, of table: String, _ masks: ColumnMasks) -> [String] {
+        let listed = columns(of: table)
+        return listed[Self.wildcard] != nil ? [] : names.filter { listed[$0] == nil && !masks.hides($0) }
+    }
+}

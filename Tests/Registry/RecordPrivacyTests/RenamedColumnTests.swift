@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Primitives
+import RecordBatch
+import RecordPrivacy
+import SchemaRegistry
+import Testing
+
+@Suite("Renamed columns in Connect's JSON")
+struct RenamedColumnTests {
+    private let topic = Topic()
+
+    /// Each column has its own name as its value.
+    private func event(_ columns: String, of table: String = "t", op: String = "c") -> Record {
+        let row = "{" + columns.split(separator: " ").map { #""\#($0)":"\#($0)""# }.joined(separator: ",") + "}"
+        let rows = op == "d" ? #""before":\#(row),"after":null"# : #""before":null,"after":\#(row)"#
+        let source = #"{"connector":"mysql","name":"shop","table":"\#(table)"}"#
+        return Record(key: #"{"id":"id"}"#, json: #"{\#(rows),"source":\#(source),"op":"\#(op)"}"#)
+    }
+
+    private func waits(at record: Record, _ fields: String, known: String = "") -> Bool {
+        topic.knownColumns = known
+        return topic.mask([Batch(of: [record])], fields).end == .unknownColumn(.zero)
+    }
+
+    private func review(_ records: [Record], _ fields: String, known: String = "") -> ColumnReview {
+        var cache = ConnectSchemaCache()
+        return ColumnReview(
+            records.compactMap { CapturedRow($0, &cache) }, fields: [fields], known: KnownColumns(known))
+    }
+
+    @Test(
+        "a reader waits at a renamed column, and not at an added one",
+        arguments: ["email", "after.email", "e*", "email.host"], ["", "t:id email", "t:id -email,u:contact"])
+    func renamed(mask: String, known: String) {
+        #expect(waits(at: event("id contact"), mask, known: known))
+        #expect(waits(at: event("id contact", op: "d"), mask, known: known))
+        #expect(!waits(at: event("id email plan"), mask, known: known))
+        #expect(!waits(at: event("id", op: "d"), mask, known: known))
+    }
+
+    @Test("known and masked columns pass, whatever the row lacks", arguments: ["t:id email", "id", "t:*", "*"])
+    func known(list: String) {
+        #expect(!waits(at: event("id"), "email", known: list))
+        #expect(!waits(at: event("id contact"), "email, contact, header", known: list))
+    }
+
+    @Test("a column escapes neither from a wildcard, nor in a tombstone's key or a flattened row")
+    func escapes() {
+        #expect(waits(at: event("first_name family"), "*name", known: "t:first_name last_name"))
+        #expect(waits(at: Record(key: #"{"contact":"x"}"#, json: nil), "email", known: "(key):email"))
+        let schema = #"{"type":"struct","fields":[{"type":"string","field":"contact"}],"name":"shop.t.Value"}"#
+        #expect(waits(at: Record(json: #"{"schema":\#(schema),"payload":{"contact":"x"}}"#), "email"))
+    }
+
+    @Test("a review follows a masked column through its names", arguments: ["a", "b", "c"])
+    func chain(mask: String) {
+        let found = review(["id a", "id b", "id c", "id c plan"].map { event($0) }, mask)
+        #expect((found.suspects + [mask]).sorted() == ["a", "b", "c"])
+        #expect(found.known.description == "(key):id,t:-a -b c id plan")
+    }
+
+    @Test("the list stands in for expired records, and a removed mask stays removed")
+    func expired() {
+        #expect(review([event("id contact")], "email", known: "t:id email").suspects == ["contact"])
+        #expect(review([event("id plan")], "email", known: "t:id -email").suspects == [])
+        #expect(review([event("id email"), event("id plan")], "email", known: "t:id -email plan").suspects == [])
+    }
+
+    @Test("other tables, partial deletions and masks ahead of their columns are no renamings")
+    func harmless() {
+        let found = review(
+            [event("id email"), event("id email plan"), event("id", op: "d"), event("id sum", of: "u")], "email, phone")
+        #expect(found.suspects == [] && found.unmatchedMasks == ["phone"])
+        #expect(found.known.description == "(key):id,t:email id plan,u:id sum")
+    }
+
+    @Test("a row without the subject's column may name the person in any other")
+    func subjects() {
+        for (paths, lacks) in ["email": true, "id,email": true, "email|contact": false, "contact": false] {
+            let reader = SubjectReader(.field(paths), in: topic.scope, registry: topic.image)
+            #expect(reader.read(event("id contact")).lacksColumn == lacks)
+            #expect(!reader.read(Record(json: #"{"id":1}"#)).lacksColumn)
+            #expect(reader.values(inRowOf: event("id contact")).map(\.string) == ["id", "contact"])
+        }
+    }
+}
