@@ -61,7 +61,10 @@ public final class FolderStore: ObjectStore {
     public func list(_ prefix: String, after last: String?) async throws(ObjectStoreFault) -> [StoredObject] {
         try await run(on: reads) { [self] () throws(ObjectStoreFault) in
             var found: [StoredObject] = []
-            try collect(in: "", prefix: prefix, after: last ?? "", into: &found)
+            // The folders above the prefix have an entry for every table or partition, so they are not read.
+            let folder = prefix.split(separator: "/", omittingEmptySubsequences: false).dropLast()
+                .prefix { !$0.isEmpty && !$0.hasPrefix(".") }.map { $0 + "/" }.joined()
+            try collect(in: folder, prefix: prefix, after: last ?? "", into: &found)
             return found
         }
     }
