@@ -99,7 +99,7 @@ let base: [Target] = [
     module("Certificates", .off, ["COpenSSL", "Primitives", "Cryptography"]),
     module("ClusterSecurity", .on, ["Primitives", "Text", "PersistentCollections", "Cryptography"]),
     module("TextFiles", .off, ["Text", "Yams"]),
-    module("Telemetry", .off, ["Primitives", "Text", "Logging"]),
+    module("Telemetry", .on, ["Primitives", "Text", "Logging"]),
 
     tests("Primitives", ["Primitives", "CThreadSanitizer"]),
     tests("Text", ["Primitives", "Text"]),

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
+
 /// Writes metrics in the Prometheus text format, version 0.0.4.
 /// - SeeAlso: https://prometheus.io/docs/instrumenting/exposition_formats/
 public enum PrometheusText {
@@ -11,8 +13,8 @@ public enum PrometheusText {
     /// Each of `metrics` gets its help and type lines. A metric without labels also gets a value unless
     /// that is unknown; one with labels gets a value for each of its series.
     public static func export(_ sets: [MetricSet], of metrics: [Metric] = MetricCatalogue.broker) -> String {
-        var sum = MetricSet()
-        for set in sets { sum.merge(set) }
+        var sum = sets.first ?? MetricSet()
+        for set in sets.dropFirst() { sum.merge(set) }
         sum.complete(metrics)
         let seriesByName = Dictionary(grouping: sum.series) { $0.metric.name }
         var text = ""
@@ -89,6 +91,7 @@ public enum PrometheusText {
     private static func escapedLabel(_ text: String) -> String { escape(text, quotes: true) }
 
     private static func escape(_ text: String, quotes: Bool) -> String {
+        guard text.utf8.contains(where: { $0 <= UInt8(ascii: "\"") || $0 == UInt8(ascii: "\\") }) else { return text }
         var escaped = ""
         for scalar in text.unicodeScalars {
             switch scalar {

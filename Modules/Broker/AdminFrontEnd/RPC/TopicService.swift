@@ -143,7 +143,7 @@ struct TopicService: RPCSubject {
             }
         return .with {
             $0.partitions = topics.flatMap { topic in
-                let inSyncMin = view.configs[.inSyncReplicasMin, of: topic.name]
+                let inSyncMin = request.filter == .underMinInSync ? view.configs[.inSyncReplicasMin, of: topic.name] : 0
                 return topic.partitions.indices
                     .filter { topic.partitions[$0].matches(request.filter, inSyncReplicasMin: inSyncMin) }
                     .map { view.info(topic, $0) }
