@@ -9,7 +9,7 @@ internal import Tenancy
 /// The lake's store, which deletes only with a permit. An upload needs none, because it has a new name.
 ///
 /// Each version of a current state may replace all its files, so it would fill a lake without deletions. Therefore a
-/// worker without a permit may delete the state's files that it has uploaded itself, which a clone's original never uses.
+/// worker without a permit may delete the state's files that it has uploaded itself. No original uses a clone's.
 final class GuardedStore: ObjectStore {
     enum Permit: Equatable {
         case until(Instant)
