@@ -251,6 +251,23 @@ struct WorkerTests {
         #expect(throws: TenancyRefusal.self) { try assign(to: ["pay.cdc"], by: .admin) }
     }
 
+    @Test("later mirrors of a withheld topic, and their mirrors, are withheld and opened with it")
+    mutating func laterMirrors() throws {
+        let name = "pay.state"
+        try see([name])
+        try assign(name, to: ["pay.bill"], by: .admin)
+        for (source, target) in [("production", "far"), ("far", "farther")] {
+            let id = try world.rows.find(OwnedTopic.self, OwnedTopic.id(source, name))?.topicID
+            let mirror = TopicMirror(
+                name, in: target, region: "", link: "home", of: name, id: id, inCluster: source, environment: source)
+            try world.rows.decide { try $0.catalogue.add(name, id: id, owner: nil, in: target) }
+            try world.rows.decide { try $0.regions.note(mirror) }
+            #expect(try world.rows.workers.storage(name, in: target)?.withheldFor == ["pay.bill"])
+        }
+        _ = try world.act(as: .platformAdmin) { try $0.workers.open(name, in: "production", by: $1) }
+        #expect(try world.rows.workers.storage(name, in: "farther") == nil)
+    }
+
     @Test("nobody opens a reserved name, or gives it to another application")
     mutating func reservedNames() throws {
         try create()

@@ -35,8 +35,10 @@ extension Workers {
     /// The topic and the copies that are withheld and opened with it.
     private func withCopies(_ topic: OwnedTopic) throws -> [OwnedTopic] {
         let setAside = OwnedTopic.id(topic.environment, UnmirroredTopic.name(of: topic.name))
-        let ids = try rows.regions.mirrors(of: topic).map(\.id) + [setAside]
-        return try [topic] + ids.compactMap { try find(OwnedTopic.self, $0) }.filter { try !isReserved($0) }
+        let copies =
+            try rows.regions.allMirrors(of: topic.name, in: topic.environment)
+            + [find(OwnedTopic.self, setAside)].compactMap(\.self)
+        return try [topic] + copies.filter { try !isReserved($0) }
     }
 
     private func isShared(_ topic: OwnedTopic) throws -> Bool {
@@ -134,6 +136,15 @@ extension Workers<Draft> {
         return ended
     }
 
+    /// Withholds a mirror that has appeared after its source was withheld.
+    mutating func follow(_ mirror: TopicMirror) throws {
+        guard let environment = mirror.sourceEnvironment,
+            let users = try stored(mirror.sourceTopic, in: environment)?.withheldFor,
+            let topic = try find(OwnedTopic.self, mirror.id), topic.isWorkerStorage == nil, try !isReserved(topic)
+        else { return }
+        try closeWithCopies(topic, for: users)
+    }
+
     /// - Throws: A conflict if the name is reserved.
     private func withheld(_ name: String, in environment: String) throws -> WorkerTopic? {
         if let row = try storage(name, in: environment), !row.isWithheld {
@@ -146,6 +157,18 @@ extension Workers<Draft> {
         -> [WorkerTopic]
     {
         let users = users.sorted()
+        let withheld = try closeWithCopies(topic, for: users)
+        try tell(
+            of: topic,
+            "\(topic.name) is withheld as a storage topic of Kafka Connect. Nothing was deleted, and a platform "
+                + "administrator can open it again.",
+            details: "\(cause) \(users.isEmpty ? "No application" : "Only \(listing(users))") can use it now. Name "
+                + "other workers in its settings, or with 'myelin topic workers'.")
+        return withheld
+    }
+
+    @discardableResult
+    private mutating func closeWithCopies(_ topic: OwnedTopic, for users: [String]) throws -> [WorkerTopic] {
         var withheld: [WorkerTopic] = []
         for each in try withCopies(topic) {
             var row = WorkerTopic(each.name, in: each.environment, of: users.first ?? "")
@@ -154,12 +177,6 @@ extension Workers<Draft> {
             withheld.append(row)
             mark(each, asStorage: true)
         }
-        try tell(
-            of: topic,
-            "\(topic.name) is withheld as a storage topic of Kafka Connect. Nothing was deleted, and a platform "
-                + "administrator can open it again.",
-            details: "\(cause) \(users.isEmpty ? "No application" : "Only \(listing(users))") can use it now. Name "
-                + "other workers in its settings, or with 'myelin topic workers'.")
         return withheld
     }
 

@@ -108,6 +108,7 @@ extension Regions<Draft> {
             mirror.place(in: known?.sourceEnvironment)
         }
         if mirror != known { put(mirror) }
+        try draft.workers.follow(mirror)
         guard let source = try source(of: mirror), !source.tenant.isEmpty,
             let before = try find(OwnedTopic.self, mirror.id), before.state != .removing
         else { return }
