@@ -18,12 +18,14 @@
   - applications/python.md
   - applications/go.md
   - applications/swift.md
+  - applications/other-languages.md
   - applications/clients.md
   - applications/topics.md
   - applications/retention.md
   - applications/transactions.md
   - applications/groups.md
   - applications/queues.md
+  - applications/dead-letters.md
   - applications/large-messages.md
   - registry/README.md
   - registry/validation.md

@@ -10,8 +10,15 @@ const stem = word => word
   .replace(/(...)(ing|ed)$/, "$1").replace(/(....)(ation|ate?|ion|ment|ure?|ly)$/, "$1").replace(/(...)[ey]$/, "$1")
   .replace(/(..)([a-z])\2$/, "$1$2")
 
-const stems = new Map()
-const wordsOf = text => (text.toLowerCase().match(/[a-z0-9]+/g) ?? []).filter(word => !fillers.has(word))
+// Words that mean the same share a stem, so that the one which the manual seldom uses does not count as a rare word.
+const stems = new Map(Object.entries({
+  message: "record", messages: "record", ownership: "owner", mac: "macos", several: "multiple", licence: "license",
+  datacenter: "region", nodejs: "js", dotnet: "net", csharp: "net", configuration: "config", configure: "config",
+  administrator: "admin", administrators: "admin", catalogue: "catalog", directory: "folder", cert: "certificate",
+  certs: "certificate", prod: "production", az: "zone", app: "application", cannot: "not", forgot: "forgotten",
+}).map(([word, usual]) => [word, stem(usual)]))
+const wordsOf = text => (text.toLowerCase().replace(/\b[a-z]+n['’]t\b/g, "not").match(/[a-z0-9]+/g) ?? [])
+  .filter(word => !fillers.has(word))
   .map(word => stems.get(word) ?? stems.set(word, stem(word)).get(word))
 // Names such as min.insync.replicas also count as a whole.
 const namesOf = text => (text.match(/[a-z0-9]+([._][a-z0-9]+)+/gi) ?? []).map(name => wordsOf(name).join(" ")).filter(Boolean)
@@ -19,15 +26,19 @@ const pairsOf = words => words.slice(1).map((word, index) => `${words[index]} ${
 
 // A word of a question also finds the others of its line, with a lower weight.
 const synonyms = [
-  "delete remove drop decommission", "erase gdpr forget", "forgot forgotten lost", "message record event", "team tenant",
+  "delete remove drop decommission", "erase gdpr forget", "forgotten lost", "record event", "team tenant",
   "produce producer write send publish", "consume consumer read", "tls ssl encrypt", "login authenticate sign",
   "acl permission authorize access", "quota throttle limit", "mask hide redact pii", "lag behind", "docker container",
   "kubernetes k8s helm", "cost chargeback bill charge", "retention expire keep", "reset rewind replay", "go golang",
-  "mirror mirrormaker link", "rotate renew replace", "setting config configuration", "largest maximum max biggest",
+  "mirror mirrormaker link", "rotate renew replace", "setting config", "largest maximum max biggest",
   "big large size", "cpu core", "backup restore", "cdc debezium", "postgres postgresql", "notice notify notification",
   "dead died failed lost", "undelete undo accidentally mistake", "s3 bucket", "slo sla objective", "idle unused",
-  "sso oidc okta entra keycloak", "offload tiered", "add increase grow",
+  "sso oidc okta entra keycloak", "offload tiered", "add increase grow", "reduce decrease shrink lower",
+  "user people member colleague", "show see view list", "change alter update edit modify", "mfa 2fa", "faster speed performance benchmark",
 ].map(wordsOf)
+
+// The guide to a task comes before a page that explains a concept, and both come before the reference.
+const weightOf = page => page.kind === "reference" ? 0.6 : page.address.startsWith("concepts/") ? 0.85 : 1
 
 // Texts with a heading each. Both are stems between spaces, so a term may be a word or a phrase.
 class Corpus {
@@ -55,6 +66,14 @@ class Corpus {
     const best = (part, index) => Math.max(...part.map(([term, weight]) => weight * this.scoresOf(term)[index]))
     return this.entries.map((_, index) => question.reduce((sum, part) => sum + best(part, index), 0))
   }
+
+  // From 0 to 1: how much of the question an entry has, and how nearly its heading says the same as the question.
+  fit(index, parts) {
+    const { heading, text } = this.entries[index]
+    const found = within => parts.reduce((sum, part) => sum + (part.find(([term]) => within.includes(` ${term} `))?.[1] ?? 0), 0)
+    const inHeading = found(heading) ** 2 / parts.length / Math.max(parts.length, heading.trim().split(" ").length)
+    return 0.7 * found(text) / parts.length + 0.3 * inHeading
+  }
 }
 
 class Ranking {
@@ -73,19 +92,26 @@ class Ranking {
     return [[word, 1], ...[...alike, ...begun.slice(0, 8).map(([, term]) => term)].map(term => [term, 0.6])]
   }
 
+  // A class that no page names, such as OffsetOutOfRangeException, becomes the error code Offset_Out_Of_Range.
+  withErrorCodes(text) {
+    return text.replace(/\b(?:[a-z]+\.)*((?:[A-Z]+[a-z]+){2,})\b/g, (_, name) => this.byPage.scoresOf(stem(name.toLowerCase())).some(Boolean)
+      ? name : name.replace(/(Exception|Error)$/, " error").replace(/([a-z]|[A-Z](?=.[a-z]))(?=[A-Z])/g, "$1_"))
+  }
+
   // The best section of each page that matches, the best page first.
-  hits(text) {
+  hits(typed) {
+    const text = this.withErrorCodes(typed)
     const words = wordsOf(text)
-    const question = [
-      ...[...new Set(words)].map(word => this.alternatives(word)), ...namesOf(text).map(name => [[name, 1]]),
-      ...pairsOf(words).map(pair => [[pair, 0.3]])]
+    const parts = [...new Set(words)].map(word => this.alternatives(word))
+    const question = [...parts, ...namesOf(text).map(name => [[name, 1]]), ...pairsOf(words).map(pair => [[pair, 0.3]])]
     const ofPages = this.byPage.scores(question)
     const best = new Map()
     for (const [index, own] of this.bySection.scores(question).entries()) {
+      if (!own) continue
       const section = this.sections[index]
-      const isNamed = namesOf(text).length && section.heading === text.trim()
-      const score = (own + 1.5 * ofPages[section.pageIndex]) * (section.page.kind === "reference" && !isNamed ? 0.7 : 1)
-      if (own && score > (best.get(section.page)?.score ?? 0)) best.set(section.page, { ...section, score })
+      const isNamed = namesOf(text).length && section.heading === typed.trim()
+      const score = (own + ofPages[section.pageIndex]) * (0.5 + this.bySection.fit(index, parts)) * (isNamed ? 0.9 : weightOf(section.page))
+      if (score > (best.get(section.page)?.score ?? 0)) best.set(section.page, { ...section, score })
     }
     return [...best.values()].sort((one, other) => other.score - one.score)
   }
