@@ -16,9 +16,12 @@ const stems = new Map(Object.entries({
   datacenter: "region", nodejs: "js", dotnet: "net", csharp: "net", configuration: "config", configure: "config",
   administrator: "admin", administrators: "admin", catalogue: "catalog", directory: "folder", cert: "certificate",
   certs: "certificate", prod: "production", az: "zone", app: "application", cannot: "not", forgot: "forgotten",
+  transactional: "transaction", setup: "set", notification: "notice", notifications: "notice",
 }).map(([word, usual]) => [word, stem(usual)]))
-const wordsOf = text => (text.toLowerCase().replace(/\b[a-z]+n['’]t\b/g, "not").match(/[a-z0-9]+/g) ?? [])
-  .filter(word => !fillers.has(word))
+// The topic of most examples has nothing to do with ordering.
+stems.set("orders", "orders")
+const wordsOf = text => (text.toLowerCase().replace(/\b[a-z]+n['’]t\b/g, "not").replace(/\b\d+ ?mi?b\b/g, "mib")
+  .match(/[a-z0-9]+/g) ?? []).filter(word => !fillers.has(word))
   .map(word => stems.get(word) ?? stems.set(word, stem(word)).get(word))
 // Names such as min.insync.replicas also count as a whole.
 const namesOf = text => (text.match(/[a-z0-9]+([._][a-z0-9]+)+/gi) ?? []).map(name => wordsOf(name).join(" ")).filter(Boolean)
@@ -26,15 +29,15 @@ const pairsOf = words => words.slice(1).map((word, index) => `${words[index]} ${
 
 // A word of a question also finds the others of its line, with a lower weight.
 const synonyms = [
-  "delete remove drop decommission", "erase gdpr forget", "forgotten lost", "record event", "team tenant",
+  "delete remove drop decommission", "erase gdpr forget", "forgotten lost", "record event data", "team tenant",
   "produce producer write send publish", "consume consumer read", "tls ssl encrypt", "login authenticate sign",
   "acl permission authorize access", "quota throttle limit", "mask hide redact pii", "lag behind", "docker container",
   "kubernetes k8s helm", "cost chargeback bill charge", "retention expire keep", "reset rewind replay", "go golang",
   "mirror mirrormaker link", "rotate renew replace", "setting config", "largest maximum max biggest",
-  "big large size", "cpu core", "backup restore", "cdc debezium", "postgres postgresql", "notice notify notification",
+  "big large size", "cpu core", "backup restore", "cdc debezium", "postgres postgresql", "notice notify",
   "dead died failed lost", "undelete undo accidentally mistake", "s3 bucket", "slo sla objective", "idle unused",
   "sso oidc okta entra keycloak", "offload tiered", "add increase grow", "reduce decrease shrink lower",
-  "user people member colleague", "show see view list", "change alter update edit modify", "mfa 2fa", "faster speed performance benchmark",
+  "user people person customer member colleague", "show see view list", "change alter update edit modify", "mfa 2fa", "faster speed performance benchmark",
 ].map(wordsOf)
 
 // The guide to a task comes before a page that explains a concept, and both come before the reference.
@@ -110,7 +113,7 @@ class Ranking {
       if (!own) continue
       const section = this.sections[index]
       const isNamed = namesOf(text).length && section.heading === typed.trim()
-      const score = (own + ofPages[section.pageIndex]) * (0.5 + this.bySection.fit(index, parts)) * (isNamed ? 0.9 : weightOf(section.page))
+      const score = (own + 2 * ofPages[section.pageIndex]) * (0.5 + this.bySection.fit(index, parts)) * (isNamed ? 0.9 : weightOf(section.page))
       if (score > (best.get(section.page)?.score ?? 0)) best.set(section.page, { ...section, score })
     }
     return [...best.values()].sort((one, other) => other.score - one.score)
