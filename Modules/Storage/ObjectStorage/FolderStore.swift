@@ -94,14 +94,13 @@ public final class FolderStore: ObjectStore {
     private func collect(
         in folder: String, prefix: String, after last: String, into found: inout [StoredObject]
     ) throws(ObjectStoreFault) {
-        for name in try Self.entries(of: "\(root)/\(folder)").map({ folder + $0 }) {
+        let names = try Self.entries(of: "\(root)/\(folder)").map { folder + $0 }
+        for name in names.filter({ $0.hasPrefix(prefix) || prefix.hasPrefix($0) }).sorted(by: Self.precedes) {
             guard found.count < StoredObject.pageCount else { return }
             let follows = Self.precedes(last, name)
             var status = stat()
             if name.hasSuffix("/") {
-                guard name.hasPrefix(prefix) || prefix.hasPrefix(name), follows || last.hasPrefix(name) else {
-                    continue
-                }
+                guard follows || last.hasPrefix(name) else { continue }
                 try collect(in: name, prefix: prefix, after: last, into: &found)
             } else if name.hasPrefix(prefix), follows, unsafe stat("\(root)/\(name)", &status) == 0 {
                 found.append(StoredObject(name: name, byteCount: status.st_size))
@@ -127,7 +126,7 @@ public final class FolderStore: ObjectStore {
     private func checkMarker() throws(ObjectStoreFault) {
         let marker = "\(root)/\(Self.marker)"
         guard let known = identity.withLock({ $0 }) else {
-            guard let first = try Self.entries(of: marker + "/").first else { return }
+            guard let first = try Self.entries(of: marker + "/").min() else { return }
             return identity.withLock { $0 = $0 ?? "\(marker)/\(first)" }
         }
         guard unsafe access(known, F_OK) != 0 else { return }
@@ -142,7 +141,7 @@ public final class FolderStore: ObjectStore {
 // MARK: System calls
 
 extension FolderStore {
-    /// Sorted, with a `/` after each folder.
+    /// With a `/` after each folder.
     private static func entries(of path: String) throws(ObjectStoreFault) -> [String] {
         guard let folder = unsafe opendir(path) else {
             if errno != ENOENT { try check(-1, "listed", path) }
@@ -159,7 +158,7 @@ extension FolderStore {
             if type == DT_UNKNOWN { unsafe lstat(path + name, &status) }
             names.append(type == DT_DIR || status.st_mode & S_IFMT == S_IFDIR ? name + "/" : name)
         }
-        return names.sorted(by: precedes)
+        return names
     }
 
     private static func precedes(_ name: String, _ other: String) -> Bool { unsafe strcmp(name, other) < 0 }
