@@ -12,7 +12,7 @@ internal import WireProtocol
 
 /// Keeps its share of the Iceberg tables that the portal's rows ask for.
 ///
-/// Without a table it opens no connection and writes no row. A quiet table has no rounds: each heartbeat asks the
+/// Without a table it opens no connection and writes no row. A quiet table has no rounds: the heartbeats ask the
 /// brokers about all quiet topics together, and the worker's lease says up to when those tables are complete.
 /// - SeeAlso: docs/lake/operations.md
 package actor TableWorker {
@@ -349,7 +349,9 @@ package actor TableWorker {
     /// Wakes the quiet tables whose topics have changed, and any table that an erasure concerns.
     private func look(at environment: String, since began: Timestamp) async {
         guard let source = source(of: environment) else { return }
-        let asked = quietTables(in: environment)
+        // With many tables, only some heartbeats ask, but often enough for the shortest lag.
+        let rest = Int64(min(.milliseconds(25) * slots.count, (lagMin - beatInterval) / 2) / .milliseconds(1))
+        let asked = quietTables(in: environment) { abs(began.rawValue - $0.rawValue) >= rest }
         let marks = await source.look(at: asked.map(\.topic))
         for (uuid, topic) in asked {
             guard let quiet = slots[uuid]?.quiet else { continue }
@@ -380,9 +382,13 @@ package actor TableWorker {
         }
     }
 
-    private func quietTables(in environment: String) -> [(uuid: String, topic: String)] {
+    private func quietTables(in environment: String, checkedAt isDue: (Timestamp) -> Bool = { _ in true })
+        -> [(uuid: String, topic: String)]
+    {
         slots.compactMap { uuid, slot in
-            guard slot.isKept, slot.quiet != nil, slot.environment == environment else { return nil }
+            guard slot.isKept, slot.environment == environment, let quiet = slot.quiet, isDue(quiet.checkedAt) else {
+                return nil
+            }
             return slot.wish.map { (uuid: uuid, topic: $0.topic) }
         }.sorted { $0.uuid < $1.uuid }
     }

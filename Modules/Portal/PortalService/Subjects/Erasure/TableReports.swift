@@ -46,7 +46,7 @@ private struct KnownReport: Sendable {
             expiresAt = known.expiresAt
         } else {
             report = try Admin.TableReport(of: rows, in: environment, region: region)
-            expiresAt = now + min(Job.rest(afterHandling: report.names.count) * 24, .seconds(300))
+            expiresAt = now + min(Job.rest(afterHandling: report.names.count) * 60, .seconds(300))
         }
     }
 }
