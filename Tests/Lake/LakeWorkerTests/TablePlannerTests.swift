@@ -57,6 +57,15 @@ struct TablePlannerTests {
         #expect(table.round.due.inBackground == nil)
     }
 
+    @Test("a merge waits for the end of a pass of the current state")
+    mutating func mergesBetweenPasses() {
+        table.mergeAt = second(0)
+        table.stateAt = second(0)
+        #expect(table.steps(among: .keepState, .merge) == [.keepState])
+        table.stateAt = table.now + .seconds(1)
+        #expect(table.steps(among: .keepState, .merge) == [.merge])
+    }
+
     @Test("a merge has a round of its own, but does not interrupt a backfill")
     mutating func merges() {
         table.mergeAt = second(0)

@@ -106,7 +106,8 @@ package struct TablePlanner: Sendable {
         case .read: hasCome(readAt ?? now) && !(mergesNext && [.behind, .current].contains(state))
         case .keepState: hasCome(stateAt)
         case .findMerge: hasCome(mergeAt) && hasCommitted
-        case .merge: hasCome(mergeAt) && !hasCommitted
+        // Merges use the rest between two passes of the state.
+        case .merge: hasCome(mergeAt) && !hasCommitted && !hasCome(stateAt)
         case .expire: hasCome(expireAt)
         case .sweep: hasCome(isCatalogBehind ? sweepAt.map { $0 + Self.catalogGrace } : sweepAt)
         }

@@ -28,6 +28,7 @@ struct CurrentMemory {
 ///
 /// - SeeAlso: docs/lake/current.md; docs/decisions/0062-current-state.md
 struct CurrentState {
+    private static let restMax = Duration.seconds(15)
     private static let pauseAfterFault = Duration.seconds(10)
     /// Each version may replace all files, so the delay of the history's files would keep too many copies.
     private static let deleteDelayMax = Duration.seconds(300)
@@ -94,8 +95,16 @@ struct CurrentState {
             guard round.now < end else { return }
         }
         memory.current.pass = nil
-        memory.current.restsUntil = round.now + min((round.now - pass.beganAt) / 2, .seconds(30))
+        rest(afterPassOf: round.now - pass.beganAt)
         if let basis = memory.current.tables?.basis { try await sweep(state: basis) }
+    }
+
+    /// The next pass begins with a fresh history, so that the table's lag does not add to the time of two long passes.
+    private func rest(afterPassOf duration: Duration) {
+        let end = round.now + min(duration / 2, Self.restMax)
+        memory.current.restsUntil = end
+        guard duration > .seconds(round.entry.table.lagSeconds) else { return }
+        memory.reading.dueAt = memory.reading.dueAt.map { min($0, end) }
     }
 
     /// Nil if the history has no new row.
