@@ -22,7 +22,7 @@ from waiting import PATIENCE, briefly, until
 @pytest.fixture(scope="module")
 def portal():
     with closing(Portal()) as portal:
-        commands = re.findall(r"^myelin (policy set .*)$", POLICIES, re.MULTILINE)
+        commands = re.findall(r"^myelin (policy set (?:names|sizes) .*)$", POLICIES, re.MULTILINE)
         assert len(commands) == 2
         for command in commands:
             portal.node.myelin(*shlex.split(command, comments=True))
