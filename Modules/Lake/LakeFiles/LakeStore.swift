@@ -78,10 +78,14 @@ public struct LakeStore: Sendable {
         return files.reversed()
     }
 
-    /// The summary of the highest version in a table's folder. It is nil without a version, and empty if that is damaged.
+    /// The summary of the highest version in a table's folder.
+    ///
+    /// - Returns: Nil without a version; empty if that is damaged, or the store refuses to give it out.
     public func newestSummary(inFolder name: String) async throws -> [String: String]? {
         guard let newest = try await metadataFiles(inFolder: name).first else { return nil }
         do { return try await metadata(at: newest.url).currentSnapshot?.summary ?? [:] } catch is DamagedFileFault {
+            return [:]
+        } catch let fault as ObjectStoreFault where fault.kind == .refused {
             return [:]
         }
     }

@@ -63,4 +63,16 @@ struct SavedCopiesTests {
         #expect(erasure.gaps(in: backup.now).map(\.name) == ["mirror:there/orders"])
         #expect(erasure.awaitedCopies(in: backup.now).isEmpty)
     }
+
+    @Test("an order that a link has passed on names a former table that is found while it is open")
+    func formerTable() throws {
+        let site = try Site("here", in: Bucket())
+        let scope = ErasureScope(name: "orders", id: try site.create("orders", personal), ends: [Offset(9)])
+        let subjects = HashedSubjects(key: 1, hashes: [2], decodes: true)
+        let erasure = Erasure(ErasureOrder(id: "a.b", scopes: [scope], subjectField: "key", subjects: subjects))
+        var copy = AnnounceCopies.Copy(of: scope.id, named: "stray")
+        copy.isFormer = true
+        _ = try site.memory.run(AnnounceCopies(cluster: "iceberg-tables", link: "stray", region: nil, [copy])).get()
+        #expect(erasure.gaps(in: site.now).map(\.name).contains("table:stray"))
+    }
 }

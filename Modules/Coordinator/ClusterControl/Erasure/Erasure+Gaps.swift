@@ -88,9 +88,10 @@ extension Erasure {
 
     private func mirrorGaps(in image: MetadataImage) -> [ErasureGap] {
         let awaited = awaitedCopies(in: image)
-        // A cluster from a backup may have learned of these only after the order, from its snapshot.
-        let recalled = order.scopes.flatMap { order.id == order.rootID ? image.formerCopies(of: $0.id) : [] }.filter {
-            !image.hasTakenOver($0) && !progress.copies.contains(where: $0.isSameTopic)
+        // A cluster from a backup may have learned of these only after the order, from its snapshot or its lake.
+        let recalled = order.scopes.flatMap { image.formerCopies(of: $0.id) }.filter {
+            (order.id == order.rootID || $0.isTable) && !image.hasTakenOver($0)
+                && !progress.copies.contains(where: $0.isSameTopic)
         }
         return (progress.copies + recalled).filter { copy in
             !awaited.contains { $0.topic == copy.topic && $0.isSameTopic(as: copy) }

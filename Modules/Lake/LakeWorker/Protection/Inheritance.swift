@@ -6,6 +6,7 @@ internal import Iceberg
 internal import LakeFiles
 internal import LakeRows
 internal import MyelinClient
+internal import NodeRuntime
 internal import ObjectStorage
 internal import Primitives
 internal import Tenancy
@@ -106,6 +107,7 @@ struct Inheritance {
         }
         guard let latest = forks.max(by: { $0.updatedAt < $1.updatedAt }) else { return }
         try await round.write { $0.custody.heritage = latest.heritage }
+        round.tools.log.info("table \(round.entry.table.fullName) continues from the fork \(latest.heritage.folder)")
         throw RoundEnd.unfinished
     }
 
