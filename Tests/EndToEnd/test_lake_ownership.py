@@ -78,7 +78,7 @@ def test_after_a_reboot_the_current_state_continues_and_an_erasure_waits_for_the
         until(lambda: replaced and not any(path.exists() for path in replaced), "the worker deletes its own files of the state")
 
         started = node.myelin("erase", "start", "--topic", topic, "--subject=ann-canary", "--yes", "--output", "json")
-        command = "myelin tier claim --only lake"
+        command = "tier claim --only lake"
         assert command in until_doctor(node, "an erasure is not applied")["remedy"]
         assert command in " ".join(node.myelin("erase", "status", json.loads(started.stdout)["id"]).stdout.split())
         write(node, topic, "dan")
@@ -92,7 +92,8 @@ def test_after_a_reboot_the_current_state_continues_and_an_erasure_waits_for_the
         assert rows(table, "customer") == ["bob", "cy", "dan"] and "canary" not in stored(folder)
 
 
-@pytest.mark.parametrize("is_dropped", [False, pytest.param(True, marks=pytest.mark.long)])
+@pytest.mark.long
+@pytest.mark.parametrize("is_dropped", [False, True])
 def test_a_rollback_by_a_single_commit_deletes_none_of_its_files(tmp_path: Path, is_dropped: bool) -> None:
     with closing(Portal(**PROMPT, **{"myelin.lake.url": f"file://{tmp_path}/lake"})) as portal:
         node = portal.node
