@@ -11,6 +11,7 @@ import captured
 import pytest
 from browser import Browser
 from portal import Pages, Portal
+from producer import Producer
 from test_portal_pages import sign_in
 from test_portal_privacy import finished, make
 from test_portal_records import found, parts
@@ -98,3 +99,16 @@ def test_the_page_tells_what_an_update_changed(portal: Portal) -> None:
         assert "visits: 30 → 31" in browser.text(".record dl") and "email" not in browser.text(".record dl")
         browser.screenshots("change-event")
         browser.check()
+
+
+@pytest.mark.long
+def test_a_renaming_is_found_between_the_oldest_and_the_newest_records(portal: Portal) -> None:
+    team = Team(portal)
+    key, value, _ = captured.Capture.load("json").records[0]
+    producer = Producer(team.key["clientConfig"] | {"compression.type": "none", "batch.num.messages": 10})
+    for name, count in ((b'"other"', (2 << 20) // len(value)), (b'"email"', 1), (b'"contact"', 100)):
+        for _ in range(count):
+            producer.produce(team.topic, value.replace(b'"email"', name), key, partition=0)
+    assert producer.flush() == 0
+    assert team.account.call("PATCH", f"topics/{team.topic}", {"maskedFields": ["email"]}).ok
+    until(lambda: "contact" in team.account.get(f"topics/{team.topic}").json()["maskedFields"], "the mask on the new name")

@@ -52,6 +52,16 @@ struct MirrorSettingsTests {
         return mirror
     }
 
+    @Test("a mirror takes its source's known columns, unless it has its own or further masks")
+    func knownColumns() {
+        let name = Protection.knownColumnsName
+        let source = [name: "t:id", Protection.maskedFieldsName: "email"]
+        #expect(mirror(own: source).wanted[name] == "t:id")
+        #expect(mirror(own: source, present: [name: "t:id fax"]).wanted[name] == "t:id fax")
+        let further = [name: "t:id", Protection.maskedFieldsName: "email,city"]
+        #expect(mirror(own: source, present: further, copied: [name]).wanted[name] == nil)
+    }
+
     @Test("every topic setting is classified")
     func table() {
         #expect(Set(SettingsTable.topic.definitions.map(\.name)).symmetricDifference(SettingRole.byName.keys) == [])

@@ -108,15 +108,6 @@ extension Protections {
         }.map(\.name)
     }
 
-    /// The masked topics, without the mirrors that have all their masks from a source in the catalogue.
-    public func topicsWithOwnMasks(in environment: String) throws -> [OwnedTopic] {
-        try all(OwnedTopic.self, where: "environment", is: environment).filter { topic in
-            guard topic.state != .removing, topic.topicID != nil, !topic.maskedFields.isEmpty else { return false }
-            let source = try rows.regions.mirror(topic).flatMap(rows.regions.source(of:))
-            return !Set(source?.maskedFields ?? []).isSuperset(of: topic.maskedFields)
-        }
-    }
-
     /// The values to add to a topic's settings in its cluster. A link does that for a mirror that follows its source.
     public func repairs(of topic: OwnedTopic) throws -> [String: String] {
         let missing = topic.missingInCluster
@@ -195,6 +186,14 @@ extension Protections<Draft> {
             of: topic, step: "unmatched",
             "No column of \(topic.name) matches the mask on \(listing(unmatchedMasks)). If the column has another "
                 + "name by now, masked readers see it: add that name under Settings.")
+    }
+
+    /// Tells a topic's administrators why the review of its columns does not end soon.
+    public mutating func tell(ofWaitIn topic: OwnedTopic, because reason: String) throws {
+        try tellAdmins(
+            of: topic, step: "waiting",
+            "Masked readers and the table of \(topic.name) may wait at new columns, because \(reason). An operator "
+                + "can end that by listing the columns in \(Protection.knownColumnsName).")
     }
 
     /// Stores a topic's row. A new mask applies at once, so the teams that read the topic masked are told of it.

@@ -206,8 +206,8 @@ package struct MirrorSettings: Sendable {
             addEdges()
         } else if name == Protection.classificationName || name == Protection.maskedFieldsName {
             protect(by: name)
-        } else if name == Protection.knownColumnsName, hasOtherMasks {
-            if copied.contains(name), !isOperators(name) { give(name, nil) }
+        } else if name == Protection.knownColumnsName, hasOtherMasks || isOperators(name) {
+            if copied.contains(name) { give(name, nil) }
         } else if context.follows(role) {
             follow(name, role)
         } else if role == .local, copied.contains(name), source != nil {

@@ -16,6 +16,8 @@ struct ColumnWatch {
         var dueAt = Duration.zero
         /// What the last review has found nothing to change in.
         var settled: (rows: [CapturedRow], settings: [String: String]?)?
+        /// Why readers wait, as the team was last told.
+        var toldWait: String?
     }
 
     /// A round begins no further topic after this, and the job then rests ten times as long as it has worked.
@@ -58,10 +60,11 @@ struct ColumnWatch {
     }
 
     private mutating func followCatalogue() async throws {
-        let position = try await worker.store.read { try $0.rows.position(of: [OwnedTopic.kind, TopicMirror.kind]) }
+        let position = try await worker.store.read { try $0.rows.position(of: [OwnedTopic.kind]) }
         guard position != rowsPosition else { return }
         let topics = try await worker.store.read { [name = environment.name] in
-            try $0.protections.topicsWithOwnMasks(in: name)
+            try $0.all(OwnedTopic.self, where: "environment", is: name)
+                .filter { $0.state != .removing && $0.topicID != nil && !$0.maskedFields.isEmpty }
         }
         let before = exchange(&watched, with: [:])
         for topic in topics {
@@ -69,6 +72,14 @@ struct ColumnWatch {
             watched[topic.name, default: Watched(topic: topic)].topic = topic
         }
         rowsPosition = position
+    }
+
+    private func tell(_ entry: inout Watched, ofWait reason: String) async throws {
+        guard entry.toldWait != reason else { return }
+        try await worker.store.change { [topic = entry.topic] in
+            try $0.protections.tell(ofWaitIn: topic, because: reason)
+        }
+        entry.toldWait = reason
     }
 
     private func review(_ entry: inout Watched) async throws {
@@ -80,16 +91,30 @@ struct ColumnWatch {
         else { return }
         let known = KnownColumns(own[Protection.knownColumnsName] ?? "")
         let fields = Protection(settings: own).maskedFields
-        let review = try await ColumnSample.worker.run { _ in ColumnReview(rows, fields: fields, known: known) }
+        var review = try await ColumnSample.worker.run { _ in ColumnReview(rows, fields: fields, known: known) }
         guard review.known != known else { return entry.settled = (rows, topic.inCluster) }
-        var settings = [Protection.knownColumnsName: review.known.description]
-        if !review.suspects.isEmpty { settings[Protection.maskedFieldsName] = review.suspects.joined(separator: ",") }
-        // The notice goes first, because no later review would find these columns again.
-        try await worker.store.change {
-            try $0.protections.tell(ofSuspects: review.suspects, unmatchedMasks: review.unmatchedMasks, in: topic)
+        let whole = review
+        if !review.unmatchedMasks.isEmpty, entry.sample.hasBacklog {
+            // The unread records may have such a mask's column, and the newest ones its later name.
+            review = try await ColumnSample.worker.run { [rows = rows.filter(entry.sample.followsNoGap)] _ in
+                ColumnReview(rows, fields: fields, known: known)
+            }
+            guard review.known != known else {
+                let names = whole.unmatchedMasks.joined(separator: ", ")
+                return try await tell(&entry, ofWait: "the portal still searches the older records for \(names)")
+            }
         }
         guard review.known.description.utf8.count <= CopyOrigin.settingByteCountMax else {
-            throw ClusterTrouble.unable(environment: environment.name, because: "the list of columns is too long")
+            let reason = "the list of columns is too long"
+            try await tell(&entry, ofWait: reason)
+            throw ClusterTrouble.unable(environment: environment.name, because: reason)
+        }
+        var settings = [Protection.knownColumnsName: review.known.description]
+        let suspects = Set(whole.suspects + review.suspects).sorted()
+        if !suspects.isEmpty { settings[Protection.maskedFieldsName] = suspects.joined(separator: ",") }
+        // The notice goes first, because no later review would find these columns again.
+        try await worker.store.change {
+            try $0.protections.tell(ofSuspects: suspects, unmatchedMasks: whole.unmatchedMasks, in: topic)
         }
         if let refusal = try await environment.protection.add([(topic.name, settings)])[topic.name] {
             throw ClusterTrouble.unable(environment: environment.name, because: refusal)
