@@ -46,6 +46,7 @@ extension Story {
         let log = site.cluster.logs[index]
         for record in log.records { record.isCompacted = log.records.last { $0.person == record.person } !== record }
         stage.tell("compact the records \(log.records.filter(\.isCompacted).map(\.number))")
+        oracle.compactedRecords.formUnion(log.records.filter(\.isCompacted).map(\.number))
         stage.count(.compacted, log.records.count(where: \.isCompacted))
         changeLogs { site.cluster.logs[index].records.removeAll(where: \.isCompacted) }
     }

@@ -34,6 +34,7 @@ extension Oracle {
     private func missingValue(in cluster: ModelCluster) -> String? {
         let hidden = cluster.schemas.families(under: cluster.masks)
         for record in cluster.records where !expiredRecords.contains(record.number) {
+            if table.rows[record.number] == nil, compactedRecords.contains(record.number) { continue }
             guard let row = table.rows[record.number] else { return "\(record) has no row" }
             guard row.hasKeyHash || hasLostSecret else { return "\(record) has no hash of its key" }
             let values = record.values.filter { !hidden.contains($0.field.family) }.map(\.text)

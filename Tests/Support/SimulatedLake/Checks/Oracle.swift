@@ -31,6 +31,8 @@ final class Oracle {
     var hasLostSecret = false
     private var formerFirstKeptDay = 0
     private(set) var expiredRecords: Set<Int> = []
+    /// An elected replica may have these again, at offsets that the table has passed while they were empty.
+    var compactedRecords: Set<Int> = []
 
     /// By folder, the texts that a confirmed erasure has banned from it.
     var banned: [String: [String]] = [:]
