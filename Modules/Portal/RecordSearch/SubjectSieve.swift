@@ -192,7 +192,8 @@ package struct SubjectSieve: Sendable {
         if case .missingSchema(let tag, let part)? = reading.gap, let missing = schemas.missing(tag, for: part) {
             throw .schema(missing)
         }
-        return (reading.subjects, reading.gap == nil)
+        let isSuspect = reading.lacksColumn && !subjects(among: reader.values(inRowOf: record)).isEmpty
+        return (reading.subjects, reading.gap == nil && !isSuspect)
     }
 
     private func requireSchemas(of record: Record) throws(Need) {

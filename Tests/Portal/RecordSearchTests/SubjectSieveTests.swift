@@ -55,6 +55,15 @@ struct SubjectSieveTests {
         #expect(progress.possible.isEmpty && progress.readCount == 4 && progress.unreadCount == 0)
     }
 
+    @Test("a captured row that lacks the subject's column, and has the name in another, counts as unread")
+    func renamedColumn() {
+        let records = [#""email":"ann""#, #""contact":"ann""#, #""contact":"bob""#].map {
+            record(nil, #"{"before":null,"after":{\#($0)},"source":{"connector":"postgresql"},"op":"c","ts_ms":1}"#)
+        }
+        let progress = sift(batch(records), with: sieve(.field("email")))
+        #expect(progress.hits.map(\.offset.rawValue) == [0] && progress.unreadCount == 1)
+    }
+
     @Test("without such a place, a name in any key, header, field or word is possible, and never a hit")
     func searched() {
         let records = [
