@@ -74,8 +74,7 @@ extension Workers<Draft> {
         let others = seen.readers.subtracting(users).sorted()
         return try withhold(
             topic, for: users,
-            because: "\(name) has the records of a Kafka Connect worker. Change the passwords in the settings of its "
-                + "connectors, because "
+            because: "Change the connectors' passwords: \(name) has the records of a Kafka Connect worker, and "
                 + (others.isEmpty ? "others could read the topic." : "it was read by \(listing(others))."))
     }
 
@@ -188,11 +187,13 @@ extension Workers<Draft> {
 
     /// - Parameter details: For the owner and the platform. The topic's readers are not pointed at the passwords.
     private mutating func tell(of topic: OwnedTopic, _ news: String, details: String? = nil) throws {
-        let full = details.map { "\(news) \($0)" } ?? news
+        let full = details.map { "\($0) \(news)" } ?? news
+        // A later change must not replace the warning, nor the names of those who had access.
+        let key = "protection/storage/\(topic.id)/\(draft.now.rawValue)"
         for audience in [Audience.team(topic.tenant), .platform, .topicUsers] {
             try draft.notices.announce(
                 Notice(
-                    .protectionChanged, key: "protection/storage/\(topic.id)", to: audience, about: topic.name,
+                    .protectionChanged, key: key, to: audience, about: topic.name,
                     text: audience == .topicUsers ? news : full,
                     path: "/topics/\(topic.name)?environment=\(topic.environment)", topic: Notice.Topic(topic)))
         }

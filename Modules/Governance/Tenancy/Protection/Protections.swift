@@ -177,9 +177,9 @@ extension Protections<Draft> {
     public mutating func tell(ofSuspects suspects: [String], unmatchedMasks: [String], in topic: OwnedTopic) throws {
         if !suspects.isEmpty {
             try tellAdmins(
-                of: topic, step: "renamed",
+                of: topic, step: "renamed/\(suspects[0].prefix(100))",
                 "\(topic.name) now also masks \(listing(suspects)), because a masked column may have been renamed. "
-                    + "If that is wrong, remove the mask under Settings.")
+                    + "If that is wrong, request the removal of the mask under Settings.")
         }
         guard !unmatchedMasks.isEmpty else { return }
         try tellAdmins(

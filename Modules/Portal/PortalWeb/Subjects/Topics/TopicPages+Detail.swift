@@ -94,6 +94,9 @@ extension TopicPages {
     private func glimpse(_ view: TopicView, for account: Account) async -> TopicGlimpse {
         let topic = view.topic
         async let schemas = SchemaPages(self).schemaPanel(of: view, for: account)
+        if view.storage != nil {
+            return await TopicGlimpse(schemas: schemas, noRecords: "Only its Kafka Connect workers can read them.")
+        }
         guard view.showsRecords else { return await TopicGlimpse(schemas: schemas) }
         // The leader of an impaired partition may keep the page waiting.
         let isImpaired = (try? service.environment(topic.environment).health.impairment(of: topic.name)) != nil
