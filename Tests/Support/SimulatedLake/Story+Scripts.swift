@@ -2,6 +2,7 @@
 
 import AdminProtocol
 import Primitives
+import Shard
 import SimulatedCluster
 import Tenancy
 
@@ -20,6 +21,8 @@ extension Story {
         case maskWithoutSchema = 20
         /// The brokers need more than a minute for an erasure.
         case slowErasure = 21
+        /// A standby forks from a first commit that then fails.
+        case forkOfFailedCommit = 22
         /// The brokers' disks are rolled back, often by a single commit, while the workers keep running.
         case rollback = 26
         /// All machines reboot, and nobody claims the lake.
@@ -42,6 +45,7 @@ extension Story {
         case .restoreBeforeFork: try await restoreTwice()
         case .maskWithoutSchema: try await maskWithoutSchema(masks)
         case .slowErasure: try await eraseSlowly()
+        case .forkOfFailedCommit: try await forkFailedCommit()
         case .rollback: try await rollBack()
         case .reboot: try await reboot()
         case .maskAfterCompaction:
@@ -91,6 +95,21 @@ extension Story {
             let reason = try site.rows.entry.flatMap { try site.rows.lake.reasonToWithhold($0, inRegion: nil) }
             world.check(reason != nil, "a table is withheld while the brokers erase", "it is served")
         }
+    }
+
+    private func forkFailedCommit() async throws {
+        func objects(_ ending: String) -> [String] { stage.store.objects.keys.filter { $0.hasSuffix(ending) }.sorted() }
+        world.isDisturbed = false
+        produce(in: site)
+        for _ in 0..<5_000 where objects(".metadata.json").isEmpty { await stage.tasks.sleep(.milliseconds(1)) }
+        guard oracle.table.file == nil else { return }
+        let uploads = objects(".parquet")
+        site.end()
+        try replaceCluster(isFailover: true)
+        for _ in 0..<5_000 where site.rows.entry?.head.metadataFile == nil { await stage.tasks.sleep(.milliseconds(1)) }
+        // A worker does this when its commit has failed.
+        for name in uploads { stage.store.send(.delete(name)) { _ in } }
+        produce(in: site)
     }
 
     private func rollBack() async throws {

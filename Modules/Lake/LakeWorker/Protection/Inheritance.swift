@@ -15,6 +15,9 @@ internal import Tenancy
 ///
 /// It copies all rows. `Divergence` then finds those whose records the failover or the restore has lost.
 struct Inheritance {
+    /// The `metadataFile` of a heritage of which the rows know no version, so that none is certain to be committed.
+    static let unknownFile = ""
+
     private static let dayKey = TableLineage.inheritedDayKey
     /// The `versionName` of the table with which the copy began.
     private static let originKey = "myelin.forked-from"
@@ -76,14 +79,14 @@ struct Inheritance {
         throw RoundEnd.unfinished
     }
 
-    /// The newest metadata file in the table's own folder; nil if there is none, or it has only a part of a copy.
-    func fileWithWholeHistory() async throws -> String? {
+    /// Whether the table's own folder has a version, and more in it than a part of a copy.
+    func hasWholeHistory() async throws -> Bool {
         let lake = round.tools.lake
         for file in try await lake.metadataFiles(inFolder: round.head.folder) {
             guard let table = try await lake.wholeTable(at: file.url) else { continue }
-            return table.summary[Self.dayKey, default: ""].isEmpty ? try lake.name(of: file.url) : nil
+            return table.summary[Self.dayKey, default: ""].isEmpty
         }
-        return nil
+        return false
     }
 
     /// A backup can be older than an earlier fork, which has all of the source's rows and has continued since. This
@@ -145,7 +148,24 @@ struct Inheritance {
         }
         if let table = whole.max(by: { extent(of: $0) < extent(of: $1) }) { return table }
         let parent = try await lake.metadata(at: newest.url).log.last?.path
-        return try await lake.table(at: parent ?? known?.url ?? newest.url)
+        if let url = parent ?? known?.url { return try await lake.table(at: url) }
+        if heritage.metadataFile == Self.unknownFile, heritage == round.head.custody.heritage {
+            if newest.version == 1 { try await beginWithoutHistory() }
+            for file in files where file.version == newest.version - 1 {
+                if let table = try await lake.wholeTable(at: file.url) { return table }
+            }
+        }
+        return try await lake.table(at: newest.url)
+    }
+
+    /// The source's first commit has failed after the fork saw it, so there are no rows to continue.
+    private func beginWithoutHistory() async throws {
+        try await round.write { head in
+            head.custody.noteCopied(below: [])
+            head.custody.heritage = nil
+            head.custody[owes: .fork] = true
+        }
+        throw RoundEnd.unfinished
     }
 
     private func positions(of source: IcebergTable) throws -> TablePositions {

@@ -60,7 +60,7 @@ struct TableCustody {
         var head = round.head
         if head.metadataFile == nil || head.custody[owes: .history] {
             // The folder may have gone on without these rows. If not, the next table copies from the same origin.
-            head.metadataFile = try await Inheritance(round).fileWithWholeHistory()
+            head.metadataFile = try await Inheritance(round).hasWholeHistory() ? Inheritance.unknownFile : nil
         } else if let file {
             head.metadataFile = file
         }
