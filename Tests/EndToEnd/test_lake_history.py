@@ -15,7 +15,7 @@ from portal import Portal
 from tenant_clients import Team, answered
 from test_cluster_restore import QUICK, TIERED, Platform
 from test_erasure_verdicts import erase
-from test_lake_protection import BY_KEY, PROMPT, doubts, filled, rows, stored, until_doctor, until_forked, write
+from test_lake_protection import BY_KEY, PROMPT, doubts, filled, findings, rows, stored, until_doctor, until_forked, write
 from waiting import until
 
 
@@ -94,6 +94,50 @@ def test_a_backup_from_before_a_fork_gets_that_forks_rows_and_names_its_folder(t
         until_forked(table, first, 2)
         assert sorted(rows(table, "customer")) == ["ann", "bob"]
         assert f"table:{topic}-{second.name[-36:]}" in doubts(erase(node, topic, "bob"))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("backup", ["folders", "snapshot"])
+def test_tables_that_are_newer_than_the_backup_become_former_tables(tmp_path: Path, backup: str) -> None:
+    lake = PROMPT | {"myelin.lake.url": f"file://{tmp_path}/lake"}
+    settings = stores(tmp_path) if backup == "snapshot" else lake
+    with closing(Portal(**lake)) as stranger:
+        foreign = filled(stranger.node, Team(stranger, "shop"), "ann")[1].folder()
+    with closing(Platform(settings=settings).start()) as lost:
+        lost.account()
+        shop = Team(lost, "shop")
+        topic = shop.topic("sales", settings=BY_KEY)
+        write(lost, topic, "ann", "bob")
+        if backup == "snapshot":
+            lost.myelin("cluster", "snapshot")
+        lost.stop()
+        saved = shutil.copytree(tmp_path / "store" if backup == "snapshot" else lost.data, tmp_path / "backup")
+        lost.start()
+        later = shop.topic("late-sales")
+        write(lost, later, "ann", "bob")
+        tables = [Table(shop.account, name) for name in (topic, later)]
+        for table in tables:
+            table.until(state="current", records=2)
+        folder, later_folder = (table.folder() for table in tables)
+        lost.kill()
+
+    with closing(Platform(settings=settings, data=saved if backup == "folders" else None)) as node:
+        if backup == "snapshot":
+            shutil.rmtree(tmp_path / "store")
+            saved.rename(tmp_path / "store")
+            restore(node, shop)
+        else:
+            node.start()
+        until(lambda: folder.name in str(findings(node)), "the doctor lists the folder")
+        assert f"table:shop.{folder.name}" in doubts(erase(node, topic, "ann"))
+        shutil.rmtree(folder)
+        node.myelin("table", "forget", f"shop.{folder.name}", "--yes")
+
+        node.says(f"has rows of {later}, a topic that does not exist")
+        node.myelin("topic", "create", later)
+        until(lambda: later_folder.name in str(findings(node)), "the doctor lists the later topic's folder")
+        assert foreign.name not in str(findings(node))
+        assert erase(node, topic, "bob")["verdict"]["result"] == "passed"
 
 
 def test_an_erasure_does_not_pass_beside_an_unknown_folder_of_its_table(tmp_path: Path) -> None:

@@ -91,19 +91,27 @@ public struct LakeStore: Sendable {
     }
 
     /// The other folders whose tables have the same environment, namespace and name.
-    ///
-    /// - Complexity: One request for each folder, and one more.
     public func namesakes(ofFolder name: String) async throws -> [String] {
         let own = Self.prefix(of: name)
         // A table's name has no dash, and its uuid has four.
         let stem = own.split(separator: "-", omittingEmptySubsequences: false).dropLast(5).joined(separator: "-") + "-"
+        return try await folders(beginningWith: stem).filter { $0 != own }
+    }
+
+    /// The folders at the depth of a table's.
+    ///
+    /// - Complexity: At most one request for each folder, and one more.
+    public func folders(beginningWith stem: String = "") async throws -> [String] {
         var folders: [String] = []
         var last: String?
-        while let object = try await store.list(stem, after: last).first {
-            let path = object.name.split(separator: "/").prefix(Self.folderDepth).joined(separator: "/")
-            if path != object.name, path + "/" != own { folders.append(path + "/") }
-            // This character follows the slash, so the next page begins after the folder.
-            last = path == object.name ? path : path + "0"
+        while case let page = try await store.list(stem, after: last), !page.isEmpty {
+            for object in page {
+                let parts = object.name.split(separator: "/", omittingEmptySubsequences: false)
+                let path = parts.prefix(Self.folderDepth).joined(separator: "/")
+                if path != object.name, path + "/" != folders.last { folders.append(path + "/") }
+                // This character follows the slash, so the next page begins after the folder.
+                last = path == object.name ? path : path + "0"
+            }
         }
         return folders
     }

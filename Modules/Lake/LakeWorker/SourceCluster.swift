@@ -50,6 +50,21 @@ final class SourceCluster: Sendable {
         return marks
     }
 
+    func existingTopics(_ names: [String]) async throws -> [Admin.TopicDescription] {
+        var topics: [Admin.TopicDescription] = []
+        for first in stride(from: 0, to: names.count, by: Self.topicCountMax) {
+            topics += try await brokers.describeTopics(Array(names[first...].prefix(Self.topicCountMax)))
+        }
+        if let error = topics.compactMap(\.error).first(where: { $0.code != .notFound }) { throw error }
+        return topics.filter { $0.error == nil }
+    }
+
+    /// The names of all tables and links that have present or former copies.
+    func copyNames() async throws -> Set<String> {
+        let status = try await brokers.linkStatus(.with { $0.skipsProgress = true })
+        return Set((status.copies + status.formerCopies.map(\.copy)).map(\.link))
+    }
+
     /// The `outline` of each of these topics.
     func outlines(of topics: [String]) async throws -> [String: Int] {
         guard !topics.isEmpty else { return [:] }

@@ -12,7 +12,7 @@ internal import WireProtocol
 
 /// Keeps its share of the Iceberg tables that the portal's rows ask for.
 ///
-/// Without a table it opens no connection and writes no row. A quiet table has no rounds: the heartbeats ask the
+/// With an empty lake it opens no connection and writes no row. A quiet table has no rounds: the heartbeats ask the
 /// brokers about all quiet topics together, and the worker's lease says up to when those tables are complete.
 /// - SeeAlso: docs/lake/operations.md
 package actor TableWorker {
@@ -64,6 +64,8 @@ package actor TableWorker {
     private var watching, beating: Task<Void, Never>?
     private var refreshAt: Instant
     private var isStopping = false
+    private var surveying: Task<Void, Never>?
+    package private(set) var hasHadTables = false
 
     /// - Parameters:
     ///   - homeEnvironment: Its cluster has the rows.
@@ -80,14 +82,14 @@ package actor TableWorker {
         alertUntil = tools.now
     }
 
-    package var hasHadTables: Bool { !sources.isEmpty }
-
     package func start() { watching = tools.runtime.spawn { await self.keepWatching() } }
 
     /// Gives up the rounds in progress, and leaves the tables to the other workers at once.
     package func stop() async {
         isStopping = true
-        let tasks = [watching, beating].compactMap(\.self) + slots.keys.sorted().compactMap { slots[$0]?.round?.task }
+        let tasks =
+            [watching, beating, surveying].compactMap(\.self)
+            + slots.keys.sorted().compactMap { slots[$0]?.round?.task }
         for task in tasks { task.cancel() }
         for task in tasks { await task.value }
         // The lease runs out by itself if the cluster does not answer.
@@ -132,6 +134,7 @@ package actor TableWorker {
         else {
             return
         }
+        if surveying == nil { surveying = tools.runtime.spawn { await self.keepSurveying() } }
         let live = latest.leases.filter { $0.leaseMilliseconds > 0 && $0.isLive(at: tools.wallClock) }.map(\.id)
         let before = (exchange(&view, with: latest), exchange(&workers, with: Set(live + [tools.id]).sorted()))
         let kinds = [LakeTable.kind, OwnedTopic.kind]
@@ -149,6 +152,7 @@ package actor TableWorker {
                 for id in ids { if let lease = try draft.find(LakeLease.self, id) { draft.delete(lease) } }
             }
         } else if !view.heads.isEmpty, beating == nil {
+            hasHadTables = true
             beating = tools.runtime.spawn { await self.keepBeating() }
         }
         dispatch()
@@ -214,6 +218,12 @@ package actor TableWorker {
             }
         }
         return sources[environment]
+    }
+
+    private func keepSurveying() async {
+        // A standalone node's own lake is in the backup of its data folder.
+        guard tools.settings[.lakeURL] != nil else { return }
+        await LakeSurvey(rows: rows, tools: tools, homeEnvironment: homeEnvironment) { await self.source(of: $0) }.run()
     }
 
     // MARK: Rounds

@@ -5,6 +5,7 @@
 /// - SeeAlso: docs/formats/iceberg.md
 package struct TableLineage: Sendable {
     static let topicKey = "myelin.topic-id"
+    static let topicNameKey = "myelin.topic-name"
     /// Only a fork has it: the last day that is copied, or nothing once all are.
     static let inheritedDayKey = "myelin.inherited-day"
     private static let idsKey = "myelin.lineage"

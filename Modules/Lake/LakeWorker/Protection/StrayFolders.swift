@@ -21,8 +21,7 @@ struct StrayFolders {
         let folders = try await round.tools.lake.namesakes(ofFolder: round.head.folder)
         guard !folders.isEmpty else { return [] }
         // The brokers know a table before its first file and until its last, so they are asked between two looks.
-        let status = try await round.source.brokers.linkStatus(.with { $0.skipsProgress = true })
-        let known = Set((status.copies + status.formerCopies.map(\.copy)).map(\.link))
+        let known = try await round.source.copyNames()
         var names: [String] = []
         for folder in folders where !known.contains(LakeHead.copyName(ofFolder: folder)) {
             if try await mayBeRelated(folder) { names.append(LakeHead.copyName(ofFolder: folder)) }
@@ -46,14 +45,21 @@ extension TableRound {
     /// - Parameter summary: Of this table, or of the one that it continues.
     func lineage(after summary: [String: String]) -> TableLineage {
         var lineage = TableLineage(summary: summary)
-        lineage.ids.insert("\(entry.table.topicID)")
-        // A restore keeps the cluster's id, and after a failover the topic knows its source.
-        if let life = head.custody.owner?.split(separator: "/").last {
-            lineage.ids.insert(String(life.prefix { $0 != "." }))
-        }
-        if let mirror = topic.mirror, mirror.state == .writable, mirror.sourceTopicID != .zero {
-            lineage.ids.insert("\(mirror.sourceTopicID)")
-        }
+        lineage.add(entry.table.topicID, describedAs: topic)
+        if let life = head.custody.owner?.split(separator: "/").last { lineage.add(life: String(life)) }
         return lineage
+    }
+}
+
+extension TableLineage {
+    /// A restore keeps the cluster's id, with which the name of each life begins.
+    mutating func add(life: String) { ids.insert(String(life.prefix { $0 != "." })) }
+
+    /// After a failover the topic knows its source.
+    mutating func add(_ id: TopicID, describedAs topic: Admin.TopicDescription) {
+        ids.insert("\(id)")
+        if let mirror = topic.mirror, mirror.state == .writable, mirror.sourceTopicID != .zero {
+            ids.insert("\(mirror.sourceTopicID)")
+        }
     }
 }

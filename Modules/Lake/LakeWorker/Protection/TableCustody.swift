@@ -111,10 +111,12 @@ extension TableProtection {
 
 extension SourceCluster {
     /// Has the brokers keep a folder as a former copy, which certificates name until an operator has deleted it.
-    func leave(_ head: LakeHead, as name: String) async throws {
+    func leave(_ head: LakeHead, as name: String) async throws { try await leave(name, ofTopic: head.topic) }
+
+    func leave(_ name: String, ofTopic topic: String) async throws {
         // No topic has the id zero, so the copy is one of an earlier topic of this name.
         _ = try await brokers.announceCopies(
-            .init(of: name, [.with { ($0.name, $0.sourceTopic) = (name, head.topic) }]))
+            .init(of: name, [.with { ($0.name, $0.sourceTopic) = (name, topic) }]))
     }
 
     /// Tells the orders that wait for a table, and then the brokers, that none of its files is left.

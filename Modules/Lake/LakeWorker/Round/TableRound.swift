@@ -151,6 +151,7 @@ final class TableRound {
         change.snapshotPolicy = tools.snapshotPolicy
         if head.metadataFile == nil { change.summary.merge(lineage(after: change.summary).summary) { $1 } }
         change.summary[TableLineage.topicKey] = "\(entry.table.topicID)"
+        change.summary[TableLineage.topicNameKey] = head.topic
         let base = try await base(orNewWith: change.schema ?? IcebergSchema(fields: []))
         if let objection = Warrant.objection(to: change, of: base.metadata.schema, under: warrant, head.custody.masking)
         {
