@@ -160,7 +160,7 @@ class Story:
                 elif change < 0.07 and len(record.fields) > 1:
                     record.fields.remove(each)
                 elif change < 0.14 and not last.fields:
-                    last.kind = "long" if last.kind == "string" else "string"
+                    last.kind = self.unrelated_kind(each, last.kind)
                     self.retyped.add(each.number)
                 elif change < 0.24 and self.format != "json" and each.name not in ODD_NAMES[self.format]:
                     each.name, each.aliases = f"renamed{self.next_number()}", [each.name]
@@ -168,6 +168,14 @@ class Story:
             record.fields += [self.field(1) for _ in range((record is after) + (self.chance.random() < 0.3))]
             self.chance.shuffle(record.fields)
         return after
+
+    def unrelated_kind(self, field: Field, kind: str) -> str:
+        """A type that splits the column. A promotion would change the values, and the unit tests have those cases."""
+        kinds = {inner.kind for version in self.versions for record in version.descendants() for each in record.fields
+                 if each.number == field.number for inner in each.type.descendants()}
+        if kind == "string":
+            return "boolean" if kinds & {"float", "double"} else "long"
+        return "boolean" if self.format == "avro" and "bytes" in kinds else "string"
 
     def avro(self, type: Type) -> Any:
         name = f"T{type.number}"

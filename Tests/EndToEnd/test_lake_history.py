@@ -129,9 +129,9 @@ def test_tables_that_are_newer_than_the_backup_become_former_tables(tmp_path: Pa
         else:
             node.start()
         until(lambda: folder.name in str(findings(node)), "the doctor lists the folder")
-        assert f"table:shop.{folder.name}" in doubts(erase(node, topic, "ann"))
+        assert f"table:{shop.name}.{folder.name}" in doubts(erase(node, topic, "ann"))
         shutil.rmtree(folder)
-        node.myelin("table", "forget", f"shop.{folder.name}", "--yes")
+        node.myelin("table", "forget", f"{shop.name}.{folder.name}", "--yes")
 
         node.says(f"has rows of {later}, a topic that does not exist")
         node.myelin("topic", "create", later)

@@ -57,8 +57,9 @@ struct SubjectSieveTests {
 
     @Test("a captured row that lacks the subject's column, and has the name in another, counts as unread")
     func renamedColumn() {
+        let source = #"{"version":"3","connector":"postgresql","name":"shop","table":"t"}"#
         let records = [#""email":"ann""#, #""contact":"ann""#, #""contact":"bob""#].map {
-            record(nil, #"{"before":null,"after":{\#($0)},"source":{"connector":"postgresql"},"op":"c","ts_ms":1}"#)
+            record(nil, #"{"before":null,"after":{\#($0)},"source":\#(source),"op":"c","ts_ms":1}"#)
         }
         let progress = sift(batch(records), with: sieve(.field("email")))
         #expect(progress.hits.map(\.offset.rawValue) == [0] && progress.unreadCount == 1)
