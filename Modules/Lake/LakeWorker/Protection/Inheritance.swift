@@ -178,7 +178,9 @@ struct Inheritance {
     /// The rows that the former cluster's workers have added since the copy began.
     private func rows(of source: IcebergTable, after copied: TablePositions) async throws -> [RowRange] {
         let present = try positions(of: source)
-        guard present.generation == copied.generation, present.distance(to: copied.offsets) == 0 else {
+        guard present.generation == copied.generation, present.distance(to: copied.offsets) == 0,
+            try await hasSameColumnIDs(as: source)
+        else {
             // The source does not continue the version with which the copy began, so the copy begins anew.
             try await round.write { $0.custody[owes: .fork] = true }
             throw RoundEnd.unfinished
@@ -188,6 +190,13 @@ struct Inheritance {
             guard end < present[index].offset else { return nil }
             return RowRange(partition: index, offsets: end.rawValue...Int64.max, generation: copied.generation)
         }
+    }
+
+    /// The copy may have begun with a commit that has failed, and the next attempt may number its columns differently.
+    private func hasSameColumnIDs(as source: IcebergTable) async throws -> Bool {
+        let names = Dictionary(source.metadata.schema.allFields.map { ($0.id, $0.name) }) { $1 }
+        let own = try await round.table()?.metadata.schema.allFields ?? []
+        return own.allSatisfy { names[$0.id, default: $0.name] == $0.name }
     }
 
     /// Commits an empty table with the source's columns, masks and offsets.
