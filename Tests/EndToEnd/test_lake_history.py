@@ -133,9 +133,11 @@ def test_tables_that_are_newer_than_the_backup_become_former_tables(tmp_path: Pa
         shutil.rmtree(folder)
         node.myelin("table", "forget", f"{shop.name}.{folder.name}", "--yes")
 
-        node.says(f"has rows of {later}, a topic that does not exist")
-        node.myelin("topic", "create", later)
-        until(lambda: later_folder.name in str(findings(node)), "the doctor lists the later topic's folder")
+        # The snapshot is restored under a new cluster id, so nothing tells this folder from the stranger's.
+        if backup == "folders":
+            node.says(f"has rows of {later}, a topic that does not exist")
+            node.myelin("topic", "create", later)
+            until(lambda: later_folder.name in str(findings(node)), "the doctor lists the later topic's folder")
         assert foreign.name not in str(findings(node))
         assert erase(node, topic, "bob")["verdict"]["result"] == "passed"
 

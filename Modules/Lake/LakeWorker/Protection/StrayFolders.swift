@@ -52,7 +52,7 @@ extension TableRound {
 }
 
 extension TableLineage {
-    /// A restore keeps the cluster's id, with which the name of each life begins.
+    /// A restore may keep the cluster's id, with which the name of each life begins.
     mutating func add(life: String) { ids.insert(String(life.prefix { $0 != "." })) }
 
     /// After a failover the topic knows its source.
