@@ -112,3 +112,17 @@ def test_a_renaming_is_found_between_the_oldest_and_the_newest_records(portal: P
     assert producer.flush() == 0
     assert team.account.call("PATCH", f"topics/{team.topic}", {"maskedFields": ["email"]}).ok
     until(lambda: "contact" in team.account.get(f"topics/{team.topic}").json()["maskedFields"], "the mask on the new name")
+
+
+@pytest.mark.long
+def test_a_mask_after_a_renaming_reaches_the_former_name(portal: Portal) -> None:
+    team = Team(portal)
+    key, value, _ = captured.Capture.load("json").records[0]
+    producer = Producer(team.key["clientConfig"])
+    for name in (b'"email"', b'"contact"'):
+        producer.produce(team.topic, value.replace(b'"email"', name), key, partition=0)
+    assert producer.flush() == 0
+    assert team.account.call("PATCH", f"topics/{team.topic}", {"maskedFields": ["name"]}).ok
+    until(lambda: "-email" in portal.node.myelin("topic", "describe", team.topic).stdout, "both names are listed")
+    assert team.account.call("PATCH", f"topics/{team.topic}", {"maskedFields": ["name", "contact"]}).ok
+    until(lambda: "email" in team.account.get(f"topics/{team.topic}").json()["maskedFields"], "the mask on the former name")

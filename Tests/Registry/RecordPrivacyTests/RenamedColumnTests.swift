@@ -57,14 +57,25 @@ struct RenamedColumnTests {
     func chain(mask: String) {
         let found = review(["id a", "id b", "id c", "id c plan"].map { event($0) }, mask)
         #expect((found.suspects + [mask]).sorted() == ["a", "b", "c"])
-        #expect(found.known.description == "(key):id,t:-a -b c id plan")
+        #expect(found.known.description == "(key):id,(masked):a b c,t:-a -b c id plan")
     }
 
     @Test("the list stands in for expired records, and a removed mask stays removed")
     func expired() {
         #expect(review([event("id contact")], "email", known: "t:id email").suspects == ["contact"])
         #expect(review([event("id plan")], "email", known: "t:id -email").suspects == [])
-        #expect(review([event("id email"), event("id plan")], "email", known: "t:id -email plan").suspects == [])
+        let reviewed = "(masked):email plan,t:id -email plan"
+        #expect(review([event("id email"), event("id plan")], "email", known: reviewed).suspects == [])
+    }
+
+    @Test("a mask that comes after a renaming gets the listed names too, but only once", arguments: ["a", "b", "c"])
+    func laterMask(mask: String) {
+        let records = ["card a", "card b", "card c", "card c plan"].map { event($0) }
+        let before = review(records, "card").known.description
+        let found = review(records, "card,\(mask)", known: before)
+        #expect((found.suspects + [mask]).sorted() == ["a", "b", "c"])
+        #expect(review(records, "card,\(mask)", known: found.known.description).suspects == [])
+        #expect(review(records, "card,plan", known: before).suspects == [])
     }
 
     @Test("other tables, partial deletions and masks ahead of their columns are no renamings")
@@ -72,7 +83,7 @@ struct RenamedColumnTests {
         let found = review(
             [event("id email"), event("id email plan"), event("id", op: "d"), event("id sum", of: "u")], "email, phone")
         #expect(found.suspects == [] && found.unmatchedMasks == ["phone"])
-        #expect(found.known.description == "(key):id,t:email id plan,u:id sum")
+        #expect(found.known.description == "(key):id,(masked):email,t:email id plan,u:id sum")
     }
 
     @Test("a row without the subject's column may name the person in any other")

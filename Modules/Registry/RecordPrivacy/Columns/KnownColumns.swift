@@ -8,6 +8,8 @@ package struct KnownColumns: Equatable, Sendable, CustomStringConvertible {
     static let wildcard = "*"
     /// Stands in place of a table for the columns of all keys, because a tombstone does not name its table.
     static let keys = "(key)"
+    /// Stands in place of a table for the masked columns whose other names are not among the listed ones.
+    static let followed = "(masked)"
 
     /// By table and column, whether the table still has the column.
     var tables: [String: [String: Bool]] = [:]
@@ -32,6 +34,9 @@ package struct KnownColumns: Equatable, Sendable, CustomStringConvertible {
     static func spelling(_ name: String) -> String {
         name.isEmpty ? "_" : String(name.map { $0.isLetter || $0.isNumber || $0 == "." ? $0 : "_" })
     }
+
+    /// Of the columns of all tables.
+    var names: Set<String> { Set(tables.values.flatMap(\.keys)) }
 
     func columns(of table: String) -> [String: Bool] {
         (tables[table] ?? [:]).merging(tables[Self.wildcard] ?? [:]) { own, _ in own }
