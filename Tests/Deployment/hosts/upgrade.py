@@ -33,6 +33,8 @@ def from_the_release(operator: Operator, tenant: Tenant) -> None:
         # The new tool must also accept the release's folder.
         operator.follow("deploy.md", "Changing the cluster")
         operator.follow("upgrade.md", "May a node stop?")
+    # A step of the release notes: these brokers restart so quickly that they can pass for clones.
+    operator.run("myelin tier claim --only lake --yes")
     operator.run("myelin tier flush shop.orders")
     tenant.check_all()
 
