@@ -50,11 +50,16 @@ final class SourceCluster: Sendable {
         return marks
     }
 
-    func existingTopics(_ names: [String]) async throws -> [Admin.TopicDescription] {
+    private func describe(_ names: [String]) async throws -> [Admin.TopicDescription] {
         var topics: [Admin.TopicDescription] = []
         for first in stride(from: 0, to: names.count, by: Self.topicCountMax) {
             topics += try await brokers.describeTopics(Array(names[first...].prefix(Self.topicCountMax)))
         }
+        return topics
+    }
+
+    func existingTopics(_ names: [String]) async throws -> [Admin.TopicDescription] {
+        let topics = try await describe(names)
         if let error = topics.compactMap(\.error).first(where: { $0.code != .notFound }) { throw error }
         return topics.filter { $0.error == nil }
     }
@@ -70,10 +75,8 @@ final class SourceCluster: Sendable {
         guard !topics.isEmpty else { return [:] }
         let position = try await brokers.registry.latest().position
         var outlines: [String: Int] = [:]
-        for first in stride(from: 0, to: topics.count, by: Self.topicCountMax) {
-            for topic in try await brokers.describeTopics(Array(topics[first...].prefix(Self.topicCountMax))) {
-                outlines[topic.name] = Self.outline(of: topic, registryPosition: position)
-            }
+        for topic in try await describe(topics) {
+            outlines[topic.name] = Self.outline(of: topic, registryPosition: position)
         }
         return outlines
     }

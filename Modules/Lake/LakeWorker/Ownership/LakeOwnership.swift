@@ -50,9 +50,7 @@ actor LakeOwnership {
     }
 
     private func survey(_ home: SourceCluster) async throws {
-        let topic = try await home.brokers.describeTopics([InternalTopic.portal.name]).first
-        if let error = topic?.error, error.code != .notFound { throw error }
-        let mirror = topic?.mirror
+        let mirror = try await home.existingTopics([InternalTopic.portal.name]).first?.mirror
         tools.hasLinkedRows.withLock { $0 = mirror != nil }
         // A standby deletes only former folders, which no table needs.
         guard mirror.map({ $0.state == .writable }) ?? true else { return goWithoutLease(as: .idle) }
