@@ -188,7 +188,7 @@ extension Workers<Draft> {
     /// - Parameter details: For the owner and the platform. The topic's readers are not pointed at the passwords.
     private mutating func tell(of topic: OwnedTopic, _ news: String, details: String? = nil) throws {
         let full = details.map { "\($0) \(news)" } ?? news
-        // A later change must not replace the warning, nor the names of those who had access.
+        // The portal keeps one notice for a key, and the team still needs the earlier warning and list of readers.
         let key = "protection/storage/\(topic.id)/\(draft.now.rawValue)"
         for audience in [Audience.team(topic.tenant), .platform, .topicUsers] {
             try draft.notices.announce(
