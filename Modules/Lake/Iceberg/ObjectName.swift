@@ -32,6 +32,11 @@ public enum ObjectName {
         return Int(path[dash...].dropFirst(2).prefix { $0 != "." })
     }
 
+    /// A path that sorts after all objects of this one's version in its folder, and before those of later versions.
+    public static func endOfVersion(of path: String) -> String {
+        "\(path.dropLast(of(path).count))\(of(path).prefix { $0 != "-" })."
+    }
+
     /// Nil for an object of another program.
     public static func version(of path: String) -> Int? {
         let head = of(path).prefix { $0 != "-" }

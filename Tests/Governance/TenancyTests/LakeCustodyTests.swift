@@ -126,6 +126,7 @@ struct LakeCustodyTests {
         #expect(try kinds(world, atSeconds: 361) == [.stopped, .gap])
         try change {
             $0.outsideTrouble = "The outside catalog has an earlier version."
+            $0.awaitsClaim = true
             $0.upkeepTrouble = LakeHead.claimTrouble
         }
         #expect(try kinds(world, atSeconds: 361) == [.stopped, .gap, .troubled, .unclaimed])

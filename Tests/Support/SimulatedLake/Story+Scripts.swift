@@ -27,6 +27,14 @@ extension Story {
         case rollback = 26
         /// All machines reboot, and nobody claims the lake.
         case reboot = 27
+        /// A rollback takes one commit of an earlier release, and other records may get its offsets.
+        case rollbackOfReleasedCommit = 31
+        /// A worker of an earlier release is killed before it has written the head.
+        case crashOfReleasedWorker = 32
+        /// All machines resume from a copy of their memory, after the original has committed.
+        case memoryClone = 33
+        /// A backup has a shorter retention than the table has had since.
+        case restoreOfShorterRetention = 34
     }
 
     func follow(_ script: Script) async throws {
@@ -48,6 +56,10 @@ extension Story {
         case .forkOfFailedCommit: try await forkFailedCommit()
         case .rollback: try await rollBack()
         case .reboot: try await reboot()
+        case .rollbackOfReleasedCommit: try await findReleasedCommit(isRolledBack: true)
+        case .crashOfReleasedWorker: try await findReleasedCommit(isRolledBack: false)
+        case .memoryClone: try await resumeFromMemory()
+        case .restoreOfShorterRetention: try await restoreShorterRetention()
         case .maskAfterCompaction:
             site.cluster.isCompacted = true
             try await fillTable()
@@ -142,7 +154,7 @@ extension Story {
         produce(in: site)
     }
 
-    private func expect(_ rule: String, _ holds: () -> Bool) async {
+    func expect(_ rule: String, _ holds: () -> Bool) async {
         for _ in 0..<30 where !holds() { await stage.tasks.sleep(.seconds(1)) }
         world.check(holds(), rule, "not within 30 s")
     }

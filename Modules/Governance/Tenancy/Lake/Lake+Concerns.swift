@@ -18,8 +18,6 @@ extension LakeHead {
     public static let claimTrouble =
         "Erasures, new masks and retention wait, because all brokers have restarted on machines that may be clones. "
         + "If this cluster is the original, run 'myelin tier claim --only lake'."
-
-    public var awaitsClaim: Bool { upkeepTrouble == Self.claimTrouble }
 }
 
 extension Lake {
@@ -49,11 +47,11 @@ extension Lake {
             add(.behind, "it is \(age / 60_000) minutes behind its topic")
         }
         add(
-            entry.openLoss != nil ? .undecided : head.awaitsClaim ? .unclaimed : .withheld,
+            entry.openLoss != nil ? .undecided : head.awaitsClaim == true ? .unclaimed : .withheld,
             try reasonToWithhold(entry, inRegion: region).map { "it is withheld: \($0)" })
         add(.gap, head.gaps.last.map { "it lacks offsets \($0.from) to \($0.to - 1) of partition \($0.partition)" })
         add(.troubled, head.outsideTrouble)
-        add(head.awaitsClaim ? .unclaimed : .troubled, head.upkeepTrouble)
+        add(head.awaitsClaim == true ? .unclaimed : .troubled, head.upkeepTrouble)
         add(.troubled, head.hasUnmappedSchema == true ? "a schema has no columns, so its records are errors" : nil)
         if head.custody.awaitsUploads == true {
             add(

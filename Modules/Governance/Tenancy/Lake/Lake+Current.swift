@@ -126,7 +126,7 @@ extension Lake<Draft> {
         if table != present { put(table) }
     }
 
-    private mutating func reserveCurrentName(of table: LakeTable) throws {
+    mutating func reserveCurrentName(of table: LakeTable) throws {
         let name = table.name + LakeCurrent.nameSuffix
         guard name == LakeName.identifier(name) else {
             throw TenancyRefusal.invalid(

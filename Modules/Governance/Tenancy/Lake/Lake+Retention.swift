@@ -57,5 +57,6 @@ extension Lake<Draft> {
             if table.retentionDays != nil { try store(head) }
         }
         table.retentionDays = days == 0 ? nil : days
+        table.retentionSetAt = max(now, table.retentionSetAt?.advanced(byMilliseconds: 1) ?? now)
     }
 }

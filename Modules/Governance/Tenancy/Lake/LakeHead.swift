@@ -80,6 +80,8 @@ public struct LakeHead: Row, Hashable {
     public var undatedCount: Int?
     /// Why files cannot be merged or deleted, as sentences that every account may read.
     public var upkeepTrouble: String?
+    /// Set while deletions pause until an operator claims the lake.
+    public var awaitsClaim: Bool?
     /// Set while its topic has no new record: the `LakeLease.run` whose `checkedAt` holds for it.
     public var quietRun: Int64?
     /// The metadata file that the company's own catalog has, and why it lacks a later one.

@@ -31,6 +31,8 @@ public struct LakeTable: Row, Hashable {
     public var current: Bool?
     /// Nil keeps rows forever.
     public var retentionDays: Int?
+    /// When `retentionDays` last changed. It rises with each change, whatever the clocks say.
+    public var retentionSetAt: Timestamp?
 
     /// That of the `OwnedTopic`.
     public var id: String { OwnedTopic.id(environment, topic) }

@@ -21,6 +21,8 @@ package enum TableStep: CaseIterable, Sendable {
     case erase
     case remask
     case purge
+    /// Compares the retention with the one in the table's snapshot. It also runs while deletions pause.
+    case recordRetention
     case read
     /// Reads rows again whose mask has ended.
     case refill
@@ -64,6 +66,8 @@ package struct TablePlanner: Sendable {
     package var mayDelete = true
     /// Whether the rows have yet to be checked with today's masker.
     package var hasEarlierMasker = false
+    /// Whether the table's snapshot may have another retention than its settings.
+    package var hasUnrecordedRetention = false
     /// Whether the count of what new masks would take is under way.
     package var isSurveying = false
     /// Whether the table has every record, so that a heartbeat wakes it for the next one.
@@ -100,6 +104,7 @@ package struct TablePlanner: Sendable {
         case .purgeLateUploads: custody.awaitsUploads == true
         case .followLog: hasFiles
         case .remask: custody.lacksMasks || custody.masking.change != nil || hasEarlierMasker
+        case .recordRetention: hasFiles && hasUnrecordedRetention
         case .refill: isRefilling
         case .purge: custody[owes: .sweep]
         // A merge that is due goes between two slices of a table that never rests, but not of a backfill.

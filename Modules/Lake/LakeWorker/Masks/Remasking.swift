@@ -101,7 +101,9 @@ struct Remasking {
             head.custody.masking.change?.isAccepted = isCovered && accepted != nil
         }
         // Only a commit shuts out the earlier releases.
-        if !isCovered, table.summary[TableChange.layoutKey] == nil { try await round.commit(TableChange(), head: show) }
+        if !isCovered, table.summary[TableChange.layoutKey] == nil {
+            try await round.commit(TableChange(summary: [TableChange.layoutKey: "2"]), head: show)
+        }
         try await round.write(head: show)
         return isCovered
     }

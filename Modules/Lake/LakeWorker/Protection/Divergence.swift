@@ -237,14 +237,14 @@ struct Divergence {
 }
 
 extension RecordMark {
-    fileprivate init(_ record: Record, in epoch: LeaderEpoch) {
+    init(_ record: Record, in epoch: LeaderEpoch) {
         self.init(offset: record.offset, time: record.timestamp)
         self.epoch = epoch
         keyDigest = (record.key?.array).hashValue
         valueDigest = (record.value?.array).hashValue
     }
 
-    fileprivate init(_ row: StoredRow, isMasked: Bool) {
+    init(_ row: StoredRow, isMasked: Bool) {
         // A timestamp that no table can hold is an error, and is stored as 0.
         self.init(offset: row.offset, time: row.hasError && row.timestamp.rawValue == 0 ? nil : row.timestamp)
         generation = row.generation

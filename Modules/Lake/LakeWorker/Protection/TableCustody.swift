@@ -26,7 +26,7 @@ struct TableCustody {
             let version = head.metadataFile.flatMap(ObjectName.version) ?? 0
             let exists =
                 head.metadataFile.map { file in files.contains { $0.url == round.tools.lake.url(of: file) } } ?? true
-            let lacksCommit = try await round.rows.lackCommit(among: files, after: head, in: round.tools.lake)
+            let lacksCommit = try await FolderCheck(round).findsLostCommit(among: files)
             // The rows have also lost any file of a table without an owner, since a worker sets that first.
             if let newest = files.first,
                 lacksCommit || !exists && newest.version >= version
@@ -90,8 +90,9 @@ extension TableProtection {
                 clusterID.map { owner == tools.owner(ofTopicsIn: $0) } ?? owner.hasPrefix(tools.owner(ofTopicsIn: ""))
             var (isGone, refusal) = (false, Remains?.none)
             if isOwn, !custody[owes: .fork],
-                try await !rows.lackCommit(
+                try await rows.laterVersions(
                     among: tools.lake.metadataFiles(inFolder: head.folder), after: head, in: tools.lake)
+                    == .accountedFor
             {
                 isEarly = try await rows.expectUploads(to: head.id, tools)
                 refusal = try await Remains.after { try await tools.lake.deleteFolder(head.folder) }

@@ -97,6 +97,7 @@ extension TableRound {
             while case let page = try await tools.lake.store.list(head.folder, after: names.last), !page.isEmpty {
                 names += page.map(\.name)
             }
+            try await FolderCheck(self).require()
             // After this write, no successor can commit a file of the list.
             try await write { $0.purgeCount += 1 }
             let remains = try await Remains.after {

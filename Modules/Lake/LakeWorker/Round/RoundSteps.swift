@@ -48,6 +48,7 @@ struct RoundSteps {
         facts.hasFiles = round.head.metadataFile != nil
         facts.hasEarlierMasker = round.head.custody.hasEarlierMasker
         facts.isSurveying = memory.survey.isUnfinished && round.head.custody.masking.change != nil
+        facts.hasUnrecordedRetention = RetentionRecord(round).isDue
         facts.mayDelete = round.tools.store.mayDelete
         facts.isQuiet = memory.quiet != nil
         facts.hasCommitted = hasCommitted
@@ -84,6 +85,7 @@ struct RoundSteps {
         case .purge:
             try await round.purge()
             throw RoundEnd.unfinished
+        case .recordRetention: try await RetentionRecord(round).run()
         case .read: try await read()
         case .refill: try await hidingColumns(Refill(round, masks: protection.masks).run)
         case .keepState: try await CurrentState(round).run()

@@ -55,7 +55,9 @@ final class TableRound {
     /// Leaves nothing behind that no commit has taken: it may hold records that an erasure is waiting for.
     func close() async {
         // A sweep deletes what stays here.
-        for file in uploads { try? await tools.lake.store.delete(tools.lake.name(of: file.path)) }
+        if !uploads.isEmpty, (try? await FolderCheck(self).mayHaveTwin()) == false {
+            for file in uploads { try? await tools.lake.store.delete(tools.lake.name(of: file.path)) }
+        }
         guard enteredAt != nil else { return }
         // If this fails, the next heartbeat ends the entry.
         try? await rows.change { [head, tools] in try $0.changeUploads(to: head.id, tools) { $0.leave(tools.id) } }
@@ -112,6 +114,8 @@ final class TableRound {
         let known = enteredAt.take()
         let entry = known.flatMap { now - $0 < LakeUploads.permit / 2 ? $0 : nil } ?? now
         if entry != known {
+            // After the new count, the commit of another installation would pass for a failed one of this.
+            try await FolderCheck(self).require()
             attempt = try await rows.change { [head, tools] draft in
                 guard try draft.find(LakeHead.self, head.id)?.version == head.version else { throw RoundEnd.overtaken }
                 try draft.changeUploads(to: head.id, tools) {
@@ -139,7 +143,7 @@ final class TableRound {
     ///   - change: The first one of a table has its schema.
     ///   - warrant: Needed by a change that removes files or columns.
     ///   - positions: Nil to keep the table's.
-    ///   - edit: Changes the head in the same write. It is called twice, and must change nothing else.
+    ///   - edit: Changes the head in the same write.
     /// - Throws: `RoundEnd.overtaken` if another commit came first.
     func commit(
         _ change: TableChange, warrant: Warrant? = nil, positions: TablePositions? = nil, readByteCount: Int = 0,
@@ -149,7 +153,12 @@ final class TableRound {
         let positions = if let positions { positions } else { try await self.positions() }
         change.summary.merge(positions.summary) { $1 }
         change.snapshotPolicy = tools.snapshotPolicy
-        if head.metadataFile == nil { change.summary.merge(lineage(after: change.summary).summary) { $1 } }
+        if head.metadataFile == nil {
+            change.summary.merge(lineage(after: change.summary).summary) { $1 }
+            // A fork keeps the record of its source, which may be the later one.
+            let key = RetentionRecord.summaryKey
+            change.summary[key] = change.summary[key] ?? RetentionSetting(of: entry.table)?.text
+        }
         change.summary[TableLineage.topicKey] = "\(entry.table.topicID)"
         change.summary[TableLineage.topicNameKey] = head.topic
         let base = try await base(orNewWith: change.schema ?? IcebergSchema(fields: []))
@@ -158,8 +167,6 @@ final class TableRound {
             let reason = "The lake worker has refused a commit that would lose data. Its log says why."
             throw TablePause(cause: "worker", reason: reason, details: objection)
         }
-        var edited = head
-        edit(&edited)
         // Each line says what a worker of an earlier release would do wrong. Later versions keep the layout.
         let hazards = [
             // It would not apply a mask that begins with `payload.` to these rows.
@@ -173,7 +180,7 @@ final class TableRound {
             // It would confirm an erasure while earlier snapshots still have expired rows.
             warrant == .retention,
             // It would delete the masked values without asking.
-            edited.maskLoss != nil,
+            head.maskLoss != nil,
         ]
         if hazards.contains(true) { change.summary[TableChange.layoutKey] = "2" }
         let table = try await uploading { lake in
@@ -241,6 +248,7 @@ final class TableRound {
         guard let table = try await table() else { return }
         let delay = Int64(tools.settings[.lakeDeleteDelayMilliseconds])
         let since: Timestamp? = now || delay == 0 ? nil : wallClock.advanced(byMilliseconds: -delay)
+        try await FolderCheck(self).require()
         if now { try await purgeState() }
         let count = try await tools.lake.sweep(table, unusedSince: since)
         tools.count(count, in: MetricCatalogue.lakeDeletedFiles)

@@ -12,6 +12,8 @@ internal import Tenancy
 struct UpkeepMemory {
     var sweeps: SweepTimer
     var expiry = ExpiryMemory()
+    /// What the table's snapshot is known to have.
+    var recordedRetention: RetentionSetting?
     /// When to look for small files; nil while there are none.
     var mergeAt: Instant?
     /// Whether the last round has committed, and left a merge to this one.
@@ -37,7 +39,7 @@ struct Upkeep {
 
     init(_ round: TableRound) {
         self.round = round
-        trouble = round.head.awaitsClaim ? nil : round.head.upkeepTrouble
+        trouble = round.head.awaitsClaim == true ? nil : round.head.upkeepTrouble
     }
 
     private var memory: TableMemory { round.memory }
@@ -81,7 +83,8 @@ struct Upkeep {
                 head.outsideFile = memory.upkeep.published.file ?? head.outsideFile
             }
             head.outsideTrouble = outsideTrouble
-            head.upkeepTrouble = round.tools.store.mayDelete ? trouble : LakeHead.claimTrouble
+            head.awaitsClaim = round.tools.store.mayDelete ? nil : true
+            head.upkeepTrouble = head.awaitsClaim == nil ? trouble : LakeHead.claimTrouble
         }
     }
 

@@ -123,6 +123,7 @@ extension TableRound {
 
     /// Deletes at once every file of the state that the head does not reach.
     func purgeState() async throws {
+        try await FolderCheck(self).require()
         do {
             if let tables = try await stateTables() {
                 for table in [tables.served, tables.basis] { try await tools.lake.sweep(state: table, isErasing: true) }

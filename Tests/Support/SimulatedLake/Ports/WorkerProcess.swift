@@ -24,6 +24,9 @@ final class WorkerProcess: WorkerRuntime, @unchecked Sendable {
     var describedAt: Timestamp
     /// The rows that it reads, and until when they lack the changes of others.
     var view: (rows: MemoryRows, staleUntil: Nanoseconds)
+    private var suspendedAt: Instant?
+    /// The time that its monotonic clock has missed.
+    private var clockLag: Nanoseconds = 0
 
     init(_ number: Int, of site: Installation) {
         self.number = number
@@ -70,6 +73,15 @@ final class WorkerProcess: WorkerRuntime, @unchecked Sendable {
         }
     }
 
+    /// Stops the process together with its monotonic clock, as a copy of its machine's memory does.
+    func suspend() { suspendedAt = now }
+
+    func resume() {
+        guard let start = suspendedAt.take() else { return }
+        let span = now.nanoseconds - start.nanoseconds
+        clockLag += span
+    }
+
     private func strike(_ fault: Fault) {
         guard isAlive, world.has(fault) else { return }
         let span = Nanoseconds.milliseconds(world.streams.process.pick([100, 2_000, 9_000]))
@@ -102,12 +114,12 @@ final class WorkerProcess: WorkerRuntime, @unchecked Sendable {
     private func wait(_ span: Nanoseconds) async {
         await withUnsafeContinuation { (done: UnsafeContinuation<Void, Never>) in process.after(span) { done.resume() }
         }
-        if stage.isFrozen { await wait(.seconds(1)) }
+        if stage.isFrozen || suspendedAt != nil { await wait(.seconds(1)) }
     }
 
     // MARK: WorkerRuntime
 
-    var now: Instant { Instant(nanoseconds: process.now.nanoseconds + stage.skipped) }
+    var now: Instant { Instant(nanoseconds: process.now.nanoseconds + stage.skipped - clockLag) }
     var wallClock: Timestamp { stage.now }
     var expiryTime: Timestamp { stage.now }
     var isClockInDoubt: Bool { false }

@@ -64,7 +64,8 @@ extension LakeService {
         (view.state, view.reason) = (.init(rawValue: standing.state.rawValue) ?? .stopped, standing.reason)
         if let reason = try rows.lake.reasonToWithhold(entry, inRegion: access?.region, isForReader: isReader) {
             // A worker that is stopped, or waits for a claim, cannot end what withholds the table.
-            let cause = standing.state == .stopped ? standing.reason : head.awaitsClaim ? head.upkeepTrouble : nil
+            let cause =
+                standing.state == .stopped ? standing.reason : head.awaitsClaim == true ? head.upkeepTrouble : nil
             (view.state, view.reason) = (.withheld, reason.asSentence + (cause.map { " \($0)" } ?? ""))
         }
         (view.completeUntil, view.lagRecords) = (entry.completeUntil.map(Moment.init), head.lagRecords)
