@@ -56,6 +56,8 @@ extension Story {
         changeLogs { site = clone }
         produce(in: site)
         for worker in clone.workers { worker.resume() }
+        await expect("a clone of the memory stops") { site.rows.entry?.head.cause == "rival" }
+        await stage.tasks.sleep(.seconds(2))
         claim()
         await expect("a clone of the memory forks") { site.rows.entry?.head.id != id }
         oracle.beginMove(from: site)

@@ -87,8 +87,14 @@ actor LakeLeaseDriver {
     }
 
     private var isShutOutByStamp: Bool { released.isForeign || released.text != nil && origin == .copied }
-    private var isOwner: Bool { !isShutOutByStamp && lease.access.standing(at: tools.now) == .owner }
-    private var isReader: Bool { isShutOutByStamp || lease.access.standing(at: tools.now) == .reader }
+    private var isShutOut: Bool { isShutOutByStamp || hasOtherHolder }
+    private var isOwner: Bool { !isShutOut && lease.access.standing(at: tools.now) == .owner }
+    private var isReader: Bool { isShutOut || lease.access.standing(at: tools.now) == .reader }
+
+    /// The lease may take such a record for a late write. But it is also what a copy of a machine's memory finds.
+    private var hasOtherHolder: Bool {
+        lease.access.sighting?.record.map { $0.isHeld && !row.knownTokens.contains($0.token) } ?? false
+    }
 
     private func publish() -> LakeOwnership.Standing {
         let grace = Int64(tools.settings[.lakeTakeoverGraceMilliseconds])
@@ -134,7 +140,14 @@ actor LakeLeaseDriver {
         lease.step(.ticked, given: facts(isKeeper: isKeeper), at: tools.now, into: &effects)
         // A slow store has another read due after each one. The lease asks again for what is dropped here.
         for _ in 0..<Self.effectCountMax where !effects.isEmpty {
-            let event = try await perform(effects.removeFirst())
+            let effect = effects.removeFirst()
+            if case .write(let record) = effect, record.isHeld {
+                // A blind renewal would destroy the evidence that another installation has the lake.
+                let look = try await perform(.read)
+                lease.step(look, given: facts(isKeeper: isKeeper), at: tools.now, into: &effects)
+                guard !hasOtherHolder else { continue }
+            }
+            let event = try await perform(effect)
             lease.step(event, given: facts(isKeeper: isKeeper), at: tools.now, into: &effects)
         }
     }
