@@ -127,7 +127,7 @@ struct LakeCustodyTests {
         try change {
             $0.outsideTrouble = "The outside catalog has an earlier version."
             $0.awaitsClaim = true
-            $0.upkeepTrouble = LakeHead.claimTrouble
+            $0.upkeepTrouble = "A worker of another release has other words for it."
         }
         #expect(try kinds(world, atSeconds: 361) == [.stopped, .gap, .troubled, .unclaimed])
     }

@@ -190,6 +190,42 @@ struct LakeTests {
         #expect(try entry.table.retentionDays == nil && entry.head.version > version)
     }
 
+    @Test(
+        "a table takes from the lake only a later retention that keeps more rows",
+        arguments: [(30, 1, 30), (0, 1, 0), (3, 1, 7), (30, -1, 7)])
+    mutating func recordedRetention(days: Int, laterBy milliseconds: Int, result: Int) throws {
+        let time = try setWeekOfRetention().rawValue
+        try recover("\(days) 0 \(time + Int64(milliseconds))")
+        #expect(try entry.table.retentionDays ?? 0 == result && entry.table.current == nil)
+        #expect(try entry.table.retentionSetAt?.rawValue == time + Int64(max(0, milliseconds)))
+    }
+
+    @Test("a current state that has kept rows from expiring returns, unless it was switched off since")
+    mutating func recordedState() throws {
+        let text = "7 1 \(try setWeekOfRetention().rawValue)"
+        try recover(text)
+        #expect(try entry.table.current == true && RetentionSetting(of: entry.table)?.text == text)
+        for options in [LakeOptions(current: false, retentionDays: 0), LakeOptions(retentionDays: 7)] {
+            try portal.act(as: .admin) { try $0.lake.set(options, of: "pay.orders", in: "production", by: $1) }
+        }
+        try recover(text)
+        #expect(try entry.table.current == nil)
+    }
+
+    private mutating func setWeekOfRetention() throws -> Timestamp {
+        try portal.attempt(.setTables(product: "pay.sales", lagSeconds: 60))
+        try portal.act(as: .admin) {
+            try $0.lake.set(LakeOptions(retentionDays: 7), of: "pay.orders", in: "production", by: $1)
+        }
+        return try #require(try entry.table.retentionSetAt)
+    }
+
+    private mutating func recover(_ text: String) throws {
+        let recorded = try #require(RetentionSetting(text: text))
+        let table = try entry.table
+        try portal.act(as: .admin) { draft, _ in _ = try draft.lake.recover(recorded, for: table) }
+    }
+
     @Test("a day expires when its last moment is old enough, and no day before 1971 does")
     func expiredDays() {
         let midnight = Timestamp(20_008 * 86_400_000)

@@ -57,6 +57,15 @@ struct TablePlannerTests {
         #expect(table.round.due.inBackground == nil)
     }
 
+    @Test("the retention is compared with the lake before rows expire, and also while deletions pause")
+    mutating func retention() {
+        table.expireAt = second(0)
+        table.hasUnrecordedRetention = true
+        #expect(table.steps(among: .expire, .recordRetention) == [.recordRetention, .expire])
+        table.mayDelete = false
+        #expect(table.steps(among: .expire, .recordRetention) == [.recordRetention])
+    }
+
     @Test("a merge waits for the end of a pass of the current state")
     mutating func mergesBetweenPasses() {
         table.mergeAt = second(0)
