@@ -20,6 +20,10 @@ extension ErasureService {
     package func orders(
         _ request: Admin.ErasureOrdersRequest, _ caller: any Caller
     ) async throws -> Admin.ErasureOrdersResponse {
+        if request.isLakeSearch {
+            try caller.requireRight(toSpeakFor: request.clusterID)
+            return try await ordersAwaitingLake()
+        }
         let image = await cluster.image()
         var (response, offered) = (Admin.ErasureOrdersResponse(), [ErasureOrder]())
         for erasure in image.openErasures() {
@@ -60,7 +64,9 @@ extension ErasureService {
         try caller.requireRight(toSpeakFor: request.clusterID)
         let image = await cluster.image()
         guard let erasure = image.erasure(request.id),
-            try !erasure.scopes(awaiting: request.link, of: request.clusterID, in: image, caller).isEmpty
+            try request.isLakeSearch
+                ? erasure.awaitsLakeSearch(in: image)
+                : !erasure.scopes(awaiting: request.link, of: request.clusterID, in: image, caller).isEmpty
         else { throw RPCError(.notFound, "no erasure '\(request.id)' waits for link '\(request.link)'") }
         let fact = try request.fact(expectsUntaggedRecords: image.allowsFitness)
         guard !request.validateOnly else { return Admin.ErasureConfirmResponse() }

@@ -104,7 +104,7 @@ extension MetadataImage {
         if !allowsProtection, Self.needsProtection(name, value) || name == CopyOrigin.settingName && !value.isEmpty {
             throw .levelTooLow(name: name, level: level, needed: Features.recoveryLevel)
         }
-        if !allowsFitness, Self.formerlyStaticSettingNames.contains(name) {
+        if !allowsFitness, Self.formerlyStaticSettingNames.contains(name) || name == Self.lakeSettingName {
             throw .levelTooLow(name: name, level: level, needed: Features.fitnessLevel)
         }
         if !allowsNewGroups, name == TopicKey<Bool>.takesDeadLetters.name {
@@ -303,6 +303,9 @@ public struct UpdateFeatures: ControllerCommand {
             if update.name == Features.metadata.name, update.level < Features.fitnessLevel {
                 decision.records += AgreedSettings.removal(from: state.image)
                 if state.image.life != ClusterLife() { decision.records.append(.lifeSet(ClusterLife())) }
+                if !state.image.lakeClusterIDs.isEmpty {
+                    decision.records.append(.configRemoved(.brokerDefaults, name: MetadataImage.lakeSettingName))
+                }
                 for broker in state.image.brokers() where broker.unfitness != nil {
                     decision.records.append(.brokerFitnessChanged(broker.id, epoch: broker.epoch, nil))
                 }

@@ -14,7 +14,16 @@ let snapshotSettings: [SettingDefinition] = [
         "myelin.erasure.serve.unchecked", .boolean, default: "false", scope: .clusterWide,
         meaning: "Serve topics with personal data although the broker cannot tell whether the cluster has started from "
             + "a backup that lacks later erasures. If it has, consumers get erased records."),
+    SettingDefinition(
+        "myelin.erasure.lake.cluster.ids", .list, default: "", scope: .clusterWide,
+        meaning: "The ids under which this cluster has had a lake, also before a restore. Lake workers set it for the "
+            + "whole cluster, and no other value counts. Every erasure then waits until a worker has searched the "
+            + "lake. Delete the setting only when the lake no longer exists."),
 ]
+
+extension BrokerKey where Value == [String] {
+    public static var lakeClusterIDs: Self { Self("myelin.erasure.lake.cluster.ids") }
+}
 
 extension BrokerKey where Value == Bool {
     public static var servesUncheckedTopics: Self { Self("myelin.erasure.serve.unchecked") }

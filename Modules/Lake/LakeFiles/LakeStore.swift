@@ -90,14 +90,6 @@ public struct LakeStore: Sendable {
         }
     }
 
-    /// The other folders whose tables have the same environment, namespace and name.
-    public func namesakes(ofFolder name: String) async throws -> [String] {
-        let own = Self.prefix(of: name)
-        // A table's name has no dash, and its uuid has four.
-        let stem = own.split(separator: "-", omittingEmptySubsequences: false).dropLast(5).joined(separator: "-") + "-"
-        return try await folders(beginningWith: stem).filter { $0 != own }
-    }
-
     /// The folders at the depth of a table's.
     ///
     /// - Complexity: At most one request for each folder, and one more.

@@ -12,7 +12,7 @@ internal import WireProtocol
 
 /// Keeps its share of the Iceberg tables that the portal's rows ask for.
 ///
-/// With an empty lake it opens no connection and writes no row. A quiet table has no rounds: the heartbeats ask the
+/// Without tables it writes no row, and only runs a `LakeSurvey`. A quiet table has no rounds: the heartbeats ask the
 /// brokers about all quiet topics together, and the worker's lease says up to when those tables are complete.
 /// - SeeAlso: docs/lake/operations.md
 package actor TableWorker {
@@ -46,7 +46,8 @@ package actor TableWorker {
 
     private let rows: WorkerRows
     private let tools: WorkerTools
-    private let homeEnvironment: String
+    private let environments: [String]
+    private var homeEnvironment: String { environments[0] }
     private let connect: @Sendable (String) throws -> (any SourceBrokers)?
     private var sources: [String: SourceCluster] = [:]
     private var view = View()
@@ -68,15 +69,15 @@ package actor TableWorker {
     package private(set) var hasHadTables = false
 
     /// - Parameters:
-    ///   - homeEnvironment: Its cluster has the rows.
+    ///   - environments: The cluster of the first has the rows.
     ///   - connect: Gives the brokers of an environment; nil for one that the worker's settings lack.
     package init(
-        _ tools: WorkerTools, rows: any PortalRows, homeEnvironment: String,
+        _ tools: WorkerTools, rows: any PortalRows, environments: [String],
         connect: @escaping @Sendable (String) throws -> (any SourceBrokers)?
     ) {
         self.tools = tools
         self.rows = WorkerRows(port: rows, runtime: tools.runtime)
-        self.homeEnvironment = homeEnvironment
+        self.environments = environments
         self.connect = connect
         refreshAt = tools.now
         alertUntil = tools.now
@@ -223,7 +224,17 @@ package actor TableWorker {
     private func keepSurveying() async {
         // A standalone node's own lake is in the backup of its data folder.
         guard tools.settings[.lakeURL] != nil else { return }
-        await LakeSurvey(rows: rows, tools: tools, homeEnvironment: homeEnvironment) { await self.source(of: $0) }.run()
+        await withDiscardingTaskGroup { group in
+            // One environment's outage does not delay the others.
+            for environment in environments { group.addTask { await self.keepSurveying(environment) } }
+        }
+    }
+
+    private func keepSurveying(_ environment: String) async {
+        repeat {
+            guard let home = source(of: homeEnvironment), let cluster = source(of: environment) else { continue }
+            return await LakeSurvey(of: cluster, home: home, rows: rows, tools: tools).run()
+        } while await tools.runtime.pause(for: tools.lease)
     }
 
     // MARK: Rounds

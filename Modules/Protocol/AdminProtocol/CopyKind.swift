@@ -28,6 +28,10 @@ extension CopyMessage {
         link = name
     }
 
+    /// A message about the search of the whole lake. No table has this name, because it lacks a uuid.
+    public static var lakeSearch: Self { Self(table: "lake") }
+
+    public var isLakeSearch: Bool { isTable && link == Self.lakeSearch.link }
     public var copyKind: Admin.CopyKind { Admin.CopyKind(clusterID: clusterID) }
     public var isTable: Bool { copyKind == .table }
 }

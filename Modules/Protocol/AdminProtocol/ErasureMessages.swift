@@ -185,6 +185,8 @@ extension Admin {
         public var hasHistory = false  // field 3
         /// The orders of the topics that the asking cluster mirrors or has taken over, or the reverse.
         public var history: [ErasureTrace] = []  // field 4
+        /// Only for the search of the lake: the ids under which this cluster may have written tables.
+        public var lakeClusterIDs: [String] = []  // field 5
         public init() {}
     }
 

@@ -76,15 +76,19 @@ extension Erasure {
         }
         let mirrors = awaitedCopies(in: image).map {
             $0.isTable
-                ? "A lake worker has yet to erase the table \($0.name). 'myelin doctor tables' tells if none can, "
-                    + "or if the lake needs 'myelin tier claim --only lake' after a reboot of all brokers."
+                ? "A lake worker has yet to erase the table \($0.name). If this lasts, run 'myelin doctor tables'."
                 : "Link \($0.link) of cluster \($0.cluster) has yet to confirm the erasure from its mirror \($0.name)."
         }
         let searcher = storeSearcher(in: image).map { [$0] } ?? []
         let search = searcher.filter { obstacle(of: $0, in: image) == nil }.map {
             "Broker \($0) has yet to search the object store for old versions."
         }
+        let lake =
+            "A lake worker has yet to search the lake for tables that the cluster does not know. If this lasts, start "
+            + "a worker or read its log. If the lake no longer exists, delete the cluster's setting "
+            + "\(MetadataImage.lakeSettingName)."
         return obstacles(among: debts.keys + searcher, in: image) + working + removals + search + mirrors
+            + (awaitsLakeSearch(in: image) ? [lake] : [])
     }
 
     /// Whether a broker that has work to do is away, or cannot go on.

@@ -33,7 +33,8 @@ extension Erasure {
         checks += progress.confirmations.filter { confirmation in
             !gaps.contains { $0.name.hasPrefix(ErasureGap.prefix(ofLink: confirmation.link, in: confirmation.cluster)) }
         }.map {
-            $0.isTable
+            guard !$0.isLakeSearch else { return .passed("lake", "searched for unknown tables", count: 1) }
+            return $0.isTable
                 ? .passed("table:\($0.link)", "no file of the table has a record of the subjects", count: 1)
                 : .passed("link:\($0.cluster)/\($0.link)", "certified there as \($0.id)", count: 1)
         }

@@ -47,7 +47,9 @@ enum ErasureCertificate {
         let letters =
             "dead-letter topics without such a record: \(unnamed.count), in which \(scannedCount) were scanned"
         let versions = progress.deletedVersionCount.map { ["old versions of objects: \($0) deleted"] } ?? []
-        let hasTable = progress.confirmations.contains(where: \.isTable)
+        let hasTable = progress.confirmations.contains { $0.isTable && !$0.isLakeSearch }
+        let lake = progress.confirmations.filter(\.isLakeSearch).map { _ in "the lake: searched for unknown tables" }
+        let places = erasure.places(besides: unnamed).map(line) + (unnamed.isEmpty ? [] : [letters])
         let leftovers =
             "A file that a lake worker uploads after it was suspended for over an hour. No table serves it."
         let named = Set(progress.gaps.map(\.sentence))
@@ -56,7 +58,7 @@ enum ErasureCertificate {
             ("Not looked at", progress.gaps.filter { $0.kind == .notLookedAt }.map(\.sentence)),
             ("Subjects, by their numbers in the list", subjectLines(of: erasure, besides: unnamed)),
             ("Records", order.scopes.filter { !unnamed.contains($0.name) }.map { line(of: $0, in: order) }),
-            ("Places", erasure.places(besides: unnamed).map(line) + (unnamed.isEmpty ? [] : [letters]) + versions),
+            ("Places", places + versions + lake),
             ("Mirrors", mirrors),
             (
                 "This certificate cannot vouch for",

@@ -28,6 +28,7 @@ extension Erasure {
         "Copies that consumers have made, also in other topics, unless myelin.copy.of names them.",
         "Mirrors that this cluster has never heard of. After a restore it knows those of its backup and of the "
             + "newest snapshot in its object store, and others only when their links call.",
+        "Iceberg tables that are newer than a backup from which this cluster comes, unless a lake was searched.",
         "Records that were written after the order, or that name a person only in another field.",
     ]
 

@@ -160,7 +160,7 @@ extension Erasure {
             guard !awaitsRemovals(in: image), !awaitsStoreSearch(in: image) else { return }
             (progress.stage, progress.accounts) = (.awaitingMirrors, [])
         }
-        if progress.stage == .awaitingMirrors, awaitedCopies(in: image).isEmpty {
+        if progress.stage == .awaitingMirrors, awaitedCopies(in: image).isEmpty, !awaitsLakeSearch(in: image) {
             progress.limits = limits(in: image)
             if image.allowsProtection { (progress.gaps, progress.isJudged) = (gaps(in: image), true) }
             (progress.stage, progress.finishedAt) = (.recording, max(time, order.orderedAt))

@@ -7,6 +7,7 @@ extension NoticeType {
     public static let tableRecovered = Self(rawValue: "table.recovered")
     public static let tableGap = Self(rawValue: "table.gap")
     public static let tableOnlyCopy = Self(rawValue: "table.only-copy")
+    public static let tableFollowsFork = Self(rawValue: "table.follows-fork")
     public static let tableSplit = Self(rawValue: "table.split")
 }
 
@@ -66,6 +67,19 @@ extension Lake<Draft> {
         else { return }
         let text = "The table of \(topic.name) may be the only copy of some records. \(warning)"
         try draft.notices.announce(topic.tableNotice(.tableOnlyCopy, key: "table-only-copy/\(topic.id)", text))
+    }
+
+    /// Nothing in the lake tells the fork of a real recovery from that of a drill, so a person has to.
+    mutating func tellOwner(ofFollowedForkIn head: LakeHead, after before: LakeHead?) throws {
+        guard let heritage = head.custody.heritage, let bypassed = heritage.bypassedFolder,
+            heritage.folder != before?.custody.heritage?.folder,
+            let topic = try find(OwnedTopic.self, OwnedTopic.id(head.environment, head.topic))
+        else { return }
+        let text =
+            "The table of \(topic.name) continues from \(heritage.folder), which an earlier restore or failover wrote. "
+            + "If that was a drill, the table has the drill's records and lacks what the drill deleted. In that case, "
+            + "ask an operator to keep \(bypassed), which has the original rows."
+        try draft.notices.announce(topic.tableNotice(.tableFollowsFork, key: "table-follows-fork/\(topic.id)", text))
     }
 
     mutating func tellOwner(of gap: LakeHead.Gap, in head: LakeHead) throws {

@@ -24,6 +24,8 @@ public struct LakeCustody: Codable, Hashable, Sendable {
     /// The table that this one continues.
     public struct Heritage: Codable, Hashable, Sendable {
         public var folder, lakeURL, metadataFile: String
+        /// The folder that the backup knows, if `folder` is a later fork of it.
+        public var bypassedFolder: String?
     }
 
     /// A folder that a takeover has left behind. Only the cluster that wrote it may delete it.
@@ -96,13 +98,7 @@ public struct LakeCustody: Codable, Hashable, Sendable {
 
 extension LakeHead {
     /// `NAMESPACE.NAME-UUID`, by which brokers, certificates and `myelin table forget` know the table.
-    public var copyName: String { Self.copyName(ofFolder: folder) }
-
-    public static func copyName(ofFolder folder: String) -> String {
-        let path = folder.split(separator: "/").suffix(2).joined(separator: ".")
-        // It has to be a valid topic name. The uuid and its dash have 37 characters.
-        return "\(path.dropLast(37).prefix(200))\(path.suffix(37))"
-    }
+    public var copyName: String { TableFolder(folder).copyName }
 }
 
 extension Lake<Draft> {

@@ -61,6 +61,7 @@ extension Lake<Draft> {
         try tellOwner(ofLearnedMasksIn: head, after: before)
         if let gap = head.gaps.last, gap != before?.gaps.last { try tellOwner(of: gap, in: head) }
         if head.lostRows?.count ?? 0 > before?.lostRows?.count ?? 0 { try tellOwner(ofLostRowsIn: head) }
+        try tellOwner(ofFollowedForkIn: head, after: before)
         let splits = head.splitColumns?.filter { before?.splitColumns?.contains($0) != true }
         try tellOwner(ofSplits: splits ?? [], in: head)
         var use = try use(of: head, paidBy: "")

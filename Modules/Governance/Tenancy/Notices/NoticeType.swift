@@ -62,6 +62,7 @@ public struct NoticeType: RawRepresentable, Codable, Hashable, Sendable, CustomS
         case .tableGap: "Table lacks records"
         case .tableLoss: "Table would lose values"
         case .tableMasked: "Table has learned a mask"
+        case .tableFollowsFork: "Table continues from an earlier recovery"
         case .tableSplit: "Table has a split column"
         case .copyStopped: "Copy stopped"
         case .erasureOrdered: "People are being erased"

@@ -34,7 +34,7 @@ extension TableWorker {
         if let gap = SQLSandbox.gap { tools.log.warning("DuckDB runs in a sandbox that lacks \(gap)") }
         // Earlier builds kept records there in files with names.
         if let engine = tools.parquet as? DuckDBEngine { try? FileManager.default.removeItem(atPath: engine.folder) }
-        self.init(tools, rows: rows, homeEnvironment: clusters[0].environment) { environment in
+        self.init(tools, rows: rows, environments: clusters.map(\.environment)) { environment in
             try clusters.first { $0.environment == environment }.map { try ConnectedCluster($0) }
         }
     }

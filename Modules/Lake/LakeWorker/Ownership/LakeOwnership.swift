@@ -38,7 +38,7 @@ actor LakeOwnership {
         let soon = min(tools.lease / 3, .seconds(1))
         do {
             if surveyAt <= tools.now {
-                try await survey(home)
+                await survey(try HomeCluster(asking: home))
                 surveyAt = tools.now + (standing == .owner(mayDelete: true) ? tools.lease / 3 : soon)
             }
             if let driver { standing = try await driver.advance(isKeeper: isKeeper) }
@@ -49,18 +49,15 @@ actor LakeOwnership {
         }
     }
 
-    private func survey(_ home: SourceCluster) async throws {
-        let mirror = try await home.existingTopics([InternalTopic.portal.name]).first?.mirror
-        tools.hasLinkedRows.withLock { $0 = mirror != nil }
+    private func survey(_ home: HomeCluster) async {
+        tools.hasLinkedRows.withLock { $0 = home.hasLinkedRows }
         // A standby deletes only former folders, which no table needs.
-        guard mirror.map({ $0.state == .writable }) ?? true else { return goWithoutLease(as: .idle) }
-        let cluster = try await home.brokers.clusterInfo()
+        guard let name = home.tenure else { return goWithoutLease(as: .idle) }
+        let cluster = home.info
         tools.homeClusterID.withLock { $0 = cluster.lifeName }
         // The copy of a standalone node has a copy of its own lake.
         guard tools.settings[.lakeURL] != nil else { return goWithoutLease(as: .owner(mayDelete: true)) }
         // A restore replaces the rows and a failback cuts them, so they lack the latest tokens. Both fork the tables.
-        let generation = mirror?.generation ?? 0
-        let name = cluster.lifeName + (cluster.isRestored ? "-restored" : "") + (generation > 0 ? "-\(generation)" : "")
         if driver?.name != name {
             driver = LakeLeaseDriver(name, in: cluster, rows: rows, tools: tools)
             standing = .idle

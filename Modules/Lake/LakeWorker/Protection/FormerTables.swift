@@ -38,8 +38,8 @@ actor FormerTables {
         // The rows and the tables report a cluster that does not answer.
         guard let status = try? await source.brokers.linkStatus(.with { $0.skipsProgress = true }) else { return }
         for copy in status.copies + status.formerCopies.map(\.copy) where copy.isTable {
-            // The name ends with the table's uuid.
-            guard !kept.contains(String(copy.link.suffix(36))), retries[copy.link]?.at ?? tools.now <= tools.now else {
+            let uuid = TableFolder.uuid(inCopyName: copy.link)
+            guard !kept.contains(uuid), retries[copy.link]?.at ?? tools.now <= tools.now else {
                 continue
             }
             do { try await clear(copy, in: source, status, home: home) } catch {

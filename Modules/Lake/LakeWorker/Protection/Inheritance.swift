@@ -102,6 +102,7 @@ struct Inheritance {
             }
             var next = heritage
             next.folder = folder
+            next.bypassedFolder = heritage.bypassedFolder ?? heritage.folder
             guard let fork = try await self.source(next), fork.summary[Self.dayKey, default: ""].isEmpty else {
                 continue
             }
@@ -123,6 +124,7 @@ struct Inheritance {
         else { return }
         // Its lake stays the other one, so that the table begins anew if this folder is just being deleted.
         heritage.folder = former.folder
+        heritage.bypassedFolder = nil
         try await round.write { head in
             head.custody.heritage = heritage
             head.gaps.removeAll { $0.cause == Self.gapCause }

@@ -8,38 +8,38 @@ internal import Primitives
 internal import Tenancy
 internal import WireProtocol
 
-/// Makes former tables of the tables that were created after the cluster's backup. Neither the rows nor the brokers
-/// know those, so no round looks for them as `StrayFolders`. It only reads the lake, and needs no lease.
+/// Makes former tables of one environment's tables that were created after the cluster's backup. Neither the rows nor
+/// the brokers know those, so no round finds them. It only reads the lake, and needs no lease.
 ///
+/// Every erasure waits for a survey. The other surveys keep the doctor's list up to date.
 /// - SeeAlso: docs/lake/protection.md#former-tables
 actor LakeSurvey {
     /// It changes whenever the cluster may have forgotten tables: with a restore, a failover or a claim.
     private struct Occasion: Equatable {
-        let life: String
-        let isRestored: Bool
-        let generation: Int
+        let tenure: String?
+        let clusterIDs: [String]
         let claimedAt: Timestamp?
         /// A rollback to the time before the first table needs no claim.
         let hasTables: Bool
     }
 
+    /// An erasure waits this long for its survey to begin.
+    private static let pollInterval = Duration.seconds(2)
+
+    private let source, home: SourceCluster
     private let rows: WorkerRows
     private let tools: WorkerTools
-    private let homeEnvironment: String
-    private let connect: @Sendable (String) async -> SourceCluster?
-    private var isLakeUsed: Bool?
     private var surveyed: Occasion?
-    /// By environment, the missing topics of unknown folders. The brokers record a copy only of a topic that exists.
-    private var awaitedTopics: [String: Set<String>] = [:]
+    private var findings = SurveyFindings()
+    /// When to look for an occasion again.
+    private var lookAt: Instant
 
-    init(
-        rows: WorkerRows, tools: WorkerTools, homeEnvironment: String,
-        connect: @escaping @Sendable (String) async -> SourceCluster?
-    ) {
+    init(of source: SourceCluster, home: SourceCluster, rows: WorkerRows, tools: WorkerTools) {
+        self.source = source
+        self.home = home
         self.rows = rows
         self.tools = tools
-        self.homeEnvironment = homeEnvironment
-        self.connect = connect
+        lookAt = tools.now
     }
 
     /// Runs until it is cancelled.
@@ -50,81 +50,75 @@ actor LakeSurvey {
             do {
                 try await surveyIfDue()
                 retries = RetryTimer()
-                next = tools.now + tools.lease / 3
+                next = tools.now + min(tools.lease / 3, Self.pollInterval)
             } catch {
                 guard !Task.isCancelled else { return }
                 tools.log.warning("the lake cannot be searched for former tables: \(error)", limitedBy: "survey")
                 next = retries.backOff(at: tools.now, atMost: tools.lease)
+                // Without tables, no heartbeat finds the brokers. The next attempt reports a failure.
+                for cluster in [source, home] { try? await cluster.brokers.learnBrokers() }
             }
         } while await tools.runtime.pause(for: max(next - tools.now, .milliseconds(1)))
     }
 
     private func surveyIfDue() async throws {
-        // The rows report their own failures, and an outage of their cluster.
-        guard let hasTables = try? await rows.read({ try $0.index.count(of: LakeHead.kind) > 0 }) else { return }
-        if hasTables { isLakeUsed = true }
-        if isLakeUsed == nil { isLakeUsed = try await !tools.store.list("", after: nil).isEmpty }
-        guard isLakeUsed == true, let occasion = try? await occasion(hasTables: hasTables) else { return }
-        if occasion == surveyed, try await !hasAwaitedTopic() { return }
+        let answer = try await source.brokers.erasureOrders(.lakeSearch)
+        let orders = answer.awaitingIDs.isEmpty ? [] : try await source.brokers.erasures(answer.awaitingIDs)
+        guard !orders.isEmpty || lookAt <= tools.now else { return }
+        lookAt = tools.now + tools.lease / 3
+        let cluster = try await HomeCluster(asking: home)
+        let occasion = Occasion(
+            tenure: cluster.tenure, clusterIDs: answer.lakeClusterIDs,
+            claimedAt: cluster.info.brokers.compactMap(\.lakeClaimedAt).max() ?? surveyed?.claimedAt,
+            hasTables: try await rows.read { try $0.index.count(of: LakeHead.kind) > 0 })
+        if orders.isEmpty, try await !isDue(on: occasion) { return }
         surveyed = nil
-        awaitedTopics = [:]
-        let folders = try await tools.lake.folders().compactMap(TableFolder.init)
-        var failure: (any Error)?
-        for (environment, own) in Dictionary(grouping: folders, by: \.environment).sorted(by: { $0.key < $1.key }) {
-            guard let source = await connect(environment) else { continue }
-            // One environment's outage does not delay the others.
-            do { try await survey(own, in: source) } catch { failure = error }
-        }
-        if let failure { throw failure }
+        findings = try await survey(on: occasion, erasing: Set(orders.flatMap(\.topics)))
         surveyed = occasion
+        for order in orders { try await source.brokers.confirm(findings.confirmation(of: order)) }
     }
 
-    /// - Returns: Nil in a standby.
-    private func occasion(hasTables: Bool) async throws -> Occasion? {
-        guard let home = await connect(homeEnvironment) else { return nil }
-        let mirror = try await home.existingTopics([InternalTopic.portal.name]).first?.mirror
-        guard mirror.map({ $0.state == .writable }) ?? true else { return nil }
-        let cluster = try await home.brokers.clusterInfo()
-        return Occasion(
-            life: cluster.lifeName, isRestored: cluster.isRestored, generation: Int(mirror?.generation ?? 0),
-            claimedAt: cluster.brokers.compactMap(\.lakeClaimedAt).max() ?? surveyed?.claimedAt, hasTables: hasTables)
+    private func isDue(on occasion: Occasion) async throws -> Bool {
+        guard occasion.tenure != nil else { return false }
+        guard occasion == surveyed else { return true }
+        return try await !source.existingTopics(findings.missingTopics.sorted()).isEmpty
     }
 
-    private func hasAwaitedTopic() async throws -> Bool {
-        for (environment, names) in awaitedTopics.sorted(by: { $0.key < $1.key }) {
-            if try await connect(environment)?.existingTopics(names.sorted()).isEmpty == false { return true }
+    private func survey(on occasion: Occasion, erasing erased: Set<String>) async throws -> SurveyFindings {
+        let environment = source.environment
+        let folders = try await tools.lake.folders(beginningWith: environment + "/").map(TableFolder.init)
+        let kept = try await rows.read {
+            Dictionary(try $0.lake.heads(in: environment).map { ($0.id, $0.topic) }) { $1 }
         }
-        return false
-    }
-
-    private func survey(_ folders: [TableFolder], in source: SourceCluster) async throws {
-        let heads = try await rows.read { Set(try $0.index.ids(of: LakeHead.kind)) }
-        let headless = folders.filter { !heads.contains($0.uuid) }
-        guard !headless.isEmpty else { return }
-        // The brokers know a table before its first file and until its last, so they are asked between two looks.
-        let known = try await source.copyNames()
-        let unknown = headless.filter { !known.contains($0.copyName) }
-        guard !unknown.isEmpty else { return }
-        let life = try await source.brokers.clusterInfo().lifeName
-        let names = try await topicNames(in: source.environment)
-        for folder in unknown {
-            guard let summary = try await tools.lake.newestSummary(inFolder: folder.path) else { continue }
+        let strays = try await StrayFolders(source: source, lake: tools.lake).find(
+            among: folders.filter { $0.isWellFormed && kept[$0.uuid].map(erased.contains) != false })
+        var found = SurveyFindings()
+        guard !strays.isEmpty else { return found }
+        var own = TableLineage(summary: [:])
+        for life in try await [source.brokers.clusterInfo().lifeName] + occasion.clusterIDs { own.add(life: life) }
+        let names = try await topicNames(in: environment)
+        for (folder, summary) in strays {
             // A table of an earlier release has only its topic's id.
-            let name =
-                summary[TableLineage.topicKey].flatMap { names[$0] } ?? summary[TableLineage.topicNameKey]
-                ?? folder.fullName
+            let noted = summary[TableLineage.topicKey].flatMap { names[$0] } ?? summary[TableLineage.topicNameKey]
+            let name = kept[folder.uuid] ?? noted ?? folder.fullName
             let topic = try await source.existingTopics([name]).first
-            var lineage = TableLineage(summary: [:])
-            lineage.add(life: life)
+            // A standby's source answers for the tables of the topics that it feeds.
+            if occasion.tenure == nil, let mirror = topic?.mirror, mirror.state != .writable { continue }
+            var lineage = own
             if let topic { lineage.add(topic.topicID, describedAs: topic) }
-            guard lineage.mayBeShared(by: summary) else { continue }
-            if topic != nil {
+            if kept[folder.uuid] != nil {
+                found.unannouncedTopics.insert(name)
+            } else if !lineage.mayBeShared(by: summary) {
+                continue
+            } else if topic != nil {
                 try await source.leave(folder.copyName, ofTopic: name)
             } else {
-                awaitedTopics[source.environment, default: []].insert(name)
+                found.missingTopics.insert(name)
+                if !own.ids.isDisjoint(with: TableLineage(summary: summary).ids) { found.orphanCount += 1 }
                 tools.log.warning("the lake's folder \(folder.path) has rows of \(name), a topic that does not exist")
             }
         }
+        return found
     }
 
     /// The names of the catalogue's topics, by their ids.
@@ -134,26 +128,5 @@ actor LakeSurvey {
             if let id = topic.topicID { names["\(id)"] = topic.name }
         }
         return names
-    }
-}
-
-/// The parts of `ENVIRONMENT/NAMESPACE/NAME-UUID/`.
-private struct TableFolder {
-    let path, environment, fullName, uuid: String
-
-    var copyName: String { LakeHead.copyName(ofFolder: path) }
-
-    /// Nil for a folder that Myelin has not named.
-    init?(_ path: String) {
-        let parts = path.split(separator: "/")
-        guard parts.count == 3 else { return nil }
-        let names = [parts[1], parts[2].prefix { $0 != "-" }]
-        self.path = path
-        environment = String(parts[0])
-        fullName = names.joined(separator: ".")
-        uuid = String(parts[2].dropFirst(names[1].count + 1))
-        guard uuid.count == 36, uuid.allSatisfy({ $0.isHexDigit || $0 == "-" }),
-            names.joined().allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_") })
-        else { return nil }
     }
 }

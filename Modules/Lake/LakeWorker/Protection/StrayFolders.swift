@@ -7,41 +7,51 @@ internal import Primitives
 internal import Tenancy
 internal import WireProtocol
 
-/// Finds the folders of a table that its cluster has never heard of: those of a clone, and of a fork or a rebuild that
-/// is later than the cluster's backup. It only reads the lake.
+/// Finds the folders that a cluster has never heard of: those of a clone, and of a table, a fork or a rebuild that is
+/// later than the cluster's backup. It only reads the lake.
 ///
+/// Unrelated clusters may share a lake, so the caller compares each folder's `TableLineage` with its own.
 /// - SeeAlso: docs/lake/protection.md#former-tables
 struct StrayFolders {
-    private let round: TableRound
+    typealias Stray = (folder: TableFolder, summary: [String: String])
 
-    init(_ round: TableRound) { self.round = round }
+    let source: SourceCluster
+    let lake: LakeStore
 
-    /// The names under which the brokers would know them.
-    func find() async throws -> [String] {
-        let folders = try await round.tools.lake.namesakes(ofFolder: round.head.folder)
+    func find(among folders: [TableFolder]) async throws -> [Stray] {
         guard !folders.isEmpty else { return [] }
         // The brokers know a table before its first file and until its last, so they are asked between two looks.
-        let known = try await round.source.copyNames()
-        var names: [String] = []
-        for folder in folders where !known.contains(LakeHead.copyName(ofFolder: folder)) {
-            if try await mayBeRelated(folder) { names.append(LakeHead.copyName(ofFolder: folder)) }
+        let known = try await source.copyNames()
+        var strays: [Stray] = []
+        for folder in folders where !known.contains(folder.copyName) {
+            if let summary = try await lake.newestSummary(inFolder: folder.path) { strays.append((folder, summary)) }
         }
-        return names
+        return strays
     }
+}
 
-    /// Makes them former tables, which the doctor lists and certificates name.
-    func announce(_ names: [String]) async throws {
-        for name in names { try await round.source.leave(round.head, as: name) }
-    }
-
-    /// Clusters that have nothing to do with each other may share a lake, and have tables of the same name.
-    private func mayBeRelated(_ folder: String) async throws -> Bool {
-        guard let summary = try await round.tools.lake.newestSummary(inFolder: folder) else { return false }
-        return round.lineage(after: try await round.table()?.summary ?? [:]).mayBeShared(by: summary)
+extension LakeStore {
+    /// The other folders whose tables have the same environment, namespace and name.
+    func namesakes(ofFolder path: String) async throws -> [String] {
+        try await folders(beginningWith: TableFolder(path).stem).filter { $0 != path }
     }
 }
 
 extension TableRound {
+    /// The names of this table's `StrayFolders`. Its lineage reaches further back than what a `LakeSurvey` knows.
+    func strayNames() async throws -> [String] {
+        let folders = try await tools.lake.namesakes(ofFolder: head.folder).map(TableFolder.init)
+        let strays = try await StrayFolders(source: source, lake: tools.lake).find(among: folders)
+        guard !strays.isEmpty else { return [] }
+        let own = lineage(after: try await table()?.summary ?? [:])
+        return strays.filter { own.mayBeShared(by: $0.summary) }.map(\.folder.copyName)
+    }
+
+    /// Makes them former tables, which the doctor lists and certificates name.
+    func announce(strays names: [String]) async throws {
+        for name in names { try await source.leave(head, as: name) }
+    }
+
     /// - Parameter summary: Of this table, or of the one that it continues.
     func lineage(after summary: [String: String]) -> TableLineage {
         var lineage = TableLineage(summary: summary)

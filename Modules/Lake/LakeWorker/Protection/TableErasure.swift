@@ -73,13 +73,13 @@ struct TableErasure {
     }
 
     private func confirm(_ ids: Set<String>, _ remains: Remains?) async throws {
-        let strays = try await StrayFolders(round).find()
+        let strays = try await round.strayNames()
         for id in ids.sorted() {
             let unreadCount = memory.protection.erasure?.unreadCounts[id] ?? 0
             try await brokers.confirm(.init(id, by: round.head, unreadCount: unreadCount, strays: strays, remains))
         }
         // The brokers name them for the orders that begin from now on.
-        try await StrayFolders(round).announce(strays)
+        try await round.announce(strays: strays)
     }
 
     /// Withholds the table for every order that it lacks.

@@ -69,8 +69,7 @@ struct TableProtection {
         try await announce(protection, isKnown: isKnown)
         // A fork gets its lineage with its rows.
         guard !round.memory.protection.areStraysAnnounced, !round.head.custody[owes: .history] else { return }
-        let strays = StrayFolders(round)
-        try await strays.announce(strays.find())
+        try await round.announce(strays: round.strayNames())
         round.memory.protection.areStraysAnnounced = true
     }
 

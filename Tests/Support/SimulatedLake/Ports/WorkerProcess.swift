@@ -52,7 +52,7 @@ final class WorkerProcess: WorkerRuntime, @unchecked Sendable {
             let tools = try WorkerTools(
                 site.settings, id: "worker-\(number)", host: name, store: StorePort(process: self),
                 at: .bucket("lake", prefix: ""), parquet: JSONEngine(process: self), runtime: self, log: log)
-            let worker = TableWorker(tools, rows: RowsPort(process: self), homeEnvironment: Stage.environment) { _ in
+            let worker = TableWorker(tools, rows: RowsPort(process: self), environments: [Stage.environment]) { _ in
                 BrokersPort(process: self)
             }
             self.worker = worker
