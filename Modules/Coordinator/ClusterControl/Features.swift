@@ -104,7 +104,7 @@ extension MetadataImage {
         if !allowsProtection, Self.needsProtection(name, value) || name == CopyOrigin.settingName && !value.isEmpty {
             throw .levelTooLow(name: name, level: level, needed: Features.recoveryLevel)
         }
-        if !allowsFitness, Self.formerlyStaticSettingNames.contains(name) || name == Self.lakeSettingName {
+        if !allowsFitness, Self.formerlyStaticSettingNames.contains(name) || name == LakeSetting.name {
             throw .levelTooLow(name: name, level: level, needed: Features.fitnessLevel)
         }
         if !allowsNewGroups, name == TopicKey<Bool>.takesDeadLetters.name {
@@ -303,8 +303,8 @@ public struct UpdateFeatures: ControllerCommand {
             if update.name == Features.metadata.name, update.level < Features.fitnessLevel {
                 decision.records += AgreedSettings.removal(from: state.image)
                 if state.image.life != ClusterLife() { decision.records.append(.lifeSet(ClusterLife())) }
-                if !state.image.lakeClusterIDs.isEmpty {
-                    decision.records.append(.configRemoved(.brokerDefaults, name: MetadataImage.lakeSettingName))
+                if !LakeSetting.clusterIDs(in: state.image).isEmpty {
+                    decision.records.append(.configRemoved(.brokerDefaults, name: LakeSetting.name))
                 }
                 for broker in state.image.brokers() where broker.unfitness != nil {
                     decision.records.append(.brokerFitnessChanged(broker.id, epoch: broker.epoch, nil))

@@ -64,7 +64,7 @@ public struct RestoreCluster: ControllerCommand {
         case .records(let records): return replay(records, on: image)
         case .begin, .finish:
             let life = ClusterLife(token: image.life.token, restoredFrom: restore.source)
-            let note = image.allowsFitness ? [.lifeSet(life)] + image.records(notingLakeOf: restore.source) : []
+            let note = image.allowsFitness ? [.lifeSet(life)] + LakeSetting.records(after: restore, in: image) : []
             return Decision(.success([:]), records: [.restoreSet(restore)] + note)
         case .forget: return Decision(.success([:]), records: [.restoreSet(nil)])
         }

@@ -79,6 +79,24 @@ struct ErasureTests {
         #expect(erasing.progress.round == 2)
     }
 
+    @Test("with a lake, an order waits for a search or for the deletion of the setting", arguments: [false, true])
+    func lake(isSearched: Bool) throws {
+        var erasing = try Erasing()
+        try erasing.world.image.replay(.configSet(.brokerDefaults, name: LakeSetting.name, value: "lost"))
+        #expect(erasing.world.image.erasure("e")?.awaitsLakeSearch(in: erasing.world.image) == false)
+        try erasing.work(1, 2, 3, 1, 2, 3)
+        #expect(erasing.progress.stage == .awaitingMirrors && !erasing.progress.isJudged)
+        if isSearched {
+            let search = ErasureProgress.Confirmation(
+                cluster: "iceberg-tables", link: "lake", id: "", certificateHash: "")
+            try erasing.world.run(ReportErasure("e", .confirmed(search, places: [], limits: [])))
+        } else {
+            try erasing.world.image.replay(.configRemoved(.brokerDefaults, name: LakeSetting.name))
+            try erasing.world.run(ReportErasure("e", .clusterChanged))
+        }
+        #expect(erasing.progress.stage == .recording && erasing.progress.gaps.isEmpty)
+    }
+
     @Test("a broker that gets a replica after its report owes that one too")
     func newReplica() throws {
         var erasing = try Erasing()

@@ -86,7 +86,7 @@ extension Erasure {
         let lake =
             "A lake worker has yet to search the lake for tables that the cluster does not know. If this lasts, start "
             + "a worker or read its log. If the lake no longer exists, delete the cluster's setting "
-            + "\(MetadataImage.lakeSettingName)."
+            + "\(LakeSetting.name)."
         return obstacles(among: debts.keys + searcher, in: image) + working + removals + search + mirrors
             + (awaitsLakeSearch(in: image) ? [lake] : [])
     }
