@@ -4,7 +4,8 @@ internal import RecordBatch
 internal import SchemaRegistry
 internal import Text
 
-/// Finds the captured rows that may have a masked column under another name: they lack one, and have an unknown one.
+/// Finds the captured rows that may have a masked column under another name: they lack one and have an unknown one,
+/// or they have another column in its place.
 ///
 /// The answer depends only on the record and the topic's settings, so it does not matter where a reader has started.
 final class ColumnCheck {
@@ -38,7 +39,7 @@ final class ColumnCheck {
         if row.isDeleted, Set(key).isSuperset(of: row.columns) { return doubts(key: row.columns) }
         // Without budget, the record is withheld.
         guard inspection.budget.spend(steps: row.columns.count * (1 + fields.count)) else { return false }
-        guard !doubts(row) else { return true }
+        guard !doubts(row), !doubts(ColumnLayout(row)) else { return true }
         byteCount += row.byteCount
         passed[row.table, default: []].append(row.columns)
         if byteCount > Self.byteCountMax {
@@ -55,6 +56,13 @@ final class ColumnCheck {
         // A wildcard can still match one column after another has escaped it.
         return !masks.unmatched(among: columns).isEmpty
             || known.columns(of: table).keys.contains { !columns.contains($0) && masks.names($0) }
+    }
+
+    private func doubts(_ layout: ColumnLayout) -> Bool {
+        guard let latest = known.latest[layout.table], !known.reviewed.contains(layout.checksum),
+            known.columns(of: layout.table)[KnownColumns.wildcard] == nil
+        else { return false }
+        return !latest.successors(of: Set(latest.columns.filter(masks.names)), in: layout).allSatisfy(masks.hides)
     }
 
     private func doubts(key: [String]) -> Bool {

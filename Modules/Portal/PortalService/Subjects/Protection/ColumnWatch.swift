@@ -112,9 +112,10 @@ struct ColumnWatch {
         var settings = [Protection.knownColumnsName: review.known.description]
         let suspects = Set(whole.suspects + review.suspects).sorted()
         if !suspects.isEmpty { settings[Protection.maskedFieldsName] = suspects.joined(separator: ",") }
+        let unmatched = whole.vanished.union(review.vanished).union(whole.unmatchedMasks).sorted()
         // The notice goes first, because no later review would find these columns again.
         try await worker.store.change {
-            try $0.protections.tell(ofSuspects: suspects, unmatchedMasks: whole.unmatchedMasks, in: topic)
+            try $0.protections.tell(ofSuspects: suspects, unmatchedMasks: unmatched, in: topic)
         }
         if let refusal = try await environment.protection.add([(topic.name, settings)])[topic.name] {
             throw ClusterTrouble.unable(environment: environment.name, because: refusal)
