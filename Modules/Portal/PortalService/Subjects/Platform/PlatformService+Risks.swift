@@ -77,7 +77,8 @@ extension PlatformService {
             if topic.isSensitive, health.info.allowsProtection, topic.state == .ready, !topic.missingInCluster.isEmpty {
                 facts.violations.append("the brokers lack a part of the protection that the catalogue shows")
             }
-            facts.lacksSchema = subjects?.contains(RecordPart.value.subject(of: topic.name)) == false
+            facts.lacksSchema =
+                topic.isWorkerStorage != true && subjects?.contains(RecordPart.value.subject(of: topic.name)) == false
             risks += facts.risks
         }
         report.byKind = Dictionary(grouping: risks, by: \.kind)

@@ -31,6 +31,8 @@ struct NoSchemaView: Sendable {
     /// nil if the account may not add one.
     let addHref: PagePath?
     var isMirror = false
+    /// Kafka Connect decides what the records of its storage topics hold.
+    var isStorage = false
 }
 
 /// The versions of a schema, and the difference between two of them.
@@ -132,7 +134,7 @@ struct SchemaPages: SubjectPages {
         NoSchemaView(
             subject: subject.name.rawValue,
             addHref: view.mayEditSchemas ? href(subject.part, of: view.topic, SchemaPath.change) : nil,
-            isMirror: view.mirror != nil)
+            isMirror: view.mirror != nil, isStorage: view.storage != nil)
     }
 
     @Sendable private func showSchema(_ visit: Visit) async throws -> PageAnswer {
