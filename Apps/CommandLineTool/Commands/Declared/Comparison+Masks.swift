@@ -3,6 +3,8 @@
 import PortalAPI
 
 extension Comparison {
+    var setsMasks: Bool { declared.topics.contains { isRemasked($0) && $0.maskedFields != [] } }
+
     /// A warning for each masked field that stays as it is and hides nothing.
     var unmatchedMasks: [String] {
         declared.topics.filter { !isRemasked($0) }.flatMap { $0.unmatchedMasks(in: known.topics[$0.name]) }

@@ -53,6 +53,7 @@ struct PlanCommand: ParsableCommand, PortalCommand {
         if undeclared { report.undeclared = comparison.undeclared() }
         try context.show(report, as: common.output)
         for warning in comparison.unmatchedMasks { context.console.tell(warning) }
+        if comparison.setsMasks { context.warnOfRenamings() }
         if changes.contains(where: { $0.action != .wait }) { throw ChangesFound() }
     }
 }
@@ -81,6 +82,7 @@ struct ApplyCommand: ParsableCommand, PortalCommand {
         let comparison = try await declared.comparison(at: portal, in: context)
         var report = ChangeReport(changes: try await portal.changes(of: comparison))
         for warning in comparison.unmatchedMasks { context.console.tell(warning) }
+        if comparison.setsMasks { context.warnOfRenamings() }
         guard !validateOnly else { return try context.show(report, as: common.output) }
         for index in report.changes.indices {
             let change = try await portal.make(report.changes[index])

@@ -62,6 +62,7 @@ struct TopicAlter: ParsableCommand, NodeCommand {
             line: { "\(validateOnly ? "would change" : "changed") topic \($0.name): \(summary)" },
             fields: { $0.fields + [.init("changed", .boolean($0.error == nil && !validateOnly))] })
         try await node.show(outcomes, report, as: common.output, in: context) { .topic($0.name) }
+        context.warnOfRenamings(ifMasksAreAmong: changes.set + changes.append)
         if !validateOnly, changes.alterations.contains(where: { $0.name == Residency.settingName }) {
             await warnOfMirrors(on: node, in: context)
         }

@@ -63,6 +63,7 @@ struct TopicCreate: ParsableCommand, NodeCommand {
         var outcomes = try await node.client.createTopics(topics, validateOnly: validateOnly)
         let existing = outcomes.filter { ifNotExists && $0.error?.code == .alreadyExists }.map(\.name)
         for index in outcomes.indices where existing.contains(outcomes[index].name) { outcomes[index].error = nil }
+        if outcomes.contains(where: { $0.error == nil }) { context.warnOfRenamings(ifMasksAreAmong: set) }
         let report = OutcomeReport(
             outcomes: outcomes, listName: "topics",
             line: { existing.contains($0.name) ? "topic \($0.name) exists already" : $0.line(created: !validateOnly) },

@@ -63,25 +63,36 @@ package struct NewTopic: APIBody {
 package struct CreatedTopic: APIBody {
     package var name: String
     package var state: ProvisioningState
+    /// What masks cannot protect against; absent if the request has set none.
+    package var maskWarning: String?
 
-    package init(name: String, state: ProvisioningState) { (self.name, self.state) = (name, state) }
+    package init(name: String, state: ProvisioningState, maskWarning: String? = nil) {
+        self.name = name
+        self.state = state
+        self.maskWarning = maskWarning
+    }
 
-    package static let example = CreatedTopic(name: "payments.orders", state: .ready)
+    package static let example = CreatedTopic(name: "payments.orders", state: .ready, maskWarning: MaskWarning.text)
 }
 
 extension CreatedTopic {
-    package init(_ topic: OwnedTopic) { self.init(name: topic.name, state: topic.state) }
+    package init(_ topic: OwnedTopic) {
+        self.init(name: topic.name, state: topic.state, maskWarning: MaskWarning.text(for: topic.maskedFields))
+    }
 }
 
 /// The request waits for a decision.
 package struct AskedTopic: APIBody {
     package var request: String
+    /// What masks cannot protect against; absent if the request has set none.
+    package var maskWarning: String?
 
-    package init(request: String) {
+    package init(request: String, maskWarning: String? = nil) {
         self.request = request
+        self.maskWarning = maskWarning
     }
 
-    package static let example = AskedTopic(request: "fJ2bx7Kq")
+    package static let example = AskedTopic(request: "fJ2bx7Kq", maskWarning: MaskWarning.text)
 }
 
 package struct TopicCheck: APIBody {
@@ -195,13 +206,16 @@ package struct TopicItem: APIBody {
     package var matchedFields: [String]?
     /// What the new owner can read; only after a change of owner, and absent if the topic holds nothing sensitive.
     package var exposure: String?
+    /// What masks cannot protect against; absent if the request has set none.
+    package var maskWarning: String?
 
     package init(
         name: String, tenant: String, owner: String, description: String, classification: OwnedTopic.Classification,
         environment: String, state: ProvisioningState, unmatchedMaskedFields: [String]? = nil,
         activity: TopicActivityView? = nil, isRetiring: Bool? = nil, matchedFields: [String]? = nil,
-        exposure: String? = nil
+        exposure: String? = nil, maskWarning: String? = nil
     ) {
+        self.maskWarning = maskWarning
         (self.name, self.tenant, self.owner) = (name, tenant, owner)
         (self.description, self.classification, self.environment) = (description, classification, environment)
         (self.state, self.unmatchedMaskedFields, self.activity) = (state, unmatchedMaskedFields, activity)
@@ -211,7 +225,8 @@ package struct TopicItem: APIBody {
     package static let example = TopicItem(
         name: "payments.orders", tenant: "payments", owner: "payments", description: "Orders as they come in",
         classification: .internal, environment: "production", state: .ready, unmatchedMaskedFields: ["emial"],
-        activity: .example, isRetiring: true, matchedFields: ["iban"], exposure: "It holds personal data.")
+        activity: .example, isRetiring: true, matchedFields: ["iban"], exposure: "It holds personal data.",
+        maskWarning: MaskWarning.text)
     package static let schemaName = "Topic"
 }
 

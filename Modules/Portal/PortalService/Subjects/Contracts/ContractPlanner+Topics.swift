@@ -50,6 +50,9 @@ extension ContractPlanner {
         plan.warnings += changes.warnings
         plan.risks += changes.warnings
         plan.notes += changes.notes
+        if let warning = MaskWarning.text(for: changes.edit.maskedFields), !plan.warnings.contains(warning) {
+            plan.warnings.append(warning)
+        }
         try await ask(about: changes, adding: TopicEdit(), of: name)
         var terms = present ?? TopicContract(name: name)
         if present == nil, try await environment.schemas.hasRegistry() {

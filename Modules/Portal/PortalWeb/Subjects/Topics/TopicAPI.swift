@@ -67,17 +67,20 @@ struct TopicAPI: SubjectAPI {
         if let topic = try await service.receipts.earlierDecision(OwnedTopic.self) {
             return .first(Created(CreatedTopic(try await service.topics.settled(topic))))
         }
+        let warning = MaskWarning.text(for: new.maskedFields)
         if let request = try await service.receipts.earlierDecision(ApprovalRequest.self),
             case .topic(let topic, _) = request.subject
         {
-            guard request.state == .approved else { return .second(Accepted(AskedTopic(request: request.id))) }
+            guard request.state == .approved else {
+                return .second(Accepted(AskedTopic(request: request.id, maskWarning: warning)))
+            }
             return .first(Created(CreatedTopic(try await service.topics.settled(topic))))
         }
         switch try await service.topics.create(
             new.plan(), of: call.path("tenant"), in: new.environment, by: call.account)
         {
         case .created(let topic): return .first(Created(CreatedTopic(topic)))
-        case .asked(let request): return .second(Accepted(AskedTopic(request: request.id)))
+        case .asked(let request): return .second(Accepted(AskedTopic(request: request.id, maskWarning: warning)))
         }
     }
 
@@ -109,16 +112,18 @@ struct TopicAPI: SubjectAPI {
         _ call: Call, _ edit: TopicChange
     ) async throws -> Either<OK<TopicItem>, Accepted<AskedTopic>> {
         let (name, environment) = (try call.path("topic"), try service.environment(call.query(.environment)).name)
+        let warning = MaskWarning.text(for: edit.maskedFields)
         do {
             call.requireVersion(of: OwnedTopic.self, OwnedTopic.id(environment, name))
             let topic = try await service.topics.update(
                 name, in: environment, try await self.edit(edit, for: call), reason: edit.reason, by: call.account)
             var item = TopicItem(topic)
+            item.maskWarning = warning
             if edit.maskedFields != nil { item.unmatchedMaskedFields = await unmatchedMasks(of: topic, for: call) }
             return .first(OK(item, version: try topic.version()))
         } catch let waiting as AwaitsApproval where edit.reason != nil {
             // A client that gives no reason may be of an earlier release, and take any 2xx for the change itself.
-            return .second(Accepted(AskedTopic(request: waiting.request.id)))
+            return .second(Accepted(AskedTopic(request: waiting.request.id, maskWarning: warning)))
         }
     }
 

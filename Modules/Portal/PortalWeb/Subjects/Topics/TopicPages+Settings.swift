@@ -81,7 +81,8 @@ extension TopicPages {
         let masked = FormField.text(
             "maskedFields", "Masked fields", values,
             help:
-                "Pages and masked grants hide them. Names or paths with commas between, such as email, customer.phone.")
+                "Pages and masked grants hide them. Names or paths with commas between, such as email, customer.phone. "
+                + MaskWarning.text)
         var groups = [FormView.Group(title: "In the catalogue", fields: FormField.catalogueFields(values) + [masked])]
         // Where the cluster has just stopped answering, the form keeps what was typed for it.
         if view.mirror == nil,
@@ -114,6 +115,7 @@ extension TopicPages {
                     "\($0.author) has asked for less protection.", .warning,
                     link: PageLink("See the request", RequestPath.page($0.id)))
             },
+            MaskWarning.text(for: view.topic.maskedFields).map { Callout($0, .warning) },
             actions.isEmpty ? nil : Panel("For the team’s administrators", actions),
             view.live?.settingsPanel ?? Callout("The cluster does not answer now: its settings are missing.", .warning),
         ]

@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// What the pages, the API and the tool say when a mask is set, because some renamings leave no trace in the records.
+///
+/// - SeeAlso: docs/registry/masked-fields.md#renamed-columns-in-json
+package enum MaskWarning {
+    package static let text =
+        "A renamed field can escape its mask, so mask its former names too, and mask a new name before you rename it."
+
+    /// nil without masks.
+    package static func text(for maskedFields: [String]?) -> String? { maskedFields?.isEmpty == false ? text : nil }
+}
