@@ -16,7 +16,11 @@ from tenant_clients import Team, answered
 from test_cluster_restore import QUICK, TIERED, Platform
 from test_erasure_verdicts import erase
 from test_lake_protection import BY_KEY, PROMPT, doubts, filled, findings, rows, stored, until_doctor, until_forked, write
+from links import tool
 from waiting import until
+
+LAKE_SETTING = "myelin.erasure.lake.cluster.ids"
+NO_WORKER = {"myelin.lake.concurrency": 0}
 
 
 def stores(folder: Path) -> dict[str, object]:
@@ -33,6 +37,17 @@ def restore(node: Platform, team: Team) -> str:
     team.account.address = f"http://127.0.0.1:{node.portal_port}"
     team.account.url = f"{team.account.address}/api/v1"
     return report
+
+
+def until_lake_is_known(node: Platform) -> None:
+    until(lambda: LAKE_SETTING in node.myelin("config", "describe", "--broker", "all").stdout, "a worker has called")
+
+
+def order_awaiting_search(node: Platform, topic: str) -> str:
+    order = tool(node, "erase", "start", "--topic", topic, "--subject", "ann", "--yes")["id"]
+    until(lambda: "has yet to search the lake" in node.myelin("erase", "status", order).stdout, "the brokers have finished")
+    assert tool(node, "erase", "status", order)["verdict"]["result"] == "unknown"
+    return order
 
 
 @pytest.mark.long
@@ -93,6 +108,8 @@ def test_a_backup_from_before_a_fork_gets_that_forks_rows_and_names_its_folder(t
         restore(node, shop)
         until_forked(table, first, 2)
         assert sorted(rows(table, "customer")) == ["ann", "bob"]
+        notices = shop.account.get("notices").text
+        assert all(text in notices for text in ("table.follows-fork", first.name, second.name))
         assert f"table:{topic}-{second.name[-36:]}" in doubts(erase(node, topic, "bob"))
 
 
@@ -108,6 +125,7 @@ def test_tables_that_are_newer_than_the_backup_become_former_tables(tmp_path: Pa
         shop = Team(lost, "shop")
         topic = shop.topic("sales", settings=BY_KEY)
         write(lost, topic, "ann", "bob")
+        until_lake_is_known(lost)
         if backup == "snapshot":
             lost.myelin("cluster", "snapshot")
         lost.stop()
@@ -121,25 +139,44 @@ def test_tables_that_are_newer_than_the_backup_become_former_tables(tmp_path: Pa
         folder, later_folder = (table.folder() for table in tables)
         lost.kill()
 
-    with closing(Platform(settings=settings, data=saved if backup == "folders" else None)) as node:
+    with closing(Platform(settings=settings | NO_WORKER, data=saved if backup == "folders" else None)) as node:
         if backup == "snapshot":
             shutil.rmtree(tmp_path / "store")
             saved.rename(tmp_path / "store")
             restore(node, shop)
         else:
             node.start()
-        until(lambda: folder.name in str(findings(node)), "the doctor lists the folder")
-        assert f"table:{shop.name}.{folder.name}" in doubts(erase(node, topic, "ann"))
+        order = order_awaiting_search(node, topic)
+        node.stop()
+        node.settings["myelin.lake.concurrency"] = 1
+        node.start()
+        assert doubts(tool(node, "erase", "status", order, "--wait")) == [f"table:{shop.name}.{folder.name}", "orphans"]
+        assert folder.name in str(findings(node))
         shutil.rmtree(folder)
         node.myelin("table", "forget", f"{shop.name}.{folder.name}", "--yes")
 
-        # The snapshot is restored under a new cluster id, so nothing tells this folder from the stranger's.
-        if backup == "folders":
-            node.says(f"has rows of {later}, a topic that does not exist")
-            node.myelin("topic", "create", later)
-            until(lambda: later_folder.name in str(findings(node)), "the doctor lists the later topic's folder")
+        # The snapshot is restored under a new cluster id, so only the lost id tells this folder from the stranger's.
+        node.says(f"has rows of {later}, a topic that does not exist")
+        node.myelin("topic", "create", later)
+        until(lambda: later_folder.name in str(findings(node)), "the doctor lists the later topic's folder")
         assert foreign.name not in str(findings(node))
         assert erase(node, topic, "bob")["verdict"]["result"] == "passed"
+
+
+@pytest.mark.long
+def test_an_erasure_stops_waiting_for_a_lake_that_the_operator_has_given_up(tmp_path: Path) -> None:
+    with closing(Platform(settings=PROMPT | {"myelin.lake.url": f"file://{tmp_path}/lake"}).start()) as node:
+        node.account()
+        topic = Team(node, "shop").topic("sales", settings=BY_KEY)
+        until_lake_is_known(node)
+        assert "the lake: searched" in node.myelin("erase", "certificate", erase(node, topic, "bob")["id"]).stdout
+        node.stop()
+        del node.settings["myelin.lake.url"]
+        node.start()
+        order = order_awaiting_search(node, topic)
+        node.myelin("config", "alter", "--broker", "all", "--unset", LAKE_SETTING, "--yes")
+        assert tool(node, "erase", "status", order, "--wait")["verdict"]["result"] == "passed"
+        assert "the lake: searched" not in node.myelin("erase", "certificate", order).stdout
 
 
 def test_an_erasure_does_not_pass_beside_an_unknown_folder_of_its_table(tmp_path: Path) -> None:
