@@ -61,6 +61,7 @@ struct ProductImport: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let contract = try TextFile(file, in: context)
         var plan = try await send(contract, to: ContractEndpoints.planImport, at: portal)
+        if plan.warnings.contains(MaskWarning.text) { context.warnOfRenamings() }
         if !confirmation.validateOnly, !plan.changes.isEmpty {
             try context.confirm(plan.lines(on: context.terminal), "Continue?", unless: confirmation.yes)
             plan = try await send(contract, to: ContractEndpoints.importContract, at: portal)
@@ -91,7 +92,9 @@ struct ProductImport: ParsableCommand, PortalCommand {
 
 extension ContractPlanView: Tabular {
     func lines(on terminal: Terminal) -> [String] {
-        .sections(
+        // The command prints this one on standard error.
+        let warnings = warnings.filter { $0 != MaskWarning.text }
+        return .sections(
             changes.isEmpty
                 ? ["\(product) \(warnings.isEmpty ? "is as the file says" : "stays as it is")".printable]
                 : changes.map(\.printable),
