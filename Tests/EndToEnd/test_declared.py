@@ -150,5 +150,6 @@ def test_a_mask_that_hides_nothing_is_told(portal, person):
     schema = {"type": "record", "name": "User", "fields": [{"name": "email", "type": "string"}]}
     portal.node.myelin("schema", "register", "typo.users-value", "-", input=json.dumps(schema))
     text = "topics: [{name: typo.users, maskedFields: [email, emial]}]"
+    assert "can escape its mask" in nora.myelin("apply", "-f", "-", "--dry-run", input=text)
     for told in (nora.apply(text), nora.plan(text)):
         assert re.findall(r"input:1: masked field '(\w+)' of topic 'typo.users' matches no field", told) == ["emial"]

@@ -126,3 +126,33 @@ def test_a_mask_after_a_renaming_reaches_the_former_name(portal: Portal) -> None
     until(lambda: "-email" in portal.node.myelin("topic", "describe", team.topic).stdout, "both names are listed")
     assert team.account.call("PATCH", f"topics/{team.topic}", {"maskedFields": ["name", "contact"]}).ok
     until(lambda: "email" in team.account.get(f"topics/{team.topic}").json()["maskedFields"], "the mask on the former name")
+
+
+@pytest.mark.long
+def test_a_masked_column_is_followed_by_its_position(portal: Portal) -> None:
+    team = Team(portal, maskedFields=["email"])
+    source = {"connector": "mysql", "name": "shop", "table": "t"}
+    # The name email is reused, the column takes the name of a dropped one, and the second email is dropped.
+    layouts = ("id email city notes", "id old city notes email", "id notes city email", "id notes city")
+    for count, layout in enumerate(layouts, 1):
+        row = dict(zip(layout.split(), (count, "secret", "Bath", None, None), strict=False))
+        team.produce(json.dumps({"before": None, "after": row, "source": source, "op": "c"}).encode())
+        assert "secret" not in str(found(team))
+        until(lambda layout=layout: f"t:{layout} |" in portal.node.myelin("topic", "describe", team.topic).stdout, "the review")
+        until(lambda count=count: len(found(team, field="city=Bath")) == count, "all rows are shown")
+    assert "secret" not in str(found(team))
+    assert team.account.get(f"topics/{team.topic}").json()["maskedFields"] == ["email", "old", "notes"]
+    until(lambda: "matches the mask on email" in team.account.get("notices").text, "the notice of the vanished column")
+
+
+def test_setting_a_mask_warns_of_renamings(portal: Portal) -> None:
+    team, warning = Team(portal), "A renamed field can escape its mask"
+    path, pages = f"topics/{team.topic}", Pages(portal.address, team.account)
+    assert pages.text(f"/{path}/edit").count(warning) == 1
+    assert warning in team.account.call("PATCH", path, {"maskedFields": ["email"]}).json()["maskWarning"]
+    assert pages.text(f"/{path}/edit").count(warning) == 2
+    assert "maskWarning" not in team.account.call("PATCH", path, {"description": "Customers"}).json()
+    assert warning in team.account.post(f"tenants/{team.name}/topics", {"name": "users", "maskedFields": ["email"]}).json()["maskWarning"]
+    for verb, option, setting in (("create", "--set", "email"), ("alter", "--append", "phone"), ("alter", "--set", "")):
+        done = portal.node.myelin("topic", verb, f"{team.topic}-2", option, f"myelin.masked.fields={setting}")
+        assert (warning in done.stderr, warning in done.stdout) == (bool(setting), False)

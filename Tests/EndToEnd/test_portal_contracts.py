@@ -196,7 +196,7 @@ def test_an_empty_portal_gives_the_same_contract_back(shop):
         owner = Account(empty.address, shop.account.email)
         answered(owner.post("tenants", {"name": shop.name, "contact": f"#{shop.name}"}), 201)
         done = answered(owner.post("contracts", {"contract": text}))
-        assert (done["state"], done["warnings"]) == ("published", [])
+        assert (done["state"], ["escape its mask" in one for one in done["warnings"]]) == ("published", [True])
         assert re.sub(r" \(line \d+\)", "", *done["notes"]) == "The portal does not keep: version, support, the server's address, price."
         for form in ("odcs", "asyncapi"):
             assert without_addresses(exported(owner, shop.product, form)) == without_addresses(exported(shop.account, shop.product, form))
@@ -209,7 +209,8 @@ def test_an_empty_portal_gives_the_same_contract_back(shop):
 def test_the_example_of_the_manual_makes_a_product(team, form, tmp_path):
     text, topic = EXAMPLE.replace("format: avro", f"format: {form}"), f"{team.name}.refunds"
     planned = plan(team, text)
-    assert ["id as long, paidAt as timestamp-millis" in one for one in planned["warnings"]] == ([True] if form == "avro" else [])
+    assert "escape its mask" in planned["warnings"][0]
+    assert ["id as long, paidAt as timestamp-millis" in one for one in planned["warnings"][1:]] == ([True] if form == "avro" else [])
     assert f"Create the topic {topic}." in planned["changes"] and team.account.get(f"topics/{topic}").status_code == 404
     done = imported(team, text)
     assert (done["changes"], done["state"]) == (planned["changes"], "published")

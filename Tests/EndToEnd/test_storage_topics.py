@@ -75,7 +75,7 @@ def test_a_team_names_the_worker_before_it_starts(portal: Portal) -> None:
     tool(portal, shop.account, "topic", "workers", topic, "--app", first.name)
     assert is_denied(second, topic) and not is_denied(first, topic)
     page = Pages(portal.address, shop.account).submit(f"/topics/{topic}/edit", f"/topics/{topic}/workers", applications=second.name)
-    assert "It is withheld" in page
+    assert "It is withheld" in page and "needs no schema" in page and "Add a schema" not in page
     assert is_denied(first, topic) and not is_denied(second, topic)
 
 

@@ -57,14 +57,15 @@ struct RenamedColumnTests {
     func chain(mask: String) {
         let found = review(["id a", "id b", "id c", "id c plan"].map { event($0) }, mask)
         #expect((found.suspects + [mask]).sorted() == ["a", "b", "c"])
-        #expect(found.known.description == "(key):id,(masked):a b c,t:-a -b c id plan")
+        #expect(found.known.description.hasSuffix(",(masked):a b c,t:id c plan | -a -b"))
+        #expect(KnownColumns(found.known.description) == found.known)
     }
 
     @Test("the list stands in for expired records, and a removed mask stays removed")
     func expired() {
         #expect(review([event("id contact")], "email", known: "t:id email").suspects == ["contact"])
         #expect(review([event("id plan")], "email", known: "t:id -email").suspects == [])
-        let reviewed = "(masked):email plan,t:id -email plan"
+        let reviewed = review([event("id email"), event("id plan")], "email").known.description
         #expect(review([event("id email"), event("id plan")], "email", known: reviewed).suspects == [])
     }
 
@@ -83,7 +84,58 @@ struct RenamedColumnTests {
         let found = review(
             [event("id email"), event("id email plan"), event("id", op: "d"), event("id sum", of: "u")], "email, phone")
         #expect(found.suspects == [] && found.unmatchedMasks == ["phone"])
-        #expect(found.known.description == "(key):id,(masked):email,t:email id plan,u:id sum")
+        #expect(found.vanished.isEmpty)
+        #expect(
+            found.known.description
+                == "(key):id,(layouts):86a7ed34 93431a2a d5491669 ef9001c5,(masked):email,t:id email plan |,u:id sum |")
+    }
+
+    @Test(
+        "a reader waits at a column in a masked one's place, until a review has masked it",
+        arguments: [
+            "id x email,id email,id x", "id email city x,id x city", "id x city email,id city x",
+            "id email city,id x city email", "id email,id x email", "id email x,id x email", "id x email,id email x",
+        ], ["c", "d"])
+    func places(history: String, op: String) {
+        let layouts = history.split(separator: ",").map(String.init)
+        let earlier = layouts.dropLast().map { event($0) }
+        let renamed = event(layouts[earlier.count], op: op)
+        let before = review(earlier, "email").known.description
+        #expect(waits(at: renamed, "email", known: before))
+        #expect(!waits(at: renamed, "email,x", known: before))
+        for (records, known) in [(earlier + [renamed], before), ([renamed], before), (earlier + [renamed], "")] {
+            let found = review(records, "email", known: known)
+            #expect(found.suspects == ["x"])
+            // The suspect's mask is removed again.
+            #expect(review(records, "email", known: found.known.description).suspects == [])
+            #expect(!records.contains { waits(at: $0, "email", known: found.known.description) })
+        }
+    }
+
+    @Test(
+        "ordinary changes stop no reader, and a masked column that goes is reported once",
+        arguments: [
+            "id name email city plan", "id plan name email city", "id name email plan city", "id email city",
+            "id name email", "id title email city", "id name email town", "id name city",
+        ])
+    func ordinary(layout: String) {
+        let records = [event("id name email city"), event(layout)]
+        let before = review([records[0]], "email").known.description
+        #expect(!waits(at: records[1], "email", known: before))
+        let found = review(records, "email", known: before)
+        #expect(found.suspects == [])
+        #expect(found.vanished == (layout == "id name city" ? ["email"] : []))
+        #expect(!records.contains { waits(at: $0, "email", known: found.known.description) })
+        let again = review(records, "email", known: found.known.description)
+        #expect(again.known == found.known && again.vanished.isEmpty)
+    }
+
+    @Test("a mask on a name that was reused earlier reaches the first column of that name")
+    func reusedEarlier() {
+        let records = [event("card email city"), event("card x city email")]
+        let found = review(records, "card,email", known: review(records, "card").known.description)
+        #expect(found.suspects == ["x"])
+        #expect(review(records, "card,email", known: found.known.description).suspects == [])
     }
 
     @Test("a row without the subject's column may name the person in any other")
