@@ -243,7 +243,9 @@ package final class SubjectReader: Sendable {
     private func readPath(in record: Record, _ inspection: Inspection, into reading: inout Reading) -> Bool {
         var (fit, isInDoubt) = (PathMatcher.Fit.absent, false)
         var isChange = false
+        let skipsKey = Self.hasKeyWithoutFields(record)
         for part in RecordPart.allCases {
+            if case .key = part, skipsKey { continue }
             guard walk(part, of: record, inspection, gap: &reading.gap) else { continue }
             // An outbox's bytes may have the field, under a schema that the registry lacks.
             if let gap = inspection.embeddedGap, reading.gap == nil {
@@ -287,6 +289,13 @@ package final class SubjectReader: Sendable {
             if case .missingSchema? = gap {} else { gap = error }
             return false
         }
+    }
+
+    /// True if the key's first byte rules out a tag, Protobuf and JSON, and no header names a schema for it.
+    private static func hasKeyWithoutFields(_ record: Record) -> Bool {
+        guard let key = record.key, !key.isEmpty else { return false }
+        return (FoldedTexts.isLetter(key[0]) || FoldedTexts.isDigit(key[0]))
+            && Inspection.schemaHeader(for: .key, of: record) == nil
     }
 
     /// Whether an untagged key is read as Protobuf. Unlike text, its fields 1 to 3 begin with a control character.

@@ -39,13 +39,23 @@ struct SubjectSeal: Sendable {
     func write(_ subjects: [SharedBytes], isComplete: Bool, partition: Int, offset: Offset, to cell: LineBuffer) {
         let room = (Self.cellByteCountMax - cell.count - Self.headByteCount) / 16
         guard room > 0 else { return }
-        var digests = (0..<min(subjects.count, room)).map { SubjectHash.hash(of: subjects[$0], under: 0) }
-        if digests.count > 1 { digests = Set(digests).sorted() }
-        let shape = UInt16(digests.count << 1 | (isComplete && subjects.count <= room ? 1 : 0))
+        if subjects.count == 1 {
+            let digest = CollectionOfOne(SubjectHash.hash(of: subjects[0], under: 0))
+            return write(digests: digest, isComplete: isComplete, partition: partition, offset: offset, to: cell)
+        }
+        write(
+            digests: Set(subjects.prefix(room).map { SubjectHash.hash(of: $0, under: 0) }).sorted(),
+            isComplete: isComplete && subjects.count <= room, partition: partition, offset: offset, to: cell)
+    }
+
+    private func write(
+        digests: some Collection<UInt128>, isComplete: Bool, partition: Int, offset: Offset, to cell: LineBuffer
+    ) {
+        let shape = UInt16(digests.count << 1 | (isComplete ? 1 : 0))
         let tag = tag(of: digests, shape, partition: partition, offset: offset, in: cell)
         cell.append(bigEndian: shape)
         cell.append(bigEndian: tag)
-        for index in digests.indices { cell.append(bigEndian: digests[index] ^ pad(index, tag: tag, in: cell)) }
+        for (index, digest) in digests.enumerated() { cell.append(bigEndian: digest ^ pad(index, tag: tag, in: cell)) }
     }
 
     /// Nil if the row has no entry for this place and secret.
@@ -68,9 +78,9 @@ struct SubjectSeal: Sendable {
         return nil
     }
 
-    private func tag(of digests: [UInt128], _ shape: UInt16, partition: Int, offset: Offset, in scratch: LineBuffer)
-        -> UInt128
-    {
+    private func tag(
+        of digests: some Collection<UInt128>, _ shape: UInt16, partition: Int, offset: Offset, in scratch: LineBuffer
+    ) -> UInt128 {
         let start = scratch.count
         scratch.append(bigEndian: UInt32(shape))
         scratch.append(bigEndian: UInt32(truncatingIfNeeded: partition))
@@ -83,13 +93,5 @@ struct SubjectSeal: Sendable {
         let start = scratch.count
         scratch.append(bigEndian: tag &+ UInt128(index))
         return scratch.takeHash(from: start, under: padKey)
-    }
-}
-
-extension LineBuffer {
-    /// Removes the bytes that it hashes. Using the end of a buffer spares every row several allocations.
-    fileprivate func takeHash(from start: Int, under key: UInt128) -> UInt128 {
-        defer { rewind(to: start) }
-        return SubjectHash.hash(of: finished.slice(from: start, count: count - start), under: key)
     }
 }

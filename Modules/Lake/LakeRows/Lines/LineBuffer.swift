@@ -61,6 +61,16 @@ internal import Primitives
         }
     }
 
+    /// Removes the bytes that it hashes. Using the end of a buffer spares every row several allocations.
+    func takeHash(from position: Int, under key: UInt128) -> UInt128 {
+        let end = count
+        rewind(to: position)
+        // Proof: the hash keeps no bytes, and this object outlives the call. So they need no owner to retain.
+        defer { withExtendedLifetime(self) {} }
+        let bytes = unsafe SharedBytes(base: base + position, count: end - position, owner: nil)
+        return SubjectHash.hash(of: bytes, under: key)
+    }
+
     // MARK: Bytes as they are
 
     @inline(__always)
@@ -187,17 +197,22 @@ internal import Primitives
         let length = (bytes.count + 2) / 3 * 4
         reserve(length)
         let (digits, target) = unsafe (Self.base64Digits.utf8Start, base + count)
-        for group in 0..<length / 4 {
-            let (start, left) = (3 * group, bytes.count - 3 * group)
-            let bits =
-                Int(bytes[start]) << 16 | (left > 1 ? Int(bytes[start + 1]) << 8 : 0)
-                | (left > 2 ? Int(bytes[start + 2]) : 0)
-            for place in 0..<4 {
-                let digit = unsafe place > left ? UInt8(ascii: "=") : digits[bits >> (18 - 6 * place) & 63]
-                unsafe target.storeBytes(of: digit, toByteOffset: 4 * group + place, as: UInt8.self)
-            }
+        @inline(__always) func put(_ bits: Int, as group: Int) {
+            let front = unsafe UInt32(digits[bits >> 18 & 63]) | UInt32(digits[bits >> 12 & 63]) << 8
+            let back = unsafe UInt32(digits[bits >> 6 & 63]) | UInt32(digits[bits & 63]) << 8
+            unsafe target.storeBytes(of: (front | back << 16).littleEndian, toByteOffset: 4 * group, as: UInt32.self)
+        }
+        let (wholeCount, left) = bytes.count.quotientAndRemainder(dividingBy: 3)
+        for group in 0..<wholeCount {
+            let pair: UInt16 = bytes.loadBigEndian(at: 3 * group)
+            put(Int(pair) << 8 | Int(bytes[3 * group + 2]), as: group)
         }
         count += length
+        if left > 0 {
+            let second = left == 2 ? Int(bytes[bytes.count - 1]) : 0
+            put(Int(bytes[bytes.count - left]) << 16 | second << 8, as: wholeCount)
+            for place in 1...3 - left { self[count - place] = UInt8(ascii: "=") }
+        }
         append("\"")
     }
 }

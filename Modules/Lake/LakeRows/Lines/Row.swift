@@ -41,8 +41,8 @@ final class Row {
     func forgetValue() {
         rest.rewind(to: 0)
         (error, column) = (nil, nil)
-        positions.removeAll(keepingCapacity: true)
-        entries.removeAll(keepingCapacity: true)
+        if !positions.isEmpty { positions.removeAll(keepingCapacity: true) }
+        if !entries.isEmpty { entries.removeAll(keepingCapacity: true) }
     }
 
     @inline(__always)

@@ -175,7 +175,7 @@ final class RowComposer {
         do throws(Obstacle) {
             let framed = try open(key, tag, header, as: .key)
             row.paths = []
-            try walk(framed, by: framed.source.plan, from: framed.source.node(of: framed.variant), isKey: true)
+            try walk(framed, by: nil, from: framed.source.node(of: framed.variant))
         } catch {
             if case .gap(let gap) = error, case .missingSchema = gap, !isLatest { throw gap }
             // A binary key can begin like a tag, so this is no error.
@@ -277,7 +277,7 @@ final class RowComposer {
         row.paths = bound.plan.paths
         let start = line.count
         if bound.isRecord {
-            try walk(value, by: bound.plan, from: bound.root, isKey: false)
+            try walk(value, by: bound, from: bound.root)
             // The record's fields become members of the line itself.
             if line.count > start + 2 {
                 (line[start], line[line.count - 1]) = (UInt8(ascii: " "), UInt8(ascii: ","))
@@ -290,7 +290,7 @@ final class RowComposer {
         {
             line.append(only.key, of: bound.plan.texts)
             let valueStart = line.count
-            try walk(value, by: bound.plan, from: only.node, isKey: false)
+            try walk(value, by: bound, from: only.node)
             row.endMember(from: start, valueStart: valueStart, of: top)
         } else if value.source.format == .avro, !value.payload.isEmpty,
             value.source.plan.nodes[value.source.node(of: value.variant)].kind.isNull
@@ -341,16 +341,19 @@ final class RowComposer {
         } catch { throw .failure(error) }
     }
 
-    private func walk(_ value: FramedValue, by plan: RowPlan, from node: Int, isKey: Bool) throws(Obstacle) {
+    /// - Parameter bound: Nil for a key, which has no columns.
+    private func walk(_ value: FramedValue, by bound: BoundPlan?, from node: Int) throws(Obstacle) {
+        let isKey = bound == nil
         let source = value.source
         let payload = value.payload
         do throws(Row.Failure) {
             switch source.format {
             case .avro:
-                var walk = AvroRow(plan, payload, isAllBytes: source.isAllBytes, into: row)
+                var walk = AvroRow(
+                    bound?.avroPlan ?? source.avroPlan, payload, isAllBytes: source.isAllBytes, into: row)
                 try walk.run(node, isBranch: source.branches != nil)
             case .protobuf:
-                var walk = ProtobufRow(plan, payload, into: row)
+                var walk = ProtobufRow(bound?.plan ?? source.plan, payload, into: row)
                 try walk.run(node)
                 hasUnknownFields = walk.unknownCount > 0
                 // The masker passes only valid values.
@@ -360,8 +363,8 @@ final class RowComposer {
                 guard protobuf.accepts(payload, as: value.variant) else { throw .malformed }
             case .json:
                 let document = if let known = value.document { known } else { try JSONRow.document(in: payload) }
-                guard !isKey else { return line.append(verbatim: document.text) }
-                try JSONRow(plan: plan, row: row, isConnect: source.schema == nil).write(document, node)
+                guard let bound else { return line.append(verbatim: document.text) }
+                try JSONRow(plan: bound.plan, row: row, isConnect: source.schema == nil).write(document, node)
             }
         } catch { throw .failure(error) }
     }

@@ -10,6 +10,7 @@ final class SourceSchema {
     /// Nil for the JSON of Kafka Connect, whose schemas are not in the registry.
     let schema: MaskedTopic.Schema?
     private(set) var plan = RowPlan()
+    private(set) lazy var avroPlan = AvroRow.Plan(plan)
     /// The node of a whole value, unless that is one of several Protobuf messages.
     private(set) var root = 0
     let format: SchemaFormat

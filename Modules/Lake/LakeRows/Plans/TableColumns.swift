@@ -9,6 +9,7 @@ internal import Text
 /// How one type of record becomes the columns of a row.
 final class BoundPlan {
     let plan: RowPlan
+    private(set) lazy var avroPlan = AvroRow.Plan(plan)
     /// Its members are the columns. A value that is no record is the one member of a record that the plan adds.
     let root: Int
     let isRecord: Bool

@@ -19,7 +19,11 @@ final class TablePlans {
 
     let masks: MaskedTopic
     private(set) var columns: TableColumns
-    private var sources: [Key: SourceSchema] = [:]
+    private var sources: [Key: SourceSchema] = [:] {
+        didSet { lastValue = nil }
+    }
+    /// From `sources`. Most values have the schema of the one before, and need no lookup.
+    private var lastValue: (tag: SchemaTag, source: SourceSchema)?
     private var memberCount = 0
     private var registry = RegistryImage()
     private var scope = SchemaScope(topic: "")
@@ -117,8 +121,12 @@ final class TablePlans {
     }
 
     func source(tagged tag: SchemaTag, of part: RecordPart) throws(SubjectReader.Gap) -> SourceSchema {
+        if case .value = part, let lastValue, lastValue.tag == tag { return lastValue.source }
         let key = Key.tagged(tag, part)
-        if let known = sources[key] { return known }
+        if let known = sources[key] {
+            if case .value = part { lastValue = (tag, known) }
+            return known
+        }
         let schema = try masks.schema(tagged: tag, of: part, in: scope, registry)
         // A key keeps its stored values, by which erasures and queries of the state compare it.
         let rules = part == .key ? .first : columns.rules

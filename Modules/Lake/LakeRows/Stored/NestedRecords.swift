@@ -167,7 +167,7 @@ final class NestedRecords {
             switch source.format {
             case .json: return try JSONRow.document(in: payload)
             case .avro:
-                var walk = AvroRow(source.plan, payload, isAllBytes: source.isAllBytes, into: row)
+                var walk = AvroRow(source.avroPlan, payload, isAllBytes: source.isAllBytes, into: row)
                 try walk.run(node)
             case .protobuf:
                 var walk = ProtobufRow(source.plan, payload, into: row)

@@ -14,16 +14,17 @@ extension StoredRow {
 
 extension OwnColumn {
     /// Gives new rows their table's present generation.
-    package static func stamp(_ lines: [UInt8], generation number: Int, in schema: IcebergSchema) -> [UInt8] {
-        guard let field = generation.field(in: schema) else { return lines }
+    package static func stamp(
+        _ lines: SharedBytes, generation number: Int, in schema: IcebergSchema, appendingTo stamped: inout [UInt8]
+    ) {
+        guard let field = generation.field(in: schema) else {
+            return unsafe lines.withUnsafeBytes { unsafe stamped.append(contentsOf: $0) }
+        }
         let opening = Array("{\"\(field.id)\":\(number),".utf8)
-        var stamped: [UInt8] = []
-        stamped.reserveCapacity(lines.count + lines.count / 8)
-        for line in lines.split(separator: UInt8(ascii: "\n")) {
+        for line in lines.array.split(separator: UInt8(ascii: "\n")) {
             stamped += opening
             stamped += line.dropFirst()
             stamped.append(UInt8(ascii: "\n"))
         }
-        return stamped
     }
 }

@@ -6,14 +6,31 @@ internal import Text
 
 /// Writes one Avro value by its plan.
 struct AvroRow {
-    private let plan: RowPlan
+    /// What the walk needs of a `RowPlan`. Each record then retains one object instead of every array.
+    final class Plan {
+        fileprivate let nodes: [RowPlan.Node]
+        fileprivate let members: [RowPlan.Member]
+        fileprivate let texts: [UInt8]
+        fileprivate let symbols: [[Int32: Range<Int>]]
+        fileprivate let constants: [SharedBytes]
+
+        init(_ plan: RowPlan) {
+            nodes = plan.nodes
+            members = plan.members
+            texts = plan.texts
+            symbols = plan.symbols
+            constants = plan.constants
+        }
+    }
+
+    private let plan: Plan
     private let row: Row
     private let line: LineBuffer
     private var cursor: AvroCursor
     /// Serializers leave out the length of a value that is all bytes.
     private let isAllBytes: Bool
 
-    init(_ plan: RowPlan, _ bytes: SharedBytes, isAllBytes: Bool, into row: Row) {
+    init(_ plan: Plan, _ bytes: SharedBytes, isAllBytes: Bool, into row: Row) {
         self.plan = plan
         self.row = row
         self.isAllBytes = isAllBytes

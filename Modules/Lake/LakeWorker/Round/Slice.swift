@@ -159,11 +159,7 @@ struct Slice {
             let days = rows.days.map(\.day)
             guard linesByDay.isEmpty || Set(linesByDay.keys).union(days).count <= Self.dayCountMax else { return false }
             daysByPartition[index, default: []].formUnion(days)
-            for day in rows.days {
-                linesByDay[day.day, default: []] += OwnColumn.stamp(
-                    day.lines.array, generation: positions.generation, in: writer.schema)
-                lineByteCount += day.lines.count
-            }
+            for day in rows.days { append(day) }
             (recordCount, errorCount) = (recordCount + rows.recordCount, errorCount + rows.errorCount)
             refusal = rows.refusal ?? refusal
             origins.formUnion(rows.watchedValues)
@@ -188,6 +184,17 @@ struct Slice {
         }
         advance(index, over: batches, to: end)
         return hasRoom || end.offset >= round.topic.partitions[index].lastStableOffset
+    }
+
+    private mutating func append(_ day: WrittenRows.Day) {
+        var lines = linesByDay.removeValue(forKey: day.day) ?? []
+        // A backlog fills the slice, mostly with one day. Growing in steps would touch twice the memory.
+        if linesByDay.isEmpty, lines.count + day.lines.count >= Self.fetchByteCountMax {
+            lines.reserveCapacity(round.memory.reading.sliceByteCount + 2 * Self.fetchByteCountMax)
+        }
+        OwnColumn.stamp(day.lines, generation: positions.generation, in: writer.schema, appendingTo: &lines)
+        linesByDay[day.day] = lines
+        lineByteCount += day.lines.count
     }
 
     private func noteMissingSchema(in index: Int, fetchedUntil end: Offset) async throws {

@@ -66,9 +66,15 @@ final class TopicPlans {
     private(set) var stepCount = 0
     private var schemas: Schemas
     /// Counts the images, so that an entry is compared with each only once.
-    private var generation = 0
+    private var generation = 0 {
+        didSet { lastValue = nil }
+    }
     private var position = Offset.zero
-    private var entries: [Key: Entry] = [:]
+    private var entries: [Key: Entry] = [:] {
+        didSet { lastValue = nil }
+    }
+    /// From `entries`. Most values have the schema of the one before, and need no lookup.
+    private var lastValue: (tag: SchemaTag, plan: Plan, mayHaveTags: Bool)?
     private var families: [[SubjectName]: Family] = [:]
     private var planByteCount = 0
     var connectSchemas = ConnectSchemaCache()
@@ -151,7 +157,8 @@ final class TopicPlans {
 
     /// Whether a schema that `plan(for:of:)` was asked for tags fields as sensitive, or exists and cannot be looked at.
     func mayHaveTags(_ tag: SchemaTag, of part: RecordPart) -> Bool {
-        entries[Key(tag: tag, part: part)]?.mayHaveTags == true
+        if case .value = part, let lastValue, lastValue.tag == tag { return lastValue.mayHaveTags }
+        return entries[Key(tag: tag, part: part)]?.mayHaveTags == true
     }
 
     /// The history that `plan(for:of:)` has last used for a schema of the registry.
@@ -181,9 +188,14 @@ final class TopicPlans {
     }
 
     func plan(for tag: SchemaTag, of part: RecordPart) throws(SubjectReader.Gap) -> Plan {
+        if case .value = part, let lastValue, lastValue.tag == tag { return lastValue.plan }
         let key = Key(tag: tag, part: part)
         let known = entries[key]
-        if let known, known.generation == generation { return try known.plan.get() }
+        if let known, known.generation == generation {
+            let plan = try known.plan.get()
+            if case .value = part { lastValue = (tag, plan, known.mayHaveTags) }
+            return plan
+        }
         let budget = WorkBudget()
         defer { stepCount += budget.stepCount }
         let entry: Entry

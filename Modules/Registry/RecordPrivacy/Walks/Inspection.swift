@@ -279,8 +279,11 @@ final class Inspection {
 
     /// `inspect(text:in:)` for a part of the key or value at hand, with a short way for the usual visible string.
     func inspect(_ place: Range<Int>, of bytes: SharedBytes, in state: PathState) throws(DecodeError) -> Outcome {
-        guard state != .matched, embeddingCount == 0, isPlainlyVisible(state), !JSONWalk.mayBeDocument(place, of: bytes)
-        else {
+        guard state != .matched else {
+            if notesValues { values.hide(.bytes(bytes[place]), budget) }
+            return .kept
+        }
+        guard embeddingCount == 0, isPlainlyVisible(state), !JSONWalk.mayBeDocument(place, of: bytes) else {
             return try inspect(text: .bytes(bytes[place]), in: state)
         }
         if isMasking, notesValues { values.show(textAt: place) }

@@ -27,10 +27,10 @@ struct MaskedValues {
 
     mutating func reset(for value: SharedBytes) {
         self.value = value
-        hidden.removeAll(keepingCapacity: hidden.count <= Self.shownCountMax)
+        if !hidden.isEmpty { hidden.removeAll(keepingCapacity: hidden.count <= Self.shownCountMax) }
         folded.reset()
         probe.reset()
-        shownPlaces.removeAll(keepingCapacity: true)
+        if !shownPlaces.isEmpty { shownPlaces.removeAll(keepingCapacity: true) }
         if !shownIntegers.isEmpty { shownIntegers.removeAll(keepingCapacity: true) }
         if !shownOthers.isEmpty { shownOthers.removeAll(keepingCapacity: true) }
     }

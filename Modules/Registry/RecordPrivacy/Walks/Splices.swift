@@ -49,22 +49,23 @@ struct Splices {
     /// Nil if nothing changes.
     func applied(to original: SharedBytes) -> SharedBytes? {
         guard !splices.isEmpty else { return nil }
-        let replacements = inserted.shared
         return unsafe SharedBytes(count: original.count + growth) { target in
             var (read, written) = (0, 0)
-            func copy(_ part: SharedBytes) {
+            func copy(_ part: Range<Int>, of source: UnsafeRawBufferPointer) {
+                precondition(part.upperBound <= source.count, "bytes up to \(part.upperBound) of \(source.count)")
                 // Proof: `growth` is what the splices add, so the parts' sizes add up to that of the target.
-                unsafe part.withUnsafeBytes {
-                    unsafe UnsafeMutableRawBufferPointer(rebasing: target[written...]).copyMemory(from: $0)
-                }
+                unsafe UnsafeMutableRawBufferPointer(rebasing: target[written...])
+                    .copyMemory(from: UnsafeRawBufferPointer(rebasing: source[part]))
                 written += part.count
             }
-            for splice in splices {
-                copy(original[read..<splice.removed.lowerBound])
-                copy(replacements[splice.replacement])
-                read = splice.removed.upperBound
+            unsafe original.withUnsafeBytes { source in
+                for splice in splices {
+                    unsafe copy(read..<splice.removed.lowerBound, of: source)
+                    unsafe inserted.bytes.withUnsafeBytes { unsafe copy(splice.replacement, of: $0) }
+                    read = splice.removed.upperBound
+                }
+                unsafe copy(read..<source.count, of: source)
             }
-            copy(original.dropping(first: read))
             precondition(written == original.count + growth, "\(written) bytes of \(original.count) + \(growth)")
         }
     }
