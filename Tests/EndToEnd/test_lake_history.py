@@ -11,12 +11,12 @@ from pathlib import Path
 
 import pytest
 from lake_workers import Table, produce
+from links import tool
 from portal import Portal
 from tenant_clients import Team, answered
 from test_cluster_restore import QUICK, TIERED, Platform
 from test_erasure_verdicts import erase
 from test_lake_protection import BY_KEY, PROMPT, doubts, filled, findings, rows, stored, until_doctor, until_forked, write
-from links import tool
 from waiting import until
 
 LAKE_SETTING = "myelin.erasure.lake.cluster.ids"

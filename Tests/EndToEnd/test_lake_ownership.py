@@ -80,7 +80,7 @@ def test_after_a_reboot_the_current_state_continues_and_an_erasure_waits_for_the
         started = node.myelin("erase", "start", "--topic", topic, "--subject=ann-canary", "--yes", "--output", "json")
         command = "tier claim --only lake"
         assert command in until_doctor(node, "an erasure is not applied")["remedy"]
-        assert command in " ".join(node.myelin("erase", "status", json.loads(started.stdout)["id"]).stdout.split())
+        assert "doctor tables" in " ".join(node.myelin("erase", "status", json.loads(started.stdout)["id"]).stdout.split())
         write(node, topic, "dan")
         assert command in table.until(state="withheld", records=4)["reason"]
         until_doctor(node, "may be clones")
