@@ -104,7 +104,10 @@ extension MetadataImage {
         if !allowsProtection, Self.needsProtection(name, value) || name == CopyOrigin.settingName && !value.isEmpty {
             throw .levelTooLow(name: name, level: level, needed: Features.recoveryLevel)
         }
-        if !allowsFitness, Self.formerlyStaticSettingNames.contains(name) || name == LakeSetting.name {
+        if !allowsFitness,
+            Self.formerlyStaticSettingNames.contains(name) || name == HTTPOrigins.settingName
+                || name == LakeSetting.name
+        {
             throw .levelTooLow(name: name, level: level, needed: Features.fitnessLevel)
         }
         if !allowsNewGroups, name == TopicKey<Bool>.takesDeadLetters.name {

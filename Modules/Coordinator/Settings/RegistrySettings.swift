@@ -4,16 +4,16 @@
 let registrySettings: [SettingDefinition] = [
     SettingDefinition(
         "myelin.registry.port", .int, default: nil, .between(0, 65535),
-        meaning: "Port for the schema registry's REST API; 0 takes any free one. Not set: 8081, or any free port if "
-            + "that is in use."),
+        meaning: "Port for the schema registry's REST API and for HTTP produce; 0 takes any free one. Not set: 8081, "
+            + "or any free port if that is in use."),
     SettingDefinition(
         "myelin.registry.listener", .string, default: nil, .nonEmpty,
         meaning: "Kafka listener whose address, TLS and authentication the registry's port shares. Not set: the first "
             + "listener."),
     SettingDefinition(
         "myelin.registry.http.enable", .boolean, default: "true",
-        meaning:
-            "Whether the broker opens the registry's port. Validation, the myelin tool and the portal work without it."),
+        meaning: "Whether the broker opens the port of the registry and of HTTP produce. Validation, "
+            + "the myelin tool and the portal work without it."),
 ]
 
 extension BrokerKey where Value == Int? {

@@ -74,6 +74,7 @@ extension SettingDefinition {
             case .nonEmpty: !elements.isEmpty
             case .residency: Residency.read(value) != nil
             case .copyOrigins: elements.allSatisfy { CopyOrigin($0) != nil }
+            case .httpOrigins: elements.allSatisfy(HTTPOrigins.isValid)
             case .acknowledgements:
                 elements.count <= AcknowledgedFinding.countMax && elements.allSatisfy { AcknowledgedFinding($0) != nil }
             case .oneElement: elements.count == 1

@@ -64,6 +64,8 @@ public enum AllowedValues: Hashable, Sendable, Codable {
     case copyOrigins
     /// A bounded list of `AcknowledgedFinding`.
     case acknowledgements
+    /// A list that reads as `HTTPOrigins`.
+    case httpOrigins
 }
 
 /// What a number counts.
@@ -188,6 +190,7 @@ extension AllowedValues: CustomStringConvertible {
         case .erasureSubject: "key, header:NAME or field:PATH"
         case .copyOrigins: "KIND:TOPIC, separated by commas, where KIND is dead-letters, unmirrored, archive or derived"
         case .acknowledgements: "at most \(AcknowledgedFinding.countMax) entries of 'myelin doctor acknowledge'"
+        case .httpOrigins: "origins without a path, such as https://shop.example, DNS names, or *"
         case .someOf(let values): "any of \(values.joined(separator: ", "))"
         case .nonEmpty: "text that is not empty"
         case .beginning(let beginnings): "text that begins with \(beginnings.joined(separator: " or "))"

@@ -411,7 +411,7 @@ public enum MetricCatalogue {
             shardBacklog,
             unansweredShards,
             foldedSeries, suppressedLogLines,
-        ] + queues + erasure + tier + links + process
+        ] + httpProduce + queues + erasure + tier + links + process
 
     /// What every node exports about its process.
     public static let process = [

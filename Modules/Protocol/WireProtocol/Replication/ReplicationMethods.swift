@@ -26,6 +26,8 @@ public enum Replicas {
     public static let heldMetadata = UnaryMethod<HeldMetadataRequest, HeldMetadataResponse>(0x0211, "HeldMetadata")
     /// Finds out whether another broker can be reached, and what it knows of the caller.
     public static let probe = UnaryMethod<ProbeRequest, ProbeResponse>(0x0212, "Probe")
+    /// Sends records that came over HTTP to the leader of their partitions.
+    public static let appendEvents = UnaryMethod<AppendEventsRequest, AppendEventsResponse>(0x0213, "AppendEvents")
 
     /// The most batch bytes in one frame, unless the first batch alone is larger. It is small enough not to delay other
     /// partitions, and large enough to make header overhead negligible.
@@ -35,7 +37,7 @@ public enum Replicas {
     public static let methods: [MethodDescriptor] = [
         push.descriptor, fetchLog.descriptor, keepAudit.descriptor, appendDeadLetters.descriptor,
         appendUsage.descriptor, keepShareState.descriptor, highWatermarks.descriptor, checkCommits.descriptor,
-        heldMetadata.descriptor, probe.descriptor,
+        heldMetadata.descriptor, probe.descriptor, appendEvents.descriptor,
     ]
 }
 
@@ -53,6 +55,7 @@ extension Catalogue {
         catalogue.add(Replicas.checkCommits)
         catalogue.add(Replicas.heldMetadata)
         catalogue.add(Replicas.probe)
+        catalogue.add(Replicas.appendEvents)
         return catalogue
     }
 }

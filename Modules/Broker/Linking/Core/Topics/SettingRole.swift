@@ -44,7 +44,7 @@ package enum SettingRole: Sendable {
         (.retention, ["retention.ms", "retention.bytes"]),
         (.compaction, ["min.compaction.lag.ms", "delete.retention.ms"]),
         (.admission, ["max.message.bytes", "message.timestamp.before.max.ms", "message.timestamp.after.max.ms"]),
-        (.behaviour, ["message.timestamp.type", "errors.deadletterqueue.group.enable"]),
+        (.behaviour, ["message.timestamp.type", "errors.deadletterqueue.group.enable", "myelin.http.origins"]),
         (
             .validation,
             [
