@@ -11,6 +11,8 @@ public struct ClientIdentity: Hashable, Sendable {
         case sasl(SaslMechanism)
         /// The portal vouches for one of its signed-in accounts. Only audit records have this proof.
         case portal
+        /// An HTTP request was signed with the user's `WebhookSecret`.
+        case signature
     }
 
     /// The kind of cluster process that a certificate names.

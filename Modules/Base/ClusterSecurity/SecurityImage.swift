@@ -7,6 +7,10 @@ public import Primitives
 ///
 /// Like `MetadataImage`, it is a persistent value: a copy costs a few pointers. Only `replay` changes it.
 public struct SecurityImage: Equatable, Sendable {
+    /// The role of users whose keys are given to other companies or put into web pages. Their right to write a topic
+    /// does not include registering its schemas.
+    public static let sendersRole = "myelin-senders"
+
     /// The rules indexed by principal, for fast authorization. `subjects` indexes the same rules by resource.
     var rights: PersistentDictionary<Principal, PatternTable<AccessRights>> = [:]
     private var subjects = PatternTable<PersistentDictionary<Principal, AccessRights>>(empty: [:])
@@ -168,6 +172,11 @@ public struct SecurityImage: Equatable, Sendable {
     ///
     /// - Complexity: O(users).
     public var hasSecondCredentials: Bool { credentials.values.contains { $0.values.contains { $0.count > 1 } } }
+
+    /// - Complexity: O(users).
+    public var hasWebhookSecrets: Bool {
+        credentials.values.contains { $0.values.joined().contains { $0.webhookSecret != nil } }
+    }
 
     /// Whether the client logged in with a password that has since been replaced or removed.
     public func hasEnded(loginOf client: ClientIdentity) -> Bool {

@@ -39,14 +39,16 @@ extension AdminClient {
     }
 
     /// Replaces all passwords that a user has for a mechanism. Connections that logged in with them are closed. Only
-    /// the derived credential is sent, not the password.
+    /// the derived credential is sent, not the password. A `webhookSecret` is sent as it is.
     ///
     /// - Precondition: `mechanism` is one of `SaslMechanism.scram`.
     public func setPassword(
         _ password: String, of user: String, for mechanism: SaslMechanism,
-        iterations: Int32 = ScramCredential.iterationsMin, label: String = "", validateOnly: Bool = false
+        iterations: Int32 = ScramCredential.iterationsMin, label: String = "", webhookSecret: WebhookSecret? = nil,
+        validateOnly: Bool = false
     ) async throws(RPCError) {
-        let credential = ScramCredential(password: password, salt: Self.newSalt(), iterations: iterations, mechanism)
+        var credential = ScramCredential(password: password, salt: Self.newSalt(), iterations: iterations, mechanism)
+        credential.webhookSecret = webhookSecret
         _ = try await call(Admin.userAlter, .init(credential, labeled: label, of: user, mechanism, validateOnly))
     }
 
@@ -55,7 +57,7 @@ extension AdminClient {
     /// - Precondition: `mechanism` is one of `SaslMechanism.scram`.
     public func addPassword(
         _ password: String, labeled label: String, of user: String, for mechanism: SaslMechanism,
-        validateOnly: Bool = false
+        webhookSecret: WebhookSecret? = nil, validateOnly: Bool = false
     ) async throws(RPCError) {
         let present = try await self.user(named: user)?.credentials.first { $0.mechanism == mechanism.rawValue }
         guard present?.salt.count != 0 else {
@@ -63,9 +65,10 @@ extension AdminClient {
                 .notSupported, "the node is too old for a second password",
                 remedy: "Upgrade the cluster, or replace the password.")
         }
-        let credential = ScramCredential(
+        var credential = ScramCredential(
             password: password, salt: present?.salt.array ?? Self.newSalt(),
             iterations: present?.iterations ?? ScramCredential.iterationsMin, mechanism)
+        credential.webhookSecret = webhookSecret
         _ = try await call(Admin.userRotate, .init(credential, labeled: label, of: user, mechanism, validateOnly))
     }
 
@@ -108,5 +111,7 @@ extension Admin.UserAlterRequest {
         guard let credential else { return }
         (iterations, salt) = (credential.iterations, SharedBytes(credential.salt))
         (storedKey, serverKey) = (SharedBytes(credential.storedKey), SharedBytes(credential.serverKey))
+        webhookScheme = credential.webhookSecret?.scheme.rawValue ?? ""
+        webhookKey = SharedBytes(credential.webhookSecret?.key ?? [])
     }
 }

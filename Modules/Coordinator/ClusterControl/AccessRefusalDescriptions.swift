@@ -34,6 +34,9 @@ extension AccessRefusal: CustomStringConvertible {
         case .levelTooLowForSecondCredential(let level, let needed):
             "the cluster has \(Features.metadata.name) level \(level), a second password needs \(needed): run "
                 + "'myelin cluster upgrade --finalize' when every node runs the new version, or replace the password"
+        case .levelTooLowForWebhookSecret(let level, let needed):
+            "the cluster has \(Features.metadata.name) level \(level), a webhook's secret needs \(needed): run "
+                + "'myelin cluster upgrade --finalize' when every node runs the new version"
         case .levelTooLowForMaskedGrant(let level, let needed):
             "the cluster has \(Features.metadata.name) level \(level), read-masked needs \(needed): run "
                 + "'myelin cluster upgrade --finalize' when every node runs the new version"

@@ -125,6 +125,7 @@ public enum AccessRefusal: Error, Hashable, Sendable, Codable {
     case otherSalt(user: String)
     case levelTooLowForSecondCredential(Int16, needed: Int16)
     case levelTooLowForMaskedGrant(Int16, needed: Int16)
+    case levelTooLowForWebhookSecret(Int16, needed: Int16)
 }
 
 extension AccessRefusal {

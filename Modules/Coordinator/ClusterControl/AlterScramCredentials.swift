@@ -80,6 +80,13 @@ extension AlterScramCredentials.Change {
         guard Self.saltByteCounts.contains(credential.salt.count),
             credential.storedKey.count == mechanism.keyByteCount, credential.serverKey.count == mechanism.keyByteCount
         else { throw .malformedCredential }
+        if let secret = credential.webhookSecret {
+            guard image.allowsFitness else {
+                throw .levelTooLowForWebhookSecret(
+                    image.featureLevel(Features.metadata.name), needed: Features.fitnessLevel)
+            }
+            guard WebhookSecret.keyByteCounts.contains(secret.key.count) else { throw .malformedCredential }
+        }
         guard credential.label?.utf8.count ?? 0 <= Self.labelByteCountMax else {
             throw .invalidLabel(byteCountMax: Self.labelByteCountMax)
         }

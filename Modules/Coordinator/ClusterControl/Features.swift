@@ -167,6 +167,7 @@ extension MetadataImage {
         if level < Features.groupLevel, !configuredGroups().isEmpty { return true }
         if level < Features.recoveryLevel, security.hasMaskedEntries { return true }
         if level < Features.recoveryLevel, security.requiresSafeguards || security.revocationCount > 0 { return true }
+        if level < Features.fitnessLevel, security.hasWebhookSecrets || hasSenders { return true }
         if level < Features.bindingLevel, security.hasSecondCredentials { return true }
         if level < Features.tenantQuotaLevel, !tenantQuotas().isEmpty { return true }
         if level < Features.validationLevel, hasValidationSettings { return true }
@@ -175,6 +176,9 @@ extension MetadataImage {
         if level < Features.quotaLevel, quotaEntityCount > 0 || !clientMetricsSubscriptions().isEmpty { return true }
         return level < Features.clusterLevel && hasClusterFacts
     }
+
+    /// An earlier release would let them register schemas.
+    private var hasSenders: Bool { security.roleMembers().contains { $0.roles.contains(SecurityImage.sendersRole) } }
 
     /// Whether the image holds anything that needs metadata level 2.
     private var hasClusterFacts: Bool {

@@ -103,6 +103,9 @@ extension Admin {
         public var validateOnly = false  // field 7
         /// The caller's name for the password.
         public var label = ""  // field 8
+        /// Lets webhooks that are signed in this scheme with `webhookKey` stand for the password; empty if none may.
+        public var webhookScheme = ""  // field 9
+        public var webhookKey = SharedBytes.empty  // field 10
         public init() {}
     }
 

@@ -117,6 +117,9 @@ extension Admin {
         public var storedKey = SharedBytes.empty  // field 4
         public var serverKey = SharedBytes.empty  // field 5
         public var label: String?  // field 6
+        /// Empty unless signed webhooks may stand for the password.
+        public var webhookScheme = ""  // field 7
+        public var webhookKey = SharedBytes.empty  // field 8
         public init() {}
     }
 

@@ -16,7 +16,11 @@ struct SubjectAccess: Sendable {
     func allows(_ operation: AccessOperation, _ subject: SubjectName) -> Bool {
         guard let authorizer = rules?.authorizer else { return true }
         guard !subject.isContext else { return operation == .describe || authorizer.allows(client, .alterConfigs) }
-        return allows(operation, topic: topic(of: subject))
+        return !isClosedToSender(operation) && allows(operation, topic: topic(of: subject))
+    }
+
+    private func isClosedToSender(_ operation: AccessOperation) -> Bool {
+        operation == .write && rules?.authorizer.image.isMember(client.principal, of: SecurityImage.sendersRole) == true
     }
 
     func allows(_ operation: AccessOperation, topic: String) -> Bool {
@@ -49,6 +53,10 @@ struct SubjectAccess: Sendable {
     }
 
     func refusal(_ operation: AccessOperation, _ subject: SubjectName) -> RegistryRefusal {
+        guard !isClosedToSender(operation) else {
+            return .denied(
+                "\(client.principal) has the role '\(SecurityImage.sendersRole)', which cannot register schemas.")
+        }
         let rule =
             subject.isContext
             ? AccessControlEntry(.allow, .alterConfigs, on: .cluster, to: client.principal)

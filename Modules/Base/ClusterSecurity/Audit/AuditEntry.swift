@@ -157,6 +157,7 @@ extension ClientIdentity.Proof {
         case .certificate: "certificate"
         case .sasl(let mechanism): mechanism.rawValue
         case .portal: "portal"
+        case .signature: "signature"
         }
     }
 }

@@ -16,6 +16,8 @@ public struct ScramCredential: Hashable, Sendable, Codable {
     public var serverKey: [UInt8]
     /// The name by which an administrator tells the two passwords of a user apart.
     public var label: String?
+    /// Lets a signed HTTP request stand for this password. It is kept here so that it is copied and ended with it.
+    public var webhookSecret: WebhookSecret?
 
     /// The minimum iteration count, as in Kafka.
     public static let iterationsMin: Int32 = 4_096

@@ -57,7 +57,8 @@ extension AccessRefusal: CodedRefusal {
         case .notScram: .unsupportedSASLMechanism
         case .notOneTopic, .invalidLabel: .invalidRequest
         case .otherTopic: .unknownTopicID
-        case .tooManyCredentials, .otherSalt, .levelTooLowForSecondCredential, .levelTooLowForMaskedGrant:
+        case .tooManyCredentials, .otherSalt, .levelTooLowForSecondCredential, .levelTooLowForMaskedGrant,
+            .levelTooLowForWebhookSecret:
             .policyViolation
         case .unknownCredential, .unknownLabel: .resourceNotFound
         case .duplicateUser: .duplicateResource

@@ -58,7 +58,8 @@ struct AccessService: RPCSubject {
     }
 
     func userAlter(_ request: Admin.UserAlterRequest) async throws -> Admin.UserAlterResponse {
-        let change = AlterScramCredentials.Change(user: request.name, try request.saslMechanism, request.credential)
+        let change = AlterScramCredentials.Change(
+            user: request.name, try request.saslMechanism, try request.credential())
         try await node.command(AlterScramCredentials([change], validateOnly: request.validateOnly))
             .forEach { try check($0) }
         return Admin.UserAlterResponse()
@@ -66,7 +67,7 @@ struct AccessService: RPCSubject {
 
     func userRotate(_ request: Admin.UserAlterRequest) async throws -> Admin.UserAlterResponse {
         let rotation = RotateScramCredential(
-            user: request.name, try request.saslMechanism, label: request.optionalLabel, request.credential,
+            user: request.name, try request.saslMechanism, label: request.optionalLabel, try request.credential(),
             validateOnly: request.validateOnly)
         try check(try await node.command(rotation))
         return Admin.UserAlterResponse()
@@ -125,11 +126,18 @@ extension Admin.UserAlterRequest {
     fileprivate var optionalLabel: String? { label.isEmpty ? nil : label }
 
     /// nil if the request asks for a removal.
-    fileprivate var credential: ScramCredential? {
+    fileprivate func credential() throws(RPCError) -> ScramCredential? {
         guard iterations != 0 else { return nil }
         var credential = ScramCredential(
             salt: salt.array, iterations: iterations, storedKey: storedKey.array, serverKey: serverKey.array)
         credential.label = optionalLabel
+        guard !webhookScheme.isEmpty else { return credential }
+        guard let scheme = WebhookScheme(rawValue: webhookScheme) else {
+            throw RPCError(
+                .invalidRequest, "'\(webhookScheme)' is not a valid signature scheme",
+                remedy: "Use one of \(WebhookScheme.allCases.map(\.rawValue).joined(separator: ", ")).")
+        }
+        credential.webhookSecret = WebhookSecret(scheme, key: webhookKey.array)
         return credential
     }
 }

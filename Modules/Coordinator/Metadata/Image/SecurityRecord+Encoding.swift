@@ -60,6 +60,9 @@ extension ScramCredential {
         fields.bytes(5, storedKey)
         fields.bytes(6, serverKey)
         if let label { fields.text(7, label) }
+        guard let webhookSecret else { return }
+        fields.text(8, webhookSecret.scheme.rawValue)
+        fields.bytes(9, webhookSecret.key)
     }
 
     init(reading fields: FieldReader) throws(DecodeError) {
@@ -67,6 +70,8 @@ extension ScramCredential {
             salt: try fields.bytes(3), iterations: try fields.integer(4), storedKey: try fields.bytes(5),
             serverKey: try fields.bytes(6))
         label = try fields.optionalText(7)
+        guard try fields.optionalText(8) != nil else { return }
+        webhookSecret = WebhookSecret(try fields.word(8), key: try fields.bytes(9))
     }
 }
 

@@ -96,6 +96,9 @@ extension MirroredUsers.Passwords {
                 salt: one.salt.array, iterations: one.iterations, storedKey: one.storedKey.array,
                 serverKey: one.serverKey.array)
             credential.label = one.label
+            credential.webhookSecret = WebhookScheme(rawValue: one.webhookScheme).map {
+                WebhookSecret($0, key: one.webhookKey.array)
+            }
             self[mechanism, default: []].append(credential)
         }
     }

@@ -59,6 +59,8 @@ extension Admin.ExportedUser {
                     )
                     ($0.salt, $0.storedKey) = (SharedBytes(credential.salt), SharedBytes(credential.storedKey))
                     $0.serverKey = SharedBytes(credential.serverKey)
+                    $0.webhookScheme = credential.webhookSecret?.scheme.rawValue ?? ""
+                    $0.webhookKey = SharedBytes(credential.webhookSecret?.key ?? [])
                 }
             }
         }

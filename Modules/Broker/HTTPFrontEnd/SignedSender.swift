@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterSecurity
+internal import Metadata
+internal import Primitives
+internal import Transport
+
+/// The login of a webhook, which names its user in the query and proves it by a signature.
+///
+/// - SeeAlso: docs/reference/http-senders.md
+enum SignedSender {
+    private static let parameter = "sender"
+
+    static func isClaimed(by request: HTTPRequest, query: [String: String]) -> Bool { query[parameter] != nil }
+
+    /// Returns nil unless one of the named user's keys has signed the request.
+    static func client(
+        of request: HTTPRequest, query: [String: String], topic: String, in image: MetadataImage, at now: Timestamp
+    ) -> ClientIdentity? {
+        guard let user = query[parameter] else { return nil }
+        let secrets = SaslMechanism.scram.flatMap { image.security.credentials(of: user, $0) }.compactMap(
+            \.webhookSecret)
+        guard secrets.contains(where: { $0.hasSigned(request.body, headers: request.headers, at: now) }) else {
+            return nil
+        }
+        return ClientIdentity(.user(user), by: .signature, host: request.host, listener: "HTTP")
+    }
+}
