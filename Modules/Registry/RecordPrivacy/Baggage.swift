@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import SchemaRegistry
 internal import Text
 
 /// The header in which OpenTelemetry passes attributes on: `name=value;property,name=value`, percent-encoded.

@@ -22,9 +22,9 @@ extension SharedBytes {
         }
     }
 
-    func text(in range: Range<Int>) -> String {
+    package func text(in range: Range<Int>) -> String {
         unsafe withUnsafeBytes { unsafe String(decoding: UnsafeRawBufferPointer(rebasing: $0[range]), as: UTF8.self) }
     }
 
-    func slice(_ range: Range<Int>) -> SharedBytes { slice(from: range.lowerBound, count: range.count) }
+    package func slice(_ range: Range<Int>) -> SharedBytes { slice(from: range.lowerBound, count: range.count) }
 }

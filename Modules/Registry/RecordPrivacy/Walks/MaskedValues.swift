@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import SchemaRegistry
 internal import Text
 
 /// What the masked fields of one record held, and what its value shows. They decide about its key and headers.

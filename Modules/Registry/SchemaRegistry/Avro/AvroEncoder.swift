@@ -6,7 +6,7 @@ internal import Text
 /// Writes values in Avro's binary encoding, from its JSON one.
 struct AvroEncoder {
     private let definitions: [AvroDefinition]
-    private var writer = ByteWriter()
+    private var writer = ByteWriter(capacity: 256)
 
     var bytes: [UInt8] { writer.bytes }
 
@@ -35,14 +35,15 @@ struct AvroEncoder {
     }
 
     private mutating func encode(_ value: JSONValue, asOneOf branches: [AvroType]) throws(ParseError) {
-        let names = branches.map { $0.form.name(among: definitions) }
         let member: JSONMember? =
             switch value {
             case .null: JSONMember("null", .null)
             case .object(let members) where members.count == 1: members[0]
             default: nil
             }
-        guard let member, let index = names.firstIndex(of: member.name) else {
+        guard let member, let index = branches.firstIndex(where: { $0.form.name(among: definitions) == member.name })
+        else {
+            let names = branches.map { $0.form.name(among: definitions) }
             let example = names.first { $0 != "null" } ?? "null"
             throw ParseError(
                 "A union's value is null or names its type, as in {\"\(example)\": …}; its types are \(names).")
@@ -79,12 +80,12 @@ struct AvroEncoder {
     private mutating func encode(_ value: JSONValue, as definition: AvroDefinition) throws(ParseError) {
         switch (definition.body, value) {
         case (.record(let fields, _), .object(let members)):
-            let values = Dictionary(members.map { ($0.name, $0.value) }) { first, _ in first }
+            var finder = MemberFinder(members)
             for field in fields {
-                guard let value = values[field.name] else {
+                guard let place = finder.place(of: field.name) else {
                     throw ParseError("The field '\(field.name)' of '\(definition.name)' is missing.")
                 }
-                try ParseError.within(field.name, encode(value, as: field.type))
+                try ParseError.within(field.name, encode(members[place].value, as: field.type))
             }
             guard members.count == fields.count else {
                 let unknown = Set(members.map(\.name)).subtracting(fields.map(\.name)).sorted()
@@ -109,7 +110,8 @@ struct AvroEncoder {
     private static func real<Real: BinaryFloatingPoint & LosslessStringConvertible>(
         _ text: String, as type: Real.Type
     ) -> Real? {
-        text.contains(where: \.isNumber) ? JSONNumber(text).rounded(to: type) : Real(text)
+        if let number = Real(text), number.isNormal { return number }
+        return text.contains(where: \.isNumber) ? JSONNumber(text).rounded(to: type) : Real(text)
     }
 
     private mutating func write(_ text: String) {

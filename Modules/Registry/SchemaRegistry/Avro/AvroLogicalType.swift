@@ -127,7 +127,7 @@ package enum AvroLogicalType: Sendable {
                 (0..<86_400_000_000_000 / Int(unit)).contains($0) ? JSONValue($0) : nil
             }
         case (.date, .number(let text)), (.timestamp, .number(let text)):
-            return JSONNumber(text).integer.map { JSONValue($0) }
+            return Int64(text) != nil ? value : JSONNumber(text).integer.map { JSONValue($0) }
         case (.date, .string(let text)), (.time, .string(let text)), (.timestamp, .string(let text)):
             return TimeText.parts(of: text).flatMap(count).map { JSONValue($0) }
         case (.duration, .object(let members)):
@@ -154,10 +154,18 @@ package enum AvroLogicalType: Sendable {
     }
 
     private static func uuid(_ text: String) -> [UInt8]? {
-        let groups = text.split(separator: "-", omittingEmptySubsequences: false)
-        let digits = groups.joined().compactMap(\.hexDigitValue)
-        guard groups.map(\.utf8.count) == [8, 4, 4, 4, 12], digits.count == 32 else { return nil }
-        return stride(from: 0, to: 32, by: 2).map { UInt8(digits[$0] << 4 | digits[$0 + 1]) }
+        guard text.utf8.count == 36 else { return nil }
+        var number: UInt128 = 0
+        for (index, byte) in text.utf8.enumerated() {
+            let isHyphen = index == 8 || index == 13 || index == 18 || index == 23
+            switch (isHyphen, Unicode.Scalar(byte)) {
+            case (true, "-"): break
+            case (false, "0"..."9"): number = number << 4 | UInt128(byte & 15)
+            case (false, "a"..."f"), (false, "A"..."F"): number = number << 4 | UInt128((byte & 15) + 9)
+            default: return nil
+            }
+        }
+        return (0..<16).map { (index: Int) in UInt8(truncatingIfNeeded: number >> (120 - 8 * index)) }
     }
 
     /// What a value has to be, for error messages.

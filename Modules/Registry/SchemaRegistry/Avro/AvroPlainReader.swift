@@ -42,6 +42,7 @@ struct AvroPlainReader {
         }
         switch (type.form, value) {
         case (.primitive(.int), _), (.primitive(.long), _):
+            if case .number(let text) = value, Int64(text) != nil { return value }
             return JSONNumber(validating: value.stringValue ?? value.text)?.integer.map { JSONValue($0) } ?? value
         case (.array(let type), .array(var elements)):
             for index in elements.indices {
@@ -65,9 +66,9 @@ struct AvroPlainReader {
     private mutating func read(_ members: [JSONMember], as fields: [AvroField]) throws(ParseError) -> [JSONMember] {
         var members = members
         budget.spend(steps: fields.count)
-        let places = Dictionary(members.enumerated().map { ($1.name, $0) }) { first, _ in first }
+        var finder = MemberFinder(members)
         for field in fields {
-            if let place = places[field.name] {
+            if let place = finder.place(of: field.name) {
                 members[place].value = try ParseError.within(field.name, read(members[place].value, as: field.type))
             } else if let value = field.defaultValue ?? (field.type.isNullable ? JSONValue.null : .none) {
                 let outer = isInDefault

@@ -45,8 +45,11 @@ public struct JSONSchema: Schema {
     }
 
     /// What is wrong with `value` by this schema, each with its place in the value; empty when it is valid.
-    public func validate(_ value: JSONValue) -> [ParseError] {
+    ///
+    /// - Parameter budget: Pays afterwards, so it bounds a series of values.
+    public func validate(_ value: JSONValue, budget: WorkBudget? = nil) -> [ParseError] {
         var validation = JSONSchemaValidation(self)
+        defer { budget?.spend(steps: JSONSchemaValidation.stepCountMax - validation.steps) }
         return validation.run(value)
     }
 

@@ -156,6 +156,7 @@ struct ProtoJSONReader {
     /// A whole number, written with or without quotes; `1.0` and `1e3` are whole too.
     private static func integer(_ value: JSONValue, in range: ClosedRange<Int128>) throws(ParseError) -> UInt64 {
         guard case .number(let text) = value.unquotedNumber else { throw ParseError("A whole number is expected.") }
+        if let number = Int64(text), range.contains(Int128(number)) { return UInt64(bitPattern: number) }
         let written = JSONNumber(text)
         guard written.isInteger else { throw ParseError("\(text) is not a whole number.") }
         guard let number = written.unscaled(by: 0, digitCountMax: 20).flatMap({ Int128($0) }), range.contains(number)

@@ -43,7 +43,7 @@ extension ParsedSchema {
         ofPlain value: JSONValue, message indexes: [Int] = [0], decimalStrings: inout DecimalStrings,
         budget: WorkBudget = WorkBudget()
     ) throws(ParseError) -> [UInt8] {
-        guard case .avro(let schema) = self else { return try payload(of: value, message: indexes) }
+        guard case .avro(let schema) = self else { return try payload(of: value, message: indexes, budget: budget) }
         var reader = AvroPlainReader(definitions: schema.definitions, decimalStrings: decimalStrings, budget: budget)
         defer { decimalStrings = reader.decimalStrings }
         return try payload(of: reader.encoded(value, as: schema.type))
@@ -51,14 +51,16 @@ extension ParsedSchema {
 
     /// - Parameter indexes: Which message of a Protobuf schema the value is.
     /// - Throws: when the value does not fit the schema.
-    public func payload(of value: JSONValue, message indexes: [Int] = [0]) throws(ParseError) -> [UInt8] {
+    public func payload(of value: JSONValue, message indexes: [Int] = [0], budget: WorkBudget? = nil) throws(ParseError)
+        -> [UInt8]
+    {
         switch self {
         case .avro(let schema):
             let bytes = try schema.encode(value)
             guard case .primitive(.bytes) = schema.type.form, let text = value.stringValue else { return bytes }
             return Array(bytes.suffix(text.unicodeScalars.count))
         case .json(let schema):
-            if let flaw = schema.validate(value).first { throw flaw }
+            if let flaw = schema.validate(value, budget: budget).first { throw flaw }
             return Array(value.text.utf8)
         case .protobuf(let schema):
             return ProtobufSchema.bytes(ofMessageIndexes: indexes) + (try schema.encode(value, message: indexes))

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
+
 /// How serializers derive the subject under which they register a schema.
 public enum SubjectNameStrategy: Sendable {
     /// `orders-value`
@@ -43,4 +45,10 @@ public struct RecordRequirements: Equatable, Sendable {
     }
 
     public func strategy(for part: RecordPart) -> SubjectNameStrategy? { part == .key ? keyStrategy : valueStrategy }
+
+    /// The subject that a name stands for in the topic's context.
+    package func subject(named name: String, in image: RegistryImage) -> SubjectName {
+        // The prefix is always there, so that a title such as ":.other:name" cannot choose a context.
+        image.resolvingAlias(SubjectName(":\(context):\(name)"))
+    }
 }

@@ -20,14 +20,7 @@ final class RecordSchema: Sendable {
         contract = Result { () throws(ParseError) in try Contract(schema, definition) }
     }
 
-    /// The name that serializers put into subjects; nil for a JSON schema without a title.
-    func recordName(message: [Int]) throws(ParseError) -> String? {
-        switch schema {
-        case .avro(let avro): avro.type.form.name(among: avro.definitions)
-        case .json(let json): json.title
-        case .protobuf(let protobuf): protobuf.types.messages[try protobuf.message(message)].name
-        }
-    }
+    func recordName(message: [Int]) throws(ParseError) -> String? { try schema.recordName(message: message) }
 
     /// - Throws: the first reason why `payload` is not exactly one value of the schema.
     func validate(_ payload: SharedBytes, message: [Int]) throws(ParseError) {

@@ -175,10 +175,7 @@ public struct RecordValidator: Sendable {
         return try version(under: subject(named: "\(requirements.topic)-\(part)"))
     }
 
-    private func subject(named name: String) -> SubjectName {
-        // The prefix is always there, so that a title such as ":.other:name" cannot choose a context.
-        image.resolvingAlias(SubjectName(":\(requirements.context):\(name)"))
-    }
+    private func subject(named name: String) -> SubjectName { requirements.subject(named: name, in: image) }
 
     /// Never empty.
     private func versions(

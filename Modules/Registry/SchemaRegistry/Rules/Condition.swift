@@ -107,7 +107,7 @@ struct Condition: Sendable {
 }
 
 extension Rule {
-    fileprivate var runsOnWrite: Bool { !isDisabled && (mode == .write || mode == .writeRead) }
+    package var runsOnWrite: Bool { !isDisabled && (mode == .write || mode == .writeRead) }
 
     /// Any other transform may change every part of a record.
     fileprivate var changesTaggedFieldsOnly: Bool { !tags.isEmpty && (hasType("CEL_FIELD") || hasType("ENCRYPT")) }

@@ -46,6 +46,15 @@ public enum ParsedSchema: Sendable {
     public var canonicalText: String { schema.canonicalText }
     public var normalizedText: String { schema.normalizedText }
 
+    /// The name that serializers put into subjects; nil for a JSON schema without a title.
+    package func recordName(message: [Int] = [0]) throws(ParseError) -> String? {
+        switch self {
+        case .avro(let avro): avro.type.form.name(among: avro.definitions)
+        case .json(let json): json.title
+        case .protobuf(let protobuf): protobuf.types.messages[try protobuf.message(message)].name
+        }
+    }
+
     /// Why data written by `writer` cannot always be read by this schema; empty when it can.
     public func incompatibilities(readingDataOf writer: ParsedSchema, budget: WorkBudget = WorkBudget())
         -> [Incompatibility]
