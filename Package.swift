@@ -304,6 +304,7 @@ let broker: [Target] = [
 let registry: [Target] = [
     module("SchemaRegistry", .on, ["Primitives", "Text", "PersistentCollections", "Cryptography"]),
     module("RecordPrivacy", .unchecked, ["Primitives", "Text", "RecordBatch", "SchemaRegistry"]),
+    module("HTTPEvents", .on, ["Primitives", "Text", "RecordBatch", "SchemaRegistry"]),
     module(
         "RegistryServer", .off,
         [
