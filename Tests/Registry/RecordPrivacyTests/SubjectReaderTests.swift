@@ -79,6 +79,16 @@ struct SubjectReaderTests {
         }
     }
 
+    @Test("a key that begins with a digit has fields only if a header names its schema")
+    func keyLikeText() throws {
+        let schema = topic.register(.avro, avroRecord("K", ["id": #""int""#]), under: "sales-key")
+        let tag = try topic.encode(#"{"id":24}"#, schema).slice(from: 0, count: 5)
+        // Avro writes 24 as the byte of this digit.
+        let key = SharedBytes("0")
+        #expect(topic.subjects(.field("id"), of: Record(key: key, value: nil, [SchemaTag.keyHeader: tag])) == ["24"])
+        #expect(topic.subjects(.field("id"), of: Record(key: key, value: nil)) == [])
+    }
+
     @Test("a key or header with several fields yields its bytes, and is not looked at")
     func severalFields() throws {
         let pair = avroRecord("K", ["a": #""int""#, "b": #"["null","int"]"#])
