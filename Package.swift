@@ -379,7 +379,10 @@ let portal: [Target] = [
         ]),
     module(
         "PortalAPI", .off,
-        ["Primitives", "Text", "AdminProtocol", "Tenancy", "Metering", "Usage", "Ledger", "Adoption", "SchemaRegistry"]),
+        [
+            "Primitives", "Text", "ClusterSecurity", "AdminProtocol", "Tenancy", "Metering", "Usage", "Ledger",
+            "Adoption", "SchemaRegistry",
+        ]),
     module(
         "PortalService", .off,
         [
@@ -397,7 +400,7 @@ let portal: [Target] = [
         [
             "Primitives", "Text", "Cryptography", "WireProtocol", "Tenancy", "Metering", "Usage", "Ledger", "Adoption",
             "SchemaRegistry", "DataContracts", "Transport", "HTTPRouting", "Markdown", "Telemetry", "MyelinClient",
-            "RecordSearch",
+            "RecordSearch", "ClusterSecurity",
             "RowStore", "UsageStore", "PortalAPI", "PortalService", "DequeModule", "HTTPTypes", "Hummingbird",
             "Logging",
             "Mustache", "NIOCore", "OrderedCollections",

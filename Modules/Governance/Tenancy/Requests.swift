@@ -120,7 +120,7 @@ extension Requests<Draft> {
             throw TenancyRefusal.notFound("topic", name: topic)
         }
         try draft.workers.requireNoStorage(owned)
-        let asker = try asker(application, for: topic, of: owned.tenant, in: environment, account)
+        let asker = try asker(application, to: operation, topic, of: owned.tenant, in: environment, account)
         guard application != nil || operation == .read else { throw TopicAccess.onlyMaskedReads }
         guard owned.state != .removing else { throw TenancyRefusal.conflict(.busy, "the topic is being deleted") }
         try requireNoRetirement(of: owned)

@@ -23,7 +23,8 @@ extension APIOperation {
         ApplicationEndpoints.changeApplication.operation, ApplicationEndpoints.deleteApplication.operation,
         ApplicationEndpoints.rotateKey.operation, ApplicationEndpoints.revokeKey.operation,
         ApplicationEndpoints.addKey.operation, ApplicationEndpoints.keyEntry.operation,
-        ApplicationEndpoints.endKey.operation,
+        ApplicationEndpoints.endKey.operation, ApplicationEndpoints.createSender.operation,
+        ApplicationEndpoints.setSecret.operation,
         // Topics and tables, without their records.
         TopicEndpoints.topics.operation, TopicEndpoints.topic.operation, TopicEndpoints.createTopic.operation,
         TopicEndpoints.checkTopic.operation, TopicEndpoints.editTopic.operation, TopicEndpoints.checkEdit.operation,

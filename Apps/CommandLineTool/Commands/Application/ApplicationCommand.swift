@@ -61,6 +61,11 @@ struct ClientSettingsOptions: ParsableArguments {
         let programText = form == nil ? key.programSettings?.text : nil
         var fields: [JSONMember] = [.init("name", .string(key.name)), .init("principal", .string(key.principal))]
         if let number = key.number { fields.append(.init("number", .number("\(number)"))) }
+        if let url = key.httpUrl { fields.append(.init("httpUrl", .string(url))) }
+        if let url = key.eventsUrl {
+            fields.append(.init("eventsUrl", .string(url)))
+            if format == .table { context.console.note("\(key.name) sends to \(url)".printable) }
+        }
         guard let file else {
             guard format == .table else {
                 fields.append(.init("clientConfig", settings.document))
@@ -100,6 +105,7 @@ struct ApplicationCreate: ParsableCommand, PortalCommand {
               myelin app create payments.billing --file billing.properties
               myelin app create payments.reports --form librdkafka --file reports.conf
               myelin app create payments.cdc --program debezium --file worker.properties
+              myelin app create payments.github --sends-to payments.commits --signature github
               myelin app create payments.audit --output json
             """)
 
@@ -108,10 +114,12 @@ struct ApplicationCreate: ParsableCommand, PortalCommand {
     @Option(help: "What the application is. Default: a plain client.")
     var program: Program?
 
+    @OptionGroup var sending: SenderOptions
     @OptionGroup var settings: ClientSettingsOptions
     @OptionGroup var common: CommonPortalOptions
 
     func validate() throws {
+        if program != nil, sending.sender != nil { throw ValidationError("Give --program or --sends-to, not both") }
         if ApplicationName(application.name) == nil {
             throw ValidationError("Name the tenant, too: payments.\(application.name)")
         }
@@ -119,8 +127,11 @@ struct ApplicationCreate: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         guard let name = ApplicationName(application.name) else { return }
-        let key = try await portal.call(
-            .create(name, in: application.environment.environment, as: program))
+        let environment = application.environment.environment
+        let call: PortalCall<ApplicationKey> =
+            sending.sender.map { .create(name, in: environment, sender: $0) }
+            ?? .create(name, in: environment, as: program)
+        let key = try await portal.call(call)
         try settings.show(key, "created application", as: common.output, in: context)
     }
 }

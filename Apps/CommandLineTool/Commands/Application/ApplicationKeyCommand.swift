@@ -14,7 +14,7 @@ struct ApplicationKeyCommand: ParsableCommand {
               myelin app key add payments.billing --file billing.properties
               myelin app key end payments.billing 1
             """,
-        subcommands: [ApplicationKeyList.self, ApplicationKeyAdd.self, ApplicationKeyEnd.self])
+        subcommands: [ApplicationKeyList.self, ApplicationKeyAdd.self, ApplicationKeySet.self, ApplicationKeyEnd.self])
 }
 
 struct ApplicationKeyList: ParsableCommand, PortalCommand {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import ClusterSecurity
 import ArgumentParser
 import PortalAPI
 import Tenancy
@@ -44,6 +45,7 @@ private struct ApplicationListReport: Report {
                         "name": .string($0.name), "tenant": .string($0.tenant), "environment": .string($0.environment),
                         "state": .string($0.state.rawValue), "createdBy": .string($0.createdBy),
                         "keyedAt": .optional($0.keyedAt?.text), "program": .string(($0.program ?? .client).rawValue),
+                        "sendsTo": .optional($0.sendsTo), "signature": .optional($0.signature?.rawValue),
                     ]
                 })
         ]
@@ -58,7 +60,8 @@ private struct ApplicationListReport: Report {
             table.add([
                 Cell(application.name), Cell(application.environment),
                 Cell(application.state == .ready ? application.keyedAt?.text ?? "no key" : application.state.rawValue),
-                Cell(application.createdBy), Cell((application.program ?? .client).rawValue),
+                Cell(application.createdBy),
+                Cell(application.sendsTo.map { "sends to \($0)" } ?? (application.program ?? .client).rawValue),
             ])
         }
         return table.lines(on: terminal)

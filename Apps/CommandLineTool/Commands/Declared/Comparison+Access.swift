@@ -20,6 +20,7 @@ extension Comparison {
                 try $0.createApplication(name.name, of: name.tenant, as: program ?? .client)
             }
         }
+        if program != nil, found.sendsTo != nil { throw unchangeable(application) }
         let old = found.program ?? .client
         guard let program, program != old else { return nil }
         try check(.developer, in: name.tenant, at: place)
@@ -71,7 +72,7 @@ extension Comparison {
         }
     }
 
-    private func found(_ name: ApplicationName, at place: String) throws -> ApplicationView? {
+    func found(_ name: ApplicationName, at place: String) throws -> ApplicationView? {
         let found = known.tenants[name.tenant]?.applications["\(name)"]
         guard found?.state != .removing else { throw impossible(place, "application '\(name)' is being deleted") }
         return found

@@ -16,10 +16,11 @@ struct Comparison {
     func changes(noting failures: inout Failures) -> [Change] {
         var all: [Change] = []
         all += failures.each(of: declared.tenants, changes(of:)).joined()
-        all += failures.each(of: declared.applications, change(of:))
+        all += failures.each(of: declared.applications.filter { $0.sender == nil }, change(of:))
         all += failures.each(of: declared.topics, change(of:))
         failures.attempt(checkPartitionQuotas)
         all += failures.attempt(schemaChanges) ?? []
+        all += failures.each(of: declared.applications, change(ofSender:))
         all += failures.each(of: declared.products, changes(of:)).joined()
         all += failures.each(of: declared.useCases, change(of:))
         for step in [tableChanges, accessChanges, repairs] { all += failures.attempt(step) ?? [] }

@@ -27,6 +27,7 @@ struct DeclaredState {
         let name: ApplicationName
         let program: Program?
         let place: String
+        var sender: Sender?
     }
 
     struct Topic {
@@ -165,9 +166,15 @@ extension DeclaredState.Tenant {
 
 extension DeclaredState.Application {
     fileprivate init(_ value: FileValue) throws {
-        let (name, fields) = try value.item("an application", ["program"])
+        let (name, fields) = try value.item("an application", ["program", "sendsTo", "signature"])
         self.init(
             name: try value.application(name), program: try fields["program"]?.word("program"), place: value.place)
+        guard let topic = fields["sendsTo"] else {
+            if let signature = fields["signature"] { throw signature.wrong("'signature' needs 'sendsTo'") }
+            return
+        }
+        guard program == nil else { throw topic.wrong("an application has 'program' or 'sendsTo', not both") }
+        sender = Sender(topic: try topic.text("sendsTo"), signature: try fields["signature"]?.word("signature"))
     }
 }
 

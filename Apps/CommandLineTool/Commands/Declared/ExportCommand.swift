@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import ClusterSecurity
 import ArgumentParser
 import PortalAPI
 import SchemaRegistry
@@ -98,7 +99,10 @@ extension KnownState.Tenant {
 
 extension ApplicationView {
     fileprivate var declaration: JSONValue {
-        .declaration(["name": .string(name), "program": .optional(program == .client ? nil : program?.rawValue)])
+        .declaration([
+            "name": .string(name), "program": .optional(program == .client ? nil : program?.rawValue),
+            "sendsTo": .optional(sendsTo), "signature": .optional(signature?.rawValue),
+        ])
     }
 }
 

@@ -124,7 +124,9 @@ extension ApplicationKey {
         var key = self
         key.listeners = nil
         key.registryConfig?["url"] = listener.registryURL
+        key.httpUrl = listener.registryURL
         if let all = registryConfig?["url"], let own = listener.registryURL {
+            key.eventsUrl?.replace(all, with: own)
             key.programSettings?.text.replace("url=\(all)\n", with: "url=\(own)\n")
         }
         if let all = key.clientConfig.updateValue(listener.bootstrapServers, forKey: "bootstrap.servers") {

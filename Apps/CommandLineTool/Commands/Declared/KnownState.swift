@@ -81,7 +81,9 @@ extension PortalSession {
             declared.topics.map(\.name) + declared.access.filter { $0.product == nil }.map(\.topic)
             + limited.flatMap { known.tenants[$0]?.topics ?? [] }
         // The topics come first: when the portal finds one gone, it ends the grants for it.
-        known.topics = try await found(topics) { try await topic($0, in: environment) }
+        known.topics = try await found(topics + declared.applications.compactMap(\.sender?.topic)) {
+            try await topic($0, in: environment)
+        }
         let schemas = declared.schemas.filter { known.topics[$0.subject.topic] != nil }
         known.schemas = try await self.known(of: schemas, in: environment)
         known.products = try await found(declared.products.map(\.name) + declared.access.compactMap(\.product)) {

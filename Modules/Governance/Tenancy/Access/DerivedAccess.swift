@@ -54,10 +54,12 @@ extension AccessControl {
             }
             func isOpen(_ topic: String) -> Bool { storage[topic]?.admits(application) ?? true }
             for topic in owned[tenant] ?? [] where isOpen(topic.name) {
-                access.rules.formUnion(topic.rules(forOwner: user, with: claims))
+                access.rules.formUnion(
+                    application.sender.map { topic.rules(for: $0, user) } ?? topic.rules(forOwner: user, with: claims))
             }
+            let usable = grants.filter { !application.isBarred(from: $0.operation, $0.topic) }
             let granted = Dictionary(
-                grouping: grants.filter { $0.opens(topicNamed[$0.topic]) && isOpen($0.topic) }, by: \.topic)
+                grouping: usable.filter { $0.opens(topicNamed[$0.topic]) && isOpen($0.topic) }, by: \.topic)
             for grant in granted.values.joined() {
                 access.rules.formUnion(grant.entries.map { AccessRule($0, topicID: topicNamed[grant.topic]?.topicID) })
             }
@@ -82,6 +84,10 @@ extension OwnedTopic {
         return rules(.allow, claims.cover(self) ? [] : [.all], to: user)
             + rules(.deny, isMadeByApplication ? [] : [.delete], to: user)
             + rules(.deny, KeepForEver.hasHistory(settings) || hasPlainProtection ? [.alterConfigs] : [], to: user)
+    }
+
+    fileprivate func rules(for sender: Sender, _ user: String) -> [AccessRule] {
+        rules(.allow, sender.topic == name ? [.write] : [], to: user)
     }
 
     /// The application's prefix covers the topic, so all that the present owner has not granted is denied.

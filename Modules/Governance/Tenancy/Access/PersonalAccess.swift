@@ -60,9 +60,10 @@ extension Requests<Draft> {
     /// The user and the tenant of a new request.
     ///
     /// - Parameter application: Nil if the account asks for itself.
-    func asker(_ application: String?, for target: String, of owner: String, in environment: String, _ account: Account)
-        throws -> (user: String, tenant: String)
-    {
+    func asker(
+        _ application: String?, to operation: TopicAccess.Operation, _ target: String, of owner: String,
+        in environment: String, _ account: Account
+    ) throws -> (user: String, tenant: String) {
         guard let application else {
             try account.checkIsPerson()
             guard try draft.role(of: account, in: owner) == nil else {
@@ -72,6 +73,7 @@ extension Requests<Draft> {
             return (account.party, account.party)
         }
         let found = try draft.applications.application(application, in: environment, for: account, as: .developer)
+        if found.isBarred(from: operation, target) { try found.requireNoSender() }
         guard found.tenant != owner else {
             throw TenancyRefusal.conflict(
                 .alreadyDone, "application '\(found.user)' may use '\(target)' already: both are of tenant '\(owner)'")

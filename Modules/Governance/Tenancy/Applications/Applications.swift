@@ -22,7 +22,7 @@ public struct ClientApplication: ProvisionedRow {
     /// The issuers of the newest key and of the one before it, apart from `keyRing` so that an index finds them.
     var keyedBy, olderKeyBy: String?
     /// nil for a plain client, and in rows that were written before applications could say what they are.
-    var declaredProgram: Program?
+    var declaredProgram: ApplicationKind?
     /// The pattern from which the application was made, and the name that the team gave its project; else nil.
     public internal(set) var pattern, project: String?
     /// The existing topics that its project has started from, by their roles in the pattern.
@@ -37,13 +37,17 @@ public struct ClientApplication: ProvisionedRow {
     /// Its own user, and all that it has succeeded, the latest first.
     var users: [String] { [user, movedFrom].compactMap(\.self) + (earlierUsers ?? []) }
 
+    /// A sender is a plain client, and stays one.
     public var program: Program {
-        get { declaredProgram ?? .client }
-        set { declaredProgram = newValue == .client ? nil : newValue }
+        get { if case .program(let program) = declaredProgram { program } else { .client } }
+        set { if sender == nil { declaredProgram = newValue == .client ? nil : .program(newValue) } }
     }
 
+    /// Nil unless the application can only write one topic.
+    public var sender: Sender? { if case .sender(let sender) = declaredProgram { sender } else { nil } }
+
     /// All names that the application may use as its tenant's own.
-    public var claims: [NameClaim] { NameClaim.claims(of: program, in: tenant) }
+    public var claims: [NameClaim] { sender == nil ? NameClaim.claims(of: program, in: tenant) : [] }
 
     /// The user name that clients log in with: `tenant.name`.
     public var user: String { "\(tenant).\(name)" }
@@ -99,6 +103,7 @@ extension Applications<Draft> {
         guard application.state != .removing else {
             throw TenancyRefusal.conflict(.busy, "application '\(user)' is being deleted")
         }
+        try application.requireNoSender()
         if application.program.isWorker {
             try draft.workers.reserve(WorkerTopic.names(of: user), in: environment)
         } else if program.isWorker {

@@ -12,7 +12,7 @@ extension Products<Draft> {
     ) throws -> ApprovalRequest {
         let product = try product(name, for: account)
         let asker = try draft.requests.asker(
-            application, for: name, of: product.tenant, in: product.environment, account)
+            application, to: .read, name, of: product.tenant, in: product.environment, account)
         let access = TopicAccess(
             environment: product.environment, topic: "", product: name, application: asker.user,
             right: isMasked || application == nil ? .readMasked : .read, request: id, expiresAt: expiresAt)

@@ -180,6 +180,7 @@ extension Applications<Draft> {
         }
         let converter = try draft.workers.converter(of: old)
         var new = try create(old.name, of: tenant, in: environment, as: old.program, converter: converter, by: account)
+        new.declaredProgram = old.declaredProgram
         (new.movedFrom, new.copiedGroups) = (user, groups.keys.sorted())
         if old.movedFrom != nil { new.earlierUsers = Array(old.users.dropFirst()) }
         put(new)
@@ -195,7 +196,7 @@ extension Applications<Draft> {
             wanted.append((access, request.decider, request.purpose))
             try draft.requests.limit(request, to: end)
         }
-        for (name, operation) in uses {
+        for (name, operation) in old.sender.map({ [($0.topic, TopicAccess.Operation.write)] }) ?? uses {
             guard let topic = try find(OwnedTopic.self, OwnedTopic.id(environment, name)), topic.tenant == old.tenant,
                 topic.state != .removing
             else { continue }

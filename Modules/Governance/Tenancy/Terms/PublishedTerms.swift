@@ -166,6 +166,7 @@ extension ProductTerms {
             \.environment)
         let own = try all(ClientApplication.self, where: "tenant", is: tenant)
             .filter { environments.contains($0.environment) && $0.state != .removing }
+            .filter { !$0.isBarred(from: .write, topic.name) }
         return try dependants(Dictionary(grouping: own, by: \.environment).mapValues { Set($0.map(\.user)) })
     }
 

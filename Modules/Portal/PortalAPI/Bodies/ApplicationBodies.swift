@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import ClusterSecurity
 package import Tenancy
 package import Text
 
@@ -72,14 +73,21 @@ package struct ApplicationKey: APIBody {
     package var number: Int?
     /// Absent unless `bootstrap.servers` has the addresses of several listeners.
     package var listeners: [ListenerAddresses]?
+    /// Where the brokers take events over HTTP; absent if they have no HTTP listener.
+    package var httpUrl: String?
+    /// The whole address to which a sender posts; absent for other applications.
+    package var eventsUrl: String?
 
     package init(
         name: String, principal: String, clientConfig: [String: String], registryConfig: [String: String]? = nil,
-        programSettings: ProgramFile? = nil, number: Int? = nil, listeners: [ListenerAddresses]? = nil
+        programSettings: ProgramFile? = nil, number: Int? = nil, listeners: [ListenerAddresses]? = nil,
+        httpUrl: String? = nil, eventsUrl: String? = nil
     ) {
         (self.name, self.principal, self.clientConfig) = (name, principal, clientConfig)
         (self.registryConfig, self.programSettings, self.number) = (registryConfig, programSettings, number)
         self.listeners = listeners
+        self.httpUrl = httpUrl
+        self.eventsUrl = eventsUrl
     }
 
     package static let example = ApplicationKey(
@@ -88,7 +96,8 @@ package struct ApplicationKey: APIBody {
             "bootstrap.servers": "127.0.0.1:9092", "security.protocol": "SASL_SSL", "sasl.mechanism": "SCRAM-SHA-512",
             "sasl.username": "payments.billing", "sasl.password": "…", "ssl.ca.pem": "…",
         ], registryConfig: ["url": "https://127.0.0.1:8081", "basic.auth.user.info": "payments.billing:…"],
-        programSettings: .example, number: 1, listeners: [.example])
+        programSettings: .example, number: 1, listeners: [.example], httpUrl: "https://127.0.0.1:8081",
+        eventsUrl: "https://127.0.0.1:8081/topics/payments.orders/events")
 }
 
 /// A key that works.
@@ -125,11 +134,14 @@ package struct ApplicationView: APIBody {
     /// The older key comes first.
     package var keys: [KeyEntry]?
     package var names: [ClaimedNames]?
+    /// The only topic that it can write; absent unless it is a sender.
+    package var sendsTo: String?
+    package var signature: WebhookScheme?
 
     package static let example = ApplicationView(
         name: "payments.billing", principal: "User:payments.billing", tenant: "payments", environment: "production",
         state: .ready, createdBy: "ann@example.com", createdAt: .example, keyedAt: .example, program: .client,
-        keys: [.example], names: [.example])
+        keys: [.example], names: [.example], sendsTo: "payments.orders", signature: .stripe)
     package static let schemaName = "Application"
 }
 
@@ -141,7 +153,8 @@ extension ApplicationView {
             createdAt: Moment(application.createdAt), keyedAt: application.keyedAt.map(Moment.init),
             program: application.program,
             keys: application.keys.map(KeyEntry.init),
-            names: application.claims.map { ClaimedNames(resource: $0.resource, prefix: $0.name) })
+            names: application.claims.map { ClaimedNames(resource: $0.resource, prefix: $0.name) },
+            sendsTo: application.sender?.topic, signature: application.sender?.signature)
     }
 }
 

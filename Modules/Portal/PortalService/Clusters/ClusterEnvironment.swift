@@ -139,6 +139,16 @@ extension ClusterEnvironment {
             .joined(separator: ",")
     }
 
+    /// Refuses `subject`, such as "a sender", until the cluster's upgrade to a metadata level is finalized.
+    func requireLevel(_ needed: Int32, for subject: String) async throws {
+        let level = try await admin.clusterInfo().features.first { $0.name == "myelin.metadata" }?.finalizedLevel ?? 0
+        guard level < needed else { return }
+        throw TenancyRefusal.conflict(
+            .wrongState,
+            "\(subject) needs metadata level \(needed), and cluster '\(name)' has \(level): run 'myelin cluster upgrade "
+                + "--finalize' when all nodes and portals run the new version")
+    }
+
     /// Runs `body` and treats the error `code` as success, for steps that an earlier attempt may have completed.
     func ignoring(_ code: RPCErrorCode, _ body: () async throws(RPCError) -> Void) async throws(RPCError) {
         do throws(RPCError) {

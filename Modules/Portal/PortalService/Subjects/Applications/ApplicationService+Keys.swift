@@ -45,11 +45,14 @@ extension ApplicationService {
         _ = try await store.change { try $0.applications.note(.allEnded, of: application) }
     }
 
-    func issue(_ key: NewKey, to application: ClientApplication, by account: Account) async throws -> ReadySettings {
+    /// - Parameter chosen: The password; nil for a random one.
+    func issue(_ key: NewKey, as chosen: String? = nil, to application: ClientApplication, by account: Account)
+        async throws -> ReadySettings
+    {
         let environment = try self.environment(application.environment)
         try await provisioner.settleStorage(of: application)
         var settings = try await readySettings(of: application, in: environment)
-        let password = Secret.random(count: 32)
+        let password = chosen ?? application.keyPrefix + Secret.random(count: 32)
         try await environment.applications.give(key, password: password, to: application)
         do {
             settings.application = try await store.change {
@@ -64,7 +67,7 @@ extension ApplicationService {
         return settings
     }
 
-    private func keyHolder(
+    func keyHolder(
         _ user: String, in environment: String?, for account: Account
     ) async throws -> ClientApplication {
         let environment = try self.environment(environment)

@@ -48,6 +48,11 @@ package struct ApplicationService: SubjectService {
             try $0.applications.create(
                 name, of: tenant, in: environment.name, as: program, converter: converter, by: account)
         }
+        return try await issueFirstKey(to: application, by: account)
+    }
+
+    /// Brings a new application into its cluster, and gives it a key.
+    func issueFirstKey(to application: ClientApplication, by account: Account) async throws -> ReadySettings {
         try await provisioner.settle(application)
         let key = application.replacementKey
         // A late retry must not end the keys that the application has got since, nor bring a revoked one back.
@@ -133,7 +138,7 @@ package struct ApplicationService: SubjectService {
             guard try !rows.workers.isStorage(topic) else { return nil }
             for member in try rows.memberships(of: account) {
                 let applications = try rows.all(ClientApplication.self, where: "tenant", is: member.tenant)
-                    .filter { $0.environment == topic.environment && $0.state == .ready }
+                    .filter { $0.environment == topic.environment && $0.state == .ready && $0.sender == nil }
                 if member.tenant == topic.tenant, let first = applications.first {
                     return (first.user, [.write, .read])
                 }

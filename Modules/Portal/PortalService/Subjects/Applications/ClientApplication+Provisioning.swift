@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
 internal import AdminClient
 internal import AdminProtocol
 internal import Primitives
@@ -13,6 +14,7 @@ extension ClientApplication: Provisionable {
         if state == .removing {
             try await environment.applications.removeKeys(of: self)
             try await admin.alterAccess(removing: [.with { $0.principal = principal }])
+            if sender != nil { try await admin.alterRole(SecurityImage.sendersRole, removing: [user]) }
             try await admin.alterQuotas(
                 of: [.with { ($0.type, $0.name) = ("user", user) }],
                 QuotaKey.ofClients.map { key in .with { $0.key = key.rawValue } })

@@ -11,12 +11,21 @@ internal import WireProtocol
 struct ClusterApplications: ClusterPart {
     let cluster: ClusterEnvironment
 
+    /// Older brokers would drop a sender's webhook secret, and let it register schemas.
+    func requireSenders() async throws { try await cluster.requireLevel(13, for: "a sender") }
+
     func give(_ key: NewKey, password: String, to application: ClientApplication) async throws {
+        let secret = try application.sender?.webhookSecret(password)
+        if application.sender != nil {
+            try await requireSenders()
+            try await admin.alterRole(SecurityImage.sendersRole, adding: [application.user])
+        }
         guard !key.replacesOthers else {
-            return try await admin.setPassword(password, of: application.user, for: .scramSHA512)
+            return try await admin.setPassword(password, of: application.user, for: .scramSHA512, webhookSecret: secret)
         }
         do throws(RPCError) {
-            try await admin.addPassword(password, labeled: key.label, of: application.user, for: .scramSHA512)
+            try await admin.addPassword(
+                password, labeled: key.label, of: application.user, for: .scramSHA512, webhookSecret: secret)
         } catch {
             guard !error.isRetryable, error.code != .deadlineExceeded else { throw error }
             // The cluster's upgrade is not finalized, or an operator has given the user a second key.

@@ -291,7 +291,7 @@ extension StoredRows {
         let granted = try Set(access(to: topic).filter { $0.operation == operation }.map(\.application)).sorted()
             .compactMap { try find(ClientApplication.self, ClientApplication.id(topic.environment, $0)) }
         let own = try all(ClientApplication.self, where: "tenant", is: topic.tenant).filter {
-            $0.environment == topic.environment && !granted.contains($0)
+            $0.environment == topic.environment && !granted.contains($0) && !$0.isBarred(from: operation, topic.name)
         }
         return try (granted + own).filter { $0.state != .removing }.map {
             TopicUser(application: $0.user, tenant: $0.tenant, contact: try find(Tenant.self, $0.tenant)?.contact ?? "")

@@ -7,8 +7,11 @@ extension SearchSource {
     static func pages(_ search: TopicSearch, for account: Account) -> SearchSource {
         var pages = [
             SearchHit(
+                .page, "applications/new-sender", title: "Send events over HTTP (webhooks, REST, curl)",
+                text: "Get a key that can write one topic, for GitHub, Stripe, Shopify, CloudEvents or a web page."),
+            SearchHit(
                 .page, "erasures", title: "Erasures (GDPR, privacy)",
-                text: "Erase people’s records from a topic, and get a certificate: the right to be forgotten.")
+                text: "Erase people’s records from a topic, and get a certificate: the right to be forgotten."),
         ]
         if account.handlesPrivacy {
             let requests = SearchHit(

@@ -19,6 +19,10 @@ struct ApplicationAPI: SubjectAPI {
                 .offered(on: TenantPath.page(":team"), by: "app list"),
             Route(ApplicationEndpoints.createApplication, use: createApplication)
                 .offered(on: ApplicationPath.new, HomePath.start, by: "app create"),
+            Route(ApplicationEndpoints.createSender, use: createSender)
+                .offered(on: ApplicationPath.newSender, by: "app create"),
+            Route(ApplicationEndpoints.setSecret, use: setSecret)
+                .offered(on: ApplicationPath.secret(of: ":application"), by: "app key set"),
             Route(ApplicationEndpoints.application, use: application)
                 .offered(on: ApplicationPath.page(":application"), by: "app key list"),
             Route(ApplicationEndpoints.changeApplication, use: changeApplication)
@@ -69,6 +73,20 @@ struct ApplicationAPI: SubjectAPI {
         return Created(try await key(with: settings))
     }
 
+    private func createSender(_ call: Call, _ new: NewSender) async throws -> Created<ApplicationKey> {
+        let settings = try await service.applications.create(
+            new.name, of: call.path("tenant"), in: new.environment,
+            sender: Sender(topic: new.topic, signature: new.signature), by: call.account)
+        return Created(try await key(with: settings))
+    }
+
+    private func setSecret(_ call: Call, _ new: SenderSecret) async throws -> OK<ApplicationView> {
+        let application = try await service.applications.setSecret(
+            new.secret, of: call.path("application"), in: call.query(.environment), keepsPresent: new.keep ?? false,
+            by: call.account)
+        return OK(ApplicationView(application))
+    }
+
     private func changeApplication(_ call: Call, _ change: ApplicationChange) async throws -> OK<ApplicationView> {
         let application = try await service.applications.setProgram(
             change.program, of: call.path("application"), in: call.query(.environment), by: call.account)
@@ -113,7 +131,8 @@ struct ApplicationAPI: SubjectAPI {
             programSettings: settings.program.map {
                 ProgramFile(fileName: $0.fileName, text: $0.text, connectorConfig: $0.connectorConfig)
             }, number: password == nil ? nil : application.keys.last?.number,
-            listeners: await environment.loginListeners(registryURL: registryURL))
+            listeners: await environment.loginListeners(registryURL: registryURL), httpUrl: registryURL,
+            eventsUrl: registryURL.flatMap(application.eventsURL))
     }
 
     private func namedApplication(_ call: Call) async throws -> ClientApplication {

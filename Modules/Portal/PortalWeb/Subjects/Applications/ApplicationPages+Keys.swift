@@ -44,6 +44,9 @@ extension ApplicationPages {
     )
         async throws -> PageAnswer
     {
+        guard ready.application.sender == nil else {
+            return await SenderPages(self).keyPage(ready, heading, for: account)
+        }
         let (application, config) = (ready.application, ready.clientConfig)
         let environment = try service.environment(application.environment)
         let client = ClientSettings(

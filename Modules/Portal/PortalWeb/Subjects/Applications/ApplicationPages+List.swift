@@ -25,7 +25,7 @@ extension ApplicationPages {
             let tags = environmentTags($0.environment) + ($0.trouble == nil ? [] : [Tag("not ready", .warning)])
             return [
                 .init(
-                    $0.user, note: $0.program.title, href: href(ApplicationPath.page($0.user), in: $0.environment),
+                    $0.user, note: $0.title, href: href(ApplicationPath.page($0.user), in: $0.environment),
                     tags: tags),
                 .init(lastUses[$0.id].map { TimeText($0).ago } ?? "none yet"),
                 $0.keyedAt.map { .init(TimeText($0).ago) } ?? .init("no key", isWarning: true),
@@ -38,7 +38,8 @@ extension ApplicationPages {
             empty: isFirstVisit ? "There is none yet. Create one to get a key." : "No application has such a name.")
         let whose = visit.account.isPlatformAdmin ? "all teams" : "your teams"
         let head = PageHead(
-            heading: "Applications", mainAction: PageLink("New application", ApplicationPath.new),
+            heading: "Applications", buttons: [PageLink("New HTTP sender", ApplicationPath.newSender)],
+            mainAction: PageLink("New application", ApplicationPath.new),
             intro: "The applications of \(whose) write and read records. Each logs in with a key of its own.")
         return .page(PageView(head, at: .applications, [list]))
     }

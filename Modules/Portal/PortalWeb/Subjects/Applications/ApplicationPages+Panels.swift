@@ -8,7 +8,7 @@ internal import Usage
 
 // The sections of an application's page.
 extension ApplicationPages {
-    func connectionPanel(of application: ClientApplication) async throws -> Panel {
+    func connectionPanel(of application: ClientApplication, for account: Account) async throws -> Panel {
         let config: [String: String]
         do {
             config = try await service.applications.connection(of: application)
@@ -16,6 +16,7 @@ extension ApplicationPages {
             guard let problem = Problem(error) else { throw error }
             return Panel("How it connects", [Callout(Words.sentence(problem.details.detail), .warning)])
         }
+        if let panel = await SenderPages(self).sendingPanel(of: application, config, for: account) { return panel }
         let settings = KeyView.settingNames.compactMap { name in
             config[name].map { (name, TableView.Cell($0, isCode: true, isCopyable: true)) }
         }
@@ -25,6 +26,7 @@ extension ApplicationPages {
     }
 
     func groupsPanel(of application: ClientApplication, _ visit: Visit) async throws -> Panel? {
+        guard application.sender == nil else { return nil }
         guard service.environments.contains(where: { $0.name == application.environment }) else { return nil }
         let groups = try await service.groups.list(
             ofApplication: application.user, in: application.environment, for: visit.account)
@@ -32,6 +34,7 @@ extension ApplicationPages {
     }
 
     func accessPanel(of application: ClientApplication) async throws -> Panel {
+        if let panel = try await SenderPages(self).accessPanel(of: application) { return panel }
         let (team, full) = (application.tenant, TableView.Cell("write and read"))
         var rows: [[TableView.Cell]] = [[.init("All that begins with \(team)."), full]]
         rows += application.claims.filter { $0.name != "\(team)." }.map {
@@ -83,6 +86,8 @@ extension ApplicationActivity {
 }
 
 extension ClientApplication {
+    var title: String { sender == nil ? program.title : "HTTP sender" }
+
     var keysFact: Fact {
         let issues = keys.map { "key \($0.number) issued \(TimeText($0.issuedAt).ago)" }
         return Fact(

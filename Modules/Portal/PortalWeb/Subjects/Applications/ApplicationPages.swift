@@ -6,7 +6,7 @@ internal import Tenancy
 struct ApplicationPages: SubjectPages {
     let frame: PageFrame
 
-    var routes: [PageRoute] { applicationsPages + applicationPages }
+    var routes: [PageRoute] { applicationsPages + SenderPages(self).routes + applicationPages }
 
     private var applicationPages: [PageRoute] {
         [
@@ -71,7 +71,7 @@ struct ApplicationPages: SubjectPages {
             heading: user, tags: environmentTags(environment),
             buttons: [PageLink("Its team", TenantPath.page(team))] + (application.program == .client ? [] : [settings]),
             intro:
-                "\(application.program.title). Made by \(application.createdBy) on \(Words.date(application.createdAt))."
+                "\(application.title). Made by \(application.createdBy) on \(Words.date(application.createdAt))."
         )
         let trouble = application.trouble.map {
             Callout("The cluster does not know it yet: \($0.reason). It is tried again.", .warning)
@@ -81,7 +81,8 @@ struct ApplicationPages: SubjectPages {
         ]
         let actions = actions(on: application, role: role, csrf: visit.session.csrfToken)
         let care = [
-            try await connectionPanel(of: application), actions.isEmpty ? nil : Panel("Keys and changes", actions),
+            try await connectionPanel(of: application, for: visit.account),
+            actions.isEmpty ? nil : Panel("Keys and changes", actions),
         ]
         let tiles = Tiles(activity.facts + [application.keysFact])
         return .page(PageView(head, at: .applications, [trouble, tiles, Stack([Stack(use), Stack(care)], as: .two)]))
@@ -100,7 +101,8 @@ struct ApplicationPages: SubjectPages {
             button: "Delete \(application.user)",
             href: href(ApplicationPath.delete(application.user), in: application.environment), isDanger: true,
             fields: [.confirmation(of: application.user)])
-        return keyActions(on: application, csrf: csrf) + [change] + (role == .admin ? [deletion] : [])
+        return SenderPages(self).secretActions(on: application, csrf: csrf) + keyActions(on: application, csrf: csrf)
+            + (application.sender == nil ? [change] : []) + (role == .admin ? [deletion] : [])
     }
 
     private func keyActions(on application: ClientApplication, csrf: String) -> [ActionView] {

@@ -17,6 +17,8 @@ enum ApplicationsSubject {
 enum ApplicationPath {
     static let list = PagePath("applications")
     static let new = PagePath("applications", "new")
+    static let newSender = PagePath("applications", "new-sender")
+    static func secret(of application: String) -> PagePath { PagePath("applications", application, "secret") }
     static func page(_ application: String) -> PagePath { PagePath("applications", application) }
     static func rotateKey(of application: String) -> PagePath { PagePath("applications", application, "key") }
     static func addKey(to application: String) -> PagePath { PagePath("applications", application, "keys") }

@@ -75,7 +75,7 @@ extension TenantPages {
         }
         let applications: [[TableView.Cell]] = try await service.applications.list(of: team, for: visit.account).map {
             let target = href(ApplicationPath.page($0.user), in: $0.environment)
-            return [.init($0.user, href: target, tags: environmentTags($0.environment)), .init($0.program.title)]
+            return [.init($0.user, href: target, tags: environmentTags($0.environment)), .init($0.title)]
         }
         let owned = Panel(
             "Applications", TableView(["Application", "Kind"], rows: applications), empty: "It has none yet.",

@@ -101,7 +101,9 @@ extension FormView {
             note(violation.advice, at: violation.field, remedy: RetentionText.rewriting(violation.validValue))
         } else if violation.field == KeepForEver.tierSetting, isTicked("keepForEver") {
             note(violation.advice, at: "keepForEver")
-        } else if violation.field.contains("."), !["cleanup.policy", Residency.settingName].contains(violation.field) {
+        } else if violation.field.contains("."),
+            !["cleanup.policy", Residency.settingName, Sender.originsSetting].contains(violation.field)
+        {
             note("the setting \(violation.advice)", at: "settings")
         } else {
             note(violation.advice, at: violation.field, remedy: violation.validValue)
@@ -130,6 +132,7 @@ extension Words {
             "retention.ms": "Retention", "cleanup.policy": "Cleanup", "partitions": "Partitions",
             "description": "Description", "classification": "Classification", "maskedFields": "Masked fields",
             "local.retention.ms": "The time on disks", Residency.settingName: "Residency",
+            Sender.originsSetting: "The list of allowed origins",
             "myelin.erasure.subject": "Erasure subject", OwnedTopic.deadLetterSetting: "Dead-letter topic",
         ]
         let milliseconds = name.hasSuffix("retention.ms") && names[name] != nil && value != "-2" ? Int64(value) : nil

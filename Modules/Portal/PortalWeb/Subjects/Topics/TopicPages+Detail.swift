@@ -63,6 +63,7 @@ extension TopicPages {
         async let places = LineagePages(self).placesPanel(of: view, for: account)
         async let storage = TierPages(self).storagePanel(of: view)
         async let glimpse = isLive && standsAlone ? glimpse(view, for: account) : nil
+        async let http = SenderPages(self).httpPanel(of: view, for: account)
         let programs = isLive ? TopicPrograms(programs: try await snippets(for: view, visit)) : nil
 
         let (activity, hours) = await (measured?.activity, measured?.hours ?? [])
@@ -77,7 +78,8 @@ extension TopicPages {
             isLive ? nil : Callout("The cluster does not answer now: settings and records are missing.", .warning),
             topic.tenant.isEmpty && view.role == .admin ? Panel("It has no owner", [transfer(of: topic, visit)]) : nil,
             Tiles(facts.compactMap(\.self)), columns, try await RegionPages(self).copiesPanel(of: view, for: account),
-            await lineage, await places, programs, standsAlone || discussion.posts != nil ? discussion : nil,
+            await lineage, await places, programs, try await http,
+            standsAlone || discussion.posts != nil ? discussion : nil,
         ]
         return topicPage(.overview, of: view, visit, Stack(parts))
     }

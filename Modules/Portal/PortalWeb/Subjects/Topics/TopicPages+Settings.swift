@@ -91,7 +91,10 @@ extension TopicPages {
             let fields = FormField.clusterFields(
                 values, isNew: false, hasStore: try service.environment(view.topic.environment).tier.hasStore,
                 isKept: KeepForEver.holds(for: view.live?.settings ?? [:]))
-            groups.append(FormView.Group(title: "In the cluster", fields: fields + [.hidden("seen", seen)]))
+            let origins = FormField.text(
+                Sender.originsSetting, "Allowed origins", values,
+                help: "The web pages that may send events over HTTP, with commas between: https://shop.example.")
+            groups.append(FormView.Group(title: "In the cluster", fields: fields + [origins, .hidden("seen", seen)]))
         }
         if view.topic.isSensitive || view.topic.residency != nil {
             let reason = FormField.text(
@@ -242,7 +245,7 @@ extension LiveTopic {
     }
 
     fileprivate var otherSettings: [String: String] {
-        overrides.filter { !FormField.separateSettings.contains($0.key) }
+        overrides.filter { !FormField.separateSettings.contains($0.key) && $0.key != Sender.originsSetting }
     }
 
     fileprivate var settingsPanel: Panel {
@@ -270,6 +273,7 @@ extension FormValues {
         (self["partitions"], self["cleanup.policy"]) = ("\(live.partitionCount)", live.cleanupPolicy)
         self["retention.ms"] = Words.setting("retention.ms", live.settings["retention.ms"] ?? "").value
         self[Residency.settingName] = live.settings[Residency.settingName] ?? ""
+        self[Sender.originsSetting] = live.settings[Sender.originsSetting] ?? ""
         self["settings"] = live.otherSettings.sorted(by: <).map { "\($0)=\($1)" }.joined(separator: "\n")
     }
 }
@@ -303,7 +307,7 @@ extension TopicEdit {
         settings = live.otherSettings.mapValues { _ in "" }.merging(try values.otherSettings()) { $1 }
             .filter { $0.value != live.otherSettings[$0.key] ?? "" }
         let shown = FormValues(of: view)
-        for name in ["cleanup.policy", Residency.settingName] where values[name] != shown[name] {
+        for name in ["cleanup.policy", Residency.settingName, Sender.originsSetting] where values[name] != shown[name] {
             settings[name] = values[name]
         }
         if values["retention.ms"] != shown["retention.ms"] {

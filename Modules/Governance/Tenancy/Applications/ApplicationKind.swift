@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// What an application is, as its row stores it: a program's word, or a sender's object.
+///
+/// A portal of an earlier release fails on the object. It would drop a new field, and give the sender all rights of
+/// its tenant.
+enum ApplicationKind: Hashable, Sendable, Codable {
+    case program(Program)
+    case sender(Sender)
+
+    init(from decoder: any Decoder) throws {
+        let value = try decoder.singleValueContainer()
+        if let program = try? value.decode(Program.self) {
+            self = .program(program)
+        } else {
+            self = .sender(try value.decode(Sender.self))
+        }
+    }
+
+    func encode(to encoder: any Encoder) throws {
+        switch self {
+        case .program(let program): try program.encode(to: encoder)
+        case .sender(let sender): try sender.encode(to: encoder)
+        }
+    }
+}

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterSecurity
+internal import PortalService
+internal import SchemaRegistry
+internal import Tenancy
+
+// The sections about HTTP on the pages of senders and topics.
+extension SenderPages {
+    /// Nil unless the application is a sender.
+    func sendingPanel(of application: ClientApplication, _ config: [String: String], for account: Account) async
+        -> Panel?
+    {
+        guard let sender = application.sender else { return nil }
+        let title = "How it sends"
+        guard let base = try? await service.environment(application.environment).schemas.registryURL(),
+            let url = application.eventsURL(below: base)
+        else { return Panel(title, [Callout("The brokers have no HTTP port, or do not answer now.", .warning)]) }
+        var parts: [(any PageContent)?] = [Properties([("Address", .init(url, isCode: true, isCopyable: true))])]
+        if let topic = try? await service.applications.topic(of: application) {
+            parts.append(await curl(to: topic, at: base, config, for: account))
+        }
+        let basic = "It logs in with HTTP Basic: its name is the user, and its key is the password."
+        return Panel(title, text: sender.signature?.instructions ?? basic, parts)
+    }
+
+    /// Nil unless the application is a sender.
+    func accessPanel(of application: ClientApplication) async throws -> Panel? {
+        guard let name = application.sender?.topic else { return nil }
+        let title = "What it may use"
+        guard let topic = try await service.applications.topic(of: application) else {
+            return Panel(title, [Callout("Its topic \(name) was deleted.", .warning)])
+        }
+        let link = PageLink("Go to \(name)", href(topic))
+        if topic.tenant != application.tenant, try await service.applications.grants(of: application).isEmpty {
+            let advice = "It cannot send yet. Ask for write access on the page of \(name)."
+            return Panel(title, [Callout(advice, .warning, link: link)])
+        }
+        return Panel(title: title, text: "It can write \(name), and nothing else.", link: link)
+    }
+
+    /// Nil if the account has no way to write the topic over HTTP.
+    func httpPanel(of view: TopicView, for account: Account) async throws -> Panel? {
+        guard let live = view.live, view.mirror == nil, view.storage == nil else { return nil }
+        let topic = view.topic
+        let first = try await service.applications.firstUser(of: topic, for: account)
+        let user = first?.operations.contains(.write) == true ? first?.user : nil
+        let environment = try service.environment(topic.environment)
+        guard user != nil || view.mayEdit, let base = await environment.schemas.registryURL(),
+            var config = try? await service.applications.clientConfig(of: user ?? "", in: environment)
+        else { return nil }
+        config["sasl.username"] = user
+        var text =
+            user.map { "Set PASSWORD to the key of \($0)." } ?? "Set APPLICATION and PASSWORD to a name and its key."
+        if let origins = live.settings[Sender.originsSetting], !origins.isEmpty {
+            text += " These origins may send: \(origins)."
+        }
+        let form = ApplicationPath.newSender.with("topic", topic.name).with("team", view.mayEdit ? topic.tenant : nil)
+        return Panel(
+            "Send events over HTTP", text: text,
+            link: PageLink("Get a key for a webhook or a web page", href(form, in: topic.environment)),
+            [await curl(to: topic.with(live), at: base, config, for: account)])
+    }
+
+    /// Nil while the topic's schema cannot be known.
+    private func curl(to topic: OwnedTopic, at base: String, _ config: [String: String], for account: Account) async
+        -> CodeBlock?
+    {
+        guard let schemas = try? await service.records.writingSchemas(of: topic, for: account) else { return nil }
+        let command = CurlCommand(
+            to: topic.name, at: base, config: config, example: schemas[.value]?.example,
+            needsKey: topic.settings["cleanup.policy"]?.contains("compact") == true)
+        return CodeBlock(command.text)
+    }
+}
