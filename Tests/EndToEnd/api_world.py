@@ -232,6 +232,8 @@ def body_of(document, operation, world):
     if reference.endswith(("NewProduct", "ProductChange")):
         body = {name: body[name] for name in ("name", "description") if name in body}
         body["topics"] = [world.lasting_topic]
+    if reference.endswith("/NewSender"):
+        body["topic"] = world.lasting_topic
     if reference.endswith("/NewQuery"):
         body["query"] = "SHOW TABLES"
     if reference.endswith("/TableWish"):

@@ -14,6 +14,7 @@ from confluent_kafka import KafkaError
 from portal import PASSWORD, Account, Pages
 from tenant_clients import Team, answered, values
 from waiting import briefly, until
+from webhook_senders import Sender
 
 QUICK = {"myelin.portal.password.cost": 4}
 numbers = itertools.count()
@@ -87,6 +88,7 @@ def test_keys_and_grants_outlive_a_failover_and_a_failback(own_site):
     grants = {topic: shop.grant(daily, topic) for topic in (orders, refunds, drafts)}
     for topic in grants:
         assert till.write(topic, values(1)) == []
+    hook = Sender(shop, refunds, "github")
     pipeline = shop.account.team_token(shop.name, "developer")
     pipeline.url = f"{standby.address}/api/v1"
 
@@ -107,6 +109,7 @@ def test_keys_and_grants_outlive_a_failover_and_a_failback(own_site):
     assert till.write(orders, values(1)) == [] and len(read(daily, orders, 2)) == 2
     assert orders in Pages(standby.address, shop.account).text("/topics")
     assert pipeline.get(f"tenants/{shop.name}").ok
+    assert hook.deliver(url=shop.get(f"applications/{hook.name}/settings")["eventsUrl"]) == 200
 
     # The rules are the standby's portal's now: one that an operator removes comes back.
     new.myelin("acl", "remove", "--user", daily.name, "--topic", orders, "--yes")

@@ -83,6 +83,9 @@ def prepare(call: Call, route: str, world: World, mail: MailServer) -> None:
             call.account = world.stranger
         case "DELETE /tenants/{tenant}/join-requests/{account}":
             call.names["account"] = world.stranger.email
+        case "POST /applications/{application}/secret":
+            sender = {"name": "signing", "topic": world.lasting_topic, "signature": "stripe"}
+            call.names["application"] = call.account.post(f"{tenant}/senders", sender).json()["name"]
         case "POST /erasures":
             subject = {"settings": {"myelin.erasure.subject": "key"}}
             assert call.account.call("PATCH", f"topics/{world.lasting_topic}", subject).ok

@@ -134,6 +134,7 @@ private let clusterRecords: [(name: String, record: MetadataRecord)] = [
     ),
     ("access-entries-unbound", .security(.entriesUnbound)),
     ("scram-credential-added", .security(.scramCredentialAdded(user: "ann", .scramSHA256, labeledCredential))),
+    ("scram-credential-signing", .security(.scramCredentialAdded(user: "ann", .scramSHA256, signingCredential))),
     ("role-granted", .security(.roleGranted("auditors", to: .user("ann")))),
     ("role-revoked", .security(.roleRevoked("auditors", from: .user("ann")))),
     (
@@ -206,6 +207,12 @@ let sampleCredential = ScramCredential(
 private let labeledCredential = {
     var credential = sampleCredential
     credential.label = "2"
+    return credential
+}()
+
+let signingCredential = {
+    var credential = labeledCredential
+    credential.webhookSecret = WebhookSecret(.github, key: Array(1...16))
     return credential
 }()
 
