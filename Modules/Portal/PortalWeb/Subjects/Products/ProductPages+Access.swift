@@ -73,6 +73,7 @@ extension ProductPages {
         let path = ProductTab.access.path(of: product.name)
         let granted = Set(details.requests.filter { $0.state == .approved }.compactMap(\.application))
         let applications = try await service.applications.list(in: product.environment, ofTenantsOf: visit.account)
+            .filter { $0.sender == nil }
             .filter { $0.tenant != product.tenant && (product.takesReaders || granted.contains($0.user)) }
         let isForPerson = details.role == nil && (product.takesReaders || granted.contains(visit.account.party))
         if applications.isEmpty, !isForPerson {

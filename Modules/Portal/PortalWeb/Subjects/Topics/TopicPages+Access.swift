@@ -20,6 +20,7 @@ extension TopicPages {
             }
         let isClosed = view.asProduct?.product.takesReaders == false && view.ownAccess.isEmpty
         let applications = try await service.applications.list(in: topic.environment, ofTenantsOf: visit.account)
+            .filter { !$0.isBarred(from: .write, topic.name) }
             .filter { $0.tenant != topic.tenant }.map(\.user)
         let grants = view.role == nil ? view.ownAccess : view.access
         let back = href(TopicPath.access(to: topic.name), in: topic.environment)
