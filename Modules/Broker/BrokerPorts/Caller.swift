@@ -15,9 +15,11 @@ package protocol Caller: Sendable {
 }
 
 extension Caller {
-    /// Any reader of a topic may speak for a mirror. It must not vouch for a table, or have the cluster forget one.
+    /// Any reader of a topic may speak for a mirror. It must not vouch for a table or a sink, or have the cluster forget one.
     package func requireRight(toSpeakFor cluster: String) throws(RPCError) {
-        guard CopyKind(storedCluster: cluster) == .table, client.node != .portal else { return }
-        throw RPCError(.unauthorized, "only a lake worker of this cluster may speak for its tables")
+        guard CopyKind(storedCluster: cluster) != .mirror, client.node != .portal else { return }
+        throw RPCError(
+            .unauthorized,
+            "only a lake worker of this cluster may speak for its tables, and only a portal for its sinks")
     }
 }

@@ -155,6 +155,8 @@ extension MetadataImage {
     fileprivate func hasFacts(above level: Int16) -> Bool {
         // Without its token the cluster would take the snapshots of an earlier life for its own.
         if level < Features.fitnessLevel, !life.token.isEmpty, hasTiers || storeOwnership != nil { return true }
+        // An earlier release takes a sink for a mirror, so its erasures would wait for ever.
+        if level < Features.fitnessLevel, copies().contains(where: \.isSink) { return true }
         if level < Features.recoveryLevel, hasMirrorSettings || hasProtectionSettings { return true }
         // At this level the leaders of any tier may be writing manifests with nonces.
         if level < Features.recoveryLevel, allowsRecovery, hasTiers || storeOwnership != nil { return true }

@@ -39,6 +39,11 @@ public struct ResidencyProblem: Error, Hashable, Sendable, Codable, CustomString
                 "the object store of broker \(id) \(lies(in: region)) (myelin.store.region.name)"
             case .copy(let cluster, let table, let region) where CopyKind(storedCluster: cluster) == .table:
                 "its table \(table) \(lies(in: region)) (myelin.lake.region.name)"
+            case .copy(let cluster, let sink, let region) where CopyKind(storedCluster: cluster) == .sink:
+                "the Connect worker of the sink \(sink) \(lies(in: region))"
+            case .behindCopy(let sink, _, let cluster, let link, let region)
+            where CopyKind(storedCluster: cluster) == .sink:
+                "its mirror by link '\(link)' feeds the sink \(sink), whose Connect worker \(lies(in: region))"
             case .copy(let cluster, let link, let region):
                 "the target of link '\(link)', cluster \(cluster), \(lies(in: region))"
             case .storeOfCopy(let cluster, let link, let region):

@@ -3,19 +3,26 @@
 extension Admin {
     /// What keeps a topic's records outside its cluster.
     public enum CopyKind: String, Sendable {
-        case mirror, table
+        case mirror, table, sink
 
-        /// On the wire, this word in place of a cluster's id marks a table. Released nodes know no other mark.
+        /// On the wire, these words stand in place of a cluster's id. Released nodes know no other mark.
         fileprivate static let tableMark = "iceberg-tables"
+        fileprivate static let sinkMark = "connect-sinks"
 
-        public init(clusterID: String) { self = clusterID == Self.tableMark ? .table : .mirror }
+        public init(clusterID: String) {
+            switch clusterID {
+            case Self.tableMark: self = .table
+            case Self.sinkMark: self = .sink
+            default: self = .mirror
+            }
+        }
     }
 }
 
-/// A message about a mirror or an Iceberg table.
+/// A message about a mirror, an Iceberg table or a sink connector.
 public protocol CopyMessage {
     var clusterID: String { get set }
-    /// The name of the mirror's link, or the table's `NAMESPACE.NAME-UUID`.
+    /// The name of the mirror's link or of the sink, or the table's `NAMESPACE.NAME-UUID`.
     var link: String { get set }
 
     init()
@@ -32,8 +39,16 @@ extension CopyMessage {
     public static var lakeSearch: Self { Self(table: "lake") }
 
     public var isLakeSearch: Bool { isTable && link == Self.lakeSearch.link }
+    public init(sink name: String) {
+        self.init()
+        clusterID = Admin.CopyKind.sinkMark
+        link = name
+    }
+
     public var copyKind: Admin.CopyKind { Admin.CopyKind(clusterID: clusterID) }
     public var isTable: Bool { copyKind == .table }
+    public var isSink: Bool { copyKind == .sink }
+    public var isMirror: Bool { copyKind == .mirror }
 }
 
 extension Admin.TopicCopyInfo: CopyMessage {}

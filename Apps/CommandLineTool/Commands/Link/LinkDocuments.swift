@@ -138,7 +138,7 @@ extension Admin.MirrorPartition {
 extension Admin.TopicCopyInfo {
     /// `cluster abc (eu-west, link east)`.
     var place: String {
-        guard !isTable else { return "table \(link)\(region.isEmpty ? "" : " (\(region))")" }
+        guard isMirror else { return "\(copyKind.rawValue) \(link)\(region.isEmpty ? "" : " (\(region))")" }
         return "cluster \(clusterID) (\(region.isEmpty ? "" : "\(region), ")link \(link))"
     }
 

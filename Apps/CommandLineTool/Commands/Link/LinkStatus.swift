@@ -203,9 +203,9 @@ extension Admin.LinkStatusResponse {
 
     /// The blocks about links, then the tables of copies, with a blank line between them.
     fileprivate func joining(_ blocks: [[String]], on terminal: Terminal) -> [String] {
-        let mirrors = copies.filter { !$0.isTable }
+        let mirrors = copies.filter(\.isMirror)
         let fed = Self.table("COPIES", mirrors, on: terminal) + mirrors.map(\.problem).filter { !$0.isEmpty }.asWarnings
-        let former = Self.table("FORMER COPIES", formerCopies.map(\.copy).filter { !$0.isTable }, on: terminal)
+        let former = Self.table("FORMER COPIES", formerCopies.map(\.copy).filter(\.isMirror), on: terminal)
         let blocks = (blocks + [fed, former]).filter { !$0.isEmpty }
         guard !blocks.isEmpty else {
             return ["There is no link. To make one: myelin link create NAME --source HOST:PORT --topics A,B"]

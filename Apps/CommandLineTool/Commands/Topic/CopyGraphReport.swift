@@ -39,7 +39,8 @@ struct CopyGraphReport: Report {
             add(position, depth: depth, how: how)
             open += (below[position] ?? []).reversed().map { edge in
                 let doubt = edge.isPossible ? ", possibly" : graph.nodes[Int(edge.to)].isFormer ? ", formerly" : ""
-                return (edge.to, depth + 1, (graph.nodes[Int(edge.to)].kind == "table" ? "table" : edge.kind) + doubt)
+                let kind = graph.nodes[Int(edge.to)].kind
+                return (edge.to, depth + 1, (["table", "sink"].contains(kind) ? kind : edge.kind) + doubt)
             }
         }
         return .sections(table.lines(on: terminal), graph.nodes.map(\.problem).filter { !$0.isEmpty }.asWarnings)
@@ -61,6 +62,7 @@ extension Admin.CopyNode {
     }
 
     fileprivate var location: String {
+        guard kind != "sink" else { return "another system" }
         guard isRemote, kind != "table" else { return isRemote ? "the lake" : "this one" }
         return (cluster.isEmpty ? "another" : cluster) + (link.isEmpty ? "" : " (link \(link))")
     }

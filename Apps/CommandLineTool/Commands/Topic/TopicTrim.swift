@@ -151,13 +151,13 @@ extension Admin.PartitionTrimOutcome {
 }
 
 extension Admin.TopicDescription {
-    /// What moving the topic's log start does to its mirrors and tables; nil if none is announced.
+    /// What moving the topic's log start does to its mirrors, tables and sinks; nil if none is announced.
     var fateOfCopies: String? {
         guard !copies.isEmpty else { return nil }
-        let names = copies.filter { !$0.isTable }.map { "\($0.mirrorName) in \($0.place)" }.joined(separator: ", ")
+        let names = copies.filter(\.isMirror).map { "\($0.mirrorName) in \($0.place)" }.joined(separator: ", ")
         let mirrors = "These mirrors lose those records too, unless they have a retention of their own: \(names)."
-        let tables = copies.filter(\.isTable).map { "The \($0.place) keeps the rows that it has." }
-        return ((names.isEmpty ? [] : [mirrors]) + tables).joined(separator: " ").printable
+        let others = copies.filter { !$0.isMirror }.map { "The \($0.place) keeps the rows that it has." }
+        return ((names.isEmpty ? [] : [mirrors]) + others).joined(separator: " ").printable
     }
 }
 

@@ -31,7 +31,7 @@ extension Doctor {
     /// The mirrors in other clusters that get no records or breach a residency, one finding for each of their links.
     private func unprotectedCopies() -> [Admin.Finding] {
         let image = facts.view.image
-        let stopped = Admin.TopicCopyInfo.list(image.copies().filter { !$0.isTable }, in: image)
+        let stopped = Admin.TopicCopyInfo.list(image.copies().filter(\.isMirror), in: image)
             .filter { !$0.problem.isEmpty }
         return Dictionary(grouping: stopped) { "\($0.link) of cluster \($0.clusterID)" }.sorted { $0.key < $1.key }.map
         { link, copies in

@@ -37,6 +37,7 @@ extension Admin.CopyGraphResponse {
             (node.kind, node.isOrigin, node.region) = (place.kind.rawValue, place.isOrigin, place.region ?? "")
             // Its edge stays a mirror's, so that an earlier portal counts the table as a place that it has not read.
             if CopyKind(storedCluster: place.cluster) == .table { node.kind = "table" }
+            if CopyKind(storedCluster: place.cluster) == .sink { node.kind = "sink" }
             (node.isRemote, node.isFormer) = (place.cluster != nil, place.isFormer)
             guard access.allows(AccessNeed(.describe, .topic, owner)) else { return node }
             (node.name, node.cluster, node.link) = (place.name, place.cluster ?? "", place.link ?? "")

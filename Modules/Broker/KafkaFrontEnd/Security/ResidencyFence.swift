@@ -9,9 +9,9 @@ internal import Settings
 internal import Shard
 
 /// Keeps the records of a topic from links and users that take them to a region outside its residency,
-/// and from mirrors that do not have its protection yet.
+/// from mirrors that do not have its protection yet, and from sinks that are not among its copies.
 ///
-/// Any other client pays one comparison of its client id for each fetch, and one look-up if any user has a region.
+/// Any other client pays two comparisons of its client id for each fetch, and one look-up if any user has a region.
 /// - SeeAlso: docs/operations/residency.md
 struct ResidencyFence {
     /// Where a client takes records.
@@ -20,6 +20,8 @@ struct ResidencyFence {
         let link: String?
         /// Those of the client id and of the user. A link that names no region has nil.
         let regions: [String?]
+        /// The name of a sink that the portal manages; nil for another client.
+        var sink: String?
     }
 
     /// By the user's name.
@@ -32,6 +34,10 @@ struct ResidencyFence {
     func destination(of request: RequestContext) -> Destination? {
         let isLink = request.clientID?.utf8.starts(with: Link.clientIDPrefix.utf8) ?? false
         let ofUser = userRegions.isEmpty ? nil : userRegions[request.connection.client.principal.name]
+        if let clientID = request.clientID, clientID.utf8.starts(with: CopyKind.sinkClientIDPrefix.utf8) {
+            let sink = String(clientID.dropFirst(CopyKind.sinkClientIDPrefix.count))
+            return Destination(link: nil, regions: ofUser ?? [], sink: sink)
+        }
         guard isLink, let clientID = request.clientID else { return ofUser.map { Destination(link: nil, regions: $0) } }
         let parts = clientID.dropFirst(Link.clientIDPrefix.count)
             .split(separator: "@", maxSplits: 1, omittingEmptySubsequences: false).map { String($0) }
@@ -77,19 +83,26 @@ extension ResidencyFence.Destination {
     func barred(_ topics: some Sequence<TopicID>, of request: RequestContext, on shard: BrokerShard) -> Set<TopicID> {
         var barred: Set<TopicID> = []
         for id in topics where !barred.contains(id) {
-            let residency = KafkaService.of(shard).fence.protection(of: id, in: shard.image).residency
-            guard let place = regions.firstIndex(where: { !residency.allows($0) }),
-                let topic = shard.image.topic(id)
-            else { continue }
+            guard let objection = objection(to: id, on: shard), let topic = shard.image.topic(id) else { continue }
             barred.insert(id)
-            let reader = link.map { "link '\($0)'" } ?? "the user"
-            let region = regions[place].map { "is in region \($0)" } ?? "has no region"
             shard.audit(
                 AuditEvent(
                     request.api.name, by: request.connection.client, at: shard.wallClock, on: ["topic:\(topic.name)"],
-                    .denied, detail: "\(Residency.settingName) is \(residency), and \(reader) \(region)"))
+                    .denied, detail: objection))
         }
         return barred
+    }
+
+    private func objection(to id: TopicID, on shard: BrokerShard) -> String? {
+        // The controller records no sink outside the residency, and narrows no residency against a recorded one.
+        if let sink, !shard.image.copies(of: id).contains(where: { $0.isSink && $0.link == sink }) {
+            return "the sink is not among the topic's copies"
+        }
+        let residency = KafkaService.of(shard).fence.protection(of: id, in: shard.image).residency
+        guard let place = regions.firstIndex(where: { !residency.allows($0) }) else { return nil }
+        let reader = link.map { "link '\($0)'" } ?? "the user"
+        let region = regions[place].map { "is in region \($0)" } ?? "has no region"
+        return "\(Residency.settingName) is \(residency), and \(reader) \(region)"
     }
 
     /// Those of the topics whose mirrors, as the link has announced them, would protect the records less.

@@ -46,7 +46,8 @@ extension Erasure {
     package func gaps(in image: MetadataImage) -> [ErasureGap] {
         guard progress.finishedAt == nil else { return progress.gaps }
         let all =
-            sourceGaps(in: image) + mirrorGaps(in: image) + copyGaps(in: image) + storeGaps(in: image) + readingGaps
+            sourceGaps(in: image) + mirrorGaps(in: image) + sinkGaps(in: image) + copyGaps(in: image)
+            + storeGaps(in: image) + readingGaps
             + progress.gaps
         return all.filter { $0.kind == .remains } + all.filter { $0.kind != .remains }
     }
@@ -94,7 +95,8 @@ extension Erasure {
             (order.id == order.rootID || $0.isTable) && !image.hasTakenOver($0)
                 && !progress.copies.contains(where: $0.isSameTopic)
         }
-        return (progress.copies + recalled).filter { copy in
+        let copies = (progress.copies + recalled).filter { !$0.isSink }
+        return copies.filter { copy in
             !awaited.contains { $0.topic == copy.topic && $0.isSameTopic(as: copy) }
                 && !progress.places.contains { $0.cluster == copy.cluster && $0.topic == copy.name }
                 && !isEmptyAndConfirmed(copy)
@@ -111,6 +113,25 @@ extension Erasure {
                     + (further.isEmpty ? "" : ", with its copies \(further.joined(separator: ", "))"),
                 remedy: "Erase there too. If it no longer exists, run: myelin link forget \(copy.link) --deleted"
                     + (order.scopes.first { $0.id == copy.topic }.map { " --topics \($0.name)" } ?? ""))
+        }
+    }
+
+    /// Every sink that has read one of the order's topics, also if it was announced only after the order.
+    private func sinkGaps(in image: MetadataImage) -> [ErasureGap] {
+        let graph = CopyGraph(of: image)
+        // Orders read all dead-letter topics, most of which never had a record of this topic.
+        let related = Set(graph.edges(below: [order.topic]).map(\.copy))
+        let topics = order.scopes.filter {
+            $0.lettersOf.isEmpty || $0.name == order.topic || related.contains($0.name)
+                || !progress.found(in: $0.name).isEmpty || progress.unreadCount(in: $0.name) > 0
+        }
+        let copies = topics.flatMap { image.copies(of: $0.id) + image.formerCopies(ofTopicNamed: $0.name) }
+        let earlier = graph.formerNames(of: order.topic) + related.filter { image.topic(named: $0) == nil }
+        let all = copies + earlier.flatMap(image.formerCopies(ofTopicNamed:))
+        return Set(all.filter(\.isSink).map(\.name)).sorted().map {
+            ErasureGap(
+                .notLookedAt, "sink:\($0)", "the system to which the sink connector \($0) has written",
+                remedy: "Its team erases the people there, and runs: myelin sink confirm \($0) \(order.id)")
         }
     }
 

@@ -184,8 +184,8 @@ public struct CopyMap: Sendable {
     private mutating func add(_ copy: TopicCopy, of origin: Int, in image: MetadataImage) {
         let position = places.count
         var mirror = Place(kind: .topic, cluster: copy.cluster, name: copy.name, region: copy.region, link: copy.link)
-        // Nothing tells what protects a former mirror today.
-        mirror.protection = copy.isFormer == true ? nil : copy.protection
+        // Nothing tells what protects a former mirror today, or the system behind a sink.
+        mirror.protection = copy.isFormer == true || copy.isSink ? nil : copy.protection
         mirror.problem = image.problem(of: copy) ?? image.doubt(of: copy)
         add(mirror, from: origin, by: .mirror)
         for (index, further) in (copy.places ?? []).enumerated() {

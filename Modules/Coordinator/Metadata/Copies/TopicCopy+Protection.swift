@@ -20,6 +20,11 @@ extension MetadataImage {
     ///
     /// It names no value, because any client that may describe the topic can see it.
     public func problem(of copy: TopicCopy) -> String? {
+        // A sink has no protection of its own that could fall short. Its grant decides about masks.
+        guard !copy.isSink else {
+            guard copy.isFormer == true else { return nil }
+            return "the system behind the sink \(copy.name) may still have records, and no erasure reaches them"
+        }
         guard copy.isFormer != true else {
             guard !copy.isTable else {
                 return "no lake worker keeps the table \(copy.name) any more. Its files may still have records, and no "
@@ -61,7 +66,8 @@ extension MetadataImage {
 
     /// Why this cluster cannot tell whether a mirror obeys its topic's residency; nil if it can.
     public func doubt(of copy: TopicCopy) -> String? {
-        guard copy.protection == nil, let name = topic(copy.topic)?.name, !residency(of: name).isAnywhere else {
+        guard !copy.isSink, copy.protection == nil, let name = topic(copy.topic)?.name, !residency(of: name).isAnywhere
+        else {
             return nil
         }
         return "the mirror of '\(name)' in cluster \(copy.cluster) has not confirmed the topic's "

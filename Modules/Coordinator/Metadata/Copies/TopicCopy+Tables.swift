@@ -2,7 +2,7 @@
 
 public import Settings
 
-/// A part of the metadata that is about a mirror or an Iceberg table.
+/// A part of the metadata that is about a mirror, an Iceberg table or a sink connector.
 public protocol CopyRecord {
     var cluster: String { get }
 }
@@ -10,6 +10,8 @@ public protocol CopyRecord {
 extension CopyRecord {
     public var copyKind: CopyKind { CopyKind(storedCluster: cluster) }
     public var isTable: Bool { copyKind == .table }
+    public var isSink: Bool { copyKind == .sink }
+    public var isMirror: Bool { copyKind == .mirror }
 }
 
 extension ErasedPlace: CopyRecord {}

@@ -110,11 +110,11 @@ extension Erasure {
         }
     }
 
-    /// The mirrors in other clusters whose links have not confirmed the order.
+    /// The mirrors in other clusters whose links have not confirmed the order. A sink cannot confirm one.
     public func awaitedCopies(in image: MetadataImage) -> [TopicCopy] {
         guard progress.stage == .running || progress.stage == .awaitingMirrors else { return [] }
         return order.scopes.flatMap { image.copies(of: $0.id) }.filter { copy in
-            !image.hasTakenOver(copy)
+            !copy.isSink && !image.hasTakenOver(copy)
                 && !progress.confirmations.contains { $0.cluster == copy.cluster && $0.link == copy.link }
         }
     }

@@ -172,7 +172,7 @@ extension ClusterPlan {
         let fate =
             lost.id == inventory.broker.clusterID
             ? "stops the mirrors that are ahead of this one" : "does not follow one with another id"
-        let copies = Set(lost.image.copies().filter { !$0.isTable }.map { "\($0.cluster)/\($0.link)" }).sorted().map {
+        let copies = Set(lost.image.copies().filter(\.isMirror).map { "\($0.cluster)/\($0.link)" }).sorted().map {
             Admin.Flaw(
                 "copy:\($0)", "the link \($0) mirrored the lost cluster, and \(fate)",
                 remedy:

@@ -32,7 +32,7 @@ struct LinkSighting: Sendable {
 
     init(_ status: Admin.LinkStatusResponse) {
         (clusterID, region, isCurrent) = (status.clusterID, status.region, true)
-        copies = Dictionary(grouping: status.copies.filter { !$0.isTable }, by: \.topic)
+        copies = Dictionary(grouping: status.copies.filter(\.isMirror), by: \.topic)
         tableCount = status.copies.count(where: \.isTable)
         for var link in status.links {
             for mirror in link.mirrors { mirrors[mirror.topic] = Mirror(mirror, of: link) }
