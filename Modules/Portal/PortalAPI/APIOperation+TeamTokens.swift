@@ -31,6 +31,13 @@ extension APIOperation {
         TopicEndpoints.promote.operation, TopicEndpoints.checkPromotion.operation, TopicEndpoints.deleteTopic.operation,
         LakeEndpoints.table.operation, LakeEndpoints.productTables.operation, LakeEndpoints.switchOn.operation,
         LakeEndpoints.switchAllOn.operation,
+        // Connectors.
+        ConnectorEndpoints.worker.operation, ConnectorEndpoints.plugins.operation,
+        ConnectorEndpoints.connectors.operation, ConnectorEndpoints.connector.operation,
+        ConnectorEndpoints.putConnector.operation, ConnectorEndpoints.deleteConnector.operation,
+        ConnectorEndpoints.validate.operation, ConnectorEndpoints.pause.operation, ConnectorEndpoints.resume.operation,
+        ConnectorEndpoints.stop.operation, ConnectorEndpoints.restart.operation, ConnectorEndpoints.offsets.operation,
+        ConnectorEndpoints.resetOffsets.operation,
         // Schemas.
         SchemaEndpoints.subject.operation, SchemaEndpoints.version.operation, SchemaEndpoints.diff.operation,
         SchemaEndpoints.check.operation, SchemaEndpoints.trial.operation, SchemaEndpoints.register.operation,

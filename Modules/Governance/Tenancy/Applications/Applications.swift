@@ -89,6 +89,7 @@ extension Applications<Draft> {
         guard try find(ClientApplication.self, application.id) == nil else {
             throw TenancyRefusal.alreadyExists("application", name: application.user)
         }
+        try draft.connectors.requireRights(over: application, account)
         if program.isWorker { try draft.workers.enrol(application, converter: converter, by: account) }
         put(application)
         return application
@@ -104,6 +105,7 @@ extension Applications<Draft> {
             throw TenancyRefusal.conflict(.busy, "application '\(user)' is being deleted")
         }
         try application.requireNoSender()
+        try draft.connectors.requireRights(over: application, account)
         if application.program.isWorker {
             try draft.workers.reserve(WorkerTopic.names(of: user), in: environment)
         } else if program.isWorker {
@@ -120,6 +122,7 @@ extension Applications<Draft> {
         _ user: String, in environment: String, by account: Account
     ) throws -> ClientApplication {
         var application = try application(user, in: environment, for: account, as: .admin)
+        try draft.connectors.requireRights(over: application, account)
         try draft.workers.reserve(WorkerTopic.names(of: user), in: environment)
         application.ask(for: .removing)
         put(application)

@@ -100,14 +100,7 @@ public struct ProgramSettings: Hashable, Sendable {
         var settings: [String: String] = [:]
         // The JSON converter ignores these. With them, changing its class is all that a move to Avro takes.
         if converter == .avro || registryURL != nil {
-            settings = [
-                // A key is also issued while the registry is down, and its file must not change the format then.
-                "schema.registry.url": registryURL ?? "REGISTRY_URL",
-                "basic.auth.credentials.source": "USER_INFO",
-                "basic.auth.user.info": "\(application.user):\(login["sasl.password"] ?? passwordPlaceholder)",
-                // Otherwise a NULL becomes its column's default.
-                "ignore.default.for.nullables": "true",
-            ]
+            settings = registryLogin(of: application.user, login, url: registryURL)
             settings["schema.registry.ssl.truststore.type"] = login.forJava["ssl.truststore.type"]
             settings["schema.registry.ssl.truststore.certificates"] = login.forJava["ssl.truststore.certificates"]
         }
@@ -123,7 +116,19 @@ public struct ProgramSettings: Hashable, Sendable {
             .joined(separator: "\n")
     }
 
-    private static func connector(
+    /// The settings of a converter that uses the schema registry.
+    static func registryLogin(of user: String, _ login: [String: String], url: String?) -> [String: String] {
+        [
+            // A key is also issued while the registry is down, and its file must not change the format then.
+            "schema.registry.url": url ?? "REGISTRY_URL",
+            "basic.auth.credentials.source": "USER_INFO",
+            "basic.auth.user.info": "\(user):\(login["sasl.password"] ?? passwordPlaceholder)",
+            // Otherwise a NULL becomes its column's default.
+            "ignore.default.for.nullables": "true",
+        ]
+    }
+
+    static func connector(
         _ application: ClientApplication, _ topicSettings: [String: String], _ converter: WorkerTopic.Converter
     ) -> [String: String] {
         let topics = ["partitions": "-1", "replication.factor": "-1"].merging(topicSettings) { $1 }

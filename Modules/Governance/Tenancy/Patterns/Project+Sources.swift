@@ -87,52 +87,19 @@ extension Patterns {
 }
 
 extension Patterns<Draft> {
-    /// Asks for those of a project's existing topics that other tenants own, unless it has asked already. A reader asks
-    /// for the published product that has the topic, because a product's promises and notices are for its readers.
+    /// Asks for those of a project's existing topics that other tenants own, unless it has asked already.
     public mutating func requestAccess(for project: Project, _ wish: ProjectWish, by account: Account, id: () -> String)
         throws -> [ProjectAccess]
     {
-        var (found, readsOthers) = ([ProjectAccess](), false)
+        var uses: [(OwnedTopic, TopicAccess.Operation)] = []
         for role in project.pattern.roles {
             guard let name = project.sources[role.name] else { continue }
             guard let topic = try find(OwnedTopic.self, OwnedTopic.id(project.environment, name)) else {
                 throw TenancyRefusal.notFound("topic", name: name)
             }
             try rows.workers.requireNoStorage(topic)
-            guard topic.tenant != project.tenant else { continue }
-            let reads = role.access == .read
-            readsOthers = readsOthers || reads
-            let products = reads ? try rows.products.list(ofTopic: name, in: project.environment) : []
-            let granted = try grants(of: project, to: topic).compactMap { try find(ApprovalRequest.self, $0.request) }
-            let open = try rows.access.openRequests(
-                in: AccessScope(environment: project.environment, user: project.user))
-            let earlier = (found.map(\.request) + granted + open).first { request in
-                guard let access = request.access, access.operation == role.access else { return false }
-                return access.topic == name || products.contains { $0.name == access.product }
-            }
-            if let earlier {
-                if !found.contains(where: { $0.request.id == earlier.id }) {
-                    found.append(ProjectAccess(request: earlier, isNew: false))
-                }
-                continue
-            }
-            let request: ApprovalRequest
-            if let product = products.first(where: { $0.state == .published }) ?? products.first(where: \.isOffered) {
-                request = try draft.products.requestAccess(
-                    id: id(), toProduct: product.name, for: project.user, isMasked: wish.isMasked,
-                    purpose: wish.purpose, expiresAt: nil, by: account)
-            } else {
-                request = try draft.requests.requestAccess(
-                    id: id(), to: name, for: project.user, role.access, isMasked: wish.isMasked && reads,
-                    in: project.environment, purpose: wish.purpose, expiresAt: nil, by: account)
-            }
-            found.append(ProjectAccess(request: request, isNew: true))
+            if topic.tenant != project.tenant { uses.append((topic, role.access)) }
         }
-        guard readsOthers || !wish.isMasked else {
-            throw TenancyRefusal.invalid(
-                field: "masked", "is only for reading another team's topic: a team's applications read its own in full",
-                validValue: "")
-        }
-        return found
+        return try draft.requests.requestMissing(uses, for: project.user, wish, by: account, id: id)
     }
 }

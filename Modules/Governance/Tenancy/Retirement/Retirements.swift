@@ -25,6 +25,7 @@ extension Retirements<Draft> {
             throw TenancyRefusal.conflict(
                 .inUse, "topic '\(name)' has a table, whose history no archive keeps: switch the table off first")
         }
+        try draft.connectors.requireNoDeadLetters(topic)
         try schedule.check()
         try draft.terms.requireNotice(seconds: schedule.askedSeconds + schedule.readOnlySeconds, ofRetiring: topic)
         guard topic.state == .ready else { throw TenancyRefusal.conflict(.busy, "topic '\(name)' is being changed") }
