@@ -44,7 +44,7 @@ struct MyelinCommand: ParsableCommand {
         "Tiered storage and disaster recovery": [TierCommand.self, LinkCommand.self],
         "Security and compliance": [
             AccessCommand.self, UserCommand.self, RoleCommand.self, CertsCommand.self, AuditCommand.self,
-            EraseCommand.self, PrivacyCommand.self,
+            EraseCommand.self, PrivacyCommand.self, SinkCommand.self,
         ],
         "Multi-tenancy and self-service": [
             PortalGroup.self, TenantCommand.self, ApplicationCommand.self, RequestCommand.self, QuotaCommand.self,

@@ -116,6 +116,11 @@ extension Rows {
         _modify { yield &self[movedInto: Retirements.self] }
     }
 
+    public var sinks: Sinks<Self> {
+        get { Sinks(rows: self) }
+        _modify { yield &self[movedInto: Sinks.self] }
+    }
+
     public var teamTokens: TeamTokens<Self> {
         get { TeamTokens(rows: self) }
         _modify { yield &self[movedInto: TeamTokens.self] }

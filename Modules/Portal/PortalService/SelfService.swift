@@ -37,6 +37,7 @@ package final class SelfService: Sendable {
     package let retirement: RetirementService
     package let schemas: SchemaService
     package let search: SearchService
+    package let sinks: SinkService
     package let sql: SQLService
     package let tenants: TenantService
     package let terms: TermsService
@@ -75,6 +76,7 @@ package final class SelfService: Sendable {
         residency = ResidencyService(context: context)
         retirement = RetirementService(context: context)
         search = SearchService(context: context)
+        sinks = SinkService(context: context)
         terms = TermsService(context: context)
         usage = UsageService(
             context: context, sources: UsageSources(of: environments, logger: logger), memory: UsageMemory())

@@ -13,7 +13,7 @@ package struct Subject: Sendable {
         HomeSubject.definition, AccountsSubject.definition, TenantsSubject.definition, NoticesSubject.definition,
         WebhooksSubject.definition, ApplicationsSubject.definition, TopicsSubject.definition, TierSubject.definition,
         RegionsSubject.definition, ResidencySubject.definition, ErasureSubject.definition, PrivacySubject.definition,
-        RecordsSubject.definition, LakeSubject.definition, SQLSubject.definition,
+        RecordsSubject.definition, LakeSubject.definition, SQLSubject.definition, SinksSubject.definition,
         GroupsSubject.definition, SchemasSubject.definition, RequestsSubject.definition, UsageSubject.definition,
         LedgerSubject.definition, LineageSubject.definition, RetirementSubject.definition,
         CompletenessSubject.definition, ProductsSubject.definition, ContractsSubject.definition,

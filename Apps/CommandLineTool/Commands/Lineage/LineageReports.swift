@@ -17,6 +17,13 @@ extension LineageBody: Tabular {
             sinks.isEmpty ? ["no client was seen reading it"] : sinks, graph.isTruncated ? truncation : [])
     }
 
+    private func systems(beyond edge: LineageArrow) -> [LineageSystem] {
+        (graph.systems ?? []).filter {
+            ["topic:\($0.topic)", "application:\($0.application)"]
+                == ($0.isSink ? [edge.from, edge.to] : [edge.to, edge.from])
+        }
+    }
+
     /// Follows the edges from their `near` to their `far` end. A node that is reached again is not followed again.
     private func tree(_ title: String, near: KeyPath<LineageArrow, String>, far: KeyPath<LineageArrow, String>) -> Table
     {
@@ -27,7 +34,9 @@ extension LineageBody: Tabular {
 
         func add(branchesOf id: String, indentation: String) {
             followed.insert(id)
-            let branches = edges[id] ?? []
+            let branches = (edges[id] ?? []).filter {
+                nodes[id]?.kind != .application || systems(beyond: $0).allSatisfy(\.isSink)
+            }
             for (index, edge) in branches.enumerated() {
                 guard let node = nodes[edge[keyPath: far]] else { continue }
                 let (isLast, isRepeated) = (index == branches.count - 1, followed.contains(node.id))
@@ -39,8 +48,17 @@ extension LineageBody: Tabular {
                     Cell(edge.records.map(Units.count) ?? "-"), Cell(edge.bytes.map(Units.bytes) ?? "-"),
                     Cell(ago: edge.lastSeen),
                 ])
-                guard !isRepeated, edges[node.id] != nil, !Self.crowds.contains(node.id) else { continue }
-                add(branchesOf: node.id, indentation: indentation + (isLast ? "   " : "│  "))
+                let deeper = indentation + (isLast ? "   " : "│  ")
+                let systems = self.systems(beyond: edge).filter { _ in node.kind == .application }
+                // What a source connector writes comes from no topic.
+                let leadsOn =
+                    !isRepeated && edges[node.id] != nil && !Self.crowds.contains(node.id)
+                    && systems.allSatisfy(\.isSink)
+                for (number, system) in systems.enumerated() {
+                    let branch = leadsOn || number < systems.count - 1 ? "├─" : "└─"
+                    table.add(["\(deeper)\(branch) \(system.title), by connector \(system.connector)", "", "", "", ""])
+                }
+                if leadsOn { add(branchesOf: node.id, indentation: deeper) }
             }
         }
         if let middle = graph.nodes.first { add(branchesOf: middle.id, indentation: "") }

@@ -60,7 +60,9 @@ public struct ExternalSystem: Codable, Hashable, Sendable, CustomStringConvertib
     ///
     /// - Parameter captured: The table that a source has captured, as `schema.table`.
     public func dataset(of captured: String?) -> (namespace: String, name: String)? {
-        let name = [database, table ?? captured].compactMap(\.self).joined(separator: ".")
+        // Where a database has no schemas, its own name stands in the place of one.
+        let isQualified = captured != nil && ["mysql", "mongodb"].contains(scheme)
+        let name = [isQualified ? nil : database, captured ?? table].compactMap(\.self).joined(separator: ".")
         return address.map { ("\(scheme)://\($0)", name.isEmpty ? "/" : name) }
     }
 

@@ -2,7 +2,7 @@
 
 /// Where a topic's data comes from and where it goes, as far as clients were seen.
 ///
-/// An application is taken to pass on what it reads to every topic that it writes.
+/// An application is taken to pass on what it reads to every topic that it writes, except with a source connector.
 public struct LineageGraph: Sendable {
     public enum Node: Hashable, Sendable {
         case topic(String)
@@ -31,10 +31,12 @@ public struct LineageGraph: Sendable {
     ///   - upstream: How many applications in a row to follow towards the sources.
     ///   - downstream: The same, towards the sinks.
     ///   - showsConsumer: Chooses among the users that read the topic itself.
+    ///   - isImport: Whether a source connector does this write, so that its records come from no topic.
     ///   - contacts: Returns all contacts of a topic or user.
     public init(
         around topic: String, upstream: Int, downstream: Int, linkCountMax: Int,
-        showsConsumer: (String) -> Bool = { _ in true }, contacts: (Node) throws -> [Contact]
+        showsConsumer: (String) -> Bool = { _ in true }, isImport: (LineageEdge) -> Bool = { _ in false },
+        contacts: (Node) throws -> [Contact]
     ) rethrows {
         var queue = [(node: Node.topic(topic), sign: -1, distance: 0), (.topic(topic), 1, 0)][...]
         var visited: [Int: Set<Node>] = [-1: [.topic(topic)], 1: [.topic(topic)]]
@@ -45,13 +47,15 @@ public struct LineageGraph: Sendable {
             let direction: LineageEdge.Direction = distance.isMultiple(of: 2) == (sign > 0) ? .read : .write
             for edge in try contacts(node).edges(direction) {
                 if edge.topic == topic, direction == .read, !showsConsumer(edge.principal) { continue }
+                let startsOutside = direction == .write && isImport(edge)
+                if startsOutside, sign > 0 { continue }
                 let link = Link(edge: edge, distance: sign * (distance + 1))
                 if known.insert(edge).inserted {
                     isTruncated = distance > 0 && links.count >= linkCountMax
                     guard !isTruncated else { return }
                     links.append(link)
                 }
-                if edge.isOneApplication, visited[sign, default: []].insert(link.far).inserted {
+                if edge.isOneApplication, !startsOutside, visited[sign, default: []].insert(link.far).inserted {
                     queue.append((link.far, sign, distance + 1))
                 }
             }

@@ -63,6 +63,8 @@ package struct ErasureItem: APIBody {
     /// The positions of the others, and the verdict. A list of erasures has neither.
     package var notFound: [Int]?
     package var verdict: VerdictView?
+    /// What the teams of the sinks in the verdict have confirmed, which never changes the result. A list has none.
+    package var sinks: [SinkErasureView]?
 
     package init(
         id: String, environment: String, topic: String, tenant: String, subjectCount: Int, reference: String,
@@ -81,6 +83,7 @@ package struct ErasureItem: APIBody {
         (item.erasedRecords, item.awaited) = (42, ["Broker 3 is unavailable."])
         (item.certifiedAt, item.certificateHash) = (.example, String(repeating: "5e", count: 32))
         (item.result, item.foundCount, item.notFound, item.verdict) = (.failed, 0, [1], .example)
+        item.sinks = [.example]
         return item
     }
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Tenancy
+
 // MARK: Lineage
 
 package struct LineageBody: APIBody {
@@ -50,12 +52,41 @@ package struct LineageGraphBody: APIBody {
     package var nodes: [LineageNode]
     package var edges: [LineageArrow]
     package var isTruncated: Bool
+    /// What lies beyond the applications that are connectors. An earlier tool would fail on a new kind of node.
+    package var systems: [LineageSystem]?
 
-    package init(nodes: [LineageNode], edges: [LineageArrow], isTruncated: Bool) {
+    package init(nodes: [LineageNode], edges: [LineageArrow], isTruncated: Bool, systems: [LineageSystem]? = nil) {
+        self.systems = systems
         (self.nodes, self.edges, self.isTruncated) = (nodes, edges, isTruncated)
     }
 
-    package static let example = LineageGraphBody(nodes: [.example], edges: [.example], isTruncated: false)
+    package static let example = LineageGraphBody(
+        nodes: [.example], edges: [.example], isTruncated: false, systems: [.example])
+}
+
+/// The system from which a connector fills a topic, or to which it delivers one.
+package struct LineageSystem: APIBody {
+    package var connector, application, topic: String
+    package var isSink: Bool
+    /// Absent if the portal does not know the connector's settings.
+    package var product: String?
+    /// Only for the teams of the connector and of the topic.
+    package var location: String?
+
+    package static let example = LineageSystem(
+        connector: "reports.archive", application: "reports.archive", topic: "payments.orders", isSink: true,
+        product: "MongoDB", location: "mongo:27017/reports")
+}
+
+extension LineageSystem {
+    package init(_ flow: ConnectorFlow, at topic: String, showsLocation: Bool) {
+        self.init(
+            connector: flow.name, application: flow.user, topic: topic, isSink: flow.isSink,
+            product: flow.system?.product, location: showsLocation ? flow.system?.location : nil)
+    }
+
+    package var name: String { product ?? "another system" }
+    package var title: String { location.map { "\(name) \($0)" } ?? name }
 }
 
 package struct LineageNode: APIBody {

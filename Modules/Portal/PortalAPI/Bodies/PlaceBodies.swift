@@ -3,7 +3,7 @@
 /// One place that has records of a topic, or may have them.
 package struct PlaceItem: APIBody {
     /// How the records get there: `topic` for the topic itself, `tier`, `mirror`, `dead-letters`, `unmirrored`,
-    /// `archive`, `derived`, `deleted`, `former-mirror`, or `inferred` from lineage.
+    /// `archive`, `derived`, `deleted`, `former-mirror`, `table`, `sink`, or `inferred` from lineage.
     package var kind: String
     /// The position in the list of the earlier place that it hangs on; absent for the topic itself.
     package var parent: Int?
@@ -85,7 +85,7 @@ extension PlaceItem {
     package static let formerMirror = "former-mirror"
 
     /// Whether clients can read it, unlike the objects of a tiered or a deleted topic.
-    package var isTopic: Bool { exists && !["tier", "deleted", "table"].contains(kind) }
+    package var isTopic: Bool { exists && !["tier", "deleted", "table", "sink"].contains(kind) }
 
     /// What the place is, such as `dead letters`.
     package var role: String {
@@ -95,6 +95,7 @@ extension PlaceItem {
             case "topic": replicas.map { "\($0) \($0 == 1 ? "replica" : "replicas")" } ?? "replicas"
             case "tier": "tiered storage"
             case "table": "Iceberg table"
+            case "sink": "sink connector"
             case Self.formerMirror: "former mirror"
             case "dead-letters": "dead letters"
             case "unmirrored": "unmirrored records"
@@ -108,7 +109,7 @@ extension PlaceItem {
     /// Its region, and its environment or cluster.
     package var location: String {
         let other = cluster?.isEmpty == false ? "cluster \(cluster ?? "")" : "another cluster"
-        let home = kind == "table" ? "the lake" : environment ?? other
+        let home = kind == "table" ? "the lake" : kind == "sink" ? "another system" : environment ?? other
         return region.map { $0 == home ? home : "\($0) (\(home))" } ?? home
     }
 }

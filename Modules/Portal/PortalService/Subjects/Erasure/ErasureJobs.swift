@@ -96,7 +96,9 @@ private struct ErasureWatch {
         guard order.isCertified else { return }
         let certified = try await environment.admin.erasureCertificate(order.id)
         let certificate = try ErasureCertificate(certified, id: erasure.id)
+        let sinks = certified.verdict.checks.compactMap { SinkErasure.sink(ofCheck: $0.name) }
         try await worker.store.change {
+            try $0.sinks.request(erasure, of: sinks, query: query)
             try $0.erasures.certify(
                 certificate, hash: certified.certificateHash, result: VerdictResult(certified.verdict.result).rawValue,
                 erasedRecordCount: certified.erasedRecordCount,

@@ -140,6 +140,8 @@ package struct ErasureService: SubjectService {
         var item = item(for: erasure)
         item.verdict = try certificate?.verdict.map(VerdictView.init(stored:))
         item.notFound = certificate?.found?.complement(among: erasure.subjectCount).positions
+        let sinks = try await store.read { try $0.all(SinkErasure.self, where: "erasure", is: id) }
+        if !sinks.isEmpty { item.sinks = sinks.map(SinkErasureView.init) }
         return (item, view)
     }
 

@@ -25,11 +25,11 @@ extension LineageService {
         let known = Set(graph.nodes.map(\.cluster)).compactMap { id in
             regionService.environment(ofCluster: id).map { (id, $0.name) }
         }
+        let tenants = try await store.read { try $0.tenantNames(of: account) }
         var list = PlaceList(
             of: topic, replicas: view.live?.replicationFactor, graph: graph, isMember: isMember,
-            seesFields: view.showsSchemas, environments: Dictionary(uniqueKeysWithValues: known))
+            seesFields: view.showsSchemas, environments: Dictionary(uniqueKeysWithValues: known), tenants: tenants)
 
-        let tenants = try await store.read { try $0.tenantNames(of: account) }
         var isTruncated = list.holders.count > Self.holderCountMax
         for holder in list.holders.prefix(Self.holderCountMax) {
             let found = try await inferredTopics(of: holder.topic, in: holder.environment ?? topic.environment) {

@@ -2,6 +2,7 @@
 
 internal import Ledger
 package import Metering
+package import PortalAPI
 internal import Primitives
 internal import RowStore
 package import Tenancy
@@ -19,6 +20,8 @@ package struct SeenLink: Sendable {
     package let traffic: Traffic?
     /// Whether the user is an application of one of the account's tenants.
     package let showsApplication: Bool
+    /// The systems beyond the user, if it runs connectors.
+    package let systems: [LineageSystem]
 
     package var edge: LineageEdge { link.edge }
 }
@@ -60,6 +63,7 @@ package struct LineageService: SubjectService {
     let context: ServiceContext
     @Given var regionService: RegionService
     @Given var topicService: TopicService
+    let connectors = ConnectorEndsCache()
 
     package static let lineageDepthMax = 10
     fileprivate static let linkCountMax = 1_000
@@ -151,10 +155,11 @@ package struct LineageService: SubjectService {
                     try rows.role(of: account, in: user) != nil && rows.find(ClientApplication.self, application) != nil
                 return (
                     link: link, user: user, owner: owner, showsVolume: isOwn || link.edge.topic == topic,
-                    showsApplication: showsApplication
+                    showsApplication: showsApplication, isOwn: isOwn
                 )
             }
         }
+        let outside = try await store.read { try connectors.ends(in: environment.name, of: $0) }
         let names = Set(ends.filter(\.showsVolume).map(\.link.edge.topic))
         let starts = try await starts(ofTopics: names, in: environment)
         let flows = try await environment.usage.read { usage in
@@ -164,11 +169,13 @@ package struct LineageService: SubjectService {
             }
         }
         let flowsOfUser = Dictionary(grouping: flows, by: \.principal)
-        return ends.map { link, user, owner, showsVolume, showsApplication in
-            SeenLink(
+        return ends.map { link, user, owner, showsVolume, showsApplication, isOwn in
+            let flows = link.distance.isMultiple(of: 2) ? [] : outside.flows(over: link.edge)
+            return SeenLink(
                 link: link, userTenant: user, topicTenant: owner,
                 traffic: showsVolume ? link.edge.traffic(in: flowsOfUser[link.edge.principal] ?? []) : nil,
-                showsApplication: showsApplication)
+                showsApplication: showsApplication,
+                systems: flows.map { LineageSystem($0, at: link.edge.topic, showsLocation: isOwn) })
         }
     }
 
@@ -197,10 +204,12 @@ package struct LineageService: SubjectService {
     ) async throws -> LineageGraph {
         let middle = topics.first ?? ""
         let storage = try await store.read { try $0.storageTopics(in: environment.name) }
+        let outside = try await store.read { try connectors.ends(in: environment.name, of: $0) }
+        let isImport: @Sendable (LineageEdge) -> Bool = { !outside.flows(over: $0).isEmpty }
         return try await environment.usage.read { usage in
             try LineageGraph(
                 around: middle, upstream: upstream, downstream: downstream, linkCountMax: linkCountMax,
-                showsConsumer: showsConsumer
+                showsConsumer: showsConsumer, isImport: isImport
             ) { node in
                 switch node {
                 case .topic(middle): try topics.flatMap { try usage.contacts(of: .topic($0)) }.compactMap(counting)

@@ -11,7 +11,7 @@ internal import Usage
 internal import UsageStore
 
 extension LineageService {
-    /// An OpenLineage `JobEvent` for each application that was seen in the last days, sorted by name.
+    /// An OpenLineage `JobEvent` for each application and connector that was seen in the last days, sorted by name.
     ///
     /// - Parameters:
     ///   - tenant: Nil for all users of the cluster, which only platform administrators may see.
@@ -36,10 +36,20 @@ extension LineageService {
         }
         let namespace = if let namespace { namespace } else { try await environment.datasetNamespace() }
         return try await store.read { rows in
-            try Dictionary(grouping: edges, by: \.principal).sorted { $0.key < $1.key }.map { user, edges in
+            let outside = try connectors.ends(in: environment.name, of: rows)
+            var jobs: [String: [LineageEdge]] = [:]
+            var flows: [String: ConnectorFlow] = [:]
+            for edge in edges {
+                let found = outside.flows(over: edge)
+                for flow in found { flows[flow.name] = flow }
+                for name in found.isEmpty ? [edge.principal] : found.map(\.name) {
+                    jobs[name, default: []].append(edge)
+                }
+            }
+            return try jobs.sorted { $0.key < $1.key }.map { name, edges in
                 OpenLineageJob(
-                    name: user, tenant: try rows.tenures.tenant(prefixing: user), environment: environment.name,
-                    edges: edges
+                    name: name, tenant: try rows.tenures.tenant(prefixing: name), environment: environment.name,
+                    edges: edges, connector: flows[name]
                 ).event(datasetNamespace: namespace)
             }
         }
@@ -65,13 +75,15 @@ private struct OpenLineageJob {
     let tenant: String
     let environment: String
     let edges: [LineageEdge]
+    let connector: ConnectorFlow?
 
     func event(datasetNamespace: String) -> JSONValue {
         func datasets(_ direction: LineageEdge.Direction) -> JSONValue {
-            .array(
-                edges.filter { $0.direction == direction }.map {
-                    ["namespace": .string(datasetNamespace), "name": .string($0.topic)]
-                })
+            var all = edges.filter { $0.direction == direction }.map { (namespace: datasetNamespace, name: $0.topic) }
+            if let connector, connector.isSink == (direction == .write) {
+                all += connector.datasets(behind: edges.filter { $0.direction != direction }.map(\.topic))
+            }
+            return .array(all.map { ["namespace": .string($0.namespace), "name": .string($0.name)] })
         }
         return [
             "eventTime": .string(Moment(edges.map(\.lastSeen).max() ?? .none).text), "producer": Self.producer,

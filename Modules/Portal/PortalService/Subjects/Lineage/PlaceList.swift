@@ -27,9 +27,10 @@ package struct PlaceList: Sendable {
     ///   - isMember: Whether the account has a role in the topic's tenant.
     ///   - seesFields: Whether it may see the topic's schemas.
     ///   - environments: The names of the portal's environments, by the ids of their clusters.
+    ///   - tenants: The account's. Outside the topic's tenant, it sees only the sinks of these.
     package init(
         of topic: OwnedTopic, replicas: Int?, graph: Admin.CopyGraphResponse, isMember: Bool, seesFields: Bool,
-        environments: [String: String]
+        environments: [String: String], tenants: Set<String> = []
     ) {
         (self.topic, self.isMember, self.seesFields) = (topic, isMember, seesFields)
         let protection = topic.protection.joined(with: graph.nodes.first?.knownProtection ?? Protection())
@@ -45,13 +46,14 @@ package struct PlaceList: Sendable {
             guard let parent = placed[near], placed[far] == nil, graph.nodes.indices.contains(Int(far)),
                 case let node = graph.nodes[Int(far)], far == edge.to || node.isOrigin
             else { continue }
+            guard node.kind != "sink" || isMember || tenants.contains(node.name.tenantPrefix) else { continue }
             let route = node.isFormer && edge.kind == "mirror" ? PlaceItem.formerMirror : edge.kind
-            let kind = node.kind == "table" ? node.kind : route
+            let kind = ["table", "sink"].contains(node.kind) ? node.kind : route
             var place = PlaceItem(kind: kind, topic: node.name)
             (place.parent, place.isOrigin, place.exists) = (parent, node.isOrigin, node.kind != "absent")
             place.isUncertain = edge.isPossible || places[parent].isUncertain
             place.environment = node.isRemote ? environments[node.cluster] : topic.environment
-            place.cluster = place.environment == nil ? node.cluster : nil
+            place.cluster = place.environment == nil && kind != "sink" ? node.cluster : nil
             place.region = node.region.isEmpty ? nil : node.region
             // An origin, or a topic that takes the records of many, may have masks for fields of other teams.
             let isAlike = Set(node.protection.maskedFields).isSubset(of: protection.maskedFields)

@@ -24,12 +24,19 @@ struct OutsideMirrors {
         if !status.knowsFormerCopies { places.append(FormerMirror.unknownPlace(of: request, from: cluster.name)) }
         return (places + (try await fedMirrors(of: own))).map { place in
             let id = String(place.environment.dropFirst("cluster ".count))
-            guard Admin.CopyKind(clusterID: id) == .table else { return place }
-            var table = place
-            table.obstacle = .init(
-                "it is an Iceberg table that is being deleted, or that no worker of this portal keeps",
-                remedy: "see 'myelin doctor tables' in its topic's cluster, and repeat the request once it is gone")
-            return table
+            var place = place
+            switch Admin.CopyKind(clusterID: id) {
+            case .mirror: break
+            case .sink:
+                place.obstacle = .init(
+                    "it is the system behind a sink connector, which the portal cannot read",
+                    remedy: "have the sink's team carry out the request there, and then close this one")
+            case .table:
+                place.obstacle = .init(
+                    "it is an Iceberg table that is being deleted, or that no worker of this portal keeps",
+                    remedy: "see 'myelin doctor tables' in its topic's cluster, and repeat the request once it is gone")
+            }
+            return place
         }
     }
 
@@ -51,7 +58,7 @@ struct OutsideMirrors {
         let copies = Dictionary(grouping: status.copies, by: \.topic)
         var outside: [PrivacyPlace] = []
         func add(_ topic: String, inCluster id: String, link: String) {
-            guard covered[id] == nil, Admin.CopyKind(clusterID: id) == .mirror || !tables.contains(topic) else {
+            guard covered[id] == nil, Admin.CopyKind(clusterID: id) != .table || !tables.contains(topic) else {
                 return
             }
             let name = id.isEmpty ? "the cluster of link \(link)" : "cluster \(id)"

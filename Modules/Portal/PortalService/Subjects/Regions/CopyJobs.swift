@@ -53,8 +53,9 @@ private struct CopyWatch {
         try await noteMirrors(of: sighting)
         try await releaseCopies(missingIn: sighting)
         try await tellStops(in: sighting)
-        // The answer lists every table too. Without a link, it has no lag that would grow stale.
-        let tableRest = Job.rest(afterHandling: sighting.tableCount * (sighting.links.isEmpty ? 4 : 1))
+        // The answer lists every table and sink too. Without a link, it has no lag that would grow stale.
+        let tableRest = Job.rest(
+            afterHandling: (sighting.tableCount + sighting.sinks.count) * (sighting.links.isEmpty ? 4 : 1))
         return Job.rest(afterHandling: sighting.mirrors.count / 5) + min(tableRest, .seconds(30))
     }
 

@@ -25,6 +25,8 @@ struct LinkSighting: Sendable {
     /// What other clusters have announced, by the name of the topic here.
     private(set) var copies: [String: [Admin.TopicCopyInfo]] = [:]
     private(set) var tableCount = 0
+    /// The topics that each sink may read.
+    private(set) var sinks: [String: Set<String>] = [:]
     /// False until the cluster has answered, and while it does not.
     var isCurrent = false
 
@@ -34,6 +36,7 @@ struct LinkSighting: Sendable {
         (clusterID, region, isCurrent) = (status.clusterID, status.region, true)
         copies = Dictionary(grouping: status.copies.filter(\.isMirror), by: \.topic)
         tableCount = status.copies.count(where: \.isTable)
+        for copy in status.copies where copy.isSink { sinks[copy.link, default: []].insert(copy.topic) }
         for var link in status.links {
             for mirror in link.mirrors { mirrors[mirror.topic] = Mirror(mirror, of: link) }
             link.mirrors = []

@@ -143,6 +143,7 @@ struct ErasurePages: SubjectPages {
         let nobody = certificate != nil && item.erasedRecords == 0 ? Array(0..<item.subjectCount) : nil
         let doubt = SubjectFields.warning(notFound: item.notFound ?? nobody, of: item.subjectCount)
         var parts: [(any PageContent)?] = [doubt, Panel("Order", [facts]), item.verdict?.panel]
+        parts.append(item.sinks.map(SinkPages.panel))
         if !item.awaited.isEmpty { parts.append(Panel("It waits for", item.awaited.map { Callout($0) })) }
         if let certificate {
             let file = PagePath("api", "v1", "erasures", item.id, "certificate").with("format", "text")

@@ -89,6 +89,8 @@ extension LineageBody {
             graph: LineageGraphBody(
                 nodes: [middle] + lineage.firstLinks.map(LineageNode.init), edges: lineage.links.map(LineageArrow.init),
                 isTruncated: lineage.isTruncated))
+        let systems = lineage.links.flatMap(\.systems)
+        if !systems.isEmpty { graph.systems = systems }
         for copy in lineage.mirrors { graph.add(copy, of: middle) }
         if let entry = lineage.table {
             let name = entry.table.fullName

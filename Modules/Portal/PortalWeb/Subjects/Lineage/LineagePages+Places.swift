@@ -51,7 +51,8 @@ extension LineagePages {
 
     /// A place's warnings in a few words.
     private static func trouble(of place: PlaceItem) -> String? {
-        let stop = place.kind == PlaceItem.formerMirror ? "erasures do not reach it" : "gets no records"
+        let stop =
+            [PlaceItem.formerMirror, "sink"].contains(place.kind) ? "erasures do not reach it" : "gets no records"
         return place.warnings.isEmpty ? nil : place.application == nil ? stop : "less protected"
     }
 

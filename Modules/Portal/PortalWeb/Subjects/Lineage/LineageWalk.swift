@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Metering
+internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
@@ -26,10 +27,13 @@ struct LineageWalk: Sendable {
     /// All hops in a wide window, and the neighbours in a narrow one.
     var picture: LineagePicture {
         let mirrorDistances = lineage.mirrors.flatMap { $0.consumers.isEmpty ? [1] : [1, 2] }
-        let distances = Set(lineage.links.map(\.link.distance) + mirrorDistances + [0, tableNodes.count]).sorted()
+        let connectors = lineage.links.filter { !$0.systems.isEmpty }
+        let reached = lineage.links.map(\.link.distance) + connectors.map(\.systemDistance)
+        let distances = Set(reached + mirrorDistances + [0, tableNodes.count]).sorted()
         guard distances.contains(where: { abs($0) > 1 }) else { return neighbours }
         var (rows, arrows): ([[LineagePicture.Node]], [LineagePicture.Arrow]) = ([], [])
         var places: [Int: [LineageGraph.Node: LineagePicture.Place]] = [:]
+        var systems: [(place: LineagePicture.Place, link: LineageGraph.Link)] = []
         for (row, distance) in distances.enumerated() {
             var nodes = distance == 0 ? [centre] : []
             if distance == 0 { places[0] = [.topic(lineage.topic.name): (row, 0)] }
@@ -48,7 +52,18 @@ struct LineageWalk: Sendable {
                 places[distance, default: [:]][seen.link.far] = (row, nodes.count)
                 nodes.append(node(seen))
             }
+            var drawn: Set<String> = []
+            for seen in connectors where seen.systemDistance == distance {
+                for system in seen.systems where drawn.insert(system.connector).inserted {
+                    systems.append(((row, nodes.count), seen.link))
+                    nodes.append(node(of: system))
+                }
+            }
             rows.append(nodes)
+        }
+        for (place, link) in systems {
+            guard let user = places[link.distance]?[link.far] else { continue }
+            arrows.append(link.distance < 0 ? (place, user) : (user, place))
         }
         for link in lineage.links.map(\.link) {
             guard let far = places[link.distance]?[link.far],
@@ -65,7 +80,8 @@ struct LineageWalk: Sendable {
             let (edge, group) = (seen.edge, slowestGroup(of: seen))
             let verb = edge.direction == .write ? "writes" : "reads"
             return [
-                .init(seen.userName, note: seen.groups, href: applicationHref(seen)), .init(verb),
+                .init(seen.userName, note: seen.groups, href: applicationHref(seen)),
+                .init(verb, note: seen.systemWords(\.title)),
                 .init(edge.topic, href: href(LineagePath.page(of: edge.topic))),
                 .init(
                     group?.lagWords ?? "–", href: group.map { href(GroupPath.page($0.name)) },
@@ -156,10 +172,17 @@ struct LineageWalk: Sendable {
             node = .init(name, [owner, group.map { "its reader is \($0.lagWords)" } ?? use])
             (node.kind, node.href) = (.topic, href(LineagePath.page(of: name)))
         } else {
-            node = .init(seen.userName, [seen.groups, group?.lagWords ?? use].compactMap(\.self))
+            node = .init(
+                seen.userName, [seen.systemWords(\.name) ?? seen.groups, group?.lagWords ?? use].compactMap(\.self))
             node.href = group.map { href(GroupPath.page($0.name)) } ?? applicationHref(seen)
         }
         node.isLate = group?.cause.needsAttention ?? false
+        return node
+    }
+
+    private func node(of system: LineageSystem) -> LineagePicture.Node {
+        var node = LineagePicture.Node(system.name, [system.location, "by \(system.connector)"].compactMap(\.self))
+        node.kind = .topic
         return node
     }
 
@@ -202,6 +225,15 @@ extension SeenLink {
         if let link = edge.link { return "the link \(link)" }
         return edge.isOneApplication
             ? edge.principal : edge.principal.isEmpty ? "unknown clients" : "clients without a key"
+    }
+
+    /// Its systems lie one step beyond its user.
+    fileprivate var systemDistance: Int { link.distance + link.distance.signum() }
+
+    /// Such as `from PostgreSQL`; nil unless the user runs a connector.
+    fileprivate func systemWords(_ name: (LineageSystem) -> String) -> String? {
+        systems.isEmpty
+            ? nil : "\(edge.direction == .read ? "to" : "from") \(systems.map(name).joined(separator: ", "))"
     }
 
     fileprivate var volume: String? { traffic.map { Words.size($0.byteCount) } }

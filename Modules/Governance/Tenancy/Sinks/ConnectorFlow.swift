@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// What one connector moves between topics and another system.
+public struct ConnectorFlow: Sendable {
+    /// Unique in an environment, and valid as the name of a copy.
+    public let name: String
+    public let tenant: String
+    /// The application whose key it uses.
+    public let user: String
+    public let isSink: Bool
+    /// False if it was made directly on a worker, and so shares that worker's key.
+    let isManaged: Bool
+    /// Empty for a managed source, because all that its key writes is its own.
+    let topics: [String]
+    /// A source's topics are named `PREFIX.SCHEMA.TABLE`.
+    let topicPrefix: String?
+    public let system: ExternalSystem?
+    /// That of its worker.
+    let region: String?
+
+    /// Whether what its user reads from the topic goes to its system.
+    public func reads(_ topic: String) -> Bool { isSink && (isManaged || topics.contains(topic)) }
+
+    /// Whether what its user writes to the topic comes from its system. A sink's dead letters do not.
+    public func writes(_ topic: String) -> Bool { !isSink && (isManaged || topics.contains(topic)) }
+
+    /// The datasets of OpenLineage in its system that these topics come from or go to.
+    public func datasets(behind topics: [String]) -> [(namespace: String, name: String)] {
+        let prefix = "\(topicPrefix ?? user)."
+        let tables = topics.filter { !isSink && $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count)) }
+            .filter { $0.contains(".") }
+        guard let system, let whole = system.dataset(of: nil) else { return [] }
+        return tables.isEmpty ? [whole] : tables.compactMap { system.dataset(of: $0) }
+    }
+}
+
+extension Sinks {
+    /// The flows of sources and sinks.
+    ///
+    /// - Parameter tenant: Nil for all tenants.
+    public func flows(of tenant: String?, in environment: String) throws -> [ConnectorFlow] {
+        let workers = try list(ConnectWorker.self, of: tenant, in: environment)
+        let regions = Dictionary(workers.map { ($0.tenant, $0.region) }) { $1 }.compactMapValues(\.self)
+        return try list(Connector.self, of: tenant, in: environment).map {
+            ConnectorFlow(
+                name: $0.user, tenant: $0.tenant, user: $0.user, isSink: $0.direction == .sink, isManaged: true,
+                topics: $0.topics, topicPrefix: $0.topicPrefix, system: $0.system, region: regions[$0.tenant])
+        }
+    }
+}

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import RowStore
+internal import Tenancy
+
+extension Job {
+    /// Keeps each cluster's sinks in line with the connectors, their grants, their topics and their workers' regions.
+    package static let sinks = Job("sinks", seconds: 1, in: .eachEnvironment) { worker, environment in
+        var watch = SinkWatch(SinkAnnouncer(context: worker.service.context, cluster: environment))
+        return { _ in try await watch.round() }
+    }.woken(by: [.any(Sink.self), .any(Connector.self)])
+}
+
+private struct SinkWatch {
+    private static let kinds = [Sink.kind, Connector.kind, ConnectWorker.kind, TopicAccess.kind, OwnedTopic.kind]
+    /// How often a sink is announced again that the cluster has refused, or has lost.
+    private static let retryInterval = Duration.seconds(10)
+
+    private let announcer: SinkAnnouncer
+    private var known: (position: Int64, plans: [SinkPlan])?
+    private var nextRetry = Duration.zero
+
+    init(_ announcer: SinkAnnouncer) { self.announcer = announcer }
+
+    mutating func round() async throws -> Duration {
+        let cluster = announcer.cluster
+        let info = cluster.health.info
+        let level = info.features.first { $0.name == "myelin.metadata" }?.finalizedLevel ?? 0
+        guard cluster.health.answers, level >= SinkAnnouncer.metadataLevel else { return .zero }
+        let current = try await announcer.store.read { [known] rows -> (position: Int64, plans: [SinkPlan]) in
+            let position = try rows.rows.position(of: Self.kinds)
+            if let known, known.position == position { return known }
+            return (position, try rows.sinks.plans(in: cluster.name))
+        }
+        known = current
+        let sighting = cluster.regions.memory.sighting
+        let retries = sighting.isCurrent && nextRetry <= announcer.clock.uptime
+        if retries { nextRetry = announcer.clock.uptime + Self.retryInterval }
+        var failure: (any Error)?
+        for plan in current.plans {
+            let differs = retries && sighting.sinks[plan.name, default: []] != Set((plan.demand?.topics ?? [:]).keys)
+            guard differs || !plan.isKnown(to: info.clusterID) else { continue }
+            try Task.checkCancellation()
+            // One sink must not hold up the others.
+            do { try await announcer.announce(plan) } catch { failure = error }
+        }
+        if let failure { throw failure }
+        return Job.rest(afterHandling: current.plans.count)
+    }
+}

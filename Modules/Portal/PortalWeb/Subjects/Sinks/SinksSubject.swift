@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+
+/// The systems to which sink connectors have written, as places in the graph of copies.
+enum SinksSubject {
+    static let definition = Subject(
+        api: SinkAPI.self, pages: SinkPages.self, jobs: [.sinks],
+        indexedMembers: ["tenant", "environment", "erasure", "sink,state"])
+}
+
+enum SinkPath {
+    static let list = PagePath("sinks")
+    static func page(_ sink: String) -> PagePath { PagePath("sinks", sink) }
+    static func forget(_ sink: String) -> PagePath { PagePath("sinks", sink, "forget") }
+}
