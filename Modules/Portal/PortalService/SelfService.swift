@@ -14,6 +14,7 @@ package final class SelfService: Sendable {
     package let applications: ApplicationService
     package let community: CommunityService
     package let completeness: CompletenessService
+    package let connectors: ConnectorService
     package let contracts: ContractService
     package let erasure: ErasureService
     package let grants: GrantService
@@ -93,6 +94,9 @@ package final class SelfService: Sendable {
         requests = RequestService(
             context: context, grantService: grants, protectionService: protection, termsService: terms,
             topicService: topics)
+        connectors = ConnectorService(
+            context: context, applicationService: applications, grantService: grants, requestService: requests,
+            sinkService: sinks, tenantService: tenants)
         schemas = SchemaService(context: context, termsService: terms, topicService: topics, usageService: usage)
         patterns = PatternService(
             context: context, applicationService: applications, grantService: grants, requestService: requests,

@@ -43,6 +43,8 @@ package struct Deadline: Sendable {
     static let topicFacts = Deadline(seconds: 15)
     /// The registry's answer about a project, which cannot do without it.
     static let projectSchemas = Deadline(seconds: 20)
+    /// A change in a Kafka Connect worker, or a validation, for which a plug-in connects to its database.
+    static let workerChange = Deadline(seconds: 25)
     /// An audit of completeness in a healthy cluster.
     static let completeness = Deadline(seconds: 30)
     /// The next record of a range that has to be read to its end.

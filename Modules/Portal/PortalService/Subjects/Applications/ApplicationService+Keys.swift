@@ -9,7 +9,7 @@ extension ApplicationService {
     package func rotateKey(
         of user: String, in environment: String? = nil, by account: Account
     ) async throws -> ReadySettings {
-        let application = try await keyHolder(user, in: environment, for: account)
+        let application = try await keyHolder(user, in: environment, for: account, toIssue: true)
         return try await issue(application.replacementKey, to: application, by: account)
     }
 
@@ -17,7 +17,7 @@ extension ApplicationService {
     package func addKey(
         to user: String, in environment: String? = nil, by account: Account
     ) async throws -> ReadySettings {
-        let application = try await keyHolder(user, in: environment, for: account)
+        let application = try await keyHolder(user, in: environment, for: account, toIssue: true)
         let earlier = try await RequestReceipts(store: store).earlierDecision(ClientApplication.self)
         let key = try earlier.map { try application.lastKey(issuedTo: $0) } ?? application.additionalKey()
         return try await issue(key, to: application, by: account)
@@ -50,6 +50,7 @@ extension ApplicationService {
         async throws -> ReadySettings
     {
         let environment = try self.environment(application.environment)
+        try await store.read { try $0.connectors.requireRights(overKeysOf: application, account) }
         try await provisioner.settleStorage(of: application)
         var settings = try await readySettings(of: application, in: environment)
         let password = chosen ?? application.keyPrefix + Secret.random(count: 32)
@@ -68,11 +69,14 @@ extension ApplicationService {
     }
 
     func keyHolder(
-        _ user: String, in environment: String?, for account: Account
+        _ user: String, in environment: String?, for account: Account, toIssue: Bool = false
     ) async throws -> ClientApplication {
         let environment = try self.environment(environment)
         return try await store.read {
-            try $0.applications.application(user, in: environment.name, for: account, as: .developer)
+            let application = try $0.applications.application(user, in: environment.name, for: account, as: .developer)
+            try $0.connectors.requireRights(overKeysOf: application, account)
+            if toIssue { try $0.connectors.requireNoConnector(application) }
+            return application
         }
     }
 }

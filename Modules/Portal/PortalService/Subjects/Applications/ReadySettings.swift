@@ -56,7 +56,7 @@ extension ApplicationService {
 
 extension ClusterApplications {
     /// Tries a topic like the program's own against the policies, and takes the values that they suggest.
-    fileprivate func settingsDemanded(of application: ClientApplication) async throws -> [String: String] {
+    func settingsDemanded(of application: ClientApplication) async throws -> [String: String] {
         let asked: [Admin.ConfigSetting]
         switch application.program {
         // Quix Streams copies the settings of the topics that it reads.

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import PortalAPI
+internal import Primitives
+package import Tenancy
+
+extension ConnectorService {
+    package func perform(
+        _ action: ConnectorAction, on name: String, of tenant: String, in environment: String?, by account: Account
+    ) async throws -> ConnectorEntry {
+        let (connector, worker) = try await managed(name, of: tenant, in: environment, for: account, as: .developer)
+        guard !connector.awaitsAccess else {
+            throw TenancyRefusal.conflict(
+                .wrongState, "connector '\(name)' starts by itself when it has access to all its topics")
+        }
+        let client = try await client(for: connector, on: worker)
+        let changed = try await claiming(connector) { _ in try await client.perform(action, on: name) }
+        return try await entry(afterChanging: changed, on: worker)
+    }
+
+    /// Asks the worker how far a connector has come.
+    package func offsets(of name: String, of tenant: String, in environment: String?, for account: Account) async throws
+        -> ConnectorOffsets
+    {
+        let (connector, worker) = try await managed(name, of: tenant, in: environment, for: account, as: .developer)
+        return try await client(for: connector, on: worker).offsets(of: name)
+    }
+
+    /// Stops a connector, deletes its offsets, and returns it to the state that it had.
+    package func resetOffsets(of name: String, of tenant: String, in environment: String?, by account: Account)
+        async throws -> ConnectorEntry
+    {
+        let (connector, worker) = try await managed(name, of: tenant, in: environment, for: account, as: .admin)
+        let client = try await client(for: connector, on: worker)
+        let changed = try await claiming(connector) { claimed in
+            let former = claimed.awaitsAccess ? .stopped : try await client.state(of: name)
+            try await client.perform(.stop, on: name)
+            var failure: (any Error)?
+            do { try await client.resetOffsets(of: name) } catch { failure = error }
+            if former != .stopped { try await client.perform(former == .paused ? .pause : .resume, on: name) }
+            if let failure { throw failure }
+        }
+        return try await entry(afterChanging: changed, on: worker)
+    }
+
+    /// Deletes a connector from its worker, and its application with the key and the grants. Its topics stay.
+    ///
+    /// - Parameter isForced: Goes on if the worker fails. Without its key, the connector can no longer read or write.
+    package func delete(
+        _ name: String, of tenant: String, in environment: String?, isForced: Bool = false, by account: Account
+    ) async throws {
+        let (connector, worker) = try await managed(name, of: tenant, in: environment, for: account, as: .admin)
+        let claimed = try await store.change { [end = claimEnd] in try $0.connectors.claim(connector, until: end) }
+        let application = try await releasingOnFailure(claimed) {
+            do {
+                try await ConnectClient(worker, clock: clock, within: .call).delete(name)
+            } catch let fault as WorkerFault {
+                guard isForced else { throw fault }
+            }
+            return try await store.change { try $0.connectors.delete(claimed, by: account) }
+        }
+        if let application { try await provisioner.settle(application) }
+        if connector.direction == .sink, let environment = try? self.environment(connector.environment) {
+            await sinkService.announce(connector.user, in: environment)
+        }
+    }
+
+    private func managed(
+        _ name: String, of tenant: String, in environment: String?, for account: Account, as role: TenantRole
+    ) async throws -> (connector: Connector, worker: ConnectWorker) {
+        let environment = try await context.environmentName(environment)
+        return try await store.read {
+            try $0.connectors.connector(name, of: tenant, in: environment, for: account, as: role)
+        }
+    }
+
+    /// A client that knows the connector's secrets, and so keeps them out of the worker's answers.
+    private func client(for connector: Connector, on worker: ConnectWorker) async throws -> ConnectClient {
+        guard let copy = try await ConnectClient(worker, clock: clock, within: .call).config(of: connector.name) else {
+            throw TenancyRefusal.conflict(
+                .wrongState, "the worker does not have connector '\(connector.name)': save it again with its secrets")
+        }
+        return try ConnectClient(worker, clock: clock).hiding(
+            ConnectorSecrets(of: copy, declared: connector.secretNames))
+    }
+
+    // MARK: Claims
+
+    /// No request lasts longer.
+    var claimEnd: Timestamp { clock.now.advanced(byMilliseconds: clock.milliseconds(of: .keyedRequest)) }
+
+    /// Runs `work` while no other request can change the connector, and stores the row as `work` has left it.
+    func claiming(_ connector: Connector, _ work: (inout Connector) async throws -> Void) async throws -> Connector {
+        let claimed = try await store.change { [end = claimEnd] in try $0.connectors.claim(connector, until: end) }
+        var changed = claimed
+        try await releasingOnFailure(claimed) { try await work(&changed) }
+        return try await store.change { [changed] in try $0.connectors.release(changed) }
+    }
+
+    func releasingOnFailure<Value>(_ claimed: Connector, _ work: () async throws -> Value) async throws -> Value {
+        do {
+            return try await work()
+        } catch {
+            // A task of its own also runs after a cancellation. If it fails, the claim expires.
+            _ = await Task { try await store.change { try $0.connectors.release(claimed) } }.result
+            throw error
+        }
+    }
+}

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import PortalAPI
+internal import Settings
+package import Tenancy
+
+extension ConnectorService {
+    /// Creates a connector, or replaces its settings. After a failure, the same request finishes the work.
+    package func put(
+        _ request: ConnectorRequest, as name: String, of tenant: String, in environment: String?, by account: Account
+    ) async throws -> ConnectorEntry {
+        let environment = try self.environment(environment)
+        let plan = try await plan(request, as: name, of: tenant, in: environment, by: account)
+        try plan.requireNoError()
+        try await tenantService.claimName(of: tenant, in: environment, by: account)
+        let wish = try await rehearse(plan.connector, request, in: environment, by: account)
+        let parts = try await store.change { [end = claimEnd] in
+            try $0.connectors.prepare(plan.connector, wish, until: end, by: account)
+        }
+        let saved = try await releasingOnFailure(parts.connector) {
+            try await provisioner.settle(parts.application)
+            if let topic = parts.deadLetters { try await provisioner.settle(topic) }
+            for access in parts.access { try await requestService.bringAbout(access.request) }
+            // The brokers refuse a new sink until it is among the copies of its topics.
+            if plan.connector.direction == .sink { await sinkService.announce(plan.connector.user, in: environment) }
+            let accepted = try await deliver(plan, parts, in: environment, by: account)
+            return try await store.change { try $0.connectors.complete(accepted, after: parts.connector, by: account) }
+        }
+        if saved.direction == .sink { await sinkService.announce(saved.user, in: environment) }
+        return try await entry(afterChanging: saved, on: plan.worker)
+    }
+
+    /// Starts a sink that has got all the access that it has waited for.
+    func start(_ sink: Connector, on worker: ConnectWorker, in environment: ClusterEnvironment) async throws {
+        let client = try ConnectClient(worker, clock: clock, within: .question)
+        // Asking first spares the rows a claim in each round while the worker is down.
+        guard try await client.config(of: sink.name) != nil else { return }
+        let started = try await claiming(sink) { claimed in
+            guard claimed.awaitsAccess else { return }
+            try await protectDeadLetters(of: claimed, in: environment)
+            await sinkService.announce(claimed.user, in: environment)
+            try await client.perform(.resume, on: claimed.name)
+            claimed.hold = nil
+        }
+        _ = try await entry(afterChanging: started, on: worker)
+    }
+
+    /// Tries the decision, and asks the cluster about the topic and the grants that it would store.
+    private func rehearse(
+        _ connector: Connector, _ request: ConnectorRequest, in environment: ClusterEnvironment, by account: Account
+    ) async throws -> SinkWish {
+        for topic in connector.deadLetterTopic.map({ [$0] }) ?? WorkerTopic.names(of: connector.user) {
+            try await provisioner.lookAgain(at: topic, in: environment)
+        }
+        var wish = SinkWish(isMasked: request.masked, purpose: request.purpose, requestID: Secret.random(count: 12))
+        let (letters, masked) = try await store.read { [wish] rows in
+            var draft = Draft(rows, at: rows.now)
+            let parts = try draft.connectors.prepare(connector, wish, until: rows.now, by: account)
+            let masked = try parts.access.filter(\.isNew).compactMap(\.request.access).filter(\.isMasked)
+                .flatMap { try rows.grants.topics(of: $0) }
+            return (try parts.deadLetters.flatMap { try rows.find(OwnedTopic.self, $0.id) == nil ? $0 : nil }, masked)
+        }
+        if !masked.isEmpty { try await grantService.requireEnforcement(of: masked, in: environment.name) }
+        if let letters { wish.deadLetters = try await environment.fitted(letters).topic }
+        return wish
+    }
+
+    /// Gives the worker the settings. A sink that lacks access gets them too, because only the worker keeps secrets.
+    ///
+    /// - Returns: The row to store.
+    private func deliver(
+        _ plan: ConnectorPlan, _ parts: ConnectorParts, in environment: ClusterEnvironment, by account: Account
+    ) async throws -> Connector {
+        var connector = plan.connector
+        let lacksAccess = try await store.read { try !$0.connectors.missingAccess(of: plan.connector).isEmpty }
+        if !lacksAccess { try await protectDeadLetters(of: connector, in: environment) }
+        let (password, application) = try await key(for: plan, parts, by: account)
+        connector.noteKey(password, of: application)
+        connector.hold = lacksAccess ? .access : nil
+        let config = plan.setup.config(of: connector, with: plan.settings, password: password)
+        let client = try ConnectClient(plan.worker, clock: clock)
+            .hiding(ConnectorSecrets(of: config, declared: connector.secretNames))
+        if lacksAccess, plan.copy == nil {
+            try await client.createStopped(config, as: connector.name)
+            return connector
+        }
+        if lacksAccess { try await client.perform(.stop, on: connector.name) }
+        try await client.put(config, as: connector.name)
+        if !lacksAccess, parts.connector.awaitsAccess { try await client.perform(.resume, on: connector.name) }
+        return connector
+    }
+
+    /// The key that the worker has, or a new one if that is lost or revoked.
+    private func key(for plan: ConnectorPlan, _ parts: ConnectorParts, by account: Account) async throws
+        -> (password: String, application: ClientApplication)
+    {
+        if let password = ConnectorSetup.password(of: plan.connector, in: plan.copy ?? [:]),
+            parts.connector.hasKey(password, of: parts.application)
+        {
+            return (password, parts.application)
+        }
+        let password = Secret.random(count: 32)
+        let issued = try await applicationService.issue(
+            parts.application.replacementKey, as: password, to: parts.application, by: account)
+        return (password, issued.application)
+    }
+
+    /// Lets a sink's dead letters inherit from its topics. Before the grants, that would reveal their masks.
+    private func protectDeadLetters(of sink: Connector, in environment: ClusterEnvironment) async throws {
+        guard let topic = sink.deadLetterTopic else { return }
+        let origins = CopyOrigin.text(of: sink.topics.map { CopyOrigin(.deadLetters, of: $0) })
+        if let reason = try await environment.protection.add([(topic, [CopyOrigin.settingName: origins])])[topic] {
+            throw TenancyRefusal.conflict(
+                .protected, "topic '\(topic)' cannot inherit the protection of its origin: \(reason)")
+        }
+        try await provisioner.refresh([topic], in: environment)
+    }
+}
+
+extension Job {
+    /// Starts the sinks whose requests for access have been approved.
+    package static let connectorStarts = Job.inEachEnvironment("connector starts", seconds: 2) { portal, environment in
+        let due = try await portal.store.read { rows in
+            try rows.all(Connector.self, where: "hold", is: Connector.Hold.access.rawValue)
+                .filter { $0.environment == environment.name && !$0.isBusy(at: rows.now) }
+                .filter { try rows.connectors.missingAccess(of: $0).isEmpty }
+                .compactMap { sink in
+                    try rows.connectors.worker(of: sink.tenant, in: sink.environment).map { (sink, $0) }
+                }
+        }
+        var failure: (any Error)?
+        for (sink, worker) in due {
+            do {
+                try await portal.service.connectors.start(sink, on: worker, in: environment)
+            } catch WorkerFault.unreachable, TenancyRefusal.conflict(.busy, _) {
+                // The worker's state tells the team, or another portal is starting the sink.
+                continue
+            } catch {
+                failure = failure ?? error
+            }
+        }
+        if let failure { throw failure }
+    }
+    .woken(by: [.having(Connector.self, "hold", among: [Connector.Hold.access.rawValue])])
+}

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HTTPCalls
+package import PortalAPI
+package import Tenancy
+
+/// The Kafka Connect workers of tenants, and their connectors.
+package struct ConnectorService: SubjectService {
+    let context: ServiceContext
+    @Given var applicationService: ApplicationService
+    @Given var grantService: GrantService
+    @Given var requestService: RequestService
+    @Given var sinkService: SinkService
+    @Given var tenantService: TenantService
+
+    // MARK: Workers
+
+    package func worker(of tenant: String, in environment: String?, for account: Account) async throws -> WorkerEntry? {
+        let environment = try await context.environmentName(environment)
+        return try await store.read { rows in
+            try rows.tenant(tenant, for: account, as: .viewer)
+            return try rows.connectors.worker(of: tenant, in: environment).map { try rows.connectors.entry(of: $0) }
+        }
+    }
+
+    /// Does not call the worker, which a deployment may start later.
+    package func register(
+        _ asked: WorkerRegistration, for tenant: String, in environment: String?, by account: Account
+    ) async throws -> WorkerEntry {
+        try account.checkIsPlatformAdmin()
+        let environment = try self.environment(environment)
+        let worker = try asked.worker(of: tenant, in: environment.name)
+        guard (try? ConnectClient(worker, clock: clock)) != nil else {
+            throw TenancyRefusal.invalid(field: "ca", "has to have certificates in PEM", validValue: "")
+        }
+        // A portal of an earlier release would hand out the keys of the worker and of its connectors.
+        try await environment.requireLevel(13, for: "a Kafka Connect worker")
+        return try await store.change {
+            let stored = try $0.connectors.register(worker, password: filled(asked.password), by: account)
+            return try $0.connectors.entry(of: stored)
+        }
+    }
+
+    package func unregisterWorker(of tenant: String, in environment: String?, by account: Account) async throws {
+        let environment = try await context.environmentName(environment)
+        try await store.change { try $0.connectors.unregisterWorker(of: tenant, in: environment, by: account) }
+    }
+
+    /// Asks the worker for the plug-ins that the team may use.
+    package func plugins(of tenant: String, in environment: String?, for account: Account) async throws
+        -> [ConnectorPlugin]
+    {
+        let environment = try self.environment(environment).name
+        let worker = try await store.read {
+            try $0.connectors.worker(of: tenant, in: environment, for: account, as: .developer)
+        }
+        return try await ConnectClient(worker, clock: clock, within: .question).plugins()
+            .filter { ConnectorPolicy.allows(class: $0.className) }
+    }
+
+    // MARK: Connectors, as the rows have them
+
+    package func list(of tenant: String, in environment: String?, for account: Account) async throws -> [ConnectorEntry]
+    {
+        let environment = try await context.environmentName(environment)
+        return try await store.read {
+            try $0.tenant(tenant, for: account, as: .viewer)
+            return try $0.connectors.entries(of: tenant, in: environment)
+        }
+    }
+
+    package func entry(_ name: String, of tenant: String, in environment: String?, for account: Account) async throws
+        -> ConnectorEntry
+    {
+        // Another worker of the team may have a connector of the same name.
+        let named = try await list(of: tenant, in: environment, for: account).filter { $0.name == name }
+        guard let entry = named.first(where: { $0.connector != nil }) ?? named.first else {
+            throw TenancyRefusal.notFound("connector", name: name)
+        }
+        return entry
+    }
+
+    package func connector(of application: ClientApplication) async throws -> Connector? {
+        try await store.read { try $0.connectors.connector(of: application) }
+    }
+}
+
+private func filled(_ text: String?) -> String? { text?.isEmpty == false ? text : nil }
+
+extension WorkerRegistration {
+    fileprivate func worker(of tenant: String, in environment: String) throws -> ConnectWorker {
+        var worker = ConnectWorker(of: tenant, in: environment, url: try Self.base(of: url, "url"))
+        worker.user = filled(user)
+        worker.ca = filled(ca)
+        worker.application = filled(application)
+        worker.region = filled(region)
+        worker.bootstrapServers = filled(bootstrapServers)
+        worker.registryURL = try filled(registryUrl).map { try Self.base(of: $0, "registryUrl") }
+        guard worker.ca?.contains("PRIVATE KEY") != true else {
+            throw TenancyRefusal.invalid(field: "ca", "has a private key: give only certificates", validValue: "")
+        }
+        return worker
+    }
+
+    private static func base(of url: String, _ field: String) throws -> String {
+        guard HTTPLocation(url) != nil, url.utf8.count <= 1_000, !url.contains(where: "?#".contains) else {
+            throw TenancyRefusal.invalid(
+                field: field, "has to be an http or https URL without a login or a query",
+                validValue: "https://connect.example.com:8083")
+        }
+        return String(url.reversed().drop { $0 == "/" }.reversed())
+    }
+}
