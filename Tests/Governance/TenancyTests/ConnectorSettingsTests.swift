@@ -59,7 +59,8 @@ struct ConnectorSettingsTests {
     @Test("variables and plain settings are shown")
     func shown() {
         let config = [
-            "database.password": "${env:SECRET_DB}", "a.url": "x://ann:${env:SECRET_DB}@db:1/shop", "use.token": "true",
+            "database.password": "${env:SECRET_DB}", "a.url": "x://ann:${env:SECRET_PASS}@127.0.0.1:1/shop",
+            "use.token": "true",
             "message.key.columns": "public.customers:id",
         ]
         #expect(ConnectorSecrets(of: config).shown == config)

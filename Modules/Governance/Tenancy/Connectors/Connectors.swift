@@ -92,6 +92,9 @@ extension Connectors<Draft> {
             parts.deadLetters = try deadLetters(of: wanted, wish, by: account)
         }
         parts.connector = try claim(parts.connector, until: end)
+        // The worker may get the new secrets although the request fails, and its traces must not show them then.
+        parts.connector.secretNames = Set(parts.connector.secretNames + wanted.secretNames).sorted()
+        put(parts.connector)
         return parts
     }
 

@@ -74,7 +74,8 @@ struct SecretText: CustomStringConvertible {
     }
 
     private func secret(ofParameterAt mark: Int, isSetting: Bool) -> Range<Int>? {
-        let name = bytes[..<mark].suffix(Self.nameByteCountMax)
+        let before = bytes[..<mark].suffix(Self.nameByteCountMax)
+        let name = before[(before.lastIndex(where: "@/:=&;".utf8.contains) ?? before.startIndex)...]
         // In prose, as in "bad password: it is too short", a colon brings no value.
         guard isSetting || bytes[mark] == UInt8(ascii: "=") || name.last.map(Self.quotes.contains) == true,
             ConnectorSecrets.isSecret(String(decoding: name, as: UTF8.self))
