@@ -4,8 +4,10 @@
 import itertools
 import json
 import time
+from functools import cache
 
 import logins
+from fake_connect import SOURCE, FakeConnect
 from portal import PASSWORD, Account
 from waiting import PATIENCE, until
 
@@ -39,6 +41,16 @@ def logs_in(config):
     settings = {name: value for name, value in config.items() if name != "ssl.ca.pem"}
     login = logins.Librdkafka(settings)
     return login.client.list_topics(timeout=PATIENCE).topics.keys() | {True} if login.asks() else set()
+
+
+@cache
+def shared_worker() -> FakeConnect:
+    """The portal polls a registered worker, so this one lasts as long as the process."""
+    return FakeConnect()
+
+
+def new_registration() -> dict[str, str]:
+    return {"url": f"{shared_worker().url}/workers/{next(numbers)}"}
 
 
 class World:
@@ -141,8 +153,20 @@ class World:
         assert answer.status_code == 202, answer.text
         return answer.json()["id"]
 
+    def _worker(self) -> str:
+        assert self.portal.administrator.call("PUT", f"tenants/{self.tenant}/connect", new_registration()).ok
+        return self.tenant
+
+    def _connector(self) -> str:
+        name = f"of-{self.thing('worker', '', 'admin')}"
+        answer = self.admin.call("PUT", f"tenants/{self.tenant}/connectors/{name}", {"config": SOURCE})
+        assert answer.status_code == 200, answer.text
+        return name
+
     def thing(self, name, path, actor):
         """What a path names, with all that it needs."""
+        if name == "tenant" and "/connect" in path:
+            name = "worker"
         if path.endswith("/access") and name in ("topic", "product"):
             return self.foreign_topic if name == "topic" else self.foreign_product
         if path.startswith("/me/follows/"):
@@ -188,6 +212,8 @@ class World:
             return email
         make = {
             "tenant": lambda: self.tenant,
+            "worker": self._worker,
+            "connector": self._connector,
             "key": lambda: 1,
             "month": lambda: time.strftime("%Y-%m", time.gmtime()),
             "application": lambda: new_key(self.admin, self.tenant)["name"],
@@ -223,6 +249,10 @@ def body_of(document, operation, world):
         return None
     reference = operation["requestBody"]["content"]["application/json"]["schema"]["$ref"]
     body = dict(document["components"]["schemas"][reference.rpartition("/")[2]]["examples"][0])
+    if reference.endswith("/WorkerRegistration"):
+        return new_registration()
+    if reference.endswith("/ConnectorRequest"):
+        return {"config": SOURCE}
     if "url" in body:
         body["url"] = world.hook
     if "application" in body:

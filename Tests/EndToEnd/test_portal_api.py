@@ -176,6 +176,9 @@ def targets_in(portal: Portal) -> list[Target]:
             names = {name: str(world.thing(name, path, actor)) for name in re.findall(r"\{(\w+)\}", path)}
             if path.startswith("/accounts/{account}"):
                 names["account"] = portal.account().email
+            if path.endswith("/connect") and method != "get":
+                # The connectors of the other operations keep a worker that answers.
+                names["tenant"] = tenant_of(world.admin)
             body = body_of(document, operation, world)
             world.known = shared
             targets.append(Target(method.upper(), path, operation, names, body, world.actors[actor]))
