@@ -34,7 +34,8 @@ extension APIOperation {
         // Connectors.
         ConnectorEndpoints.worker.operation, ConnectorEndpoints.plugins.operation,
         ConnectorEndpoints.connectors.operation, ConnectorEndpoints.connector.operation,
-        ConnectorEndpoints.putConnector.operation, ConnectorEndpoints.deleteConnector.operation,
+        ConnectorEndpoints.putConnector.operation, ConnectorEndpoints.capture.operation,
+        ConnectorEndpoints.deleteConnector.operation,
         ConnectorEndpoints.validate.operation, ConnectorEndpoints.pause.operation, ConnectorEndpoints.resume.operation,
         ConnectorEndpoints.stop.operation, ConnectorEndpoints.restart.operation, ConnectorEndpoints.offsets.operation,
         ConnectorEndpoints.resetOffsets.operation,

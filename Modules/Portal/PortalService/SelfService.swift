@@ -12,6 +12,7 @@ package final class SelfService: Sendable {
     package let accounts: AccountService
     package let adoption: AdoptionService
     package let applications: ApplicationService
+    package let captures: CaptureService
     package let community: CommunityService
     package let completeness: CompletenessService
     package let connectors: ConnectorService
@@ -120,6 +121,7 @@ package final class SelfService: Sendable {
             termsService: terms, topicService: topics)
         lake = LakeService(
             context: context, productService: products, recordService: records, termsService: terms, access: lakeAccess)
+        captures = CaptureService(context: context, connectorService: connectors, lakeService: lake)
         lineage = LineageService(context: context, regionService: regions, topicService: topics)
         notices = NoticeService(context: context, platformService: platform)
         trials = TrialService(context: context, recordService: records, schemaService: schemas)

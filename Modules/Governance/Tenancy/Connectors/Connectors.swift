@@ -139,6 +139,7 @@ extension Connectors<Draft> {
     /// Deletes a connector, and starts deleting its application. Its topics stay.
     public mutating func delete(_ connector: Connector, by account: Account) throws -> ClientApplication? {
         try draft.tenant(connector.tenant, for: account, as: .admin)
+        try awaitTables(of: [], from: connector, by: account)
         delete(connector)
         guard try find(ClientApplication.self, connector.id) != nil else { return nil }
         return try draft.applications.delete(connector.user, in: connector.environment, by: account)

@@ -131,6 +131,18 @@ extension Lake<Draft> {
         }
     }
 
+    /// Gives a topic a table with its current state, for a person whose role was checked when they asked for it.
+    mutating func keepCurrentState(of topic: OwnedTopic, _ topicID: TopicID, by email: String) throws {
+        try draft.workers.requireNoStorage(topic)
+        let name = try freeName(for: topic)
+        let present = try table(of: topic)
+        guard present?.current != true else { return }
+        var table = try present ?? add(name, to: topic, topicID, lagSeconds: LakeTable.standardLagSeconds, by: email)
+        try reserveCurrentName(of: table)
+        table.current = true
+        put(table)
+    }
+
     private mutating func add(
         _ name: String, to topic: OwnedTopic, _ topicID: TopicID, lagSeconds: Int, by email: String
     ) throws -> LakeTable {

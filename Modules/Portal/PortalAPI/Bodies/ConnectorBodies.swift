@@ -109,6 +109,8 @@ package struct ConnectorView: APIBody {
     package var deadLetterTopic: String?
     /// The database or service at its other end.
     package var system: String?
+    /// What to do about the cause, if the portal knows it.
+    package var remedy: String?
 
     package static let example = ConnectorView(
         name: "orders", tenant: "shop", environment: "production", isManaged: true, application: "shop.orders",
@@ -116,7 +118,7 @@ package struct ConnectorView: APIBody {
         tasks: [ConnectorTask(id: 0, state: .failed, cause: "Connection refused")], topics: ["sales.orders"],
         warnings: ["It was restarted 3 times."], config: ["connection.uri": "mongodb://db.example.com/[hidden]"],
         secrets: ["connection.uri"], format: .avro, keyFormat: .string, deadLetterTopic: "shop.orders-dead-letters",
-        system: "MongoDB db.example.com/reports")
+        system: "MongoDB db.example.com/reports", remedy: "Start the database.")
     package static let schemaName = "Connector"
 }
 
@@ -128,7 +130,8 @@ extension ConnectorView {
             application: own?.user, worker: entry.worker, type: entry.direction, state: entry.state,
             cause: OrNull(entry.cause), since: entry.since.map(Moment.init), tasks: entry.tasks, topics: entry.topics,
             warnings: entry.warnings, config: own?.config, secrets: own?.secretNames, format: own?.format,
-            keyFormat: own?.keyFormat, deadLetterTopic: own?.deadLetterTopic, system: own?.system?.description)
+            keyFormat: own?.keyFormat, deadLetterTopic: own?.deadLetterTopic, system: own?.system?.description,
+            remedy: entry.remedy?.text)
     }
 }
 

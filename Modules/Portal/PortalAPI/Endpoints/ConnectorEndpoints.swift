@@ -21,6 +21,9 @@ package enum ConnectorEndpoints {
         .get, path, "One connector with its state, and without its secrets", .viewer, query: [.environment])
     package static let putConnector = Endpoint<ConnectorRequest, ConnectorView>(
         .put, path, "Create a connector, or replace its settings", .developer, query: [.environment])
+    package static let capture = Endpoint<CaptureRequest, ConnectorView>(
+        .put, "\(path)/postgresql", "Capture tables of PostgreSQL, with their current state for SQL", .developer,
+        query: [.environment])
     package static let deleteConnector = Endpoint<NoContent, NoContent>(
         .delete, path, "Delete a connector with its key and access", .admin, query: [.environment, .forceDeletion])
     package static let validate = Endpoint<ConnectorRequest, ConnectorValidation>(

@@ -48,7 +48,7 @@ struct Layout: PageContent {
     {
         let sections: [(String?, [PageView.Place])] = [
             (nil, [.home]), ("Discover", [.products, .topics, .sql, .patterns, .community]),
-            ("Operate", [.applications, .groups, .requests, .teams]),
+            ("Operate", [.applications, .connectors, .groups, .requests, .teams]),
             (
                 "Insights",
                 [.useCases, .costs, .adoption] + (handlesPrivacy ? [.privacy] : []) + (isAdministrator ? [.admin] : [])
@@ -80,7 +80,7 @@ struct Setback: Sendable {
 
 /// A confirmation that the next page shows after a form was submitted.
 enum PageNotice: String, Sendable {
-    case saved, removed, asked, revoked, approved, rejected, deleted, restored, followed, unfollowed
+    case saved, removed, asked, revoked, approved, rejected, deleted, restored, followed, unfollowed, sentToWorker
 
     var text: String {
         switch self {
@@ -93,6 +93,7 @@ enum PageNotice: String, Sendable {
         case .deleted: "Deleted."
         case .restored: "Restored. Other teams have to ask for access again."
         case .followed: "You follow this now, and get a notice when somebody writes about it."
+        case .sentToWorker: "The worker has accepted it. The state below follows within seconds."
         case .unfollowed: "You no longer follow it."
         }
     }

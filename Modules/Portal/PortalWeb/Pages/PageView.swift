@@ -5,7 +5,7 @@ struct PageView: Sendable {
     /// A part of the portal, as the menu has it.
     enum Place: Sendable, CaseIterable {
         case home, topics, groups, applications, requests, teams, costs, admin, account, none
-        case products, useCases, patterns, community, adoption, privacy, sql
+        case products, useCases, patterns, community, adoption, privacy, sql, connectors
 
         /// Its first page.
         var link: PageLink? {
@@ -15,6 +15,7 @@ struct PageView: Sendable {
             case .sql: PageLink("SQL", SQLPath.page)
             case .groups: PageLink("Consumer groups", GroupPath.list)
             case .applications: PageLink("Applications", ApplicationPath.list)
+            case .connectors: PageLink("Connectors", ConnectorPath.teams)
             case .requests: PageLink("Requests", RequestPath.list)
             case .teams: PageLink("Teams", TenantPath.list)
             case .costs: PageLink("Costs", UsagePath.costs)

@@ -11,6 +11,8 @@ struct FormView: PageContent {
         var number: Int?
         var explanation: String?
         var fields: [FormField]
+        /// If set, the fields are hidden under this caption until the user opens them.
+        var fold: String?
     }
 
     var heading: String
@@ -65,6 +67,15 @@ struct FormField: Sendable {
     var pattern: String?
     /// Keeps the ids of elements apart where several forms of a page have a field of this name.
     var idPrefix = ""
+    /// Whether a refused form keeps the value that its handler has chosen, in place of what was typed.
+    var mayHoldSecret = false
+
+    /// A password of another system, which the browser must not fill with the user's own.
+    static func secret(_ name: String, _ label: String, help: String, isOptional: Bool) -> FormField {
+        FormField(
+            name: name, label: label, help: help, input: "password", isOptional: isOptional,
+            autocomplete: "new-password")
+    }
 
     static func hidden(_ name: String, _ value: String) -> FormField {
         FormField(name: name, label: "", value: value, input: nil, isHidden: true)
@@ -133,12 +144,22 @@ extension FormView {
             groups[group].fields = groups[group].fields.map { field in
                 var field = field
                 if field.isCheckbox { field.value = values[field.name] }
-                guard let typed = values.exactly(field.name), field.input != "password" else { return field }
+                guard let typed = values.exactly(field.name), field.input != "password", !field.mayHoldSecret else {
+                    return field
+                }
                 if field.isChoice { field.choose(typed) } else { field.value = typed }
                 return field
             }
         }
     }
+
+    func refilled(from values: FormValues) -> FormView {
+        var form = self
+        form.refill(from: values)
+        return form
+    }
+
+    func has(_ field: String) -> Bool { groups.contains { $0.fields.contains { $0.name == field } } }
 
     /// Shows an error beside the field, or at the top of the form if there is no such field.
     mutating func note(_ message: String, at field: String, remedy: String = "") {

@@ -41,7 +41,7 @@ extension FormView {
                         .choice("team", "Team", "payments", [("payments", "Payments"), ("reports", "Reports")]),
                         .long("purpose", "What for?", FormValues("purpose=Totals"), isOptional: true),
                         FormField(name: "schema", label: "Schema", input: nil, isLong: true, isCode: true),
-                    ])
+                    ], fold: "Details")
             ], isLive: true, summary: "Nothing is created before you send this.", submit: "Create the topic",
             cancelHref: TopicPath.list),
         example,

@@ -7,6 +7,9 @@ extension SearchSource {
     static func pages(_ search: TopicSearch, for account: Account) -> SearchSource {
         var pages = [
             SearchHit(
+                .page, "connectors", title: "Connectors (Kafka Connect: CDC, sources, sinks)",
+                text: "Capture PostgreSQL’s tables with Debezium, or deliver topics to a database."),
+            SearchHit(
                 .page, "applications/new-sender", title: "Send events over HTTP (webhooks, REST, curl)",
                 text: "Get a key that can write one topic, for GitHub, Stripe, Shopify, CloudEvents or a web page."),
             SearchHit(

@@ -77,9 +77,13 @@ struct ApplicationPages: SubjectPages {
             Callout("The cluster does not know it yet: \($0.reason). It is tried again.", .warning)
         }
         let use = [
-            activity.chart, try await groupsPanel(of: application, visit), try await accessPanel(of: application),
+            try await ConnectorPages(self).panel(of: application, visit), activity.chart,
+            try await groupsPanel(of: application, visit), try await accessPanel(of: application),
         ]
-        let actions = actions(on: application, role: role, csrf: visit.session.csrfToken)
+        let csrf = visit.session.csrfToken
+        // Only the worker gets a connector's key, and the application ends with the connector.
+        let isConnector = try await service.connectors.connector(of: application) != nil
+        let actions = isConnector ? [] : actions(on: application, role: role, csrf: csrf)
         let care = [
             try await connectionPanel(of: application, for: visit.account),
             actions.isEmpty ? nil : Panel("Keys and changes", actions),

@@ -9,23 +9,38 @@ struct ConnectorAPI: SubjectAPI {
 
     var routes: [Route] {
         [
-            Route(ConnectorEndpoints.worker, use: worker).offered(by: "worker show"),
-            Route(ConnectorEndpoints.registerWorker, use: registerWorker).offered(by: "worker register"),
-            Route(ConnectorEndpoints.unregisterWorker, use: unregisterWorker).offered(by: "worker remove"),
-            Route(ConnectorEndpoints.plugins, use: plugins).offered(by: "connector plugins"),
-            Route(ConnectorEndpoints.connectors, use: connectors).offered(by: "connector list"),
-            Route(ConnectorEndpoints.connector, use: connector).offered(by: "connector show"),
-            Route(ConnectorEndpoints.putConnector, use: putConnector).offered(by: "connector put"),
-            Route(ConnectorEndpoints.deleteConnector, use: deleteConnector).offered(by: "connector delete"),
-            Route(ConnectorEndpoints.validate, use: validate).offered(by: "connector validate"),
-            Route(ConnectorEndpoints.offsets, use: offsets).offered(by: "connector offsets"),
-            Route(ConnectorEndpoints.resetOffsets, use: resetOffsets).offered(by: "connector reset"),
+            Route(ConnectorEndpoints.worker, use: worker)
+                .offered(on: ConnectorPath.worker(of: ":team"), by: "worker show"),
+            Route(ConnectorEndpoints.registerWorker, use: registerWorker)
+                .offered(on: ConnectorPath.worker(of: ":team"), by: "worker register"),
+            Route(ConnectorEndpoints.unregisterWorker, use: unregisterWorker)
+                .offered(on: ConnectorPath.removeWorker(of: ":team"), by: "worker remove"),
+            Route(ConnectorEndpoints.plugins, use: plugins)
+                .offered(on: ConnectorPath.new(in: ":team"), by: "connector plugins"),
+            Route(ConnectorEndpoints.connectors, use: connectors)
+                .offered(on: ConnectorPath.list(of: ":team"), by: "connector list"),
+            Route(ConnectorEndpoints.connector, use: connector)
+                .offered(on: ConnectorPath.page(":connector", of: ":team"), by: "connector show"),
+            Route(ConnectorEndpoints.putConnector, use: putConnector)
+                .offered(on: ConnectorPath.new(in: ":team"), ConnectorPath.step("settings"), by: "connector put"),
+            Route(ConnectorEndpoints.capture, use: capture)
+                .offered(
+                    on: ConnectorPath.capture(in: ":team"), ConnectorPath.step("database"),
+                    gap: "The tool takes Debezium's own settings, and switches tables on with 'table create'."),
+            Route(ConnectorEndpoints.deleteConnector, use: deleteConnector)
+                .offered(on: ConnectorPath.step("delete"), by: "connector delete"),
+            Route(ConnectorEndpoints.validate, use: validate)
+                .offered(on: ConnectorPath.new(in: ":team"), by: "connector validate"),
+            Route(ConnectorEndpoints.offsets, use: offsets)
+                .offered(on: ConnectorPath.step("offsets"), by: "connector offsets"),
+            Route(ConnectorEndpoints.resetOffsets, use: resetOffsets)
+                .offered(on: ConnectorPath.step("reset"), by: "connector reset"),
         ] + ConnectorAction.allCases.map(route(for:))
     }
 
     private func route(for action: ConnectorAction) -> Route {
         Route(ConnectorEndpoints.endpoint(for: action)) { try await perform(action, $0) }
-            .offered(by: "connector \(action.rawValue)")
+            .offered(on: ConnectorPath.step(action.rawValue), by: "connector \(action.rawValue)")
     }
 
     private func worker(_ call: Call) async throws -> OK<WorkerView> {
@@ -68,6 +83,13 @@ struct ConnectorAPI: SubjectAPI {
 
     private func putConnector(_ call: Call, _ request: ConnectorRequest) async throws -> OK<ConnectorView> {
         let entry = try await service.connectors.put(
+            request, as: call.path("connector"), of: call.path("tenant"), in: call.query(.environment), by: call.account
+        )
+        return OK(ConnectorView(entry))
+    }
+
+    private func capture(_ call: Call, _ request: CaptureRequest) async throws -> OK<ConnectorView> {
+        let entry = try await service.captures.put(
             request, as: call.path("connector"), of: call.path("tenant"), in: call.query(.environment), by: call.account
         )
         return OK(ConnectorView(entry))

@@ -52,6 +52,7 @@ extension TenantPages {
             heading: team,
             buttons: [
                 PageLink("Its topics", TopicPath.list.with("team", team)),
+                PageLink("Its connectors", ConnectorPath.list(of: team)),
                 PageLink("Its costs", UsagePath.costs(of: team)),
             ],
             tabs: isAdmin ? tabs.map { PageLink($0, $1, isCurrent: $0 == current) } : [])

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import PortalAPI
+internal import RowStore
+package import Tenancy
+
+/// How far a table of a database has come on its way to SQL.
+package struct CapturedTable: Sendable {
+    package enum Stage: Equatable, Sendable {
+        case awaitsTopic
+        case topicOnly
+        case filling
+        case troubled(String)
+        /// With the full name of its current state.
+        case ready(String)
+    }
+
+    package let name, topic: String
+    package let stage: Stage
+}
+
+/// Takes tables of PostgreSQL to topics, and on to tables with their current state.
+package struct CaptureService: SubjectService {
+    let context: ServiceContext
+    @Given var connectorService: ConnectorService
+    @Given var lakeService: LakeService
+
+    /// Checks the login, and creates or changes the connector.
+    package func put(
+        _ asked: CaptureRequest, as name: String, of tenant: String, in environment: String?, by account: Account
+    ) async throws -> ConnectorEntry {
+        let environment = try self.environment(environment).name
+        let earlier = try await store.read { rows in
+            _ = try rows.connectors.worker(of: tenant, in: environment, for: account, as: .developer)
+            return try rows.connectors.entries(of: tenant, in: environment).first { $0.connector?.name == name }
+        }
+        let source = try PostgresSource(
+            address: asked.host, database: asked.database, user: asked.user, tables: asked.tables,
+            logsWholeRows: asked.wholeRows ?? earlier?.connector.flatMap { PostgresSource($0) }?.logsWholeRows ?? true)
+        if asked.current == true { _ = try lakeService.requireAccess() }
+        if let earlier { try await check(source, after: earlier) }
+        var config = source.config(
+            ofConnector: Connector.id(environment, "\(tenant).\(name)"), after: earlier?.connector?.config)
+        config["database.password"] = asked.password
+        let entry: ConnectorEntry
+        do {
+            // The worker's copy of a password serves no other login than the connector's own.
+            if asked.password != nil || earlier == nil {
+                let probe = ConnectorRequest(config: config.merging(PostgresSource.replicationLogin) { $1 })
+                let found = try await connectorService.validate(
+                    probe, as: name, of: tenant, in: environment, by: account)
+                if let refusal = found.fields.flatMap(\.errors).compactMap(source.refusal).first { throw refusal }
+            }
+            entry = try await connectorService.put(
+                ConnectorRequest(config: config), as: name, of: tenant, in: environment, by: account)
+        } catch TenancyRefusal.invalid(ConnectorPolicy.classSetting, _, _) {
+            throw TenancyRefusal.conflict(
+                .notConfigured, "the worker lacks Debezium's plug-in for PostgreSQL: ask the platform's administrators")
+        } catch TenancyRefusal.invalid(let setting, let reason, _) where PostgresSource.fields[setting] != nil {
+            throw source.refusal(ofLogin: reason)
+                ?? .invalid(field: PostgresSource.fields[setting] ?? setting, reason, validValue: "")
+        }
+        guard let connector = entry.connector else { return entry }
+        let tables = asked.current ?? (lakeService.access != nil) ? source.tables : []
+        let topics = tables.map { PostgresSource.topic(of: $0, in: connector) }
+        try await store.change { try $0.connectors.awaitTables(of: topics, from: connector, by: account) }
+        return entry
+    }
+
+    /// Empty unless the connector is a `PostgresSource`.
+    package func tables(of connector: Connector) async throws -> [CapturedTable] {
+        guard let source = PostgresSource(connector) else { return [] }
+        return try await store.read { rows in
+            try source.tables.map { table in
+                let topic = PostgresSource.topic(of: table, in: connector)
+                let id = OwnedTopic.id(connector.environment, topic)
+                return CapturedTable(name: table, topic: topic, stage: try stage(of: id, rows))
+            }
+        }
+    }
+
+    private func stage(of id: String, _ rows: StoredRows) throws -> CapturedTable.Stage {
+        guard try rows.find(OwnedTopic.self, id) != nil else { return .awaitsTopic }
+        guard let entry = try rows.lake.entry(id), let state = entry.currentState else {
+            guard let wish = try rows.find(AwaitedTable.self, id) else { return .topicOnly }
+            return wish.trouble.map { .troubled($0) } ?? .filling
+        }
+        let standing = entry.standing(at: rows.now)
+        if standing.state == .stopped, let reason = standing.reason { return .troubled(reason) }
+        guard state.head.metadataFile != nil, entry.head.recordCount > 0 else {
+            return entry.head.current?.trouble.map { .troubled($0) } ?? .filling
+        }
+        let obstacle = try rows.lake.reasonToWithhold(state, inRegion: lakeService.access?.region, isForReader: false)
+        return obstacle.map { .troubled($0) } ?? .ready(state.table.fullName)
+    }
+
+    /// Debezium reads existing rows only at its first start, so a later table would silently lack them.
+    private func check(_ source: PostgresSource, after entry: ConnectorEntry) async throws {
+        guard let connector = entry.connector, let earlier = PostgresSource(connector) else {
+            throw TenancyRefusal.conflict(
+                .wrongState, "connector '\(entry.name)' is no plain capture of PostgreSQL: change its full settings")
+        }
+        guard source.database != earlier.database || !Set(source.tables).isSubset(of: earlier.tables) else { return }
+        if entry.state == .failed, try await tables(of: connector).allSatisfy({ $0.stage == .awaitsTopic }) { return }
+        throw TenancyRefusal.invalid(
+            field: source.database == earlier.database ? "tables" : "database",
+            "would add tables without their existing rows, because the connector has started: create another connector",
+            validValue: "")
+    }
+}
+
+extension Job {
+    /// Gives the new topics of connectors the tables that were asked for.
+    package static let awaitedTables = Job.repeating("awaited tables", seconds: 2) { portal in
+        guard let lake = portal.service.lake.access else { return }
+        let isDue = RowCondition.all([
+            .member("state", among: [AwaitedTable.State.waiting.rawValue]), .namesake(OwnedTopic.kind, .always),
+        ])
+        for id in try await portal.store.read({ try $0.rows.ids(AwaitedTable.kind, where: isDue) }) {
+            try await portal.store.changeIfNeeded { try $0.connectors.fulfilTable(id, lakeRegion: lake.region) }
+        }
+    }
+    .woken(by: [.having(AwaitedTable.self, "state", among: [AwaitedTable.State.waiting.rawValue])])
+}

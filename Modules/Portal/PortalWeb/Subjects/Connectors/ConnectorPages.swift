@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import Tenancy
+
+/// The lists of connectors, and what all their pages share.
+struct ConnectorPages: SubjectPages {
+    private static let intro =
+        "Connectors copy data between topics and other systems, in the team’s Kafka Connect worker."
+
+    let frame: PageFrame
+
+    var routes: [PageRoute] {
+        let lists: [PageRoute] = [
+            .get(ConnectorPath.teams, showTeams),
+            .get(ConnectorPath.list(of: ":team")) { list(of: try await team($0), $0) },
+        ]
+        return lists + detailPages + settingsPages + capturePages + workerPages
+    }
+
+    func team(_ visit: Visit) async throws -> TeamConnectors {
+        try await service.connectors.team(visit.part("team"), in: visit.environment, for: visit.account)
+    }
+
+    func entry(_ visit: Visit) async throws -> ConnectorEntry {
+        try await service.connectors.entry(
+            visit.part("connector"), of: visit.part("team"), in: visit.environment, for: visit.account)
+    }
+
+    /// The connector that the address names, if the portal manages it.
+    func connector(_ visit: Visit) async throws -> Connector {
+        guard let connector = try await entry(visit).connector else {
+            throw TenancyRefusal.conflict(
+                .wrongState, "this connector was made directly on a worker, so change it there")
+        }
+        return connector
+    }
+
+    func href(of entry: ConnectorEntry) -> PagePath {
+        href(ConnectorPath.page(entry.name, of: entry.tenant), in: entry.environment)
+    }
+
+    func href(of team: TeamConnectors) -> PagePath { href(ConnectorPath.list(of: team.tenant), in: team.environment) }
+
+    /// A page that needs the worker. It does not wait for one that is known to be unreachable.
+    func withWorker(_ heading: String, _ visit: Visit, _ show: (TeamConnectors) async throws -> PageView) async throws
+        -> PageAnswer
+    {
+        let team = try await team(visit)
+        guard team.role >= .developer else { throw TenancyRefusal.forbidden(needs: "the role developer in the team") }
+        guard let obstacle = obstacle(of: team, visit) else { return .page(try await show(team)) }
+        return .page(PageView(PageHead(heading: heading), at: .connectors, [obstacle]))
+    }
+
+    /// The part of an application's page that names the connectors which it runs; nil if there are none.
+    func panel(of application: ClientApplication, _ visit: Visit) async throws -> Panel? {
+        let entries = try await service.connectors.list(
+            of: application.tenant, in: application.environment, for: visit.account)
+        return table(of: entries.filter { [$0.worker, $0.connector?.user].contains(application.user) })
+            .map { Panel(title: "Connectors", table: $0) }
+    }
+
+    @Sendable private func showTeams(_ visit: Visit) async throws -> PageAnswer {
+        let query = ListQuery(visit, count: 25)
+        let word = visit.values["search"].lowercased()
+        let page = try await service.connectors.teams(
+            matching: word, in: visit.environment, from: query.start, atMost: query.count, for: visit.account)
+        if page.items.count == 1, word.isEmpty, query.start == 0 { return list(of: page.items[0], visit) }
+        let rows: [[TableView.Cell]] = page.items.map { team in
+            let troubled = team.entries.count { $0.state.tone == .bad }
+            return [
+                .init(team.tenant, href: href(of: team)),
+                team.worker.map { .init("", tags: [$0.state.tag]) } ?? .init("none"),
+                .init("\(team.entries.count)"), .init("\(troubled)", isWarning: troubled > 0),
+            ]
+        }
+        let list = ListView(
+            query, columns: [.text("Team"), .text("Worker"), .figure("Connectors"), .figure("In trouble")], rows: rows,
+            hasMore: page.next != nil, filters: [.text("search", "Team", visit.values)],
+            empty: word.isEmpty
+                ? "Connectors belong to a team. Join or create one under Teams." : "No team has such a name.")
+        return .page(PageView(head("Connectors", visit), at: .connectors, [list]))
+    }
+
+    private func head(_ heading: String, _ visit: Visit) -> PageHead {
+        let current = visit.environment ?? service.environments[0].name
+        let tabs = service.environments.map {
+            PageLink($0.name, href(visit.path, in: $0.name), isCurrent: $0.name == current)
+        }
+        return PageHead(
+            heading: heading, buttons: [PageLink("Sinks and erasures", href(SinkPath.list, in: current))],
+            intro: Self.intro, tabs: tabs.count > 1 ? tabs : [])
+    }
+
+    private func list(of team: TeamConnectors, _ visit: Visit) -> PageAnswer {
+        func link(_ label: String, _ path: (String) -> PagePath) -> PageLink {
+            PageLink(label, href(path(team.tenant), in: team.environment))
+        }
+        var head = head("Connectors of \(team.tenant)", visit)
+        if team.worker != nil { head.buttons.append(link("Worker", ConnectorPath.worker)) }
+        if team.worker != nil, team.role >= .developer {
+            head.buttons.append(link("Other connector", ConnectorPath.new))
+            head.mainAction = link("From PostgreSQL", ConnectorPath.capture)
+        }
+        let empty = team.entries.isEmpty ? "The team has no connector yet." : nil
+        let parts = Stack([
+            obstacle(of: team, visit), Panel(title: "Sources and sinks", text: empty, table: table(of: team.entries)),
+        ])
+        return .page(PageView(head, at: .connectors, [Refreshing(id: "connectors", from: href(of: team), parts)]))
+    }
+
+    private func table(of entries: [ConnectorEntry]) -> TableView? {
+        let rows: [[TableView.Cell]] = entries.map { entry in
+            let notes = ([entry.cause].compactMap(\.self) + entry.warnings).joined(separator: " · ")
+            return [
+                entry.connector == nil
+                    ? .init(entry.name, note: "made directly on \(entry.worker ?? "the worker")")
+                    : .init(entry.name, href: href(of: entry)),
+                .init(entry.direction?.rawValue ?? "unknown", note: entry.connector?.system?.description),
+                .init("", note: notes.isEmpty ? nil : notes, tags: [entry.state.tag]),
+            ]
+        }
+        return TableView(columns: [.text("Connector"), .text("Kind"), .text("State")], rows: rows)
+    }
+
+    /// Why the team cannot change connectors now.
+    func obstacle(of team: TeamConnectors, _ visit: Visit) -> Callout? {
+        guard let worker = team.worker else {
+            let link = PageLink("Register a worker", href(ConnectorPath.worker(of: team.tenant), in: team.environment))
+            return Callout(
+                "The team has no registered worker. A platform administrator can deploy one, or register one that the team runs.",
+                .neutral, link: visit.account.isPlatformAdmin ? link : nil)
+        }
+        guard worker.state == .unreachable else { return nil }
+        return Callout(
+            "The worker is unreachable, so connectors cannot be changed now. \(Words.sentence(worker.cause ?? ""))",
+            .bad)
+    }
+}
+
+extension TeamConnectors {
+    /// A form for a new connector must not replace an existing one.
+    func requireUnused(_ name: String) throws {
+        if entries.contains(where: { $0.connector?.name == name }) {
+            throw TenancyRefusal.alreadyExists("connector", name: name)
+        }
+    }
+}
+
+extension ConnectorState {
+    var tag: Tag { Tag(rawValue.lowercased(), tone) }
+
+    var tone: Tone {
+        switch self {
+        case .running: .good
+        case .starting, .restarting, .unknown: .neutral
+        case .paused, .stopped, .unassigned, .waiting: .warning
+        case .failed, .unreachable, .missing: .bad
+        }
+    }
+}
