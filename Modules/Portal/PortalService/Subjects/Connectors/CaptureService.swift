@@ -32,13 +32,18 @@ package struct CaptureService: SubjectService {
         let environment = try self.environment(environment).name
         let earlier = try await store.read { rows in
             _ = try rows.connectors.worker(of: tenant, in: environment, for: account, as: .developer)
+            try rows.connectors.check(name: name)
             return try rows.connectors.entries(of: tenant, in: environment).first { $0.connector?.name == name }
         }
         let source = try PostgresSource(
             address: asked.host, database: asked.database, user: asked.user, tables: asked.tables,
             logsWholeRows: asked.wholeRows ?? earlier?.connector.flatMap { PostgresSource($0) }?.logsWholeRows ?? true)
         if asked.current == true { _ = try lakeService.requireAccess() }
-        if let earlier { try await check(source, after: earlier) }
+        if let earlier {
+            try await check(source, after: earlier)
+        } else {
+            try await requireNoOffsets(of: "\(tenant).\(name)", in: self.environment(environment))
+        }
         var config = source.config(
             ofConnector: Connector.id(environment, "\(tenant).\(name)"), after: earlier?.connector?.config)
         config["database.password"] = asked.password
@@ -92,6 +97,17 @@ package struct CaptureService: SubjectService {
         }
         let obstacle = try rows.lake.reasonToWithhold(state, inRegion: lakeService.access?.region, isForReader: false)
         return obstacle.map { .troubled($0) } ?? .ready(state.table.fullName)
+    }
+
+    /// With the offsets of a deleted connector, Debezium would skip the existing rows.
+    private func requireNoOffsets(of user: String, in environment: ClusterEnvironment) async throws {
+        for topic in WorkerTopic.names(of: user) {
+            try await provisioner.lookAgain(at: topic, in: environment)
+            guard try await provisioner.isCatalogued(topic, in: environment) else { continue }
+            throw TenancyRefusal.invalid(
+                field: "name", "was used before, and the topic \(topic) still has that state: choose another name",
+                validValue: "")
+        }
     }
 
     /// Debezium reads existing rows only at its first start, so a later table would silently lack them.
