@@ -121,6 +121,7 @@
   - operations/policies.md
   - operations/masked-reads.md
   - operations/erasure.md
+  - portal/sinks.md
   - operations/residency.md
 - Reference:
   - releases.md

@@ -97,6 +97,19 @@ struct ErasureTests {
         #expect(erasing.progress.stage == .recording && erasing.progress.gaps.isEmpty)
     }
 
+    @Test("an order names a sink without waiting for it, also a deleted one", arguments: [false, true])
+    func sink(isDeleted: Bool) throws {
+        var erasing = try Erasing()
+        let copy = AnnounceCopies.Copy(of: erasing.partition.topic, named: "web.out")
+        for copies in isDeleted ? [[copy], []] : [[copy]] {
+            _ = try erasing.world.run(AnnounceCopies(cluster: "connect-sinks", link: "web.out", region: nil, copies))
+                .get()
+        }
+        try erasing.work(1, 2, 3, 1, 2, 3)
+        #expect(erasing.progress.stage == .recording)
+        #expect(erasing.progress.gaps.map(\.name) == ["sink:web.out"])
+    }
+
     @Test("a broker that gets a replica after its report owes that one too")
     func newReplica() throws {
         var erasing = try Erasing()

@@ -9,7 +9,8 @@ import Usage
 struct LineageTests {
     /// Reads `app>topic` as a write and `app<topic` as a read.
     private static func graph(
-        _ story: String, depth: Int = 9, limit: Int = 99, showsConsumer: (String) -> Bool = { _ in true }
+        _ story: String, depth: Int = 9, limit: Int = 99, imports: [String] = [],
+        showsConsumer: (String) -> Bool = { _ in true }
     ) -> LineageGraph {
         let contacts = story.split(separator: " ").map { word in
             let names = word.split(omittingEmptySubsequences: false) { "<>".contains($0) }.map(String.init)
@@ -19,8 +20,9 @@ struct LineageTests {
                 readAt: isWrite ? nil : Timestamp(1))
         }
         return LineageGraph(
-            around: "t", upstream: depth, downstream: depth, linkCountMax: limit, showsConsumer: showsConsumer
-        ) { node in contacts.filter { node == .topic($0.topic) || node == .user($0.principal) } }
+            around: "t", upstream: depth, downstream: depth, linkCountMax: limit, showsConsumer: showsConsumer,
+            isImport: { imports.contains($0.topic) },
+            contacts: { node in contacts.filter { node == .topic($0.topic) || node == .user($0.principal) } })
     }
 
     private static func text(_ links: [LineageGraph.Link]) -> String {
@@ -42,6 +44,14 @@ struct LineageTests {
         use.read = Traffic(byteCount: 100, recordCount: 4, requestCount: 1)
         let flows = ["a", "a", "b"].map { Flow(day: Day(number: 1), topic: "t", principal: $0, use: use) }
         #expect(edge.traffic(in: flows).recordCount == 8 && edge.traffic(in: []).recordCount == 0)
+    }
+
+    @Test("nothing flows from a worker's sinks to its sources, but dead letters are followed")
+    func worker() {
+        #expect(
+            Self.text(Self.graph("w<t w>captured w>letters c<captured", imports: ["captured"]).links)
+                == "w<t:1 w>letters:2")
+        #expect(Self.text(Self.graph("w>t w<other", imports: ["t"]).links) == "w>t:-1")
     }
 
     @Test("the graph follows the data, and leaves out what only shares an application or a source")

@@ -23,10 +23,9 @@ struct OutsideMirrors {
         var places = former.flatMap { $0.unreadPlaces(of: request, from: cluster.name, covered: ids, skipped: skipped) }
         if !status.knowsFormerCopies { places.append(FormerMirror.unknownPlace(of: request, from: cluster.name)) }
         return (places + (try await fedMirrors(of: own))).map { place in
-            let id = String(place.environment.dropFirst("cluster ".count))
             var place = place
-            switch Admin.CopyKind(clusterID: id) {
-            case .mirror: break
+            switch place.outsideKind {
+            case .mirror, nil: break
             case .sink:
                 place.obstacle = .init(
                     "it is the system behind a sink connector, which the portal cannot read",

@@ -6,7 +6,14 @@ internal import Primitives
 internal import Tenancy
 
 extension PrivacyPlace {
-    var name: String { "\(tableOf == nil ? "" : "table ")\(topic) in \(environment)" }
+    var name: String {
+        outsideKind == .sink ? "sink \(topic)" : "\(tableOf == nil ? "" : "table ")\(topic) in \(environment)"
+    }
+
+    /// Nil for a place that the portal reads itself.
+    var outsideKind: Admin.CopyKind? {
+        isOutside ? Admin.CopyKind(clusterID: String(environment.trimmingPrefix("cluster "))) : nil
+    }
 
     /// How the topic's records were read.
     var method: String {

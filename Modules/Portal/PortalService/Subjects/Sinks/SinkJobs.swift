@@ -9,11 +9,13 @@ extension Job {
     package static let sinks = Job("sinks", seconds: 1, in: .eachEnvironment) { worker, environment in
         var watch = SinkWatch(SinkAnnouncer(context: worker.service.context, cluster: environment))
         return { _ in try await watch.round() }
-    }.woken(by: [.any(Sink.self), .any(Connector.self)])
+    }.woken(by: [.any(Sink.self), .any(Connector.self), .any(ConnectorStatus.self)])
 }
 
 private struct SinkWatch {
-    private static let kinds = [Sink.kind, Connector.kind, ConnectWorker.kind, TopicAccess.kind, OwnedTopic.kind]
+    private static let kinds = [
+        Sink.kind, Connector.kind, ConnectorStatus.kind, ConnectWorker.kind, TopicAccess.kind, OwnedTopic.kind,
+    ]
     /// How often a sink is announced again that the cluster has refused, or has lost.
     private static let retryInterval = Duration.seconds(10)
 
