@@ -132,7 +132,7 @@ let protocols: [Target] = [
     module(
         "Transport", .unchecked,
         ["COpenSSL", "Primitives", "Text", "Certificates", "WireProtocol", "ClusterSecurity", "NIOCore", "NIOPosix"]),
-    module("HTTPRouting", .off, ["Transport", "HTTPTypes", "Hummingbird", "Logging", "NIOCore", "NIOHTTP1"]),
+    module("HTTPRouting", .on, ["Transport", "HTTPTypes", "Hummingbird", "Logging", "NIOCore", "NIOHTTP1"]),
     module("HTTPCalls", .off, ["COpenSSL", "CCurl", "Primitives", "Text", "Transport"]),
     module("TokenCheck", .off, ["Primitives", "Text", "Cryptography", "Certificates", "ClusterSecurity", "HTTPCalls"]),
 
@@ -220,7 +220,14 @@ let broker: [Target] = [
             "Primitives", "Text", "RecordBatch", "KafkaProtocol", "WireProtocol", "StorageEngine", "ClusterSecurity",
             "Governance", "Settings", "Metadata", "ClusterControl", "Groups", "ShareGroups", "Transactions",
             "Transport", "HTTPCalls", "TokenCheck", "Telemetry", "NodeRuntime", "ControllerNode", "Shard",
-            "DequeModule", "OrderedCollections",
+            "Cryptography", "DequeModule", "OrderedCollections",
+        ]),
+    module(
+        "HTTPFrontEnd", .on,
+        [
+            "Primitives", "Text", "RecordBatch", "KafkaProtocol", "WireProtocol", "ClusterSecurity",
+            "Settings", "Metadata", "ClusterControl", "SchemaRegistry", "HTTPEvents", "Transport", "HTTPRouting",
+            "Telemetry", "NodeRuntime", "Shard", "KafkaFrontEnd",
         ]),
     module(
         "BrokerPorts", .off,
@@ -260,7 +267,7 @@ let broker: [Target] = [
     module(
         "BrokerNode", .off,
         [
-            "Primitives", "Cryptography", "KafkaProtocol", "KafkaAdminProtocol", "WireProtocol", "AdminProtocol",
+            "Primitives", "KafkaProtocol", "KafkaAdminProtocol", "WireProtocol", "AdminProtocol",
             "StorageEngine",
             "ClusterSecurity", "Settings", "Metadata", "ClusterControl", "Transport", "ObjectStorage",
             "Telemetry", "KafkaClient", "NodeRuntime", "ControllerNode", "Shard", "KafkaFrontEnd", "Erasing", "Linking",
@@ -496,7 +503,8 @@ let apps: [Target] = [
         "BrokerProcess", in: "Apps", .off,
         [
             "WireProtocol", "ClusterSecurity", "Settings", "Transport", "Telemetry", "NodeRuntime", "AdminPort",
-            "ObjectStorage", "Shard", "AdminFrontEnd", "BrokerNode", "RegistryServer", "Composition", "Logging",
+            "ObjectStorage", "Shard", "AdminFrontEnd", "HTTPFrontEnd", "BrokerNode", "RegistryServer", "Composition",
+            "Logging",
         ]),
     library("BuildStamp", in: "Apps", .off, ["Primitives"]),
     library(

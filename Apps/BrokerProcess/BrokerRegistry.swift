@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import AdminFrontEnd
 public import BrokerNode
 import Composition
+import HTTPFrontEnd
 import Logging
 import NodeRuntime
 public import RegistryServer
@@ -14,12 +16,14 @@ import WireProtocol
 extension BrokerNode: RegistryHost {}
 extension RegistryService: SchemaRegistryPort {}
 
-/// The schema registry in a broker's process, with its HTTP port.
+/// The schema registry in a broker's process, with the HTTP port that it shares with HTTP produce.
 struct BrokerRegistry: Server {
+    private typealias Port = (listener: RegistryListener, events: HTTPProduceService)
+
     private static let portDefault = 8081
 
     private let service: RegistryService
-    private let listener: RegistryListener?
+    private let port: Port?
 
     /// Where clients reach it; empty without a port.
     var url: String { service.url }
@@ -35,7 +39,7 @@ struct BrokerRegistry: Server {
             credentials: credentials, version: Version.number
         ) { log.events.notice("the schema registry \($0)", limitedBy: "registry") }
         do {
-            listener = settings[.registryServesHTTP] ? try await Self.listen(for: service, node, settings, log) : nil
+            port = settings[.registryServesHTTP] ? try await Self.listen(for: service, node, settings, log) : nil
         } catch {
             await service.close()
             throw error
@@ -46,22 +50,30 @@ struct BrokerRegistry: Server {
     /// Opens the registry's port. Brokers that share a machine and configure no registry port can all still start.
     private static func listen(
         for service: RegistryService, _ node: BrokerNode, _ settings: BrokerSettings, _ log: ProcessLog
-    ) async throws -> RegistryListener {
+    ) async throws -> Port {
         let terms = try node.httpTerms(besideListener: settings[.registryListener])
+        let events = HTTPProduceService(
+            of: node.identity, shards: node.shards, terms, logins: node.httpLogins, registry: service)
+        node.observer.include { events.metrics }
         do {
-            return try await RegistryListener(for: service, port: settings[.registryPort] ?? portDefault, terms)
+            let number = settings[.registryPort] ?? portDefault
+            return (try await RegistryListener(for: service, beside: events, port: number, terms), events)
         } catch {
             guard settings[.registryPort] == nil else { throw error }
             log.logger.notice("\(error): the schema registry takes a free port")
-            return try await RegistryListener(for: service, port: 0, terms)
+            return (try await RegistryListener(for: service, beside: events, port: 0, terms), events)
         }
     }
 
-    /// Starts reading `_schemas`. Call it after the broker has joined its cluster, when its metadata has that topic.
-    func follow() async { await service.start() }
+    /// Starts reading `_schemas` and taking events. Call it when the broker has joined its cluster and has its metadata.
+    func follow() async {
+        await service.start()
+        port?.events.open()
+    }
 
     func stop() async {
-        await listener?.shutDown()
+        await port?.events.drain()
+        await port?.listener.shutDown()
         await service.close()
     }
 }

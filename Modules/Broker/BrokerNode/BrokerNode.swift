@@ -2,7 +2,7 @@
 
 public import AdminFrontEnd
 internal import Erasing
-internal import KafkaFrontEnd
+package import KafkaFrontEnd
 internal import Linking
 public import NodeRuntime
 public import Primitives
@@ -15,8 +15,8 @@ public import Transport
 /// A running broker: its shards on their event loops, its Kafka listeners and its data folder. A standalone node also
 /// runs its own controller.
 public final class BrokerNode: Sendable {
-    let shards: ShardSet
-    let identity: BrokerIdentity
+    package let shards: ShardSet
+    package let identity: BrokerIdentity
     let log: EventLog
     private let lock: DirectoryLock
     /// Never empty. The connection limits apply to all listeners together.
@@ -25,8 +25,8 @@ public final class BrokerNode: Sendable {
     private let watchdog: StallWatchdog?
     /// The disk I/O mechanism in use, and why it was chosen.
     public let diskMechanism: String
-    let observer: NodeObserver
-    let httpLogins = RecentLogins()
+    package let observer: NodeObserver
+    package let httpLogins = RecentLogins()
 
     private init(
         shards: ShardSet, identity: BrokerIdentity, log: EventLog, lock: DirectoryLock, listeners: [FrameListener],

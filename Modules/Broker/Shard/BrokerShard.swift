@@ -51,6 +51,8 @@ package final class BrokerShard {
     package internal(set) var partitions: [PartitionID: Partition] = [:]
     /// Makes the calls that transactions need to other brokers. Nil in a node without RPC.
     package var peerCalls: (any PeerCalls)?
+    /// Has its own connections, so that records from HTTP senders delay none of the `peerCalls`.
+    var eventCalls: (any PeerCalls)?
     /// Checks records against their schemas. Nil in a node without threads.
     var schemaAdmission: SchemaAdmission?
     package internal(set) var directory = DirectoryHealth.healthy

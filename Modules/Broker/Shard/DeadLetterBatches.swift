@@ -21,11 +21,11 @@ struct DeadLetterBatches {
     }
 
     /// Whether the topic takes a batch with this letter, however badly it compresses.
-    func canHold(_ letter: Record) -> Bool { Self.byteCount(of: letter) <= byteCountMax }
+    func canHold(_ letter: Record) -> Bool { letter.encodedByteCountMax <= byteCountMax }
 
     /// The letter is stamped with the present time, or retention could delete that of an old record at once.
     mutating func add(_ letter: Record, using compressor: Compressor) {
-        let byteCount = builder.uncompressedByteCount + Self.byteCount(of: letter)
+        let byteCount = builder.uncompressedByteCount + letter.encodedByteCountMax
         if byteCount > min(byteCountMax, Self.batchByteCountMax) { closeBatch(using: compressor) }
         builder.append(timestamp: now, key: letter.key, value: letter.value, headers: letter.headers)
     }
@@ -43,10 +43,4 @@ struct DeadLetterBatches {
 
     /// The added headers repeat, so they compress to little; every client reads gzip without a further library.
     private static func newBuilder() -> BatchBuilder { BatchBuilder(codec: .gzip) }
-
-    /// With the most that its lengths and deltas can take.
-    private static func byteCount(of letter: Record) -> Int {
-        let content = (letter.key?.count ?? 0) + (letter.value?.count ?? 0)
-        return letter.headers.reduce(content + 32) { $0 + $1.key.count + ($1.value?.count ?? 0) + 10 }
-    }
 }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Metadata
-internal import Primitives
-internal import RecordBatch
+package import Primitives
+package import RecordBatch
+package import SchemaRegistry
 internal import Settings
 package import StorageEngine
 internal import Tiering
@@ -89,8 +90,11 @@ package struct PartitionSettings: Sendable {
         log.keepLocally(milliseconds: Int64(milliseconds), byteCount: Int64(byteCount))
     }
 
+    /// Nil for a topic that validates nothing.
+    package var requirements: RecordRequirements? { schemas?.requirements }
+
     /// The rules for a batch that arrives at `wall`.
-    func batchRules(at wall: Timestamp) -> BatchRules {
+    package func batchRules(at wall: Timestamp) -> BatchRules {
         guard !stampsAppendTime else { return BatchRules(batchBytesMax: batchBytesMax, requiresKeys: compacts) }
         return BatchRules(
             batchBytesMax: batchBytesMax, requiresKeys: compacts,

@@ -29,6 +29,11 @@ extension ShardSet {
         register(Replicas.appendDeadLetters, in: &service) { shard, request, call in
             shard.deadLetters.serve(request) { call.respond(Payload($0)) }
         }
+        register(Replicas.appendEvents, in: &service) { shard, request, call in
+            EventAppender(shard: shard).serve(request) { outcomes in
+                call.respond(Payload(Replicas.AppendEventsResponse.with { $0.outcomes = outcomes }))
+            }
+        }
         register(Replicas.keepShareState, in: &service) { shard, request, call in
             shard.queues.serve(request) { call.respond(Payload($0)) }
         }

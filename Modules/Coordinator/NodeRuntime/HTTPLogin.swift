@@ -10,7 +10,7 @@ public enum HTTPLogin: Sendable {
     case token(String)
 
     /// Returns nil for a header that is malformed, or of a scheme other than `Basic` and `Bearer`.
-    init?(header: String) {
+    package init?(header: String) {
         let words = header.split(separator: " ", maxSplits: 1).map(String.init)
         guard words.count == 2 else { return nil }
         switch words[0].lowercased() {

@@ -29,22 +29,26 @@ final class HTTPChannelHandler: ChannelInboundHandler {
     private let limits: HTTPLimits
     private let connections: HTTPConnections
     private let peer: ChannelListener.Peer
+    private let section: (any HTTPSection)?
     private let refuse: @Sendable (_ status: Int, _ reason: String, _ target: String) -> HTTPResponse
     private let respond: @Sendable (HTTPRequest) async -> HTTPAnswer
     private var state = State.waiting
     private var body: [UInt8] = []
+    /// The place of `body` in the budget of the section.
+    private var share: MemoryBudget.Share?
     private var deadline: Scheduled<Void>?
     /// Completes when the socket has taken the latest answer.
     private var sent: EventLoopFuture<Void>?
 
     init(
-        limits: HTTPLimits, connections: HTTPConnections, peer: ChannelListener.Peer,
+        limits: HTTPLimits, connections: HTTPConnections, peer: ChannelListener.Peer, section: (any HTTPSection)?,
         refuse: @escaping @Sendable (_ status: Int, _ reason: String, _ target: String) -> HTTPResponse,
         respond: @escaping @Sendable (HTTPRequest) async -> HTTPAnswer
     ) {
         self.limits = limits
         self.connections = connections
         self.peer = peer
+        self.section = section
         self.refuse = refuse
         self.respond = respond
     }
@@ -76,6 +80,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
         if case .answering(let task, _) = state { task.cancel() }
         if case .streaming(let task) = state { task.cancel() }
         state = .closing
+        share = nil
         context.fireChannelInactive()
     }
 
@@ -110,17 +115,21 @@ final class HTTPChannelHandler: ChannelInboundHandler {
         beginRequest(context)
         switch (state, unwrapInboundIn(data)) {
         case (.receivingHead, .head(let head)):
-            guard head.announcedByteCount <= limits.bodyByteCountMax(at: head.uri) else {
+            guard head.announcedByteCount <= bodyByteCountMax(of: head) else {
                 return refuseBody(of: head, context)
             }
             state = .receivingBody(head)
+            share = section(of: head).map { MemoryBudget.Share(of: $0.bodies) }
             if head.expectsContinue {
                 let interim = HTTPResponseHead(version: head.version, status: .continue)
                 context.writeAndFlush(wrapOutboundOut(.head(interim)), promise: nil)
             }
         case (.receivingBody(let head), .body(let part)):
-            guard body.count + part.readableBytes <= limits.bodyByteCountMax(at: head.uri) else {
+            guard body.count + part.readableBytes <= bodyByteCountMax(of: head) else {
                 return refuseBody(of: head, context)
+            }
+            guard share?.grow(to: body.count + part.readableBytes) ?? true else {
+                return drop(head, 503, "too many large bodies are in progress", context)
             }
             body.append(contentsOf: part.readableBytesView)
         case (.receivingBody(let head), .end): startAnswering(head, context)
@@ -129,19 +138,41 @@ final class HTTPChannelHandler: ChannelInboundHandler {
         }
     }
 
+    private func section(of head: HTTPRequestHead) -> (any HTTPSection)? {
+        section?.covers(head.location.target) == true ? section : nil
+    }
+
+    private func bodyByteCountMax(of head: HTTPRequestHead) -> Int {
+        section(of: head)?.bodyByteCountMax ?? limits.bodyByteCountMax(at: head.uri)
+    }
+
     // MARK: Answers
 
+    private func refusal(of head: HTTPRequestHead, _ status: Int, _ reason: String) -> HTTPResponse {
+        section(of: head)?.refuse(status: status, reason: reason, target: head.location.target)
+            ?? refuse(status, reason, head.uri)
+    }
+
     private func refuseBody(of head: HTTPRequestHead, _ context: ChannelHandlerContext) {
-        (state, body) = (.draining, [])
-        let reason = "body too large: the limit is \(limits.bodyByteCountMax(at: head.uri)) bytes"
-        write(refuse(413, reason, head.uri), to: head, context, isLast: true)
+        drop(head, 413, "body too large: the limit is \(bodyByteCountMax(of: head)) bytes", context)
+    }
+
+    /// Refuses a request before its end, and drops its body.
+    private func drop(_ head: HTTPRequestHead, _ status: Int, _ reason: String, _ context: ChannelHandlerContext) {
+        state = .draining
+        body = []
+        share = nil
+        write(refusal(of: head, status, reason), to: head, context, isLast: true)
     }
 
     private func startAnswering(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) {
         let loopBound = NIOLoopBound((self, context), eventLoop: context.eventLoop)
         let request = head.request(with: exchange(&body, with: []), from: peer)
-        let task = Task { [respond, eventLoop = context.eventLoop] in
-            let answer = await respond(request)
+        let held = share.take()
+        let task = Task { [respond, section = section(of: head), eventLoop = context.eventLoop] in
+            let answer =
+                if let section { HTTPAnswer(await section.respond(to: request)) } else { await respond(request) }
+            withExtendedLifetime(held) {}
             guard let stream = answer.stream, head.method != .HEAD else {
                 return eventLoop.execute {
                     let (handler, context) = loopBound.value
@@ -164,7 +195,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
         setDeadline(limits.handlerMilliseconds, context) {
             // The handler may still answer. That must not pass for the answer to a later request.
             self.state = .answering(task, isLast: true)
-            self.finishAnswering(self.refuse(503, "took too long", head.uri), to: head, context)
+            self.finishAnswering(self.refusal(of: head, 503, "took too long"), to: head, context)
         }
     }
 

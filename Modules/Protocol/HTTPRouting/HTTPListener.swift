@@ -26,7 +26,7 @@ public struct HTTPLimits: Hashable, Sendable {
     }
 }
 
-/// The HTTP/1.1 server of the admin port, the schema registry and the portal.
+/// The HTTP/1.1 server of the admin port, the schema registry, HTTP produce and the portal.
 ///
 /// It runs on a thread of its own, so that no request takes time from a shard.
 public struct HTTPListener: Sendable {
@@ -39,24 +39,26 @@ public struct HTTPListener: Sendable {
     ///
     /// - Parameters:
     ///   - tls: The listener's TLS context; nil for plaintext.
+    ///   - section: Takes the requests to its paths in place of `refuse` and `respond`.
     ///   - refuse: Makes the response for a request that exceeds a size or time limit.
     ///     The target is the path that the request names, perhaps with its query.
     ///   - respond: May be called for several requests at once. Cancelled when it times out or the connection breaks.
     public static func bind(
         host: String, port: Int, limits: HTTPLimits = HTTPLimits(), tls: TLSContext? = nil,
+        section: (any HTTPSection)? = nil,
         refuse: @escaping @Sendable (_ status: Int, _ reason: String, _ target: String) -> HTTPResponse = {
             status, reason, _ in
             HTTPResponse(status: status, text: "\(reason)\n")
         },
         respond: @escaping @Sendable (HTTPRequest) async -> HTTPResponse
     ) async throws(ListenerFault) -> HTTPListener {
-        try await serve(host: host, port: port, limits: limits, tls: tls, refuse: refuse) {
+        try await serve(host: host, port: port, limits: limits, tls: tls, section: section, refuse: refuse) {
             HTTPAnswer(await respond($0))
         }
     }
 
     static func serve(
-        host: String, port: Int, limits: HTTPLimits, tls: TLSContext?,
+        host: String, port: Int, limits: HTTPLimits, tls: TLSContext?, section: (any HTTPSection)? = nil,
         refuse: @escaping @Sendable (_ status: Int, _ reason: String, _ target: String) -> HTTPResponse,
         respond: @escaping @Sendable (HTTPRequest) async -> HTTPAnswer
     ) async throws(ListenerFault) -> HTTPListener {
@@ -68,7 +70,8 @@ public struct HTTPListener: Sendable {
             try pipeline.configureHTTPServerPipeline(withErrorHandling: true)
             try pipeline.addHandler(
                 HTTPChannelHandler(
-                    limits: limits, connections: connections, peer: peer, refuse: refuse, respond: respond))
+                    limits: limits, connections: connections, peer: peer, section: section, refuse: refuse,
+                    respond: respond))
         }
         return HTTPListener(listener: listener)
     }

@@ -16,23 +16,35 @@ extension HTTPRequestHead {
     /// Java's client does by default.
     var allowsNextRequest: Bool { isKeepAlive && method != .CONNECT && !headers.contains(name: "upgrade") }
 
+    /// A target may be a whole URL, whose host then overrides the header (RFC 9112, section 3.2.2).
+    var location: (host: String?, target: String) {
+        guard !uri.hasPrefix("/"), let separator = uri.firstRange(of: "://") else { return (nil, uri) }
+        let host = uri[separator.upperBound...].prefix { $0 != "/" && $0 != "?" }
+        return (String(host), String(uri[host.endIndex...]))
+    }
+
     func request(with body: [UInt8], from peer: ChannelListener.Peer) -> HTTPRequest {
-        var fields: [String: String] = [:]
+        var fields = [String: String](minimumCapacity: headers.count)
         for (name, value) in headers {
-            let name = name.lowercased()
-            let separator = fields[name] == nil ? "" : name == "cookie" ? "; " : ", "
-            fields[name, default: ""] += separator + value
+            let name = name.lowercasedASCII
+            guard var joined = fields.updateValue(value, forKey: name) else { continue }
+            joined += (name == "cookie" ? "; " : ", ") + value
+            fields[name] = joined
         }
-        var target = Substring(uri)
-        // A target may be a whole URL, whose host then overrides the header (RFC 9112, section 3.2.2).
-        if !target.hasPrefix("/"), let separator = target.firstRange(of: "://") {
-            let host = target[separator.upperBound...].prefix { $0 != "/" && $0 != "?" }
-            (fields["host"], target) = (String(host), target[host.endIndex...])
-        }
-        let path = target.prefix { $0 != "?" }
+        let (host, target) = location
+        if let host { fields["host"] = host }
+        let path = Substring(target.utf8.prefix { $0 != UInt8(ascii: "?") })
         return HTTPRequest(
             method: method.rawValue, path: path.isEmpty ? "/" : String(path),
             query: String(target[path.endIndex...].dropFirst()), headers: fields, body: body, host: peer.host,
             certificate: peer.certificate)
+    }
+}
+
+extension String {
+    /// Names of headers are ASCII, so they need none of the Unicode tables that `lowercased()` consults.
+    fileprivate var lowercasedASCII: String {
+        let capitals = UInt8(ascii: "A")...UInt8(ascii: "Z")
+        return String(decoding: utf8.map { capitals.contains($0) ? $0 | 0x20 : $0 }, as: UTF8.self)
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ClusterSecurity
-internal import HTTPRouting
+public import HTTPRouting
 internal import SchemaRegistry
 internal import Synchronization
 public import Transport
@@ -10,15 +10,19 @@ public import Transport
 public struct RegistryListener: Sendable {
     private let listener: HTTPListener
 
-    /// - Parameter port: 0: any free one.
-    public init(for service: RegistryService, port: Int, _ terms: HTTPTerms) async throws(ListenerFault) {
+    /// - Parameters:
+    ///   - section: The service that shares the port.
+    ///   - port: 0: any free one.
+    public init(for service: RegistryService, beside section: any HTTPSection, port: Int, _ terms: HTTPTerms)
+        async throws(ListenerFault)
+    {
         var limits = HTTPLimits()
         // Room for a schema of the largest size with all its quotes escaped, and for its rules.
         limits.bodyByteCountMax = 3 << 20
         // Every serializer of every client keeps a connection.
         limits.connectionCountMax = 1_000
         listener = try await HTTPListener.bind(
-            host: terms.host, port: port, limits: limits, tls: terms.tls,
+            host: terms.host, port: port, limits: limits, tls: terms.tls, section: section,
             refuse: { status, reason, _ in HTTPResponse(RegistryRefusal(code: status, reason)) }
         ) { request in
             do throws(RegistryRefusal) {

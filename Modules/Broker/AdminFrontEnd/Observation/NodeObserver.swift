@@ -42,6 +42,7 @@ package final class NodeObserver: Sendable {
     private let dataDirectory: String
     private let diskMechanism: String
     private let memory: Mutex<Memory>
+    private let services = Mutex<[@Sendable () -> MetricSet]>([])
 
     package init(
         shards: ShardSet, identity: BrokerIdentity, listeners: [FrameListener], scrubber: Scrubber?,
@@ -59,6 +60,9 @@ package final class NodeObserver: Sendable {
         memory = Mutex(Memory(numbers: Array(repeating: nil, count: shards.loops.count)))
     }
 
+    /// Adds the metrics of a service that starts after the broker to each scrape.
+    package func include(_ metrics: @escaping @Sendable () -> MetricSet) { services.withLock { $0.append(metrics) } }
+
     /// Every metric of the catalogue.
     package func metrics(
         of process: ProcessFacts, withinMilliseconds milliseconds: Int64 = scrapeMilliseconds
@@ -72,6 +76,7 @@ package final class NodeObserver: Sendable {
         }
         var set = MetricSet()
         add(numbers, to: &set)
+        for service in services.withLock({ $0 }) { set.merge(service()) }
         LinkNumbers.add(numbers.map(\.links), duties: linkKeeper.reports(), to: &set)
         lag.add(to: &set, at: shards.loops[0].wallClock)
         clientMetrics.add(to: &set, at: shards.loops[0].now)

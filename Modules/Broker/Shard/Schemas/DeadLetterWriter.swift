@@ -91,12 +91,8 @@ package struct DeadLetterWriter {
         of topic: String, from source: PartitionID, for client: ClientIdentity?
     ) throws(DeadLetterFailure) -> PartitionID {
         // The right comes first, so that the answer does not tell whether another tenant's topic exists.
-        if let authorizer = shard.authorizer, let client, !authorizer.grants(client, .write, .topic, topic) {
-            let isWaived = authorizer.policy.isRehearsal
-            shard.audit(
-                AuditEvent(
-                    "Produce", by: client, at: shard.wallClock, on: ["topic:\(topic)"], isWaived ? .waived : .denied))
-            guard isWaived else { throw DeadLetterFailure(reason: "may not be written by \(client.principal)") }
+        if let client, !ProduceRight(shard: shard).admits(client, to: topic) {
+            throw DeadLetterFailure(reason: "may not be written by \(client.principal)")
         }
         guard let found = shard.image.topic(named: topic) else { throw DeadLetterFailure(reason: "does not exist") }
         if let defect = shard.configs.defect(ofDeadLetterTopic: topic) { throw DeadLetterFailure(reason: defect) }

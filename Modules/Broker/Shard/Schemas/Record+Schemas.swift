@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
-internal import RecordBatch
-internal import SchemaRegistry
+package import RecordBatch
+package import SchemaRegistry
 
 extension Record {
     private static let keyHeader = SharedBytes(SchemaTag.keyHeader)
@@ -18,7 +18,7 @@ extension Record {
 
 extension RecordValidator {
     /// What is wrong with the key, or else with the value.
-    mutating func violation(in record: Record, schemas: inout SchemaCache) -> RecordViolation? {
+    package mutating func violation(in record: Record, schemas: inout SchemaCache) -> RecordViolation? {
         do {
             try check(.key, record.key, header: record.schemaHeader(for: .key), schemas: &schemas)
             try check(.value, record.value, header: record.schemaHeader(for: .value), schemas: &schemas)

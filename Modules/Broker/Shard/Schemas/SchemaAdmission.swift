@@ -130,7 +130,7 @@ final class SchemaAdmission {
         let generation = registry.generation
         let job = ValidationWorker.Job(
             batch: arrival.batch, settings: settings, partition: arrival.partition.id.index, registry: registry,
-            receivedAt: shard.wallClock, rights: rights(of: arrival.records.client))
+            receivedAt: shard.wallClock, rights: .of(arrival.records.client, on: shard))
         run(job) { [self] outcome in
             arrival.records.requestRate?.use(outcome.busyTime / .nanoseconds(1), at: shard.now)
             if settings.requirements.level == .id {
@@ -151,16 +151,6 @@ final class SchemaAdmission {
                     finish(failure.map { .failure($0.produceFailure(for: invalid)) } ?? .success(rest))
                 }
             }
-        }
-    }
-
-    private func rights(of client: ClientIdentity?) -> SchemaRights {
-        guard let authorizer = shard.authorizer, let client else { return .unrestricted }
-        let image = shard.image
-        return SchemaRights(hasTopic: { image.topic(named: $0) != nil }) { user, topic in
-            var asked = client
-            asked.principal = user.map(Principal.user) ?? client.principal
-            return authorizer.allows(asked, .describe, .topic, topic)
         }
     }
 

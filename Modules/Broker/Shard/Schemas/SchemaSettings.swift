@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Metadata
+package import Metadata
 internal import Primitives
-internal import SchemaRegistry
+package import SchemaRegistry
 internal import Settings
 
 /// The settings of a topic that validates records. A class, so that other topics carry only a null pointer.
@@ -19,14 +19,24 @@ final class SchemaSettings: Sendable {
         let checksValues = choice != .off || checksRules || configs[.valueSchemaValidation, of: topic]
         // The registry could never write again if its own topic demanded a schema.
         guard checksKeys || checksValues, topic != RegistryRecord.topic else { return nil }
-        let context = configs[.schemaContext, of: topic]
-        requirements = RecordRequirements(
-            topic: topic, level: checksRules ? .rules : choice == .payload ? .payload : .id,
-            keyStrategy: checksKeys ? SubjectNameStrategy(configs[.keySubjectStrategy, of: topic]) : nil,
-            valueStrategy: checksValues ? SubjectNameStrategy(configs[.valueSubjectStrategy, of: topic]) : nil,
-            context: context == "default" ? .default : ContextName(context))
+        var requirements = RecordRequirements(subjectsOf: topic, configs)
+        requirements.level = checksRules ? .rules : choice == .payload ? .payload : .id
+        if !checksKeys { requirements.keyStrategy = nil }
+        if !checksValues { requirements.valueStrategy = nil }
+        self.requirements = requirements
         let deadLetters = configs[.deadLetterTopic, of: topic]
         deadLetterTopic = deadLetters.isEmpty ? nil : deadLetters
+    }
+}
+
+extension RecordRequirements {
+    /// Where the schemas of a topic's keys and values are registered, whether or not the topic validates them.
+    package init(subjectsOf topic: String, _ configs: EffectiveConfigs) {
+        let context = configs[.schemaContext, of: topic]
+        self.init(
+            topic: topic, keyStrategy: SubjectNameStrategy(configs[.keySubjectStrategy, of: topic]),
+            valueStrategy: SubjectNameStrategy(configs[.valueSubjectStrategy, of: topic]),
+            context: context == "default" ? .default : ContextName(context))
     }
 }
 

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Metadata
+internal import Primitives
+internal import SchemaRegistry
+internal import Settings
+internal import Shard
+internal import Synchronization
+
+/// A topic as one metadata image has it, with the settings that bind its HTTP senders.
+final class TopicTerms: Sendable {
+    let topic: TopicImage
+    let settings: PartitionSettings
+    let subjects: RecordRequirements
+    let origins: HTTPOrigins
+    /// Where records without a key may go: the partitions that have a leader, or all if none has.
+    let openPartitions: [Int]
+
+    fileprivate init(_ topic: TopicImage, _ configs: EffectiveConfigs) {
+        self.topic = topic
+        settings = PartitionSettings(configs, topic: topic.name)
+        subjects = RecordRequirements(subjectsOf: topic.name, configs)
+        origins = configs[.httpOrigins, of: topic.name]
+        let led = topic.partitions.indices.filter { topic.partitions[$0].leader != NodeID.none }
+        openPartitions = led.isEmpty ? Array(topic.partitions.indices) : led
+    }
+}
+
+/// The terms of recently used topics. Reading a topic's settings takes longer than the rest of a request.
+final class RecentTopics: Sendable {
+    /// The cache is emptied when it reaches this size.
+    private static let countMax = 4_096
+
+    private let entries = Mutex<[TopicID: (terms: TopicTerms, imageOffset: Offset)]>([:])
+
+    /// Nil if the shard's image has no such topic.
+    func terms(of name: String, on shard: BrokerShard) -> TopicTerms? {
+        guard let topic = shard.image.topic(named: name) else { return nil }
+        let offset = shard.imageOffset
+        if let entry = entries.withLock({ $0[topic.id] }), entry.imageOffset == offset { return entry.terms }
+        let terms = TopicTerms(topic, shard.configs)
+        entries.withLock { entries in
+            if entries.count >= Self.countMax { entries.removeAll() }
+            entries[topic.id] = (terms, offset)
+        }
+        return terms
+    }
+}
