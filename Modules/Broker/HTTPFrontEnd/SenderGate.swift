@@ -68,7 +68,7 @@ final class SenderGate: Sendable {
         if hasLogins, let header = request.headers["authorization"] {
             return await judge(request, route, of: client, header: header, on: home)
         }
-        if SignedSender.isClaimed(by: request, query: route.query) {
+        if SignedSender.isClaimed(in: route.query) {
             guard let signer = await signer(of: request, route, on: home) else {
                 return Verdict(401, "The signature is missing, wrong or too old.")
             }
@@ -119,7 +119,7 @@ final class SenderGate: Sendable {
     /// Hashes the body away from the shard. A wrong signature is audited and delayed like a wrong password.
     private func signer(of request: HTTPRequest, _ route: EventRoute, on home: Int) async -> ClientIdentity? {
         let (image, now): (MetadataImage, Timestamp) = await shards.ask(home) { $1(($0.image, $0.wallClock)) }
-        if let client = SignedSender.client(of: request, query: route.query, topic: route.topic, in: image, at: now) {
+        if let client = SignedSender.client(of: request, query: route.query, in: image, at: now) {
             return client
         }
         let claimed = ClientIdentity(.user(route.query["sender"] ?? ""), host: request.host, listener: "HTTP")

@@ -11,11 +11,11 @@ internal import Transport
 enum SignedSender {
     private static let parameter = "sender"
 
-    static func isClaimed(by request: HTTPRequest, query: [String: String]) -> Bool { query[parameter] != nil }
+    static func isClaimed(in query: [String: String]) -> Bool { query[parameter] != nil }
 
     /// Returns nil unless one of the named user's keys has signed the request.
     static func client(
-        of request: HTTPRequest, query: [String: String], topic: String, in image: MetadataImage, at now: Timestamp
+        of request: HTTPRequest, query: [String: String], in image: MetadataImage, at now: Timestamp
     ) -> ClientIdentity? {
         guard let user = query[parameter] else { return nil }
         let secrets = SaslMechanism.scram.flatMap { image.security.credentials(of: user, $0) }.compactMap(

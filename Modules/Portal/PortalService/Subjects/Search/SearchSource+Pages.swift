@@ -10,8 +10,8 @@ extension SearchSource {
                 .page, "connectors", title: "Connectors (Kafka Connect: CDC, sources, sinks)",
                 text: "Capture PostgreSQL’s tables with Debezium, or deliver topics to a database."),
             SearchHit(
-                .page, "applications/new-sender", title: "Send events over HTTP (webhooks, REST, curl)",
-                text: "Get a key that can write one topic, for GitHub, Stripe, Shopify, CloudEvents or a web page."),
+                .page, "applications/new-sender", title: "New HTTP sender (webhooks, REST, curl)",
+                text: "Receive JSON, CloudEvents or signed webhooks, such as those of GitHub and Stripe."),
             SearchHit(
                 .page, "erasures", title: "Erasures (GDPR, privacy)",
                 text: "Erase people’s records from a topic, and get a certificate: the right to be forgotten."),

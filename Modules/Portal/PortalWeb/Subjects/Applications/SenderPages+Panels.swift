@@ -57,7 +57,7 @@ extension SenderPages {
         }
         let form = ApplicationPath.newSender.with("topic", topic.name).with("team", view.mayEdit ? topic.tenant : nil)
         return Panel(
-            "Send events over HTTP", text: text,
+            "Send records over HTTP", text: text,
             link: PageLink("Get a key for a webhook or a web page", href(form, in: topic.environment)),
             [await curl(to: topic.with(live), at: base, config, for: account)])
     }
