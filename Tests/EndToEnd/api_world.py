@@ -7,7 +7,7 @@ import time
 from functools import cache
 
 import logins
-from fake_connect import SOURCE, FakeConnect
+from fake_connect import SOURCE, FakeConnect, sink
 from portal import PASSWORD, Account
 from waiting import PATIENCE, until
 
@@ -163,6 +163,16 @@ class World:
         assert answer.status_code == 200, answer.text
         return name
 
+    def _sink(self) -> str:
+        """Its connector is deleted, so that it can be forgotten."""
+        name = f"to-{self.thing('worker', '', 'admin')}"
+        if not self.admin.get(f"sinks/{self.tenant}.{name}").ok:
+            path = f"tenants/{self.tenant}/connectors/{name}"
+            answer = self.admin.call("PUT", path, {"config": sink(self.thing("topic", "", "admin")), "format": "json"})
+            assert answer.status_code == 200, answer.text
+            assert self.admin.call("DELETE", path).ok
+        return f"{self.tenant}.{name}"
+
     def thing(self, name, path, actor):
         """What a path names, with all that it needs."""
         if name == "tenant" and "/connect" in path:
@@ -214,6 +224,7 @@ class World:
             "tenant": lambda: self.tenant,
             "worker": self._worker,
             "connector": self._connector,
+            "sink": self._sink,
             "key": lambda: 1,
             "month": lambda: time.strftime("%Y-%m", time.gmtime()),
             "application": lambda: new_key(self.admin, self.tenant)["name"],
