@@ -320,6 +320,7 @@ let registry: [Target] = [
         ]),
 
     tests("SchemaRegistry", ["Primitives", "Text", "SchemaRegistry"], exclude: ["Vectors"]),
+    tests("HTTPEvents", ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "HTTPEvents"]),
     tests("RecordPrivacy", ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordPrivacy"]),
 ]
 
@@ -642,7 +643,7 @@ let fuzzers: [Target] = [
             "Primitives", "Text", "Cryptography", "Certificates", "RecordBatch", "ClusterSecurity", "Governance",
             "Tenancy", "Metering", "Usage", "Ledger", "Consensus", "Settings", "Metadata", "Groups", "ShareGroups",
             "Tiering", "Transactions", "DataContracts", "RecordSearch", "HTTPCalls", "Markdown", "TextFiles",
-            "RegistryClient", "Harness", "Yams",
+            "SchemaRegistry", "HTTPEvents", "RegistryClient", "Harness", "Yams",
         ]),
     fuzzer("RPCFuzz", ["Primitives", "WireProtocol", "AdminProtocol", "Harness"]),
     fuzzer("RecordBatchFuzz", ["Primitives", "RecordBatch", "Harness"]),

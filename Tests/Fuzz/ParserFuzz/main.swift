@@ -16,7 +16,7 @@ let parsers: [String: (SharedBytes) -> Void] = [
     "properties": checkProperties, "quantities": checkQuantities, "raft": checkRaftMessage,
     "registry-dump": checkRegistryDump, "sasl": checkSASL, "search": checkSearch, "settings": checkSettings,
     "share": checkShareRecord, "snapshot": checkSnapshot, "tier": checkTier, "token": checkToken,
-    "transaction": checkTransactionRecord,
+    "transaction": checkTransactionRecord, "http-events": checkEvents,
     "usage": checkUsage, "xml": checkXML, "yaml": checkYAML,
 ]
 
