@@ -262,6 +262,8 @@ def body_of(document, operation, world):
     body = dict(document["components"]["schemas"][reference.rpartition("/")[2]]["examples"][0])
     if reference.endswith("/WorkerRegistration"):
         return new_registration()
+    if reference.endswith("/CaptureRequest"):
+        return body | {"host": "127.0.0.1"}
     if reference.endswith("/ConnectorRequest"):
         return {"config": SOURCE}
     if "url" in body:

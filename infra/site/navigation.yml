@@ -45,6 +45,7 @@
     - portal/schemas.md
     - portal/trials.md
     - portal/patterns.md
+    - portal/connectors.md
     - portal/change-streams.md
   - Share data:
     - portal/products.md
