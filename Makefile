@@ -1,6 +1,6 @@
 # Two commands are for everyone: `make run` and `make test`. The others are for people who change the code.
 
-.PHONY: run demo cluster test nightly unit flakes check check-sanitizers mutants torture oracles contracts patterns lakehouse deployment bench reference site docs package release clean help
+.PHONY: run connect demo cluster test nightly unit flakes check check-sanitizers mutants torture oracles contracts patterns lakehouse deployment bench reference site docs package release clean help
 .DEFAULT_GOAL := help
 
 # Runs parts of the nightly run, without touching its recorded results.
@@ -17,6 +17,9 @@ run: ## Build and start one node, filled with this machine's own package data (A
 	@infra/local/duckdb || true
 	@$(TRY_SITE)
 	@infra/local/run $(ARGS)
+
+connect: ## Start a team's Kafka Connect worker beside `make run` (ARGS="TEAM PORT"; needs Java 17 and Maven)
+	@infra/local/connect $(ARGS)
 
 demo: ## Build and start one node with a made-up retailer whose teams write and read (ARGS="…" passes flags on)
 	@infra/local/forecast myelin-standalone myelin

@@ -41,6 +41,7 @@ lake:
   settings: {myelin.lake.catalog.type: rest, myelin.lake.catalog.url: https://catalog.example.org}
   env: [{name: MYELIN_LAKE_CATALOG_TOKEN, valueFrom: {secretKeyRef: {name: catalog, key: token}}}]
 external: {enabled: true, domain: kafka.example.org, tlsSecret: kafka-public, sourceRanges: [192.0.2.0/24]}
+httpIngress: {enabled: true, host: hooks.example.org, className: outside, tlsSecret: hooks-web, annotations: {team: platform}}
 oidc:
   enabled: true
   issuer: https://login.example.org

@@ -233,6 +233,8 @@ GROUPS: Groups = {
         part("patterns", patterns, 60, JAVA, POSTGRESQL),
         part("current-state", one_size(checking(PYTHON, "Tests/Torture/current-state")), 30, JAVA, POSTGRESQL, MICROMAMBA,
              tools="lakehouse"),
+        part("connectors", one_size(checking(PYTHON, "Tests/Torture/connectors")), 20, JAVA, POSTGRESQL, MICROMAMBA,
+             tools="connectors"),
         part("lakehouse", lakehouse, 90, MICROMAMBA, tools="lakehouse"),
         part("kafka-differential", kafka_differential, 30, KAFKA, JAVA),
         part("kafka-tools", kafka_tools, 20, KAFKA, JAVA),

@@ -178,6 +178,26 @@ lake:
   encryption: ""
   kmsKeyId: ""
 
+# Kafka Connect workers (docs/operations/connect-workers.md).
+connect:
+  # One entry for each team, such as {shop: {region: eu}}. The team has to exist.
+  workers: {}
+  # It has Connect and the converters for Avro, Protobuf and JSON Schema. An entry can replace these two.
+  image: confluentinc/cp-kafka-connect:8.2.0
+  resources:
+    requests: {cpu: 250m, memory: 1Gi}
+    limits: {memory: 2Gi}
+  debezium:
+    # Required for workers: Debezium's image debezium/connect, with its registry and tag.
+    image: ""
+    # The plug-ins that workers take from it.
+    connectors: [postgres, mysql, mongodb, jdbc]
+  # A Secret whose key 'token' is a platform administrator's. Empty: the Job signs in with portal.admin's first password.
+  tokenSecret: ""
+
+# Lets webhooks and other senders outside Kubernetes produce over HTTP. The Ingress must speak HTTPS to the brokers.
+httpIngress: {enabled: false, host: "", className: "", tlsSecret: "", annotations: {}}
+
 # A load balancer for each broker, and one to bootstrap from.
 external:
   enabled: false

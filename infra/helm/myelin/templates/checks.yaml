@@ -17,6 +17,28 @@
   {{- end }}
 {{- end }}
 
+{{- with .Values.httpIngress }}
+  {{- if and .enabled (has .tlsSecret (include "myelin.certificateSecrets" $ | splitList ", ")) }}
+    {{- fail (printf "httpIngress.tlsSecret: the key in %s opens the cluster; name a Secret of yours" .tlsSecret) }}
+  {{- end }}
+{{- end }}
+
+{{- range $team, $worker := (.Values.connect).workers }}
+  {{- if not $.Values.portal.replicas }}{{ fail "connect.workers need a portal: raise portal.replicas" }}{{ end }}
+  {{- if gt (len (print $.Release.Name $team)) 54 }}
+    {{- fail (printf "connect.workers: '%s' and the release's name may have at most 54 characters together" $team) }}
+  {{- end }}
+  {{- if and $.Values.oidc.enabled $.Values.oidc.clientId (not $.Values.connect.tokenSecret) }}
+    {{- fail "with oidc.clientId, connect.workers need connect.tokenSecret, because no account has a password" }}
+  {{- end }}
+  {{- if and $worker.egress (not $.Values.networkPolicy.enabled) }}{{ fail "a worker's egress needs networkPolicy.enabled" }}{{ end }}
+  {{- range $name, $_ := $worker.settings }}
+    {{- if regexMatch "^(listeners|admin\\.listeners|rest\\.)" $name }}
+      {{- fail (printf "%s is set by the chart, and cannot be in settings" $name) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
 {{- if and .Values.external.nodePort .Values.external.sourceRanges }}
   {{- fail "external.sourceRanges needs load balancers: with external.nodePort, limit the sources in your firewall" }}
 {{- end }}

@@ -7,6 +7,11 @@
 {{- $secrets := include "myelin.certificateSecrets" . | splitList ", " }}
 {{- if not $ownCA }}{{ $secrets = list (print .Release.Name "-root") }}{{ end }}
 {{- range list "identity" "portal-admin" "snapshot-key" "link" }}{{ $secrets = append $secrets (print $.Release.Name "-" .) }}{{ end }}
+{{- $workers := list }}
+{{- range $team, $worker := (.Values.connect).workers }}
+  {{- $workers = append $workers (printf "%s=%s" $team ($worker.region | default "")) }}
+  {{- $secrets = append $secrets (printf "%s-connect-%s" $.Release.Name $team) }}
+{{- end }}
 {{- $pods := list }}
 {{- $claims := list }}
 {{- range $role, $values := dict "broker" .Values.brokers "controller" .Values.controllers }}
@@ -81,6 +86,7 @@ spec:
             - |
               {{- print ($.Files.Get "files/common.sh") ($.Files.Get (printf "files/%s.sh" $job)) | nindent 14 }}
               {{- if and $ownCA (eq $job "prepare") }}{{ include "myelin.issue" $ | indent 14 }}{{ end }}
+              {{- if and $workers (eq $job "finish") }}{{ $.Files.Get "files/connect.sh" | nindent 14 }}{{ end }}
           env:
             - {name: RELEASE, value: {{ quote $.Release.Name }}}
             - {name: BROKERS, value: {{ quote $.Values.brokers.replicas }}}
@@ -110,6 +116,14 @@ spec:
               valueFrom: {secretKeyRef: {name: {{ $.Release.Name }}-identity, key: portal-is-new, optional: true}}
             - name: INITIAL_VOTERS
               valueFrom: {secretKeyRef: {name: {{ $.Release.Name }}-identity, key: voters, optional: true}}
+            {{- if $workers }}
+            - {name: WORKERS, value: {{ join " " $workers | quote }}}
+            - {name: NAMESPACE, value: {{ quote $.Release.Namespace }}}
+            {{- with $.Values.connect.tokenSecret }}
+            - name: WORKERS_TOKEN
+              valueFrom: {secretKeyRef: {name: {{ quote . }}, key: token, optional: true}}
+            {{- end }}
+            {{- end }}
             {{- end }}
           volumeMounts: {{- include "myelin.adminMounts" $ | nindent 12 }}
             {{- include "myelin.linkMount" $ | indent 12 }}

@@ -22,6 +22,12 @@ spec:
       {{- with $policy.clients }}
       from: {{ concat $own . | toJson }}
       {{- end }}
+    {{- if ($.Values.connect).workers }}
+    - ports: [{port: kafka}, {port: registry}]
+      from:
+        - podSelector:
+            matchLabels: {app.kubernetes.io/name: myelin-connect, app.kubernetes.io/instance: {{ quote $.Release.Name }}}
+    {{- end }}
     {{- if $.Values.external.enabled }}
     - ports: [{port: external}]
     {{- end }}

@@ -49,3 +49,12 @@
   delegate_to: localhost
   become: false
   run_once: true
+
+- name: Give teams their Kafka Connect workers
+  ansible.builtin.include_tasks: connect.yaml
+  loop: "{{ myelin_connect_workers | dict2items }}"
+  loop_control:
+    loop_var: worker
+    label: "{{ worker.key }}"
+  # A restored portal may not know the profile's token, so the next run does this.
+  when: inventory_hostname == ansible_play_hosts[0] and not myelin_restore | bool
