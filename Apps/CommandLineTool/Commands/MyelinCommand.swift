@@ -40,6 +40,7 @@ struct MyelinCommand: ParsableCommand {
             TopicCommand.self, GroupCommand.self, TransactionCommand.self, DeadLetterCommand.self,
         ],
         "Schema registry": [SchemaCommand.self],
+        "Kafka Connect": [ConnectorCommand.self, WorkerCommand.self],
         "Iceberg tables and SQL": [TableCommand.self, SQLCommand.self],
         "Tiered storage and disaster recovery": [TierCommand.self, LinkCommand.self],
         "Security and compliance": [

@@ -9,6 +9,9 @@ struct Comparison {
     let declared: DeclaredState
     let known: KnownState
     let now: Timestamp
+    /// Has the variables and files with secrets. A plan has none, so that it can run where the secrets are not.
+    var secretsContext: CommandEnvironment?
+    var resendsSecrets = false
 
     /// The changes in dependency order. Administrators step down last, since the other changes may need their role.
     ///
@@ -24,6 +27,8 @@ struct Comparison {
         all += failures.each(of: declared.products, changes(of:)).joined()
         all += failures.each(of: declared.useCases, change(of:))
         for step in [tableChanges, accessChanges, repairs] { all += failures.attempt(step) ?? [] }
+        all += failures.each(of: declared.workers, change(of:))
+        all += failures.each(of: declared.connectors, change(of:))
         return all + failures.each(of: declared.tenants, demotions).joined()
     }
 
@@ -69,16 +74,23 @@ struct Comparison {
         named.formUnion(declared.topics.map { "topic \($0.name)" })
         named.formUnion(declared.products.map { "product \($0.name)" })
         named.formUnion(declared.useCases.map { "use case \($0.name)" })
+        named.formUnion(declared.workers.map { "worker of \($0.tenant)" })
+        named.formUnion(declared.connectors.map { "connector \($0.name)" })
+        let implied = Set(known.tenants.values.flatMap(\.connectorApplications))
         var present: [String] = []
         for (name, tenant) in known.tenants.sorted(by: { $0.key < $1.key }) {
             present += tenant.members.map { "member \($0.email) of \(name)" }
-            present += tenant.applications.keys.sorted().map { "application \($0)" }
-            present += tenant.topics.map { "topic \($0)" }
+            present += Set(tenant.applications.keys).subtracting(implied).sorted().map { "application \($0)" }
+            present += tenant.declarableTopics.map { "topic \($0)" }
+            if tenant.worker != nil { present.append("worker of \(name)") }
+            present += tenant.connectors.map { "connector \($0.fullName)" }
         }
         let offers = known.tenants.values.flatMap { tenant in
             tenant.products.map { "product \($0.name)" } + tenant.useCases.map { "use case \($0.name)" }
         }
-        let access = known.requests.values.filter { $0.state == .approved && $0.application != nil }.map(\.subject)
+        let access = known.requests.values.filter {
+            $0.state == .approved && $0.application.map(implied.contains) == false
+        }.map(\.subject)
         return (present + offers.sorted() + access.sorted()).filter { !named.contains($0) }
     }
 }

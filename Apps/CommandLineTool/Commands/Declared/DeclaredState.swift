@@ -71,6 +71,8 @@ struct DeclaredState {
     private(set) var access: [Access] = []
     private(set) var products: [Product] = []
     private(set) var useCases: [UseCase] = []
+    private(set) var workers: [Worker] = []
+    private(set) var connectors: [Connector] = []
 
     /// - Throws: `Failures` with the file and line of each invalid or duplicate declaration.
     init(_ documents: [FileValue]) throws {
@@ -87,6 +89,8 @@ struct DeclaredState {
         names.append(access.map { ("\($0)", $0.place) })
         names.append(products.map { ("product '\($0.name)'", $0.place) })
         names.append(useCases.map { ("use case '\($0.name)'", $0.place) })
+        names.append(workers.map { ("the worker of '\($0.tenant)'", $0.place) })
+        names.append(connectors.map { ("connector '\($0.name)'", $0.place) })
         for list in names { failures.attempt { try Self.checkOnce(list) } }
         try failures.throwIfAny()
     }
@@ -103,7 +107,8 @@ struct DeclaredState {
 
     private mutating func read(_ document: FileValue, noting failures: inout Failures) throws {
         let lists = try document.fields(
-            "a file", ["tenants", "applications", "topics", "access", "products", "useCases"], noting: &failures)
+            "a file", ["tenants", "applications", "topics", "access", "products", "useCases", "workers", "connectors"],
+            noting: &failures)
         func section<Item>(_ name: String, _ read: (FileValue) throws -> Item) -> [Item] {
             let items = failures.attempt { try lists[name]?.list(name) } ?? []
             return failures.each(of: items, read)
@@ -114,6 +119,8 @@ struct DeclaredState {
         access += section("access", Access.init)
         products += section("products", Product.init)
         useCases += section("useCases", UseCase.init)
+        workers += section("workers", Worker.init)
+        connectors += section("connectors", Connector.init)
     }
 
     fileprivate static func checkOnce(_ things: [(name: String, place: String)]) throws {

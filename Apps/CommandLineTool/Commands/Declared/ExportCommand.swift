@@ -41,15 +41,16 @@ extension PortalSession {
                     "there is no tenant '\(name)' that you belong to", advice: ["To list them: myelin tenant list"])
             }
             export.tenants.append(tenant)
-            let topics = try await found(tenant.topics) { try await topic($0, in: environment) }
+            let topics = try await found(tenant.declarableTopics) { try await topic($0, in: environment) }
             export.topics += topics.values.sorted { $0.name < $1.name }
         }
         let subjects = export.topics.flatMap { topic in
             RecordPart.allCases.map { SchemaSubject(topic: topic.name, part: $0) }
         }
         export.schemas = try await found(subjects) { try await latestSchema(of: $0, in: environment) }
+        let implied = Set(export.tenants.flatMap(\.connectorApplications))
         export.access = try await requests(of: names, in: environment).filter {
-            $0.state == .approved && $0.application != nil
+            $0.state == .approved && $0.application.map(implied.contains) == false
         }
         return export
     }
@@ -64,13 +65,16 @@ private struct Export: Report {
 
     var document: JSONValue {
         let applications: [JSONValue] = tenants.flatMap { tenant in
-            tenant.applications.sorted { $0.key < $1.key }.map(\.value.declaration)
+            tenant.applications.filter { !tenant.connectorApplications.contains($0.key) }.sorted { $0.key < $1.key }
+                .map(\.value.declaration)
         }
         let lists: [(name: String, items: [JSONValue])] = [
             ("tenants", tenants.map(\.document)), ("applications", applications),
             ("topics", topics.map { $0.document(with: schemas) }),
             ("products", tenants.flatMap(\.products).map(\.declaration)),
             ("useCases", tenants.flatMap(\.useCases).map(\.declaration)), ("access", access.map(\.declaration)),
+            ("workers", tenants.compactMap(\.worker).map(\.declaration)),
+            ("connectors", tenants.flatMap(\.connectors).map(\.declaration)),
         ]
         return .object(lists.filter { !$0.items.isEmpty }.map { JSONMember($0.name, .array($0.items)) })
     }
@@ -102,6 +106,26 @@ extension ApplicationView {
         .declaration([
             "name": .string(name), "program": .optional(program == .client ? nil : program?.rawValue),
             "sendsTo": .optional(sendsTo), "signature": .optional(signature?.rawValue),
+        ])
+    }
+}
+
+extension WorkerView {
+    fileprivate var declaration: JSONValue {
+        .declaration([
+            "tenant": .string(tenant), "url": .string(url), "user": .optional(user), "ca": .optional(ca),
+            "application": .optional(application), "region": .optional(region),
+            "bootstrapServers": .optional(bootstrapServers), "registryUrl": .optional(registryUrl),
+        ])
+    }
+}
+
+extension ConnectorView {
+    fileprivate var declaration: JSONValue {
+        .declaration([
+            "name": .string(fullName), "format": .optional(format?.rawValue),
+            "keyFormat": .optional(keyFormat?.rawValue),
+            "config": JSONValue(sorting: config ?? [:], JSONValue.string),
         ])
     }
 }

@@ -16,6 +16,12 @@ struct KnownState: Sendable {
         var useCases: [UseCaseView] = []
         /// Of its applications in all clusters, which its use cases may name.
         var applicationNames: [String] = []
+        var worker: WorkerView?
+        /// Those that the portal manages. Each brings its application, its access and its dead letter topic.
+        var connectors: [ConnectorView] = []
+
+        var connectorApplications: [String] { connectors.compactMap(\.application) }
+        var declarableTopics: [String] { topics.filter { name in !connectors.contains { $0.deadLetterTopic == name } } }
     }
 
     var account: Me
@@ -71,7 +77,8 @@ extension PortalSession {
             declared.tenants.map(\.name) + declared.applications.map(\.name.tenant) + declared.topics.map(\.owner)
             + declared.access.map(\.application.tenant)
         let offering = declared.products.map(\.tenant) + declared.useCases.map(\.tenant)
-        known.tenants = try await found(names + offering) { try await tenant($0, in: environment) }
+        let connecting = declared.workers.map(\.tenant) + declared.connectors.map(\.name.tenant)
+        known.tenants = try await found(names + offering + connecting) { try await tenant($0, in: environment) }
         known.newTenants = try await found(declared.tenants.map(\.name).filter { known.tenants[$0] == nil }) {
             try await callIfServed(PortalCall(TenantEndpoints.checkTenant, body: NewTenant(name: $0)))
                 ?? TenantCheck(violations: [])
@@ -111,6 +118,9 @@ extension PortalSession {
         let applications = try await list(ApplicationEndpoints.applications, name)
         let topics = try await list(TopicEndpoints.topics, query: ["tenant": name])
         let products: [ProductView] = try await listIfServed(ProductEndpoints.products, of: name)
+        let query: KeyValuePairs<String, String?> = ["environment": environment]
+        let worker = try await callIfServed(PortalCall(ConnectorEndpoints.worker, name, query: query))
+        let connectors = worker == nil ? [] : try await list(ConnectorEndpoints.connectors, name, query: query)
         return KnownState.Tenant(
             facts: facts, members: try await list(TenantEndpoints.members, name),
             applications: Dictionary(applications.filter { $0.environment == environment }.map { ($0.name, $0) }) {
@@ -119,7 +129,7 @@ extension PortalSession {
             topics: topics.filter { $0.environment == environment }.map(\.name),
             products: products.filter { $0.environment == environment && $0.state != .retired },
             useCases: try await listIfServed(UseCaseEndpoints.useCases, of: name),
-            applicationNames: applications.map(\.name))
+            applicationNames: applications.map(\.name), worker: worker, connectors: connectors.filter(\.isManaged))
     }
 
     /// A tenant's part of a list; empty if the portal is too old to have the route.

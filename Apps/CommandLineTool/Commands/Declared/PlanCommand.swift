@@ -76,10 +76,15 @@ struct ApplyCommand: ParsableCommand, PortalCommand {
     @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
     var validateOnly = false
 
+    @Flag(help: "Send the secrets of connectors and workers even if nothing else has changed.")
+    var resendSecrets = false
+
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let comparison = try await declared.comparison(at: portal, in: context)
+        var comparison = try await declared.comparison(at: portal, in: context)
+        comparison.secretsContext = context
+        comparison.resendsSecrets = resendSecrets
         var report = ChangeReport(changes: try await portal.changes(of: comparison))
         for warning in comparison.unmatchedMasks { context.console.tell(warning) }
         if comparison.setsMasks { context.warnOfRenamings() }

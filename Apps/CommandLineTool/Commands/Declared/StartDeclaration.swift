@@ -32,7 +32,8 @@ package struct StartDeclaration: Sendable {
             let portal = try PortalSession(url, token: token, ca: nil)
             let known = try await portal.known(of: declared, in: nil)
             let comparison = Comparison(
-                declared: declared.withoutAbsentOwners(in: known), known: known, now: Date().timestamp)
+                declared: declared.withoutAbsentOwners(in: known), known: known, now: Date().timestamp,
+                secretsContext: .ofProcess())
             let changes = try await portal.makeAll(portal.changes(of: comparison))
             _ = try await portal.found(declared.applications.map(\.name)) {
                 try await keys?.provide(for: $0, from: portal, hasRegistry: hasRegistry)

@@ -108,10 +108,15 @@ extension Connectors<Draft> {
             throw TenancyRefusal.conflict(.inUse, "the worker still has connectors: delete \(listing(names)) first")
         }
         delete(worker)
+        try forgetStatuses(of: worker)
     }
 
     mutating func deleteWorkers(of tenant: String) throws {
-        for worker in try all(ConnectWorker.self, where: "tenant", is: tenant) { delete(worker) }
+        for worker in try all(ConnectWorker.self, where: "tenant", is: tenant) {
+            delete(worker)
+            try forgetStatuses(of: worker)
+        }
+        try forget(all(ConnectorStatus.self, where: "tenant", is: tenant))
     }
 
     private func check(_ worker: ConnectWorker) throws {

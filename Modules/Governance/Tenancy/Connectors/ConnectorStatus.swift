@@ -1,10 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import Primitives
+internal import Settings
 
 /// What a worker has last said of a connector, whoever made it. The row is written only when that changes.
 public struct ConnectorStatus: Row, Hashable {
     public static let kind = "connector-status"
+    // These bound the rows of one worker, whatever it says.
+    public static let countMax = 200
+    static let topicCountMax = 1_000
+    static let taskCountMax = 100
+    private static let nameLengthMax = 250
 
     public var environment, tenant, name: String
     /// The user of the worker's application, if it is known.
@@ -28,21 +34,43 @@ public struct ConnectorStatus: Row, Hashable {
     public var since = Timestamp(0)
     /// When the worker was asked. An answer to an earlier question does not replace the row.
     var askedAt = Timestamp(0)
-    /// Since when it has not been running.
-    var haltedAt: Timestamp?
-    /// The automatic restarts since it last ran for a while.
-    var restartCount = 0
-    var restartedAt: Timestamp?
+    var restarts = RestartBackoff()
 
     public init(_ name: String, of tenant: String, in environment: String, worker: String?, isRegistered: Bool) {
         self.environment = environment
         self.tenant = tenant
-        self.name = name
+        self.name = String(name.unicodeScalars.prefix(Self.nameLengthMax))
         self.worker = worker
         self.isRegistered = isRegistered
     }
 
     public var id: String { "\(environment)/\(tenant)/\(isRegistered ? "" : worker ?? "")/\(name)" }
+
+    /// - Parameter config: With its secrets hidden.
+    public mutating func take(config: [String: String]) {
+        if direction == .sink { topics += [String].split(config["topics"] ?? "") }
+        slot = Self.slot(in: config)
+    }
+
+    /// The replication slot, if these are the settings of a PostgreSQL source.
+    public static func slot(in config: [String: String]) -> String? {
+        // Connect also takes the last part of a class, with or without "Connector".
+        let plugin = config[ConnectorPolicy.classSetting]?.split(separator: ".").last
+        guard plugin == "PostgresConnector" || plugin == "Postgres" else { return nil }
+        return String((config["slot.name"] ?? "debezium").prefix(Self.nameLengthMax))
+    }
+
+    /// Connect calls a connector RUNNING even if all its tasks have failed, so the tasks decide too.
+    public mutating func take(_ own: ConnectorTask, tasks: [ConnectorTask]) {
+        let parts = [own] + tasks.sorted { $0.id < $1.id }
+        let decisive =
+            own.state == .stopped ? own : parts.first { $0.state == .failed } ?? parts.first { $0.state != .running }
+        state = decisive?.state ?? .running
+        cause = decisive?.cause
+        self.tasks = Array(parts.dropFirst().prefix(Self.taskCountMax))
+    }
+
+    func hasLasted(seconds: Int64, at now: Timestamp) -> Bool { since.advanced(byMilliseconds: seconds * 1_000) <= now }
 }
 
 extension Connectors {

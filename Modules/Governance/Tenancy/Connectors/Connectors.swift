@@ -141,6 +141,7 @@ extension Connectors<Draft> {
         try draft.tenant(connector.tenant, for: account, as: .admin)
         try awaitTables(of: [], from: connector, by: account)
         delete(connector)
+        if let status = try status(of: connector) { try noteDeletion(of: status) }
         guard try find(ClientApplication.self, connector.id) != nil else { return nil }
         return try draft.applications.delete(connector.user, in: connector.environment, by: account)
     }

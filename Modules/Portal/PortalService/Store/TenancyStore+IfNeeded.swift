@@ -6,12 +6,13 @@ internal import Tenancy
 
 extension TenancyStore {
     /// For a decision that mostly changes nothing, which a read finds out without waiting for the turn to write.
-    func changeIfNeeded(_ decide: @escaping ChangeTerms.Decision<Void>) async throws {
-        let isCurrent = try await read { rows in
+    @discardableResult
+    func changeIfNeeded<Answer: Sendable>(_ decide: @escaping ChangeTerms.Decision<Answer>) async throws -> Answer {
+        let (answer, isCurrent) = try await read { rows in
             var draft = Draft(rows, at: rows.now)
-            try decide(&draft)
-            return draft.changes.isEmpty
+            let answer = try decide(&draft)
+            return (answer, draft.changes.isEmpty)
         }
-        if !isCurrent { try await change(decide) }
+        return isCurrent ? answer : try await change(decide)
     }
 }

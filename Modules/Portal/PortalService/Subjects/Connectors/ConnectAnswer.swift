@@ -11,9 +11,14 @@ enum ConnectAnswer {
 
     struct Status: Decodable {
         struct Part: Decodable {
+            private enum CodingKeys: String, CodingKey {
+                case id, state, trace
+                case process = "worker_id"
+            }
+
             let id: Int?
             let state: String
-            let trace: String?
+            let trace, process: String?
 
             var knownState: ConnectorState { ConnectorState(rawValue: state) ?? .unknown }
         }

@@ -18,6 +18,7 @@ struct ConnectorReport: Sendable {
     var tasks: [Part]
     var config: [String: String]
     var system: ExternalSystem?
+    var process: String?
 }
 
 extension ConnectorReport {
@@ -33,6 +34,18 @@ extension ConnectorReport {
         self.init(
             name: name, direction: answer.status.type.flatMap { Connector.Direction(rawValue: $0) },
             connector: part(answer.status.connector), tasks: answer.status.tasks.map(part), config: secrets.shown,
-            system: ExternalSystem(config: config))
+            system: ExternalSystem(config: config), process: answer.status.connector.process)
+    }
+
+    func status(on worker: ConnectWorker) -> ConnectorStatus {
+        func task(_ part: Part) -> ConnectorTask { ConnectorTask(id: part.id, state: part.state, trace: part.trace) }
+        var status = ConnectorStatus(
+            name, of: worker.tenant, in: worker.environment, worker: worker.application, isRegistered: true)
+        status.direction = direction
+        status.system = system
+        status.process = process
+        status.take(config: config)
+        status.take(task(connector), tasks: tasks.map(task))
+        return status
     }
 }

@@ -5,7 +5,8 @@ internal import PortalService
 /// The Kafka Connect workers of tenants, and their connectors.
 enum ConnectorsSubject {
     static let definition = Subject(
-        api: ConnectorAPI.self, pages: ConnectorPages.self, jobs: [.connectorStarts, .awaitedTables],
+        api: ConnectorAPI.self, pages: ConnectorPages.self,
+        jobs: [.connectorStarts, .awaitedTables] + ConnectorWatches.jobs,
         indexedMembers: ["environment", "hold", "state", "tenant", "url"])
 }
 

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Tenancy
+
+/// The jobs that gather the states of connectors.
+package enum ConnectorWatches {
+    package static let jobs = [storedConnectors, connectorStates, unreachableWorkers]
+
+    private static let storedConnectors = Job("stored connectors", seconds: 5, in: .eachEnvironment) {
+        var watch = StoredConnectorWatch(portal: $0, environment: $1)
+        return { _ in try await watch.round() }
+    }
+    .woken(by: [.any(WorkerTopic.self)])
+
+    private static let connectorStates = watchingWorkers("connector states", thatAreUnreachable: false)
+    /// A job of its own, so that its timeouts do not delay the news of the workers that answer.
+    private static let unreachableWorkers = watchingWorkers("unreachable workers", thatAreUnreachable: true)
+
+    private static func watchingWorkers(_ name: String, thatAreUnreachable: Bool) -> Job {
+        Job(name, seconds: 2, in: .eachEnvironment) { portal, environment in
+            var watch = WorkerWatch(portal: portal, environment: environment.name, takesUnreachable: thatAreUnreachable)
+            return { _ in try await watch.round() }
+        }
+        .woken(by: [
+            thatAreUnreachable
+                ? .having(WorkerStatus.self, "state", among: [ConnectorState.unreachable.rawValue])
+                : .any(ConnectWorker.self)
+        ])
+    }
+}

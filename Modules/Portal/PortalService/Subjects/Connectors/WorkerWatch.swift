@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+internal import Tenancy
+
+/// Decides when the registered workers of one environment are asked about their connectors.
+struct WorkerWatch {
+    private static let callCountMax = 32
+    /// Between two looks at a worker on which nothing has changed lately.
+    private static let quietInterval = Duration.seconds(10)
+    /// Lengthens that interval, so that a portal asks fewer than ten quiet workers a second on average.
+    private static let intervalPerWorker = Duration.milliseconds(100)
+
+    let portal: PortalWorker
+    let environment: String
+    let takesUnreachable: Bool
+    /// A changed registration is another key, and so is due at once.
+    var askedAt: [ConnectWorker: Duration] = [:]
+
+    mutating func round() async throws -> Duration {
+        let all = try await portal.store.read { [environment] rows in
+            try rows.all(ConnectWorker.self, where: "environment", is: environment)
+                .map { (worker: $0, status: try rows.connectors.status(of: $0)) }
+        }
+        let now = portal.clock.uptime
+        let interval = Self.quietInterval + Self.intervalPerWorker * all.count
+        let earlier = exchange(&askedAt, with: [:])
+        var due: [ConnectWorker] = []
+        for (worker, status) in all where (status.state == .unreachable) == takesUnreachable {
+            let isDue = status.isSettling(at: portal.clock.now) || earlier[worker].map { $0 + interval <= now } ?? true
+            askedAt[worker] = isDue ? now : earlier[worker]
+            if isDue { due.append(worker) }
+        }
+        try await look(at: due)
+        return Job.rest(afterHandling: all.count)
+    }
+
+    /// A look that fails does not hold up the others.
+    private func look(at workers: [ConnectWorker]) async throws {
+        try await withThrowingTaskGroup(of: Void.self) { [portal] group in
+            var failure: (any Error)?
+            for (place, worker) in workers.enumerated() where !Task.isCancelled {
+                if place >= Self.callCountMax, case .failure(let error)? = await group.nextResult() { failure = error }
+                group.addTask { try await portal.service.connectors.look(at: worker, withTopics: true) }
+            }
+            try await group.waitForAll()
+            if let failure { throw failure }
+        }
+    }
+}
