@@ -116,7 +116,7 @@ struct UsageTests {
         ["tier", "purge"], ["topic", "restore"], ["cluster", "snapshot"], ["cluster", "restore"],
         ["cluster", "wait"], ["cluster", "ok-to-stop"], ["deploy", "init"], ["support-bundle"],
         ["certs", "revoked"], ["cluster", "security"], ["cluster", "security", "show"],
-        ["cluster", "security", "lower"],
+        ["cluster", "security", "lower"], ["connector", "put"], ["connector", "validate"], ["worker", "register"],
     ]
 
     // One after the other: all at once they would keep nodes and portals of other tests from answering in time.

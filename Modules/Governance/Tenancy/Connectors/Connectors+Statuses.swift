@@ -151,6 +151,11 @@ extension Connectors<Draft> {
             guard !isOutdated(askedAt, by: earlier.askedAt) else { return nil }
             next.askedAt = earlier.askedAt
             next.topics += earlier.topics
+            if next.direction == nil {
+                // Connect deletes a connector's settings before its state.
+                next.direction = earlier.direction
+                next.slot = next.slot ?? earlier.slot
+            }
             if earlier.state == next.state { next.since = earlier.since }
             let isSteady = next.state == .running && next.hasLasted(seconds: RestartBackoff.steadySeconds, at: now)
             if !isSteady { next.restarts = earlier.restarts }
