@@ -35,8 +35,8 @@ class Site:
         (folder / "policies.yaml").write_text(example_file())
         cluster.myelin("policy", "set", "--file", str(folder / "policies.yaml"))
         self.address, self.authority = cluster.node("portal", 1)["portal"], str(cluster.directory / "ca.pem")
-        # The first account is the platform's administrator, and takes no part.
-        Account(self.address, "root@example.com", authorities=self.authority)
+        # The first account is the platform's administrator.
+        self.platform = Account(self.address, "root@example.com", authorities=self.authority)
 
     @classmethod
     @contextmanager

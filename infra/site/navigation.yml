@@ -88,6 +88,7 @@
   - operations/install.md
   - operations/deploy.md
   - operations/kubernetes.md
+  - operations/connect-workers.md
   - operations/kustomize.md
   - operations/configuration.md
   - operations/ports.md
