@@ -26,6 +26,7 @@ package final class ClusterEnvironment: Sendable {
     /// Bootstrap addresses for the native client.
     package let rpcAddresses: String
     package let rpcUsesTLS: Bool
+    private let credentials: RPCCredentials
     private let clientTrust: TrustFile?
     let clientTimeoutMilliseconds: Int
     private let bootstrapName: String?
@@ -57,6 +58,7 @@ package final class ClusterEnvironment: Sendable {
         bootstrapName = settings.bootstrapName.map { $0.contains(":") ? "[\($0)]" : $0 }
         rpcAddresses = settings.bootstrap
         rpcUsesTLS = settings.credentials.tls != nil
+        credentials = settings.credentials
         let hello = Hello.portal
         admin = try AdminClient(
             address: settings.bootstrap, hello: hello, deadlineMilliseconds: clock.milliseconds(of: .call),
@@ -70,6 +72,13 @@ package final class ClusterEnvironment: Sendable {
 
     /// From memory, and a few seconds old at most.
     package var health: ClusterHealth { monitor.health }
+
+    /// A client of one broker, which the caller closes.
+    func admin(at address: NetworkAddress, within deadline: Deadline) throws -> AdminClient {
+        try AdminClient(
+            address: "\(address)", hello: .portal, deadlineMilliseconds: clock.milliseconds(of: deadline),
+            credentials: credentials)
+    }
 
     package func close() async {
         await surveys.stop()

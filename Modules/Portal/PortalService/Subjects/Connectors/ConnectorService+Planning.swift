@@ -145,10 +145,8 @@ extension ConnectorService {
     /// Nil if the registry has no HTTP listener. A registry that is down must not change the format, so that throws.
     private func registryURL(for worker: ConnectWorker, in environment: ClusterEnvironment) async throws -> String? {
         if let url = worker.registryURL { return url }
-        let url = try await environment.schemas.askRegistry(within: .call) {
-            try await environment.schemas.registry.url()
-        }
-        return url.isEmpty ? nil : url
+        let urls = try await environment.schemas.registryURLs()
+        return urls.isEmpty ? nil : urls.joined(separator: ",")
     }
 
     private func setup(

@@ -117,9 +117,9 @@ extension ConnectorService {
     }
 }
 
-extension Job {
+extension ConnectorService {
     /// Starts the sinks whose requests for access have been approved.
-    package static let connectorStarts = Job.inEachEnvironment("connector starts", seconds: 2) { portal, environment in
+    package static let sinkStarts = Job.inEachEnvironment("connector starts", seconds: 2) { portal, environment in
         let due = try await portal.store.read { rows in
             try rows.all(Connector.self, where: "hold", is: Connector.Hold.access.rawValue)
                 .filter { $0.environment == environment.name && !$0.isBusy(at: rows.now) }

@@ -39,6 +39,22 @@ package struct ClusterSchemas: ClusterPart {
         return url?.isEmpty == false ? url : nil
     }
 
+    /// The addresses of a few brokers' registries, sorted, for a client that has to outlast the failure of one.
+    ///
+    /// - Returns: Nothing if the registry has no HTTP listener.
+    func registryURLs() async throws -> [String] {
+        var urls: Set = [try await askRegistry(within: .call) { try await registry.url() }]
+        let info = health.info
+        let live = info.brokers.filter { !$0.isFenced && !$0.isDraining && $0.error == nil }
+        for address in live.prefix(3).compactMap({ info.rpcAddresses[$0.nodeID] }) where info.brokers.count > 1 {
+            let broker = try cluster.admin(at: address, within: .pagePart)
+            // A broker that does not answer is left out.
+            if let url = try? await RegistryClient(broker).url() { urls.insert(url) }
+            await broker.close()
+        }
+        return urls.subtracting([""]).sorted()
+    }
+
     /// False if the cluster has never stored a schema, or its brokers are too old to have a registry.
     func hasRegistry() async throws -> Bool {
         do throws(RPCError) {
