@@ -19,6 +19,7 @@
   - applications/go.md
   - applications/swift.md
   - applications/other-languages.md
+  - applications/http.md
   - applications/http-senders.md
   - applications/clients.md
   - applications/topics.md

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import HTTPRouting
+import Testing
+import Transport
+
+@Suite("A section of an HTTP listener", .timeLimit(.minutes(1)))
+struct HTTPSectionTests {
+    struct Uploads: HTTPSection {
+        let prefixes = ["/up/"]
+        let bodyByteCountMax = 100_000
+        let bodies = MemoryBudget(byteCountMax: 60_000)
+
+        func respond(to request: HTTPRequest) async -> HTTPResponse { HTTPResponse(status: 201, text: "") }
+        func refuse(status: Int, reason: String, target: String) -> HTTPResponse {
+            HTTPResponse(status: status, text: reason)
+        }
+    }
+
+    @Test("a full budget refuses only the section's large bodies, until its share is released")
+    func budget() async throws {
+        let section = Uploads()
+        let listener = try await HTTPListener.bind(host: "127.0.0.1", port: 0, limits: .patient, section: section) {
+            _ in
+            HTTPResponse(status: 200, text: "")
+        }
+        func status(_ target: String, _ byteCount: Int) async -> Int? {
+            let client = BlockingClient(listener)
+            let head = "POST \(target) HTTP/1.1\r\nContent-Length: \(byteCount)\r\nConnection: close\r\n\r\n"
+            await client.send(head + String(repeating: "x", count: byteCount))
+            return Int(await client.receive().dropFirst(9).prefix(3))
+        }
+        var share: MemoryBudget.Share? = MemoryBudget.Share(of: section.bodies)
+        #expect(share?.grow(to: MemoryBudget.freeByteCount + 60_000) == true)
+        #expect(await status("/up/a", 40_000) == 503)
+        #expect(await status("http://host/up/a", 40_000) == 503)
+        #expect(await status("/up/a", 1_000) == 201)
+        #expect(await status("/other", 40_000) == 200)
+        share = nil
+        #expect(await status("/up/a", 90_000) == 201)
+        #expect(await status("/up/a", 100_001) == 413)
+        await listener.shutDown()
+    }
+}
