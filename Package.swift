@@ -279,6 +279,13 @@ let broker: [Target] = [
     tests("ShareGroups", ["Primitives", "ShareGroups"], exclude: ["Scenarios"]),
     tests("Transactions", ["Primitives", "Transactions"]),
     tests(
+        "HTTPFrontEnd",
+        [
+            "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "Settings", "HTTPEvents", "Transport",
+            "Shard",
+            "HTTPFrontEnd",
+        ]),
+    tests(
         "Erasing",
         [
             "Primitives", "WireProtocol", "AdminProtocol", "ClusterSecurity", "Metadata", "ClusterControl",
