@@ -9,10 +9,10 @@ from typing import Any
 import pytest
 import yaml
 from api_world import tenant_of
-from confluent_kafka import Producer
 from confluent_kafka.admin import AdminClient, NewTopic
 from fake_connect import SOURCE, FakeConnect, sink
 from portal import Account, Portal
+from producer import Producer
 from test_portal_team_tokens import tool
 from waiting import PATIENCE, until
 

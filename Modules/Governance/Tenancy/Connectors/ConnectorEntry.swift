@@ -30,6 +30,11 @@ public struct ConnectorTask: Codable, Hashable, Sendable {
         self.state = state
         self.cause = cause
     }
+
+    /// - Parameter trace: Without secrets.
+    public init(id: Int, state: ConnectorState, trace: String?) {
+        self.init(id: id, state: state, cause: state == .failed ? trace.flatMap(RootCause.of) : nil)
+    }
 }
 
 /// A connector with its last known state, as lists and pages show it.

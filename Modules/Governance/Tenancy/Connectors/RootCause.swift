@@ -36,10 +36,3 @@ enum RootCause {
         return String(text[..<end]) + (end < whole.endIndex ? "…" : "")
     }
 }
-
-extension ConnectorTask {
-    /// - Parameter trace: Without secrets.
-    public init(id: Int, state: ConnectorState, trace: String?) {
-        self.init(id: id, state: state, cause: state == .failed ? trace.flatMap(RootCause.of) : nil)
-    }
-}
