@@ -24,7 +24,11 @@ public struct ConnectorFlow: Sendable {
     public func reads(_ topic: String) -> Bool { isSink && (isManaged || topics.contains(topic)) }
 
     /// Whether what its user writes to the topic comes from its system. A sink's dead letters do not.
-    public func writes(_ topic: String) -> Bool { !isSink && (isManaged || topics.contains(topic)) }
+    public func writes(_ topic: String) -> Bool {
+        // The system of such a source is a Kafka cluster, which may be this one.
+        let copiesTopics = ["Mirror", "Replicator"].contains { system?.product.hasPrefix($0) == true }
+        return !isSink && !copiesTopics && (isManaged || topics.contains(topic))
+    }
 
     /// The datasets of OpenLineage in its system that these topics come from or go to.
     public func datasets(behind topics: [String]) -> [(namespace: String, name: String)] {
