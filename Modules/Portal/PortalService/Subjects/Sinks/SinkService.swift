@@ -26,7 +26,7 @@ package struct SinkService: SubjectService {
         throw TenancyRefusal.conflict(.protected, "\(problem). A platform administrator sets a worker's region")
     }
 
-    /// Tells the cluster of a connector that has just changed. After a failure `Job.sinks` does it, and logs the cause.
+    /// Tells the cluster of a connector that has just changed. After a failure `SinkWatch` does it, and logs the cause.
     func announce(_ name: String, in cluster: ClusterEnvironment) async {
         let plans = try? await store.read { try $0.sinks.plans(of: name.tenantPrefix, in: cluster.name) }
         guard let plan = plans?.first(where: { $0.name == name }) else { return }

@@ -4,15 +4,13 @@ internal import AdminProtocol
 internal import RowStore
 internal import Tenancy
 
-extension Job {
-    /// Keeps each cluster's sinks in line with the connectors, their grants, their topics and their workers' regions.
-    package static let sinks = Job("sinks", seconds: 1, in: .eachEnvironment) { worker, environment in
+/// Keeps each cluster's sinks in line with the connectors, their grants, their topics and their workers' regions.
+package struct SinkWatch {
+    package static let job = Job("sinks", seconds: 1, in: .eachEnvironment) { worker, environment in
         var watch = SinkWatch(SinkAnnouncer(context: worker.service.context, cluster: environment))
         return { _ in try await watch.round() }
     }.woken(by: [.any(Sink.self), .any(Connector.self), .any(ConnectorStatus.self)])
-}
 
-private struct SinkWatch {
     private static let kinds = [
         Sink.kind, Connector.kind, ConnectorStatus.kind, ConnectWorker.kind, TopicAccess.kind, OwnedTopic.kind,
     ]
