@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import PortalAPI
-internal import RowStore
 package import Tenancy
 
 /// How far a table of a database has come on its way to SQL.
@@ -92,7 +91,9 @@ package struct CaptureService: SubjectService {
         }
         let standing = entry.standing(at: rows.now)
         if standing.state == .stopped, let reason = standing.reason { return .troubled(reason) }
-        guard state.head.metadataFile != nil, entry.head.recordCount > 0 else {
+        // The first commit can be empty, and the state follows the history.
+        let hasCaughtUp = entry.head.recordCount > 0 && entry.head.current?.historyFile == entry.head.metadataFile
+        guard state.head.metadataFile != nil, state.head.recordCount > 0 || hasCaughtUp else {
             return entry.head.current?.trouble.map { .troubled($0) } ?? .filling
         }
         let obstacle = try rows.lake.reasonToWithhold(state, inRegion: lakeService.access?.region, isForReader: false)
@@ -123,18 +124,4 @@ package struct CaptureService: SubjectService {
             "would add tables without their existing rows, because the connector has started: create another connector",
             validValue: "")
     }
-}
-
-extension Job {
-    /// Gives the new topics of connectors the tables that were asked for.
-    package static let awaitedTables = Job.repeating("awaited tables", seconds: 2) { portal in
-        guard let lake = portal.service.lake.access else { return }
-        let isDue = RowCondition.all([
-            .member("state", among: [AwaitedTable.State.waiting.rawValue]), .namesake(OwnedTopic.kind, .always),
-        ])
-        for id in try await portal.store.read({ try $0.rows.ids(AwaitedTable.kind, where: isDue) }) {
-            try await portal.store.changeIfNeeded { try $0.connectors.fulfilTable(id, lakeRegion: lake.region) }
-        }
-    }
-    .woken(by: [.having(AwaitedTable.self, "state", among: [AwaitedTable.State.waiting.rawValue])])
 }

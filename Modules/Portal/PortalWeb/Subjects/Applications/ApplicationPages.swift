@@ -66,10 +66,12 @@ struct ApplicationPages: SubjectPages {
         let (user, team, environment) = (application.user, application.tenant, application.environment)
         let role = try await service.tenants.role(of: visit.account, in: team) ?? .viewer
         let activity = try await service.applications.activity(of: application)
+        let isConnector = try await service.connectors.connector(of: application) != nil
         let settings = PageLink("Its settings", href(ApplicationPath.program(of: user), in: environment))
         let head = PageHead(
             heading: user, tags: environmentTags(environment),
-            buttons: [PageLink("Its team", TenantPath.page(team))] + (application.program == .client ? [] : [settings]),
+            buttons: [PageLink("Its team", TenantPath.page(team))]
+                + (application.program == .client || isConnector ? [] : [settings]),
             intro:
                 "\(application.title). Made by \(application.createdBy) on \(Words.date(application.createdAt))."
         )
@@ -80,15 +82,14 @@ struct ApplicationPages: SubjectPages {
             try await ConnectorPages(self).panel(of: application, visit), activity.chart,
             try await groupsPanel(of: application, visit), try await accessPanel(of: application),
         ]
-        let csrf = visit.session.csrfToken
+        let tiles = Tiles(activity.facts + [application.keysFact])
         // Only the worker gets a connector's key, and the application ends with the connector.
-        let isConnector = try await service.connectors.connector(of: application) != nil
-        let actions = isConnector ? [] : actions(on: application, role: role, csrf: csrf)
+        if isConnector { return .page(PageView(head, at: .applications, [trouble, tiles, Stack(use)])) }
+        let actions = actions(on: application, role: role, csrf: visit.session.csrfToken)
         let care = [
             try await connectionPanel(of: application, for: visit.account),
             actions.isEmpty ? nil : Panel("Keys and changes", actions),
         ]
-        let tiles = Tiles(activity.facts + [application.keysFact])
         return .page(PageView(head, at: .applications, [trouble, tiles, Stack([Stack(use), Stack(care)], as: .two)]))
     }
 

@@ -20,7 +20,7 @@ extension ConnectorPages {
             let details = href(LakePath.table(of: table.topic), in: environment)
             let state: TableView.Cell
             switch table.stage {
-            case .awaitsTopic: return [.init(table.name), .init("no row yet"), .init("–")]
+            case .awaitsTopic: return [.init(table.name), .init("no row yet")]
             case .topicOnly: state = service.lake.access == nil ? .init("–") : .init("switched off", href: details)
             case .filling: state = .init("being filled", href: details)
             case .troubled(let reason):
@@ -30,14 +30,14 @@ extension ConnectorPages {
                 state = .init("", button: PostButton(csrf: csrf, label: "Query", href: query, subject: name))
             }
             return [
-                .init(table.name), .init(table.topic, href: href(TopicPath.page(table.topic), in: environment)), state,
+                .init(table.name, note: table.topic, href: href(TopicPath.page(table.topic), in: environment)), state,
             ]
         }
         let waiting =
-            "A topic appears with its table’s first row. If none comes, the table is empty or its name is spelled differently."
+            "A topic appears with its table’s first row. If the connector runs and none comes, the table is empty or its name is spelled differently."
         return Panel(
             title: "Tables", text: tables.contains { $0.stage == .awaitsTopic } ? waiting : nil,
-            table: TableView(columns: [.text("Table"), .text("Topic"), .text("Current state")], rows: rows))
+            table: TableView(columns: [.text("Table and topic"), .text("Current state")], rows: rows))
     }
 
     private func showCapture(_ earlier: Connector?, _ visit: Visit) async throws -> PageAnswer {

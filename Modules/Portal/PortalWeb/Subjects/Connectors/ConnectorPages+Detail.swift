@@ -60,12 +60,8 @@ extension ConnectorPages {
         }
         let flow = tables.isEmpty ? topicsPanel(of: entry) : tablesPanel(tables, in: entry.environment, csrf: csrf)
         let live = Refreshing(id: "connector", from: href(of: entry), everySeconds: 3, Stack([state, flow]))
-        let settings = TableView(
-            columns: [.text("Setting"), .text("Value")],
-            rows: connector.config.sorted(by: <).map { [.init($0.key, isCode: true), .init($0.value, isCode: true)] })
-        let main = Stack([
-            live, Panel(title: "Settings", text: "Only the worker has the secrets.", table: settings, isFolded: true),
-        ])
+        let settings = CodeBlock(connector.config.sorted(by: <).map { "\($0.key)=\($0.value)" }.joined(separator: "\n"))
+        let main = Stack([live, Panel("Settings", text: "Only the worker has the secrets.", [settings])])
         let side = Stack([
             about(connector), role == .admin ? Panel("Reset or delete", actions(on: connector, csrf: csrf)) : nil,
         ])
@@ -76,7 +72,7 @@ extension ConnectorPages {
         var states = [
             (
                 "Connector",
-                TableView.Cell("", note: entry.since.map { "since \(Words.date($0))" }, tags: [entry.state.tag])
+                TableView.Cell("", note: entry.since.map { "changed \(TimeText($0).ago)" }, tags: [entry.state.tag])
             )
         ]
         for task in entry.tasks where entry.tasks.count > 1 {

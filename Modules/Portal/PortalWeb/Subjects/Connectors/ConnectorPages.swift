@@ -111,16 +111,18 @@ struct ConnectorPages: SubjectPages {
 
     private func table(of entries: [ConnectorEntry]) -> TableView? {
         let rows: [[TableView.Cell]] = entries.map { entry in
-            let notes = ([entry.cause].compactMap(\.self) + entry.warnings).joined(separator: " · ")
+            let isDirect = entry.connector == nil
+            let place =
+                isDirect ? "made directly on \(entry.worker ?? "the worker")" : entry.connector?.system?.description
+            // The portal's own connectors have their warnings on their pages.
+            let notes =
+                [entry.direction?.rawValue, place, entry.cause].compactMap(\.self) + (isDirect ? entry.warnings : [])
             return [
-                entry.connector == nil
-                    ? .init(entry.name, note: "made directly on \(entry.worker ?? "the worker")")
-                    : .init(entry.name, href: href(of: entry)),
-                .init(entry.direction?.rawValue ?? "unknown", note: entry.connector?.system?.description),
-                .init("", note: notes.isEmpty ? nil : notes, tags: [entry.state.tag]),
+                .init(entry.name, note: notes.joined(separator: " · "), href: isDirect ? nil : href(of: entry)),
+                .init("", tags: [entry.state.tag]),
             ]
         }
-        return TableView(columns: [.text("Connector"), .text("Kind"), .text("State")], rows: rows)
+        return TableView(["Connector", "State"], rows: rows)
     }
 
     /// Why the team cannot change connectors now.
