@@ -106,7 +106,7 @@ package struct CaptureService: SubjectService {
             try await provisioner.lookAgain(at: topic, in: environment)
             guard try await provisioner.isCatalogued(topic, in: environment) else { continue }
             throw TenancyRefusal.invalid(
-                field: "name", "was used before, and the topic \(topic) still has that state: choose another name",
+                field: "name", "was used before, and the worker remembers its offsets: choose another name",
                 validValue: "")
         }
     }
@@ -115,7 +115,7 @@ package struct CaptureService: SubjectService {
     private func check(_ source: PostgresSource, after entry: ConnectorEntry) async throws {
         guard let connector = entry.connector, let earlier = PostgresSource(connector) else {
             throw TenancyRefusal.conflict(
-                .wrongState, "connector '\(entry.name)' is no plain capture of PostgreSQL: change its full settings")
+                .wrongState, "connector '\(entry.name)' does not fit this form: change its full settings")
         }
         guard source.database != earlier.database || !Set(source.tables).isSubset(of: earlier.tables) else { return }
         if entry.state == .failed, try await tables(of: connector).allSatisfy({ $0.stage == .awaitsTopic }) { return }

@@ -84,7 +84,7 @@ extension ConnectorPages {
             host, .name("database", "Database", values, help: ""),
             .name(
                 "user", "User", values,
-                help: "It needs REPLICATION. If it lacks another right, the next page has the SQL that grants it."),
+                help: "It needs REPLICATION. If it lacks another permission, the next page has the SQL that grants it."),
             .secret(
                 "password", "Password",
                 help: earlier == nil ? "Only the worker keeps it." : "Leave it empty to keep it.",
@@ -93,7 +93,7 @@ extension ConnectorPages {
             .checkbox(
                 "wholeRows", "Log whole rows", isOn: source?.logsWholeRows ?? true,
                 help:
-                    "Sets REPLICA IDENTITY FULL, which locks each table briefly and makes the log larger. Without it, PostgreSQL refuses updates and deletes in a table that has no primary key."
+                    "Sets REPLICA IDENTITY FULL after the existing rows are read, which locks each table briefly and makes the log larger. On a table without a primary key, set it yourself first: PostgreSQL refuses updates and deletes there until it is set."
             ),
         ]
         if earlier == nil {

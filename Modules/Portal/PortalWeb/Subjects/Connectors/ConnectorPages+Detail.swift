@@ -139,7 +139,7 @@ extension ConnectorPages {
         let reset = ActionView(
             csrf: csrf, does: "Reset its offsets",
             consequence: connector.direction == .source
-                ? "It reads its source from the beginning, so readers of its topics get the data a second time."
+                ? "It reads its source from the beginning, so readers of its topics get the data a second time. They may miss changes that it has not read yet, such as deletions."
                 : "It delivers all records that its topics still have a second time.",
             button: "Reset the offsets", href: address("reset", of: connector), isDanger: true, fields: [confirmation])
         let slot = "PostgreSQL keeps its log for the replication slot until you drop that slot, or the disk is full."
