@@ -236,6 +236,28 @@ struct WorkerTests {
         #expect(try readers(of: "pay.orphan") == ["pay.cdc"])
     }
 
+    @Test("records that a sender could have forged withhold nothing, even after the sender is deleted")
+    mutating func senders() throws {
+        let name = "pay.clicks"
+        try see([name, "pay.state"])
+        let sender = try world.act(as: .developer) {
+            try $0.applications.create("page", of: "pay", in: "production", sender: Sender(topic: name), by: $1)
+        }
+        try recognize(name, writers: ["pay.page", "pay.bill"])
+        try world.rows.decide { $0.delete(sender) }
+        try recognize(name, writers: ["pay.page"])
+        #expect(try world.rows.workers.storage(name, in: "production") == nil)
+        try assign(name, to: ["pay.bill"], by: .platformAdmin)
+        #expect(try world.rows.workers.storage(name, in: "production")?.users == ["pay.bill"])
+
+        // Another team's sender counts only with a grant.
+        _ = try world.act(as: .platformAdmin) {
+            try $0.applications.create("page", of: "web", in: "production", sender: Sender(topic: "pay.state"), by: $1)
+        }
+        try recognize("pay.state", writers: ["pay.bill"])
+        #expect(try world.rows.workers.storage("pay.state", in: "production")?.users == ["pay.bill"])
+    }
+
     @Test("a team names its own workers, and only for a topic that it does not share")
     mutating func naming() throws {
         try see([Self.configs, "pay.state"])

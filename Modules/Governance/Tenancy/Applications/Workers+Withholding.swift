@@ -47,6 +47,22 @@ extension Workers {
             || !rows.regions.mirrors(of: topic).isEmpty || rows.lake.table(of: topic) != nil
     }
 
+    /// A sender that may write the topic, or the topic of which it is a mirror.
+    private func sender(to topic: OwnedTopic) throws -> String? {
+        var seen: Set<String> = []
+        var next: OwnedTopic? = topic
+        // After a failover, two mirrors can name each other for a moment.
+        while let each = next, seen.insert(each.id).inserted {
+            let own = try all(ClientApplication.self, where: "tenant", is: each.tenant)
+            let granted = try rows.access.grants(in: AccessScope(environment: each.environment, topic: each.name))
+                .compactMap { try find(ClientApplication.self, ClientApplication.id(each.environment, $0.application)) }
+            let sender = (own + granted).first { $0.environment == each.environment && $0.sender?.topic == each.name }
+            if let sender { return sender.user }
+            next = try find(TopicMirror.self, each.id).flatMap { try rows.regions.source(of: $0) }
+        }
+        return nil
+    }
+
     private func isApplication(_ user: String, ofOwnerOf topic: OwnedTopic) -> Bool {
         user.hasPrefix("\(topic.tenant).")
     }
@@ -63,6 +79,10 @@ extension Workers<Draft> {
         _ name: String, id: TopicID, in environment: String, usedBy seen: StorageUsers, workers: Set<String>
     ) throws -> [WorkerTopic] {
         guard let topic = try undecided(name, id: id, in: environment) else { return [] }
+        if let sender = try sender(to: topic) {
+            try leaveOpen(topic, writtenBy: sender)
+            return []
+        }
         let granted = try draft.access.grants(in: AccessScope(environment: environment, topic: name))
             .filter { $0.operation == .write }.map(\.application)
         // Only the leader of a group of workers writes the settings. The others read them, and may write too.
@@ -107,7 +127,7 @@ extension Workers<Draft> {
                 "only a platform administrator can name the workers of '\(name)', because "
                     + (concernsOthers
                         ? "it has a grant, a table, a product, a copy or a worker outside the team"
-                        : "one of them has opened it"))
+                        : "one of them has opened it, or a sender could write it"))
         }
         if let earlier, Set(earlier.users) == Set(users) { return [earlier] }
         return try withhold(
@@ -152,6 +172,16 @@ extension Workers<Draft> {
         return try stored(name, in: environment)
     }
 
+    /// A sender's key may be public, so its records prove nothing. The mark outlasts the sender, as the records do.
+    private mutating func leaveOpen(_ topic: OwnedTopic, writtenBy sender: String) throws {
+        for each in try withCopies(topic) where each.isWorkerStorage == nil { mark(each, asStorage: false) }
+        try tell(
+            [.team(topic.tenant), .platform], of: topic,
+            "\(topic.name) has records like those of Kafka Connect. It stays open, because anybody with the key of "
+                + "\(sender) could have sent them. If a worker does use it, change the connectors' passwords, and "
+                + "have a platform administrator withhold it with 'myelin topic workers'.")
+    }
+
     private mutating func withhold(_ topic: OwnedTopic, for users: Set<String>, because cause: String) throws
         -> [WorkerTopic]
     {
@@ -186,11 +216,13 @@ extension Workers<Draft> {
     }
 
     /// - Parameter details: For the owner and the platform. The topic's readers are not pointed at the passwords.
-    private mutating func tell(of topic: OwnedTopic, _ news: String, details: String? = nil) throws {
+    private mutating func tell(
+        _ audiences: [Audience]? = nil, of topic: OwnedTopic, _ news: String, details: String? = nil
+    ) throws {
         let full = details.map { "\($0) \(news)" } ?? news
         // The portal keeps one notice for a key, and the team still needs the earlier warning and list of readers.
         let key = "protection/storage/\(topic.id)/\(draft.now.rawValue)"
-        for audience in [Audience.team(topic.tenant), .platform, .topicUsers] {
+        for audience in audiences ?? [.team(topic.tenant), .platform, .topicUsers] {
             try draft.notices.announce(
                 Notice(
                     .protectionChanged, key: key, to: audience, about: topic.name,
