@@ -42,6 +42,22 @@ struct SinkTests {
         #expect(last.formerTopics(for: "new", reading: [], refusals: [:]) == ["pay.refunds"])
     }
 
+    @Test("a sink writes to the system that its worker reports, even if the portal has not stored that change")
+    func reportedSystem() throws {
+        var world = try TenancyWorld()
+        let worker = ConnectWorker(of: "web", in: "production", url: "https://connect:8083")
+        var sink = Connector("out", of: "web", in: "production", className: "a.Plugin", direction: .sink)
+        sink.system = ExternalSystem(config: ["connector.class": "a.Plugin", "connection.url": "mongodb://old"])
+        var status = ConnectorStatus("out", of: "web", in: "production", worker: nil, isRegistered: true)
+        status.system = ExternalSystem(config: ["connector.class": "a.Plugin", "connection.url": "mongodb://new"])
+        try world.rows.decide {
+            $0.put(worker)
+            $0.put(sink)
+        }
+        _ = try world.rows.decide { try $0.connectors.record([status], from: worker, askedAt: $0.now) }
+        #expect(try world.rows.sinks.flows(of: "web", in: "production").first?.system?.description == "MongoDB new")
+    }
+
     @Test("a refused sink that cannot be held back counts as a copy, and the topic's owner is told")
     func breach() throws {
         var world = try Self.world().0

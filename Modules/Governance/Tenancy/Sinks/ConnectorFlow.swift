@@ -50,7 +50,7 @@ extension Sinks {
         let managed = try list(Connector.self, of: tenant, in: environment).map {
             ConnectorFlow(
                 name: $0.user, tenant: $0.tenant, user: $0.user, isSink: $0.direction == .sink, isManaged: true,
-                topics: $0.topics, topicPrefix: $0.topicPrefix, system: $0.system, region: regions[$0.tenant])
+                topics: $0.topics, topicPrefix: $0.topicPrefix, system: try system(of: $0), region: regions[$0.tenant])
         }
         let direct = try list(ConnectorStatus.self, of: tenant, in: environment).filter {
             !$0.isManaged && $0.direction != nil
@@ -63,6 +63,14 @@ extension Sinks {
                     topics: $0.topics, topicPrefix: nil, system: $0.system,
                     region: $0.isRegistered ? regions[$0.tenant] : nil)
             }
+    }
+
+    /// The worker's later report wins, because a request can fail after the worker has taken its settings.
+    private func system(of connector: Connector) throws -> ExternalSystem? {
+        guard let status = try rows.connectors.status(of: connector), status.askedAt > connector.changedAt else {
+            return connector.system
+        }
+        return status.system ?? connector.system
     }
 }
 
