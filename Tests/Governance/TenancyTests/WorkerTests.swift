@@ -177,6 +177,22 @@ struct WorkerTests {
             ])
     }
 
+    @Test("no other application joins the group of a registered worker")
+    mutating func group() throws {
+        try create()
+        _ = try world.act(as: .developer) {
+            try $0.applications.create("other", of: "pay", in: "production", as: .connect, by: $1)
+        }
+        let before = try world.access()
+        var worker = ConnectWorker(of: "pay", in: "production", url: "https://connect:8083")
+        worker.application = "pay.cdc"
+        try world.rows.decide { $0.put(worker) }
+        #expect(
+            try AccessDrift(of: world.access().rules, from: before).surplus.map(\.description) == [
+                "deny all on group workers__pay.cdc to pay.other"
+            ])
+    }
+
     // MARK: Names that the portal has not handed out
 
     private mutating func recognize(

@@ -47,8 +47,14 @@ extension AccessControl {
             let holdsName = try find(Tenant.self, tenant)?.holdsName(in: scope.environment) ?? false
             let claims = holdsName ? application.claims : []
             if scope.topic == nil { access.rules.formUnion(claims.map { AccessRule($0.entry(for: user)) }) }
+            if scope.topic == nil, application.program.isWorker,
+                let worker = try rows.connectors.worker(of: tenant, in: scope.environment)?.application, worker != user
+            {
+                access.rules.insert(AccessRule(application.exclusion(fromGroupOf: worker)))
+            }
             for row in reserved[tenant] ?? [] {
                 access.removable.insert(row.denial(to: user))
+                access.removable.insert(application.exclusion(fromGroupOf: row.worker))
                 guard row.state != .removing, !row.admits(application) else { continue }
                 access.rules.insert(AccessRule(row.denial(to: user)))
             }
@@ -109,6 +115,14 @@ extension OwnedTopic {
                 AccessControlEntry(permission, $0, on: ResourcePattern(.topic, name), to: .user(user)), topicID: topicID
             )
         }
+    }
+}
+
+extension ClientApplication {
+    /// A worker forwards requests to the leader of its group, with the connectors' secrets and the portal's login.
+    fileprivate func exclusion(fromGroupOf worker: String) -> AccessControlEntry {
+        let group = "\(NameClaim.workerGroupPrefix(of: tenant))\(worker.trimmingPrefix("\(tenant)."))"
+        return AccessControlEntry(.deny, .all, on: ResourcePattern(.group, group), to: .user(user))
     }
 }
 
