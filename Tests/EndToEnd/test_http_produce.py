@@ -111,7 +111,7 @@ def test_a_large_body_is_refused_before_it_is_sent(node: Node) -> None:
 
 def test_any_broker_of_a_secure_cluster_writes_to_all_leaders(own_cluster: Callable[..., Cluster], topic: str) -> None:
     cluster = own_cluster(brokers=2, secure=True)
-    cluster.create(topic, partitions=4, replicas=1)
+    cluster.myelin("topic", "create", topic, "--partitions", "4")
     login = writer(cluster, topic)
     trust = str(cluster.directory / "ca.pem")
     # Nearly the largest body, whose batches do not fit into one message between brokers.
@@ -131,7 +131,6 @@ def test_any_broker_of_a_secure_cluster_writes_to_all_leaders(own_cluster: Calla
 def test_no_event_is_lost_or_repeated_while_leaders_stop_and_crash(own_cluster: Callable[..., Cluster], topic: str) -> None:
     cluster = own_cluster()
     cluster.create(topic, partitions=6)
-    cluster.until_in_sync(topic)
     acknowledged: dict[int, tuple[int, int]] = {}
     numbers = itertools.count()
     done = threading.Event()
@@ -171,7 +170,6 @@ def test_no_event_is_lost_or_repeated_while_leaders_stop_and_crash(own_cluster: 
 def test_an_answer_names_the_stored_records_when_a_partition_stays_offline(own_cluster: Callable[..., Cluster], topic: str) -> None:
     cluster = own_cluster(brokers=2)
     cluster.create(topic, partitions=2, replicas=1)
-    cluster.until_in_sync(topic, 1)
     events = [{"id": number} for number in range(20)]
     url = urls(cluster)[0]
     leaders = [cluster.leader(topic, partition) for partition, _ in places(post(url, topic, events, "?key=id"))]
@@ -187,7 +185,7 @@ def test_usage_and_lineage_name_the_application() -> None:
     with closing(Portal(**{"myelin.usage.interval.ms": 200})) as portal:
         shop = Team(portal, "shop")
         orders = shop.topic("orders")
-        key = shop.account.post("tenants/shop/applications", {"name": "till"}).json()
+        key = shop.account.post(f"tenants/{shop.name}/applications", {"name": "till"}).json()
         login = (key["clientConfig"]["sasl.username"], key["clientConfig"]["sasl.password"])
         assert post(key["httpUrl"], orders, [{}] * 7, auth=login).ok
 

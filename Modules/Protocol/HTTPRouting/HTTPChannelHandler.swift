@@ -34,9 +34,11 @@ final class HTTPChannelHandler: ChannelInboundHandler {
     private let respond: @Sendable (HTTPRequest) async -> HTTPAnswer
     private var state = State.waiting
     private var body: [UInt8] = []
+    /// `section`, if the current request is for it.
+    private var chosen: (any HTTPSection)?
     /// The place of `body` in the budget of the section.
     private var share: MemoryBudget.Share?
-    private var deadline: Scheduled<Void>?
+    private let deadline = ConnectionDeadline()
     /// Completes when the socket has taken the latest answer.
     private var sent: EventLoopFuture<Void>?
 
@@ -76,7 +78,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
     func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
 
     func channelInactive(context: ChannelHandlerContext) {
-        deadline?.cancel()
+        deadline.cancel()
         if case .answering(let task, _) = state { task.cancel() }
         if case .streaming(let task) = state { task.cancel() }
         state = .closing
@@ -89,8 +91,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
     }
 
     private func setDeadline(_ milliseconds: Int64, _ context: ChannelHandlerContext, _ act: @escaping () -> Void) {
-        deadline?.cancel()
-        deadline = context.eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(milliseconds), act)
+        deadline.set(.now() + .milliseconds(milliseconds), on: context.eventLoop, act)
     }
 
     private func closeWhenSent(_ context: ChannelHandlerContext) {
@@ -115,11 +116,11 @@ final class HTTPChannelHandler: ChannelInboundHandler {
         beginRequest(context)
         switch (state, unwrapInboundIn(data)) {
         case (.receivingHead, .head(let head)):
+            chosen = section?.covers(head.location.target) == true ? section : nil
             guard head.announcedByteCount <= bodyByteCountMax(of: head) else {
                 return refuseBody(of: head, context)
             }
             state = .receivingBody(head)
-            share = section(of: head).map { MemoryBudget.Share(of: $0.bodies) }
             if head.expectsContinue {
                 let interim = HTTPResponseHead(version: head.version, status: .continue)
                 context.writeAndFlush(wrapOutboundOut(.head(interim)), promise: nil)
@@ -128,7 +129,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
             guard body.count + part.readableBytes <= bodyByteCountMax(of: head) else {
                 return refuseBody(of: head, context)
             }
-            guard share?.grow(to: body.count + part.readableBytes) ?? true else {
+            guard makeRoom(for: body.count + part.readableBytes, of: head) else {
                 return drop(head, 503, "too many large bodies are in progress", context)
             }
             body.append(contentsOf: part.readableBytesView)
@@ -138,18 +139,23 @@ final class HTTPChannelHandler: ChannelInboundHandler {
         }
     }
 
-    private func section(of head: HTTPRequestHead) -> (any HTTPSection)? {
-        section?.covers(head.location.target) == true ? section : nil
+    /// A body that has grown large takes all its announced room. Otherwise many bodies would each get a part, and none
+    /// would end. A head alone takes nothing.
+    private func makeRoom(for byteCount: Int, of head: HTTPRequestHead) -> Bool {
+        guard let chosen, byteCount > MemoryBudget.freeByteCount else { return true }
+        let held = share ?? MemoryBudget.Share(of: chosen.bodies)
+        share = held
+        return held.grow(to: max(byteCount, head.announcedByteCount))
     }
 
     private func bodyByteCountMax(of head: HTTPRequestHead) -> Int {
-        section(of: head)?.bodyByteCountMax ?? limits.bodyByteCountMax(at: head.uri)
+        chosen?.bodyByteCountMax ?? limits.bodyByteCountMax(at: head.uri)
     }
 
     // MARK: Answers
 
     private func refusal(of head: HTTPRequestHead, _ status: Int, _ reason: String) -> HTTPResponse {
-        section(of: head)?.refuse(status: status, reason: reason, target: head.location.target)
+        chosen?.refuse(status: status, reason: reason, target: head.location.target)
             ?? refuse(status, reason, head.uri)
     }
 
@@ -169,7 +175,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
         let loopBound = NIOLoopBound((self, context), eventLoop: context.eventLoop)
         let request = head.request(with: exchange(&body, with: []), from: peer)
         let held = share.take()
-        let task = Task { [respond, section = section(of: head), eventLoop = context.eventLoop] in
+        let task = Task { [respond, section = chosen, eventLoop = context.eventLoop] in
             let answer =
                 if let section { HTTPAnswer(await section.respond(to: request)) } else { await respond(request) }
             withExtendedLifetime(held) {}
@@ -247,6 +253,7 @@ extension HTTPResponseHead {
     /// - Parameter isStreamed: Leaves out the length, so that NIO sends the body in chunks.
     fileprivate init(_ response: HTTPResponse, to request: HTTPRequestHead, isLast: Bool, isStreamed: Bool) {
         var headers = HTTPHeaders()
+        headers.reserveCapacity(3 + response.headers.count)
         if !response.contentType.isEmpty { headers.add(name: "content-type", value: response.contentType) }
         if response.status != 204, !isStreamed {
             headers.add(name: "content-length", value: String(response.body.count))

@@ -5,7 +5,7 @@ internal import Transport
 
 extension HTTPRequestHead {
     /// The length that the client announces; 0 for a chunked body.
-    var announcedByteCount: Int { headers.first(name: "content-length").map { Int($0) ?? .max } ?? 0 }
+    var announcedByteCount: Int { value(of: "content-length").map { Int($0) ?? .max } ?? 0 }
 
     /// Whether the client waits for `100 Continue` before it sends the body (RFC 9110, section 10.1.1).
     var expectsContinue: Bool {
@@ -14,7 +14,12 @@ extension HTTPRequestHead {
 
     /// Whether a further request can follow. NIO's decoder reads none after one that asks for another protocol, as
     /// Java's client does by default.
-    var allowsNextRequest: Bool { isKeepAlive && method != .CONNECT && !headers.contains(name: "upgrade") }
+    var allowsNextRequest: Bool { isKeepAlive && method != .CONNECT && value(of: "upgrade") == nil }
+
+    /// The first header of this lowercase name. Comparing the lengths first saves most of the time of NIO's look-up.
+    private func value(of name: String) -> String? {
+        headers.first { $0.name.utf8.count == name.utf8.count && $0.name.lowercasedASCII == name }?.value
+    }
 
     /// A target may be a whole URL, whose host then overrides the header (RFC 9112, section 3.2.2).
     var location: (host: String?, target: String) {

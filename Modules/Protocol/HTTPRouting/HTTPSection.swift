@@ -7,7 +7,7 @@ public protocol HTTPSection: Sendable {
     /// The beginnings of its paths.
     var prefixes: [String] { get }
     var bodyByteCountMax: Int { get }
-    /// Holds each body from its first byte until its answer. A body that finds no room gets 503.
+    /// Holds each large body until its answer. A body that finds no room gets 503.
     var bodies: MemoryBudget { get }
 
     func respond(to request: HTTPRequest) async -> HTTPResponse
