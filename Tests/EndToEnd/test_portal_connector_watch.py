@@ -67,10 +67,11 @@ def test_files_and_commands_manage_a_worker_and_its_connectors(portal: Portal, w
     assert list(worker.connectors) == ["out"]
 
 
+@pytest.mark.long
 def test_a_failure_in_a_status_topic_is_told_until_the_connector_is_deleted(portal: Portal) -> None:
     admin = portal.account()
     team = tenant_of(admin)
-    config = admin.post(f"tenants/{team}/applications", {"name": "cdc", "program": "debezium"}).json()["config"]
+    config = admin.post(f"tenants/{team}/applications", {"name": "cdc", "program": "debezium"}).json()["clientConfig"]
     login = {name: value for name, value in config.items() if name.startswith(("bootstrap.", "security.", "sasl."))}
     client, producer = AdminClient(login), Producer(login)
     topics = [NewTopic(f"{team}.cdc-{name}", 1, config={"cleanup.policy": "compact"}) for name in ("configs", "status")]
