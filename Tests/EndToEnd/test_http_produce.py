@@ -109,6 +109,7 @@ def test_a_large_body_is_refused_before_it_is_sent(node: Node) -> None:
         assert connection.recv(100).startswith(b"HTTP/1.1 413")
 
 
+@pytest.mark.long
 def test_any_broker_of_a_secure_cluster_writes_to_all_leaders(own_cluster: Callable[..., Cluster], topic: str) -> None:
     cluster = own_cluster(brokers=2, secure=True)
     cluster.myelin("topic", "create", topic, "--partitions", "4")
