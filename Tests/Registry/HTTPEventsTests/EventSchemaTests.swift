@@ -19,13 +19,43 @@ struct EventSchemaTests {
         #expect(refusal(try topic.post(#"{"id":1} {"id":2,"lines":[1,"x"]}"#)) == "422 1 lines.1")
     }
 
+    @Test(
+        "the shortcut for ordinary Avro agrees with the full encoder",
+        arguments: [
+            #""string""#, #""int""#, #""long""#, #""boolean""#, #""double""#, #""float""#, #""bytes""#,
+            #"["null","string"]"#, #"["A","null"]"#, #"{"type":"array","items":["null","int"]}"#,
+            #"{"type":"enum","name":"E","symbols":["a","b"]}"#, #"{"type":"string","logicalType":"uuid"}"#,
+            #"{"type":"int","logicalType":"date"}"#, #"{"type":"int","logicalType":"time-millis"}"#,
+        ])
+    func shortcut(type: String) throws {
+        let text = """
+            {"type":"record","name":"A","fields":[{"name":"d","type":"int","default":3},{"name":"v","type":\(type)}]}
+            """
+        topic.register(.avro, text)
+        let schema = try ParsedSchema(.avro, SchemaSource(text))
+        let values = [
+            "null", "true", "false", "-0", "-7", "1.5", "1e2", "2147483648", "9223372036854775808", #""""#, #""b""#,
+            #"" é\n""#, #""\ud800""#, #""2026-01-31""#, "[ ]", "[ 1 , null ]", "{ }", #"{"v":{},"d":1}"#,
+            #"{"string":"a"}"#, #"{"A":{}}"#, #"null,"v":null"#, #"1 , "d" : 2"#, #"1,"x":2"#,
+        ]
+        for body in values.map({ "{\"v\":\($0)}" }) + ["{}"] {
+            var decimals = DecimalStrings.numbers
+            let expected = try? schema.payload(ofPlain: JSONValue(parsing: body), decimalStrings: &decimals)
+            let written = (try? topic.post(body))?.first?.value.map { Array($0.array.dropFirst(5)) }
+            #expect(written == expected, "\(body)")
+        }
+    }
+
     @Test("a wide record may have its members in any order")
     func order() throws {
         let fields = (0..<40).map { #"{"name":"f\#($0)","type":"int"}"# }.joined(separator: ",")
         topic.register(.avro, #"{"type":"record","name":"Wide","fields":[\#(fields)]}"#)
         let body = JSONValue((0..<40).reversed().map { ("f\($0)", JSONValue($0)) }).text
         let numbers: [UInt8] = (0..<40).map { 2 * $0 }
-        #expect(try topic.post(body).first?.value?.array == [0, 0, 0, 0, 1] + numbers)
+        // A number in quotes needs the full encoder.
+        for text in [body, body.dropLast(2) + #""0"}"#] as [String] {
+            #expect(try topic.post(text).first?.value?.array == [0, 0, 0, 0, 1] + numbers)
+        }
     }
 
     @Test(

@@ -36,6 +36,13 @@ struct PlainEventTests {
         arguments: ["01", "1.", "-", "1e", "tru", "'a'", #""\x""#, #""\u12""#, "\"\t\"", "[1,]", "[1}", "{a:1}", "1,"])
     func syntax(value: String) { #expect(refusal(try topic.post("{}\n{\"a\":\(value)}")) == "400 1") }
 
+    @Test("quotes, escapes and control characters are found at any place in a string", arguments: 0..<17)
+    func places(count: Int) throws {
+        let start = #"{"a":"é\#(String(repeating: "x", count: count))"#
+        #expect(try topic.post(start + #"\"]","long name":1}"#).count == 1)
+        #expect(refusal(try topic.post(start + "\u{1f}\",\"long name\":1}")) == "400 0")
+    }
+
     @Test("a body that is cut short anywhere is refused")
     func prefixes() {
         let body = Array(#"[{"a":"é\u00e9","b":[-1.5e3,false]},{}]"#.utf8)

@@ -35,7 +35,7 @@ struct EventMapping {
 
     func record(of json: JSONSlice) throws(EventRefusal) -> EventRecord {
         guard json.isObject || schema != nil else { throw .invalid("A record has to be a JSON object.") }
-        let value = try schema?.encoded(json.tree(budget), budget)
+        let value = try schema?.encoded(json, budget)
         let key = try keyField?.key(from: keyField?.value(in: json, budget), budget)
         return record(key, value ?? json.bytes, keptHeaders)
     }
@@ -54,7 +54,7 @@ struct EventMapping {
         }
         let headers = event.headers(contentType: schema.contentType) + keptHeaders
         guard let data else { return record(key, nil, headers) }
-        return record(key, try schema.encoded(data.tree(budget), at: ["data"], budget), headers)
+        return record(key, try schema.encoded(data, at: ["data"], budget), headers)
     }
 
     private func key(of event: CloudEvent) throws(EventRefusal) -> SharedBytes? {

@@ -21,7 +21,8 @@ struct KeyField {
     func value(in object: JSONSlice, from start: Int = 0, _ budget: WorkBudget) throws(EventRefusal) -> JSONValue? {
         // A name can have dots of its own, so the longest name that begins the path wins.
         var found: (value: JSONSlice, end: Int)?
-        try object.forEachMember(budget) { name, value throws(EventRefusal) in
+        let rest = pathBytes.slice(start..<pathBytes.count)
+        try object.forEachMember(towards: rest, budget) { name, value throws(EventRefusal) in
             let end = start + name.count
             guard end == pathBytes.count || end < pathBytes.count && pathBytes[end] == UInt8(ascii: "."),
                 pathBytes.slice(start..<end) == name

@@ -11,10 +11,11 @@ struct JSONCursor {
     private static let depthMax = 64
 
     private let bytes: SharedBytes
-    private var position = 0
+    private(set) var position: Int
 
-    init(_ bytes: SharedBytes) {
+    init(_ bytes: SharedBytes, at position: Int = 0) {
         self.bytes = bytes
+        self.position = position
         skipSpace()
     }
 
@@ -29,11 +30,24 @@ struct JSONCursor {
     }
 
     mutating func readValue() throws(EventRefusal) -> JSONSlice {
+        let place = try readPlace()
+        guard bytes.isUTF8(in: place) else { throw .malformed("The JSON is not valid UTF-8.") }
+        return JSONSlice(bytes: bytes.slice(place))
+    }
+
+    /// Like `readValue`, for bytes that are known to be UTF-8.
+    mutating func readPlace() throws(EventRefusal) -> Range<Int> {
         let start = position
         try passValue(depth: 1)
-        guard bytes.isUTF8(in: start..<position) else { throw .malformed("The JSON is not valid UTF-8.") }
         defer { skipSpace() }
-        return JSONSlice(bytes: bytes.slice(from: start, count: position - start))
+        return start..<position
+    }
+
+    /// The next element, name or member's value in valid JSON. Steps over the comma or colon after it.
+    mutating func readItem() -> Range<Int>? {
+        guard let place = try? readPlace() else { return nil }
+        if !take(",") { _ = take(":") }
+        return place
     }
 
     func finish() throws(EventRefusal) {
@@ -84,7 +98,7 @@ struct JSONCursor {
     private mutating func passString() throws(EventRefusal) {
         guard skip("\"") else { throw expected("a name in double quotes") }
         while true {
-            skipAll { $0 >= 0x20 && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\\") }
+            skipText()
             if skip("\"") { return }
             guard skip("\\") else { throw expected("the end of the string") }
             try passEscape()
@@ -128,13 +142,33 @@ struct JSONCursor {
     @inline(__always)
     private var next: UInt8 { position < bytes.count ? bytes[position] : 0 }
 
-    private static func isDigit(_ byte: UInt8) -> Bool { byte &- UInt8(ascii: "0") < 10 }
+    static func isDigit(_ byte: UInt8) -> Bool { byte &- UInt8(ascii: "0") < 10 }
 
     @discardableResult @inline(__always)
     private mutating func skip(_ character: Unicode.Scalar) -> Bool {
         guard next == UInt8(ascii: character) else { return false }
         position += 1
         return true
+    }
+
+    /// Moves to the next quote, backslash or control character, eight bytes at a time.
+    @inline(__always)
+    mutating func skipText() {
+        let ones: UInt64 = 0x0101_0101_0101_0101
+        while position <= bytes.count - 8 {
+            let word = (bytes.loadBigEndian(at: position) as UInt64).byteSwapped
+            // Each subtraction sets the high bit of a byte that is sought. Its borrow only disturbs later bytes.
+            let quotes = (word ^ (0x22 * ones)) &- ones
+            let backslashes = (word ^ (0x5c * ones)) &- ones
+            let controls = word &- 0x20 * ones
+            let found = (quotes | backslashes | controls) & ~word & (0x80 * ones)
+            guard found == 0 else {
+                position += found.trailingZeroBitCount / 8
+                return
+            }
+            position += 8
+        }
+        skipAll { $0 >= 0x20 && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\\") }
     }
 
     /// - Returns: How many bytes were skipped.

@@ -7,26 +7,35 @@ internal import Text
 /// A registered schema that encodes JSON as Confluent's serializers would.
 struct EventSchema: Sendable {
     let version: SchemaVersion
-    private let schema: ParsedSchema
+    let schema: ParsedSchema
+    private var avroPlan: SimpleAvroPlan?
     private let tag: [UInt8]
     private var messageIndexes = [0]
 
-    /// - Parameter recordName: Chooses a Protobuf message other than the first.
-    init(_ version: SchemaVersion, _ schema: ParsedSchema, recordName: String? = nil) throws(EventRefusal) {
+    init(_ version: SchemaVersion, _ schema: ParsedSchema) {
         self.version = version
         self.schema = schema
         tag = SchemaTag.id(version.id).bytes
+        if case .avro(let avro) = schema { avroPlan = SimpleAvroPlan(avro) }
+    }
+
+    /// Refuses a schema with which a broker must not encode.
+    ///
+    /// - Parameter recordName: Chooses a Protobuf message other than the first.
+    func forWriting(recordName: String? = nil) throws(EventRefusal) -> EventSchema {
         // Skipping such a rule could store in the clear what every other producer encrypts.
         if let rule = version.definition.ruleSet.rules.first(where: { $0.kind == .transform && $0.runsOnWrite }) {
             throw .invalid(
                 "The rule '\(rule.name)' of '\(version.subject)' encrypts or transforms records, which only a Kafka "
                     + "client's serializer can do.")
         }
-        guard let recordName, case .protobuf(let protobuf) = schema else { return }
+        guard let recordName, case .protobuf(let protobuf) = schema else { return self }
         guard let message = protobuf.messages.first(where: { $0.name == recordName }) else {
             throw .invalid("The schema of '\(version.subject)' has no message '\(recordName)'.")
         }
-        messageIndexes = message.indexes
+        var chosen = self
+        chosen.messageIndexes = message.indexes
+        return chosen
     }
 
     var contentType: String {
@@ -35,6 +44,11 @@ struct EventSchema: Sendable {
         case .json: "application/json"
         case .protobuf: "application/protobuf"
         }
+    }
+
+    func encoded(_ json: JSONSlice, at place: [String] = [], _ budget: WorkBudget) throws(EventRefusal) -> SharedBytes {
+        if let avroPlan, let bytes = SimpleAvroWalk.encode(json, after: tag, by: avroPlan, budget) { return bytes }
+        return try encoded(json.tree(budget), at: place, budget)
     }
 
     /// - Parameter place: The path of the value in what the sender calls the record.

@@ -11,7 +11,7 @@ struct TopicSchemas: Sendable {
 
     private let subjects: RecordRequirements
     private let image: RegistryImage
-    private var parsed: [VersionKey: ParsedSchema] = [:]
+    private var parsed: [VersionKey: EventSchema] = [:]
 
     init(_ subjects: RecordRequirements, image: RegistryImage) {
         self.subjects = subjects
@@ -29,7 +29,7 @@ struct TopicSchemas: Sendable {
         }
         let version = image.version(VersionKey(subject, SchemaVersion.latest))
         if let version, rights.mayRead(version, in: image) {
-            return try EventSchema(version, parse(version, budget), recordName: recordName)
+            return try parse(version, budget).forWriting(recordName: recordName)
         }
         if let recordName { throw .invalid("No schema that the sender may read is registered for '\(recordName)'.") }
         guard version == nil else { throw .forbidden("The sender may not read the schema of the topic's \(part)s.") }
@@ -48,7 +48,7 @@ struct TopicSchemas: Sendable {
                 "The subject has no such schema that the sender may read. Register the schema first, or set 'type' to "
                     + "JSON, STRING or BINARY.")
         }
-        return try EventSchema(version, parse(version, budget))
+        return try parse(version, budget).forWriting()
     }
 
     private mutating func versions(
@@ -68,7 +68,7 @@ struct TopicSchemas: Sendable {
             let versions = image.versions(withID: id, in: named?.context ?? subjects.context).filter { !$0.isDeleted }
             try budget.pay(steps: versions.count)
             guard let readable = versions.first(where: { rights.mayRead($0, in: image) }) else { return [] }
-            let schema = try parse(readable, budget)
+            let schema = try parse(readable, budget).schema
             let subject = named ?? subject(of: part, by: choice.strategy, recordName: try? schema.recordName())
             return versions.filter { $0.subject == subject }
         case .text(let text, let format):
@@ -102,10 +102,10 @@ struct TopicSchemas: Sendable {
             ?? subjects.subject(named: "\(subjects.topic)-\(part.rawValue)", in: image)
     }
 
-    private mutating func parse(_ version: SchemaVersion, _ budget: WorkBudget) throws(EventRefusal) -> ParsedSchema {
+    private mutating func parse(_ version: SchemaVersion, _ budget: WorkBudget) throws(EventRefusal) -> EventSchema {
         if let schema = parsed[version.key] { return schema }
-        let schema: ParsedSchema
-        do { schema = try image.parse(version, budget: budget) } catch {
+        let schema: EventSchema
+        do { schema = EventSchema(version, try image.parse(version, budget: budget)) } catch {
             throw .invalid("Version \(version.number) of '\(version.subject)' cannot be read: \(error)")
         }
         // A schema is not to be trusted, and so not kept, if the budget ran out meanwhile.
