@@ -185,7 +185,8 @@ def test_an_erasure_does_not_pass_beside_an_unknown_folder_of_its_table(tmp_path
         topic, table = filled(node, Team(portal, "shop"), "ann", "bob", settings=BY_KEY)
         other = uuid.uuid4()
         stray = shutil.copytree(table.folder(), table.folder().with_name(f"sales-{other}"))
-        assert "folders" in doubts(erase(node, topic, "ann"))
+        # The table's round and the search of the lake both look for the folder, and the first one names the gap.
+        assert {"folders", f"table:{topic}-{other}"} & set(doubts(erase(node, topic, "ann")))
         until_doctor(node, "No lake worker keeps it")
         shutil.rmtree(stray)
         node.myelin("table", "forget", f"{topic}-{other}", "--yes")
