@@ -70,6 +70,21 @@ struct ConnectorStatusTests {
         #expect(again.restarts == ["crm"])
     }
 
+    @Test("a trace from before a save does not show the former secret", arguments: [ConnectorState.running, .failed])
+    mutating func formerSecret(before: ConnectorState) throws {
+        var status = seen(.running)
+        status.take(ConnectorTask(id: 0, state: before, trace: "B: [hidden] is wrong"), tasks: [])
+        try look([status], at: 100)
+        let shown = status.cause
+        connector.changedAt = Timestamp(101_000)
+        try world.rows.decide { [connector] in $0.put(connector) }
+        for (second, trace, cause) in [(Int64(102), "B: hunter2 is wrong", shown), (131, "B: lost", "B: lost")] {
+            status.take(ConnectorTask(id: 0, state: .failed, trace: trace), tasks: [])
+            try look([status], at: second)
+            #expect(try entries().map(\.cause) == [cause])
+        }
+    }
+
     @Test("an unchanged worker costs no write, and a late answer replaces nothing")
     mutating func quiet() throws {
         try look([seen(.running), seen(.running, name: "own")], at: 100)

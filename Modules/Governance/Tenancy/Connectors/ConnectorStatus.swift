@@ -70,6 +70,14 @@ public struct ConnectorStatus: Row, Hashable {
         self.tasks = Array(parts.dropFirst().prefix(Self.taskCountMax))
     }
 
+    /// A trace can outlast the settings that it quotes, and the portal then no longer knows their secrets.
+    mutating func keepSecrets(hiddenIn earlier: Self) {
+        let known = ([earlier.cause] + earlier.tasks.map(\.cause)).compactMap(\.self)
+        func hiding(_ cause: String) -> String { known.first { RootCause.reveals(cause, hiddenIn: $0) } ?? cause }
+        cause = cause.map(hiding)
+        tasks = tasks.map { ConnectorTask(id: $0.id, state: $0.state, cause: $0.cause.map(hiding)) }
+    }
+
     func hasLasted(seconds: Int64, at now: Timestamp) -> Bool { since.advanced(byMilliseconds: seconds * 1_000) <= now }
 }
 

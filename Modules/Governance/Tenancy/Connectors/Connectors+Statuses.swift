@@ -19,7 +19,10 @@ extension Connectors<Draft> {
         let names = Set(managed.map(\.name))
         // One that is managed and has no row was deleted while the worker answered.
         let direct = seen.filter { !$0.isManaged && !names.contains($0.name) }.prefix(ConnectorStatus.countMax)
-        let settled = managed.filter { !$0.isBusy(at: now) && !isOutdated(askedAt, by: $0.changedAt) }
+        let settled = try managed.filter {
+            try !$0.isBusy(at: now) && !isOutdated(askedAt, by: $0.changedAt)
+                && !mayHaveFailedBeforeSave($0, among: seen)
+        }
         var due: [String] = []
         for var status in direct + settled.map({ self.status(of: $0, among: seen) }) {
             status.worker = health.storageUser
@@ -108,6 +111,14 @@ extension Connectors<Draft> {
         }
     }
 
+    /// A failure that is first seen just after a save may quote the former secrets, until Connect replaces the tasks.
+    private func mayHaveFailedBeforeSave(_ connector: Connector, among seen: [ConnectorStatus]) throws -> Bool {
+        guard now < connector.changedAt.advanced(byMilliseconds: Self.startMilliseconds),
+            let earlier = try status(of: connector), earlier.state != .failed, earlier.since < connector.changedAt
+        else { return false }
+        return status(of: connector, among: seen).state == .failed
+    }
+
     /// A time in the future comes from a wrong clock, and must not freeze a row.
     private func isOutdated(_ askedAt: Timestamp, by news: Timestamp) -> Bool { askedAt < news && news <= now }
 
@@ -151,6 +162,7 @@ extension Connectors<Draft> {
             guard !isOutdated(askedAt, by: earlier.askedAt) else { return nil }
             next.askedAt = earlier.askedAt
             next.topics += earlier.topics
+            next.keepSecrets(hiddenIn: earlier)
             if next.direction == nil {
                 // Connect deletes a connector's settings before its state.
                 next.direction = earlier.direction

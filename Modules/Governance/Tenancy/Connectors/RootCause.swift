@@ -27,6 +27,15 @@ enum RootCause {
         return "\(shortened(outer)) (\(root))"
     }
 
+    /// Whether `cause` is `earlier` with other text in place of its hidden secrets.
+    static func reveals(_ cause: String, hiddenIn earlier: String) -> Bool {
+        var pieces = earlier.split(separator: ConnectorSecrets.hidden, omittingEmptySubsequences: false)
+        guard pieces.count > 1 else { return false }
+        // A long cause is cut elsewhere if the secret has another length.
+        if earlier.hasSuffix("…") { pieces.removeLast() }
+        return cause.hasPrefix(pieces[0]) && pieces.allSatisfy { $0.isEmpty || cause.contains($0) }
+    }
+
     private static func shortened(_ exception: String) -> String {
         let type = exception.prefix { $0 != ":" }
         let dot = type.contains(" ") ? nil : type.lastIndex(of: ".")
