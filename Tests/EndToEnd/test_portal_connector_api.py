@@ -145,7 +145,7 @@ def test_no_secret_is_in_a_page_answer_export_log_audit_record_or_support_bundle
     token = {"MYELIN_TOKEN": team.admin.session.headers["authorization"].split()[1], "MYELIN_PORTAL": portal.address}
     texts["export"] = portal.node.myelin("export", team.name, environment=token).stdout
     texts["audit"] = json.dumps(portal.audit())
-    assert "public.customers" in texts["export"] and f"connector:{team.name}.crm" in texts["audit"]
+    assert "public.customers" in texts["export"] and "/connectors/{connector}" in texts["audit"]
     # The portal needs the login of the worker's REST port, and no other secret.
     texts["rows"] = portal.node.kcat("-C", "-t", "_portal", "-e", "-q").stdout.replace(LOGIN[1], "")
     portal.node.myelin("support-bundle", "--out", str(tmp_path / "bundle.tar.gz"), *PATIENT)
