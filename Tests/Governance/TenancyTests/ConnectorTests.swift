@@ -26,7 +26,9 @@ struct ConnectorTests {
         var sink = Connector(name, of: "pay", in: "production", className: "Sink", direction: .sink)
         sink.config["topics"] = topics
         return try world.act(as: .developer) {
-            try $0.connectors.prepare(sink, SinkWish(requestID: "r"), until: Timestamp(60_000), by: $1)
+            let earlier = try $0.find(Connector.self, sink.id)
+            return try $0.connectors.prepare(
+                sink, after: earlier, SinkWish(requestID: "r"), until: Timestamp(60_000), by: $1)
         }
     }
 
@@ -88,6 +90,37 @@ struct ConnectorTests {
             try world.act(as: .developer) { try $0.connectors.complete(first, after: first, by: $1) }
         }
         #expect(try world.rows.find(Connector.self, first.id) == second)
+    }
+
+    @Test("an update holds a sink before the worker stops it, and is refused if it was planned for another row")
+    mutating func update() throws {
+        let first = try prepareSink(of: "pay.orders").connector
+        _ = try world.rows.decide { try $0.connectors.release(first) }
+        #expect(throws: TenancyRefusal.conflict(.outdated, "connector 'out' was changed meanwhile: save it again")) {
+            try world.act(as: .developer) {
+                try $0.connectors.prepare(first, after: nil, SinkWish(requestID: "s"), until: Timestamp(0), by: $1)
+            }
+        }
+        let second = try prepareSink(of: "web.clicks").connector
+        #expect(second.awaitsAccess && second.topics == ["pay.orders"])
+    }
+
+    @Test("a source warns once it has got a further table, and its name is remembered")
+    mutating func addedTables() throws {
+        var source = Connector("in", of: "pay", in: "production", className: "io.debezium.X", direction: .source)
+        var stored: Connector?
+        for (tables, warningCount) in [("a,b", 0), ("a", 0), ("a,c", 1), ("a,c", 1)] {
+            source.config["table.include.list"] = tables
+            let saved = try world.act(as: .developer) {
+                let parts = try $0.connectors.prepare(
+                    source, after: stored, SinkWish(requestID: "r"), until: Timestamp(60_000), by: $1)
+                return try $0.connectors.complete(source, after: parts.connector, by: $1)
+            }
+            #expect(ConnectorEntry(saved).warnings.count == warningCount)
+            stored = saved
+        }
+        _ = try world.act(as: .admin) { try $0.connectors.delete(source, by: $1) }
+        #expect(try world.rows.find(FormerSource.self, source.id) != nil)
     }
 
     @Test("a connector takes over no application, and keeps its own, its dead letters and its worker")

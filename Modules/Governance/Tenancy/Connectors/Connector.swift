@@ -30,6 +30,8 @@ public struct Connector: Row, Hashable {
     public var keyFormat = ConnectorFormat.avro
     public var system: ExternalSystem?
     public var hold: Hold?
+    /// True from when tables are added to a Debezium source until its offsets are reset.
+    public var lacksSnapshot: Bool?
     public var createdBy = "", changedBy = ""
     public var createdAt = Timestamp(0), changedAt = Timestamp(0)
     /// Until then one request works on the worker's copy, and others are refused.
@@ -58,6 +60,19 @@ public struct Connector: Row, Hashable {
 
     public func isBusy(at now: Timestamp) -> Bool { busyUntil.map { $0 > now } ?? false }
 
+    /// Whether Debezium may now capture further tables or columns. It reads existing rows only at its first start.
+    func capturesMore(than earlier: Connector) -> Bool {
+        guard direction == .source, className.hasPrefix("io.debezium."), config["snapshot.mode"] != "always" else {
+            return false
+        }
+        return earlier.config.contains { name, value in
+            let before = Set([String].split(value))
+            let after = Set([String].split(config[name] ?? ""))
+            if name.hasSuffix(".include.list") { return after.isEmpty || !after.isSubset(of: before) }
+            return name.hasSuffix(".exclude.list") && !before.isSubset(of: after)
+        }
+    }
+
     /// Its application, as it is before it is stored. A source needs a worker's transactional ids and offsets topic.
     public var application: ClientApplication {
         var application = ClientApplication(
@@ -78,6 +93,14 @@ public struct Connector: Row, Hashable {
     private static func mark(_ password: String, of application: ClientApplication) -> String? {
         application.keys.last.map { fingerprint(of: "\($0.number) \(password)".utf8) }
     }
+}
+
+/// Remembers a deleted source, because its worker keeps a second copy of its offsets under its name.
+public struct FormerSource: Row {
+    public static let kind = "former-source"
+
+    /// That of the `Connector`.
+    public var id: String
 }
 
 /// What a team can tell a worker to do with a connector. The raw value is the last step of Connect's path.

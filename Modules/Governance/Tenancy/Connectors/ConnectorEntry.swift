@@ -66,6 +66,11 @@ public struct ConnectorEntry: Sendable {
         direction = connector.direction
         since = connector.changedAt
         topics = connector.topics
+        if connector.lacksSnapshot == true {
+            warnings.append(
+                "Tables or columns were added after its start, so their existing data may be missing. Reset its offsets "
+                    + "to read all rows again.")
+        }
         guard connector.awaitsAccess else { return }
         state = .waiting
         cause = "It starts when \(connector.user) has access to all its topics. See the team's requests."

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The secrets in a connector's settings. Whatever comes from a worker passes through here before it is stored or shown.
+/// The secrets in a connector's settings. A worker's texts pass through here before it is stored or shown.
 public struct ConnectorSecrets: Sendable {
     /// Connect's own word.
     public static let hidden = "[hidden]"

@@ -82,10 +82,15 @@ extension Connectors<Draft> {
     private static var connectorCountMax: Int { 100 }
 
     /// Begins to create or change a connector: stores what it needs, and claims it until `end`.
-    public mutating func prepare(_ wanted: Connector, _ wish: SinkWish, until end: Timestamp, by account: Account)
+    ///
+    /// - Parameter earlier: The row whose secrets the request has taken from the worker.
+    public mutating func prepare(
+        _ wanted: Connector, after earlier: Connector?, _ wish: SinkWish, until end: Timestamp, by account: Account
+    )
         throws -> ConnectorParts
     {
         _ = try worker(of: wanted.tenant, in: wanted.environment, for: account, as: .developer)
+        guard try find(Connector.self, wanted.id)?.changedAt == earlier?.changedAt else { throw wanted.outdated }
         var parts = try existingParts(of: wanted) ?? newParts(of: wanted, by: account)
         if wanted.direction == .sink {
             parts.access = try requestAccess(for: wanted, wish, by: account)
@@ -94,6 +99,8 @@ extension Connectors<Draft> {
         parts.connector = try claim(parts.connector, until: end)
         // The worker may get the new secrets although the request fails, and its traces must not show them then.
         parts.connector.secretNames = Set(parts.connector.secretNames + wanted.secretNames).sorted()
+        // For the same reason, the row knows of a stop before the worker does.
+        if try !missingAccess(of: wanted).isEmpty { try hold(&parts.connector) }
         put(parts.connector)
         return parts
     }
@@ -102,10 +109,9 @@ extension Connectors<Draft> {
     public mutating func complete(_ accepted: Connector, after claimed: Connector, by account: Account) throws
         -> Connector
     {
-        guard try holds(claimed) else {
-            throw TenancyRefusal.conflict(.outdated, "connector '\(claimed.name)' was changed meanwhile: save it again")
-        }
+        guard try holds(claimed) else { throw claimed.outdated }
         var connector = accepted
+        connector.lacksSnapshot = claimed.lacksSnapshot ?? (accepted.capturesMore(than: claimed) ? true : nil)
         connector.createdBy = claimed.createdBy
         connector.createdAt = claimed.createdAt
         connector.changedBy = account.email
@@ -141,9 +147,21 @@ extension Connectors<Draft> {
         try draft.tenant(connector.tenant, for: account, as: .admin)
         try awaitTables(of: [], from: connector, by: account)
         delete(connector)
+        if connector.direction == .source { put(FormerSource(id: connector.id)) }
         if let status = try status(of: connector) { try noteDeletion(of: status) }
         guard try find(ClientApplication.self, connector.id) != nil else { return nil }
         return try draft.applications.delete(connector.user, in: connector.environment, by: account)
+    }
+
+    /// The end of a hold resumes the sink, so one that a person has halted cannot get a hold.
+    private func hold(_ sink: inout Connector) throws {
+        guard try sink.awaitsAccess || ![.paused, .stopped].contains(status(of: sink)?.state) else {
+            throw TenancyRefusal.conflict(
+                .wrongState,
+                "connector '\(sink.name)' is not running, and an approval would start it: resume it, or first request "
+                    + "access for \(sink.user)")
+        }
+        sink.hold = .access
     }
 
     private func holds(_ claimed: Connector) throws -> Bool {
@@ -182,9 +200,13 @@ extension Connectors<Draft> {
         connector.createdAt = now
         connector.changedBy = account.email
         connector.changedAt = now
-        // The request may end after the worker has got the stopped sink, which must then still wait for its grants.
-        connector.hold = try missingAccess(of: wanted).isEmpty ? nil : .access
         put(connector)
         return ConnectorParts(connector: connector, application: application)
+    }
+}
+
+extension Connector {
+    fileprivate var outdated: TenancyRefusal {
+        .conflict(.outdated, "connector '\(name)' was changed meanwhile: save it again")
     }
 }

@@ -102,13 +102,11 @@ package struct CaptureService: SubjectService {
 
     /// With the offsets of a deleted connector, Debezium would skip the existing rows.
     private func requireNoOffsets(of user: String, in environment: ClusterEnvironment) async throws {
-        for topic in WorkerTopic.names(of: user) {
-            try await provisioner.lookAgain(at: topic, in: environment)
-            guard try await provisioner.isCatalogued(topic, in: environment) else { continue }
-            throw TenancyRefusal.invalid(
-                field: "name", "was used before, and the worker remembers its offsets: choose another name",
-                validValue: "")
-        }
+        let id = Connector.id(environment.name, user)
+        guard try await store.read({ try $0.find(FormerSource.self, id) != nil }) else { return }
+        throw TenancyRefusal.invalid(
+            field: "name", "was used before, and the worker remembers its offsets: choose another name",
+            validValue: "")
     }
 
     /// Debezium reads existing rows only at its first start, so a later table would silently lack them.

@@ -39,6 +39,7 @@ extension ConnectorService {
             do { try await client.resetOffsets(of: name) } catch { failure = error }
             if former != .stopped { try await client.perform(former == .paused ? .pause : .resume, on: name) }
             if let failure { throw failure }
+            claimed.lacksSnapshot = nil
         }
         return try await entry(afterChanging: changed, on: worker)
     }

@@ -7,6 +7,8 @@ package import Tenancy
 /// What a request would put on a worker. It has the secrets, so it is never stored.
 struct ConnectorPlan: Sendable {
     let worker: ConnectWorker
+    /// The row as it was before the worker was asked; nil for a new connector.
+    let earlier: Connector?
     /// The row as it will be.
     let connector: Connector
     /// The team's settings.
@@ -80,7 +82,8 @@ extension ConnectorService {
         connector.secretNames = secrets.names
         connector.system = ExternalSystem(config: config)
         return ConnectorPlan(
-            worker: worker, connector: connector, settings: kept.settings, setup: setup, copy: copy, problems: problems,
+            worker: worker, earlier: earlier, connector: connector, settings: kept.settings, setup: setup, copy: copy,
+            problems: problems,
             validation: ConnectorValidation(
                 answer, of: config, declared: secrets.names, plugin: plugin, problems: problems))
     }

@@ -13,9 +13,9 @@ extension ConnectorService {
         let plan = try await plan(request, as: name, of: tenant, in: environment, by: account)
         try plan.requireNoError()
         try await tenantService.claimName(of: tenant, in: environment, by: account)
-        let wish = try await rehearse(plan.connector, request, in: environment, by: account)
+        let wish = try await rehearse(plan, request, in: environment, by: account)
         let parts = try await store.change { [end = claimEnd] in
-            try $0.connectors.prepare(plan.connector, wish, until: end, by: account)
+            try $0.connectors.prepare(plan.connector, after: plan.earlier, wish, until: end, by: account)
         }
         let saved = try await releasingOnFailure(parts.connector) {
             try await provisioner.settle(parts.application)
@@ -47,15 +47,16 @@ extension ConnectorService {
 
     /// Tries the decision, and asks the cluster about the topic and the grants that it would store.
     private func rehearse(
-        _ connector: Connector, _ request: ConnectorRequest, in environment: ClusterEnvironment, by account: Account
+        _ plan: ConnectorPlan, _ request: ConnectorRequest, in environment: ClusterEnvironment, by account: Account
     ) async throws -> SinkWish {
+        let connector = plan.connector
         for topic in connector.deadLetterTopic.map({ [$0] }) ?? WorkerTopic.names(of: connector.user) {
             try await provisioner.lookAgain(at: topic, in: environment)
         }
         var wish = SinkWish(isMasked: request.masked, purpose: request.purpose, requestID: Secret.random(count: 12))
         let (letters, masked) = try await store.read { [wish] rows in
             var draft = Draft(rows, at: rows.now)
-            let parts = try draft.connectors.prepare(connector, wish, until: rows.now, by: account)
+            let parts = try draft.connectors.prepare(connector, after: plan.earlier, wish, until: rows.now, by: account)
             let masked = try parts.access.filter(\.isNew).compactMap(\.request.access).filter(\.isMasked)
                 .flatMap { try rows.grants.topics(of: $0) }
             return (try parts.deadLetters.flatMap { try rows.find(OwnedTopic.self, $0.id) == nil ? $0 : nil }, masked)
@@ -115,31 +116,4 @@ extension ConnectorService {
         }
         try await provisioner.refresh([topic], in: environment)
     }
-}
-
-extension ConnectorService {
-    /// Starts the sinks whose requests for access have been approved.
-    package static let sinkStarts = Job.inEachEnvironment("connector starts", seconds: 2) { portal, environment in
-        let due = try await portal.store.read { rows in
-            try rows.all(Connector.self, where: "hold", is: Connector.Hold.access.rawValue)
-                .filter { $0.environment == environment.name && !$0.isBusy(at: rows.now) }
-                .filter { try rows.connectors.missingAccess(of: $0).isEmpty }
-                .compactMap { sink in
-                    try rows.connectors.worker(of: sink.tenant, in: sink.environment).map { (sink, $0) }
-                }
-        }
-        var failure: (any Error)?
-        for (sink, worker) in due {
-            do {
-                try await portal.service.connectors.start(sink, on: worker, in: environment)
-            } catch WorkerFault.unreachable, TenancyRefusal.conflict(.busy, _) {
-                // The worker's state tells the team, or another portal is starting the sink.
-                continue
-            } catch {
-                failure = failure ?? error
-            }
-        }
-        if let failure { throw failure }
-    }
-    .woken(by: [.having(Connector.self, "hold", among: [Connector.Hold.access.rawValue])])
 }
