@@ -52,15 +52,15 @@ def test_the_short_form_names_what_is_missing_and_switches_the_table_on(forms: F
     config = worker.connectors["crm"].config
     assert config["table.include.list"] == "public.customers" and "driver.replication" not in config
     assert "exists already" in forms.send("from-postgresql", fields)
+    worker.fail("crm", "org.postgresql.util.PSQLException: ERROR: logical decoding requires wal_level >= logical")
+    forms.send("connectors/crm/restart", {})
+    until(lambda: "ALTER SYSTEM SET wal_level" in forms.read("connectors/crm"))
     forms.send("connectors/crm/database", fields | {"password": ""})
     assert worker.connectors["crm"].config == config
 
     topic = team.topic("crm.public.customers")
     path = f"tenants/{team.name}/connectors/crm"
     assert problem(team.account.call("PUT", f"{path}/postgresql", LOGIN | {"tables": ["customers", "orders"]}), 422)["field"] == "tables"
-    worker.fail("crm", "org.postgresql.util.PSQLException: ERROR: logical decoding requires wal_level >= logical")
-    forms.send("connectors/crm/restart", {})
-    until(lambda: "ALTER SYSTEM SET wal_level" in forms.read("connectors/crm"))
     assert answered(until(lambda: team.account.get(f"topics/{topic}/table")))["current"]
 
 
