@@ -15,6 +15,14 @@ struct ConnectorSettingsTests {
         ], registryURL: "https://b:8081")
     private let database = ["database.hostname": "db", "database.password": "hunter2"]
 
+    @Test("only those versions of a plug-in are refused that lose records")
+    func defectiveVersions() {
+        let versions = ["3.1.1.Final", "3.3.0.Final", "3.10.1.Final", nil]
+        let sink = "io.debezium.connector.mongodb.MongoDbSinkConnector"
+        #expect(versions.filter { ConnectorPolicy.defect(ofClass: sink, version: $0) == nil } == ["3.1.1.Final"])
+        #expect(ConnectorPolicy.defect(ofClass: source.className, version: "3.6.3.Final") == nil)
+    }
+
     @Test(
         "a team cannot choose keys, converters, dead letters, providers or another team's prefix",
         arguments: [

@@ -103,6 +103,9 @@ extension ConnectorService {
             throw refusal("has to name one of the worker's plug-ins", example: example ?? "")
         }
         guard ConnectorPolicy.allows(class: named[0].className) else { throw forbidden }
+        if let defect = ConnectorPolicy.defect(ofClass: named[0].className, version: named[0].version) {
+            throw refusal(defect)
+        }
         return named[0]
     }
 
