@@ -65,7 +65,7 @@ struct BrokerRegistry: Server {
         }
     }
 
-    /// Starts reading `_schemas` and taking events. Call it when the broker has joined its cluster and has its metadata.
+    /// Starts reading `_schemas` and taking events. Call it when the broker has joined and has current metadata.
     func follow() async {
         await service.start()
         port?.events.open()

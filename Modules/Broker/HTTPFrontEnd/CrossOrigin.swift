@@ -6,7 +6,7 @@ package import Transport
 
 /// Decides what a topic's origins allow: for web pages (CORS), and for the handshake of CloudEvents' webhooks.
 ///
-/// No answer has `Access-Control-Allow-Credentials`, and a page may send only what needs a preflight. A browser therefore
+/// No answer has `Access-Control-Allow-Credentials`, and a page may send only what needs a preflight. A browser thus
 /// never sends an event with a password that it remembers.
 package struct CrossOrigin {
     private static let preflightSeconds = 600

@@ -6,7 +6,7 @@ internal import Metadata
 internal import Primitives
 package import WireProtocol
 
-/// Appends the batches of an HTTP sender as a producer with `acks=all` would, on whichever brokers lead their partitions.
+/// Appends the batches of an HTTP sender as a producer with `acks=all` would, on the leaders of their partitions.
 package struct EventAppender {
     package typealias Outcome = Replicas.EventBatchOutcome
 
@@ -91,7 +91,7 @@ extension Replicas.EventBatchOutcome {
         self.isUnwritten = isUnwritten
     }
 
-    /// - Parameter hasWaited: A leader that steps down gives one failure to new batches and to those in its log, so only
+    /// - Parameter hasWaited: A leader that steps down gives one failure to new batches and those in its log, so only
     ///   a failure that comes at once shows that nothing was written.
     fileprivate init(_ result: Result<ProducedBatch, ProduceFailure>, hasWaited: Bool) {
         self.init()

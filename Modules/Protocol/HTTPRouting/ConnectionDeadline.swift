@@ -4,7 +4,7 @@ internal import NIOCore
 
 /// The deadline of one connection, on its event loop.
 ///
-/// Each request moves it three times, and cancelling one of NIO's timers searches all of them. The timer therefore stays
+/// Each request moves it three times, and cancelling one of NIO's timers searches all of them. So the timer stays
 /// when the deadline moves to a later time, and is set again when it fires too early.
 final class ConnectionDeadline {
     private var due: (time: NIODeadline, act: () -> Void)?
