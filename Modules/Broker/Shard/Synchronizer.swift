@@ -96,9 +96,10 @@ final class Synchronizer {
 
     private func begin(_ partition: Partition) {
         guard partition.needsSynchronize, !partition.scheduled.isQueuedForJournal else { return }
-        guard isJournalOpen, partition.inspectLog({ journal?.suits($0, among: waitingCount) }) == true else {
-            return synchronizeFile(of: partition)
-        }
+        let isCached = partition.settings.writeCaching
+        guard isJournalOpen,
+            partition.inspectLog({ journal?.suits($0, among: waitingCount, isCached: isCached) }) == true
+        else { return synchronizeFile(of: partition) }
         partition.scheduled.isQueuedForJournal = true
         queued.append(partition)
     }

@@ -17,11 +17,15 @@ package struct Journal {
     package static let entryByteCountMax: Int64 = 96 << 10
     /// A log with more to make durable synchronizes its own file, however many others wait.
     package static let crowdedEntryByteCountMax: Int64 = 256 << 10
+    /// The limit with `write.caching`, where no request waits and the journal only saves operations of the device. On a
+    /// volume with 125 MiB/s and 3,000 operations a second, one operation is worth about this many bytes.
+    private static let cachedEntryByteCountMax: Int64 = 40 << 10
     /// A log's file catches up once this much of it is durable only in the journal. More would hold up the disk.
     static let backlogByteCountMax: Int64 = 4 << 20
     static let recordByteCountMax = 1 << 20
     /// The file grows by this much at a time, and the write that makes it grow fills the new part with zeros. The first
-    /// write of a block also changes the file system's metadata, which doubles its time.
+    /// write of a block also changes the file system's metadata, which doubles its time. A record of this size or more
+    /// gets no zeros, because the next one like it would have to grow the file anyway.
     private static let growthByteCount: Int64 = 256 << 10
 
     private let path: String
@@ -65,10 +69,12 @@ package struct Journal {
 
     /// Whether the journal is the better way to make `log` durable now.
     ///
-    /// - Parameter waitingCount: The number of logs that wait for the disk, this one included.
-    package func suits(_ log: borrowing PartitionLog, among waitingCount: Int = 1) -> Bool {
+    /// `waitingCount` is the number of logs that wait for the disk, this one included. A log that `isCached` has
+    /// acknowledged its records from memory.
+    package func suits(_ log: borrowing PartitionLog, among waitingCount: Int = 1, isCached: Bool = false) -> Bool {
         guard position + recordLimit - tail <= capacity, let range = log.unjournaledRange else { return false }
-        return range.upperBound - range.lowerBound <= entryLimit(among: waitingCount)
+        let byteCount = range.upperBound - range.lowerBound
+        return byteCount <= entryLimit(among: waitingCount) && (!isCached || byteCount <= Self.cachedEntryByteCountMax)
     }
 
     /// Whether the current record has room for any entry.
@@ -109,7 +115,7 @@ package struct Journal {
         precondition(position + end - start - tail <= capacity, "the record at \(position) overwrites \(tail)")
         var paddedEnd = end
         if end > fileByteCount {
-            paddedEnd = min(end.roundedUp(to: Self.growthByteCount), capacity)
+            if end - start < Self.growthByteCount { paddedEnd = min(end.roundedUp(to: Self.growthByteCount), capacity) }
             try disk.allocate(file, size: paddedEnd)
             fileByteCount = paddedEnd
         }

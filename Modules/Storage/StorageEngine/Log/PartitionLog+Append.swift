@@ -237,6 +237,8 @@ extension PartitionLog {
         if mustCut { try cutBack(on: disk) }
         let end = staging.entries[range].reduce(start) { $0 + Int64($1.header.totalByteCount) }
         try reserve(upTo: end, on: disk)
+        let now = staging.entries[range.lowerBound].time
+        pace.noteWrite(at: start, durableByteCount: segments[active].durableByteCount, now: now)
         let batchPieceCount = collectPieces(range, upTo: end, folioByteCount: disk.folioByteCount)
         do throws(DiskFault) {
             try disk.write(staging.pieces, to: file, at: start)
@@ -274,8 +276,8 @@ extension PartitionLog {
     private mutating func pad(after end: Int64, to size: Int64) {
         let active = segments.count - 1
         let (start, paddedEnd) = (segments[active].byteCount, end.roundedUp(to: size))
-        guard start <= paddedEnd - size, end - start < size / 2, end < paddedEnd, reservationStep >= 2 * size,
-            paddedEnd <= segments[active].reservedByteCount
+        guard start <= paddedEnd - size, end - start < size / 2, end < paddedEnd,
+            paddedEnd <= segments[active].reservedByteCount, pace.allowsPadding(upTo: paddedEnd, folioByteCount: size)
         else { return }
         staging.pieces.append(DiskBlock.zeros(count: Int(paddedEnd - end)))
     }

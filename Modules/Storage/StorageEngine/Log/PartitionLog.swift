@@ -74,6 +74,7 @@ public struct PartitionLog: Sendable {
     var folderIsDurable = false
     /// The size of the latest space reservation. It grows while the partition is busy.
     var reservationStep: Int64 = 0
+    var pace = WritePace()
     /// Whether the disk is short of space, so that the log reserves only the smallest step ahead.
     package var savesSpace = false
     /// A failed write may have left bytes after the last batch; they must go before the next write.
