@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import BrokerNode
 import ClusterSecurity
 package import Composition
 import Foundation
@@ -14,6 +15,7 @@ extension Preflight {
         self.init(settings, role: .broker)
         checkListeners(settings)
         for fault in settings.contradictions { refuse(fault) }
+        if let fault = JournalFolder.fault(in: settings, dataDirectory: settings.dataDirectory) { refuse(fault) }
         for host in [settings.rpcHost].compactMap(\.self) + settings.encryptedKafkaHosts {
             if let fault = host.fault(settings) { refuse(fault) }
         }

@@ -18,7 +18,7 @@ public final class BrokerNode: Sendable {
     package let shards: ShardSet
     package let identity: BrokerIdentity
     let log: EventLog
-    private let lock: DirectoryLock
+    private let locks: [DirectoryLock]
     /// Never empty. The connection limits apply to all listeners together.
     private let listeners: [FrameListener]
     private let scrubber: Scrubber
@@ -29,13 +29,13 @@ public final class BrokerNode: Sendable {
     package let httpLogins = RecentLogins()
 
     private init(
-        shards: ShardSet, identity: BrokerIdentity, log: EventLog, lock: DirectoryLock, listeners: [FrameListener],
+        shards: ShardSet, identity: BrokerIdentity, log: EventLog, locks: [DirectoryLock], listeners: [FrameListener],
         scrubber: Scrubber, watchdog: StallWatchdog?, clientMetrics: ClientMetricsBoard, diskMechanism: String
     ) {
         self.shards = shards
         self.identity = identity
         self.log = log
-        self.lock = lock
+        self.locks = locks
         self.listeners = listeners
         self.scrubber = scrubber
         self.watchdog = watchdog
@@ -98,7 +98,7 @@ public final class BrokerNode: Sendable {
             shards, settings: settings, disk: try NodeStart.disk(dataDirectory, settings), log: log)
         let watchdog = try await start.watchFitness(shards, sockets: listeners[0].sockets)
         return BrokerNode(
-            shards: shards, identity: start.identity, log: log, lock: start.lock, listeners: listeners,
+            shards: shards, identity: start.identity, log: log, locks: start.locks, listeners: listeners,
             scrubber: scrubber, watchdog: watchdog, clientMetrics: kafka.clientMetrics,
             diskMechanism: start.diskMechanism)
     }
@@ -171,7 +171,12 @@ public final class BrokerNode: Sendable {
         for index in shards.loops.indices.reversed() {
             isClean = ((try? await shards.run(on: index) { $0.close() }) ?? false) && isClean
         }
-        if isClean { try? await shards.run(on: BrokerShard.controllerShard) { $0.leaveProofOfCleanShutdown() } }
-        withExtendedLifetime(lock) {}
+        if isClean {
+            try? await shards.run(on: home) { shard in
+                shard.leaveProofOfCleanShutdown()
+                shard.dataDirectory.releaseJournalVolume()
+            }
+        }
+        withExtendedLifetime(locks) {}
     }
 }

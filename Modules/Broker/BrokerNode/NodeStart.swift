@@ -18,7 +18,7 @@ internal import WireProtocol
 /// The steps that bring a node up, in order; each throws a `StartFailure`, or an error of `SecurityMemory`.
 struct NodeStart: Sendable {
     let identity: BrokerIdentity
-    let lock: DirectoryLock
+    let locks: [DirectoryLock]
     let diskMechanism: String
     /// The connection to the cluster's controllers, or nil in a standalone node.
     private let controllerConnection: ControllerConnection?
@@ -46,9 +46,12 @@ struct NodeStart: Sendable {
         var entropy = Entropy.fromSystem()
         let disk = try Self.disk(dataDirectory, settings)
         diskMechanism = disk.choice.description
-        lock = try Self.lock(dataDirectory)
+        let lock = try Self.lock(dataDirectory)
+        let journals = try JournalFolder(settings, dataDirectory: dataDirectory)
+        locks = [lock, journals.lock].compactMap(\.self)
         memory = try SecurityMemory(in: dataDirectory, of: .broker, settings, log: log)
         let nodeID = NodeID(Int32(settings[.nodeID]))
+        var folder: DataFolderIdentity
         do {
             let known = try DataFolderIdentity.existing(on: disk, node: nodeID)
             if let servers = settings[.quorumBootstrapServers] {
@@ -73,14 +76,20 @@ struct NodeStart: Sendable {
         }
         clock?.keepSaving(log: log)
         if let lacks = disk.probe() { log.info(lacks) }
-        do throws(DiskFault) {
-            previousEpoch = try CleanShutdown.proof(on: disk)
+        do {
+            let proof = try CleanShutdown.proof(on: disk)
+            previousEpoch = proof
             // A shard may open a log as soon as it gets metadata, so this comes before there are shards.
-            let restoredByteCount = try Journal.replay(on: disk)
-            if restoredByteCount > 0 { log.notice("\(restoredByteCount) bytes were restored from the journal") }
-        } catch {
-            throw StartFailure.folderUnusable(path: dataDirectory, error)
+            try journals.recover(on: disk, isStoppedCleanly: proof != nil, shardCount: group.loops.count, log: log) {
+                // The controllers trust no replica in a folder with a new id. A standalone node has no other replica.
+                guard !isStandalone else { return }
+                try folder.replaceDirectory(with: .random(using: &entropy), on: disk)
+                folder = try DataFolderIdentity(opening: disk, node: nodeID, using: &entropy)
+            }
+        } catch let fault as DiskFault {
+            throw StartFailure.folderUnusable(path: dataDirectory, fault)
         }
+        self.folder = folder
         identity = BrokerIdentity(
             id: nodeID, clusterID: folder.clusterID.text, incarnation: .random(using: &entropy),
             folderMark: FolderMark(ofFolder: dataDirectory, using: &entropy),
@@ -108,6 +117,7 @@ struct NodeStart: Sendable {
             // The closed segments of all shards together get a thirty-second of the descriptors.
             let share = DescriptorLimit.current / 32 / (settings[.numNetworkThreads] ?? 1)
             disk.unparkedFileCountMax = min(max(1, share), 1_024)
+            disk.mount = settings[.journalDirectory].map { (JournalVolume.folder, $0) }
             return disk
         } catch {
             throw StartFailure.folderUnusable(path: path, error)

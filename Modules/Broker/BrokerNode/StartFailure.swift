@@ -9,6 +9,7 @@ public enum StartFailure: Error, CustomStringConvertible {
     case folderUnusable(path: String, DiskFault)
     case folderInUse(path: String, processID: Int32?)
     case folderRefused(path: String, DataFolderRefusal)
+    case journal(String)
     case metadataUnreadable(String)
     case registrationRefused(String)
     case listener(ListenerFault)
@@ -27,7 +28,7 @@ public enum StartFailure: Error, CustomStringConvertible {
         case .registrationRefused(let reason): "the broker could not be registered: \(reason)"
         case .listener(let fault): fault.description
         case .invalidListeners(let reason): "listeners: \(reason)"
-        case .invalidStore(let reason): reason
+        case .invalidStore(let reason), .journal(let reason): reason
         case .tls(let listener, let fault): "TLS of listener \(listener): \(fault)"
         }
     }

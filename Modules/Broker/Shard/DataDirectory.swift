@@ -87,6 +87,7 @@ package struct DataDirectory {
         let directory = try LogDirectory(on: shard.disk)
         let contents = try directory.scan(on: shard.disk)
         try ErasureHold.load(contents, on: shard)
+        try JournalPulse(shard: shard).start()
         shard.duties?.logDirectory = directory
         if directory.health != .healthy {
             broadcastHealth()
@@ -159,6 +160,13 @@ package struct DataDirectory {
     private func putAsideLeftoverNow(of former: TopicID, in folder: String) {
         guard LogDirectory.topic(in: folder, on: shard.disk) == former else { return }
         do throws(DiskFault) { try putAside(folder, of: former) } catch { shard.noteFault(.disk(error)) }
+    }
+
+    /// Frees the data folder from its journal volume, after all shards have closed their logs without a fault.
+    package func releaseJournalVolume() {
+        do throws(DiskFault) { try JournalVolume.release(on: shard.blockingDisk) } catch {
+            shard.logger.warning("the journal folder cannot be emptied (error \(error.errno))")
+        }
     }
 
     /// Removes what is left of a deleted partition, off this thread.

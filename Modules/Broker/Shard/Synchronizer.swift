@@ -54,7 +54,9 @@ final class Synchronizer {
     init(shard: BrokerShard, secrets: Entropy) {
         (self.shard, tails) = (shard, TailBudget(shard: shard))
         let byteCount = Int64(shard.node.settings[.journalBytes])
-        journal = byteCount == 0 ? nil : Journal(shard: shard.index, byteCount: byteCount, entropy: secrets)
+        guard byteCount > 0 else { return }
+        let isOnVolume = shard.node.settings[.journalDirectory] != nil
+        journal = Journal(shard: shard.index, byteCount: byteCount, isOnVolume: isOnVolume, entropy: secrets)
     }
 
     private var isJournalOpen: Bool { !isJournalPaused && !isJournalEnding }
@@ -265,8 +267,10 @@ final class Synchronizer {
 
     /// Synchronizes the files that keep the oldest part of the ring in use.
     private func catchUpOldest() {
+        // A volume that refuses writes may be about to lose what it has.
+        let isFailing = isJournalPaused && journal?.isOnVolume == true
         for (partition, position) in dependents {
-            guard catchUpCount < Self.catchUpCountMax, journal?.isBehind(position) == true else { break }
+            guard catchUpCount < Self.catchUpCountMax, isFailing || journal?.isBehind(position) == true else { break }
             if partition.journalPosition == position { catchUp(partition) }
         }
     }

@@ -30,6 +30,12 @@ let logSettings: [SettingDefinition] = [
         "myelin.journal.bytes", .int, default: "268435456", .between(0, 268_435_456), .bytes,
         meaning: "Most that a shard's journal grows to. Through it, small appends share one write. 0 turns it off."),
     SettingDefinition(
+        "myelin.journal.dir", .string, default: nil, .beginning(["/"]),
+        meaning: "Folder for this node's journals, on a volume of their own. Without it, they are in the data folder."),
+    SettingDefinition(
+        "myelin.journal.accept.loss", .list, default: "", .any,
+        meaning: "Lets a node start although its journals are lost. The node's refusal names the value for that loss."),
+    SettingDefinition(
         "myelin.scrub.interval.ms", .long, default: "604800000", .atLeast(100), .milliseconds,
         meaning: "Time between the starts of two scrubs. A scrub verifies all stored bytes."),
     SettingDefinition(

@@ -112,10 +112,16 @@ extension BrokerKey where Value == Int? {
 
 extension BrokerKey where Value == String? {
     public static var rack: Self { Self("broker.rack") }
+    /// nil: the journals are in the data folder.
+    public static var journalDirectory: Self { Self("myelin.journal.dir") }
     /// nil: the controller listens at its advertised host.
     public static var rpcHost: Self { Self("myelin.rpc.host") }
     /// nil: the name of the machine.
     public static var rpcAdvertisedHost: Self { Self("myelin.rpc.advertised.host") }
+}
+
+extension BrokerKey where Value == [String] {
+    public static var acceptedJournalLosses: Self { Self("myelin.journal.accept.loss") }
 }
 
 extension BrokerKey where Value == Double {

@@ -64,7 +64,8 @@ extension FileDisk {
         }
     }
 
-    private static func createDirectories(_ path: String) throws(DiskFault) {
+    /// Creates a directory of the file system and its parents, unless they exist.
+    package static func createDirectories(_ path: String) throws(DiskFault) {
         guard unsafe mkdir(path, 0o700) != 0, errno != EEXIST else { return }
         let number = errno
         guard number == ENOENT, let slash = path.lastIndex(of: "/"), slash > path.startIndex else {

@@ -16,6 +16,9 @@ public final class FileDisk: Disk {
     /// ext4 has large folios from Linux 6.16 on.
     public let folioByteCount: Int64? = SystemCalls.isKernel(atLeast: [6, 16]) ? 128 << 10 : nil
 
+    /// A directory outside the root, by its absolute path, that this disk shows under a name. `list("")` omits it.
+    package var mount: (name: String, path: String)?
+
     private let root: OpenFile
     private let engine: any SubmissionEngine
     /// Removes and trims files on its own thread, as io_uring would. Freeing blocks takes milliseconds.
@@ -83,7 +86,7 @@ public final class FileDisk: Disk {
         files.willRemove(path)
         if unsafe unlinkat(root.descriptor, checked(path), 0) == 0 { return }
         guard errno == EISDIR else { throw fault(.remove, path) }
-        guard unsafe unlinkat(root.descriptor, path, AT_REMOVEDIR) == 0 else { throw fault(.remove, path) }
+        guard unsafe unlinkat(root.descriptor, checked(path), AT_REMOVEDIR) == 0 else { throw fault(.remove, path) }
     }
 
     public func synchronizeDirectory(_ path: String) throws(DiskFault) {
@@ -365,6 +368,8 @@ public final class FileDisk: Disk {
 
     private func checked(_ path: String) -> String {
         DiskPath.check(path)
-        return path
+        guard let mount, path.prefix(while: { $0 != "/" }) == mount.name else { return path }
+        // System calls ignore the root's descriptor for an absolute path.
+        return mount.path + path.dropFirst(mount.name.count)
     }
 }

@@ -3,9 +3,13 @@
 internal import Primitives
 
 extension Journal {
-    private static let suffix = ".journal"
+    static let suffix = ".journal"
     /// The name carries the version of the format.
     static let currentSuffix = ".v1" + suffix
+
+    static func path(ofShard shard: Int, isOnVolume: Bool) -> String {
+        (isOnVolume ? JournalVolume.folder + "/" : "") + "shard-\(shard)\(currentSuffix)"
+    }
 
     /// Puts back what a power cut took from the segments, makes them durable, and deletes the journals. Call this
     /// before any log of the folder is opened. A crash in the middle does no harm, because the next call starts over.
@@ -18,18 +22,24 @@ extension Journal {
         let names = try disk.list("")
         let journals = names.filter { $0.hasSuffix(suffix) }
         guard !journals.isEmpty else { return 0 }
+        let restoredByteCount = try restore(names, from: journals, on: disk)
+        for journal in journals { try disk.remove(journal) }
+        try disk.synchronizeDirectory("")
+        return restoredByteCount
+    }
+
+    /// Like `replay`, for the journals at these paths, which stay.
+    static func restore(_ folders: [String], from journals: [String], on disk: any Disk) throws(DiskFault) -> Int {
         var restoredByteCount = 0
         for journal in journals {
             guard journal.hasSuffix(currentSuffix) else { throw DiskFault(.open, target: journal, errno: 95) }
             let entries = JournalRecord.entries(in: try LogFiles.read(journal, on: disk) ?? .empty)
             let byFolder = Dictionary(grouping: entries, by: \.folder)
-            for folder in names {
+            for folder in folders {
                 guard let entries = byFolder[folder] else { continue }
                 restoredByteCount += try restore(entries, in: folder, on: disk)
             }
         }
-        for journal in journals { try disk.remove(journal) }
-        try disk.synchronizeDirectory("")
         return restoredByteCount
     }
 

@@ -28,6 +28,8 @@ package struct Journal {
     /// gets no zeros, because the next one like it would have to grow the file anyway.
     private static let growthByteCount: Int64 = 256 << 10
 
+    /// Whether the file is on a `JournalVolume`, which then creates and deletes it.
+    package let isOnVolume: Bool
     private let path: String
     private var capacity: Int64
     private let capacityMax: Int64
@@ -52,9 +54,13 @@ package struct Journal {
     ///   - byteCount: The most that the ring grows to. Raised to four blocks if it is less.
     ///   - firstByteCount: The size of a new ring. It doubles if it is too short for the number of logs.
     ///   - entropy: The source of the keys. Clients must not be able to predict it.
-    package init(shard: Int, byteCount: Int64, startingWith firstByteCount: Int64 = 32 << 20, entropy: Entropy) {
+    package init(
+        shard: Int, byteCount: Int64, startingWith firstByteCount: Int64 = 32 << 20, isOnVolume: Bool = false,
+        entropy: Entropy
+    ) {
         let block = Int64(DiskBlock.byteCount)
-        path = "shard-\(shard)\(Self.currentSuffix)"
+        self.isOnVolume = isOnVolume
+        path = Self.path(ofShard: shard, isOnVolume: isOnVolume)
         capacityMax = max(4, byteCount / block) * block
         capacity = min(capacityMax, firstByteCount)
         recordLimit = min(Int64(Self.recordByteCountMax), capacity / 4 / block * block)
@@ -146,6 +152,7 @@ package struct Journal {
     package mutating func createFile(on disk: any Disk) throws(DiskFault) { _ = try openedFile(on: disk) }
 
     private mutating func openedFile(on disk: any Disk) throws(DiskFault) -> FileID {
+        if file == nil, isOnVolume { file = try disk.open(path, .readWrite) }
         if let file { return file }
         let opened = try disk.open(path, .createOrOpen)
         do throws(DiskFault) { try disk.synchronizeDirectory("") } catch {
@@ -180,13 +187,14 @@ package struct Journal {
     package mutating func remove(on disk: any Disk) throws(DiskFault) {
         guard let opened = file.take() else { return }
         disk.close(opened)
-        try disk.remove(path)
+        if !isOnVolume { try disk.remove(path) }
     }
 
     /// Durably deletes the file, and begins an empty ring. No log may rely on the journal, and no write be in flight.
     package mutating func renew(on disk: any Disk) throws(DiskFault) {
         if let opened = file.take() { disk.close(opened) }
         (fileByteCount, position, tail, lapStart, joinCount) = (0, 0, 0, 0, 0)
+        guard !isOnVolume else { return try JournalVolume.empty(path, on: disk) }
         if disk.exists(path) { try disk.remove(path) }
         try disk.synchronizeDirectory("")
     }
