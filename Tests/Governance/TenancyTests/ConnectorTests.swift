@@ -105,24 +105,6 @@ struct ConnectorTests {
         #expect(second.awaitsAccess && second.topics == ["pay.orders"])
     }
 
-    @Test("a source warns once it has got a further table, and its name is remembered")
-    mutating func addedTables() throws {
-        var source = Connector("in", of: "pay", in: "production", className: "io.debezium.X", direction: .source)
-        var stored: Connector?
-        for (tables, warningCount) in [("a,b", 0), ("a", 0), ("a,c", 1), ("a,c", 1)] {
-            source.config["table.include.list"] = tables
-            let saved = try world.act(as: .developer) {
-                let parts = try $0.connectors.prepare(
-                    source, after: stored, SinkWish(requestID: "r"), until: Timestamp(60_000), by: $1)
-                return try $0.connectors.complete(source, after: parts.connector, by: $1)
-            }
-            #expect(ConnectorEntry(saved).warnings.count == warningCount)
-            stored = saved
-        }
-        _ = try world.act(as: .admin) { try $0.connectors.delete(source, by: $1) }
-        #expect(try world.rows.find(FormerSource.self, source.id) != nil)
-    }
-
     @Test("a connector takes over no application, and keeps its own, its dead letters and its worker")
     mutating func parts() throws {
         #expect(throws: TenancyRefusal.self) { try prepareSink("bill", of: "pay.orders") }

@@ -78,20 +78,24 @@ struct ConnectorReset: ParsableCommand, PortalCommand {
         commandName: "reset", abstract: "Deletes a connector's offsets, so that it starts from the beginning.",
         discussion: """
             EXAMPLES:
-              myelin connector reset shop.customers
-              myelin connector reset shop.customers --yes
+              myelin connector reset shop.customers --accept unread-changes
+              myelin connector reset reports.orders --yes
             """)
 
     @OptionGroup var connector: ConnectorArgument
+    @OptionGroup var losses: ConnectorLossOptions
     @OptionGroup var confirmation: ConfirmationOptions
     @OptionGroup var common: CommonPortalOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        _ = try await portal.call(connector.call(ConnectorEndpoints.connector))
+        let found = try await portal.call(connector.call(ConnectorEndpoints.connector))
+        let loss = found.type == .source ? ConnectorLoss.unreadChanges : nil
+        if let loss { try losses.require(loss) }
         let change = PortalChange(
             verb: ("reset", "reset"), object: "the offsets of connector \(connector.name)",
             consequences: ["Connector \(connector.name) starts from the beginning, and delivers its records again."],
-            call: connector.call(ConnectorEndpoints.resetOffsets), fields: ["connector": .string("\(connector.name)")])
+            call: connector.call(ConnectorEndpoints.resetOffsets).adding(ConnectorLoss.field, loss?.name),
+            fields: ["connector": .string("\(connector.name)")])
         try await change.perform(confirmation, at: portal, as: common.output, in: context)
     }
 }

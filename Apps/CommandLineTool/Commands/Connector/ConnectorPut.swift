@@ -6,6 +6,17 @@ public import Tenancy
 
 extension ConnectorFormat: ExpressibleByArgument {}
 
+struct ConnectorLossOptions: ParsableArguments {
+    @Option(help: ArgumentHelp("Accepts a loss that a refusal or a warning has named. Repeatable.", valueName: "loss"))
+    var accept: [String] = []
+
+    /// Refuses as the portal would, so that a dry run does too.
+    func require(_ loss: ConnectorLoss) throws {
+        guard !accept.contains(loss.name) else { return }
+        throw Failure("the loss '\(loss.name)' is not accepted", advice: [loss.text, "Add --accept \(loss.name)"])
+    }
+}
+
 struct ConnectorSettingsOptions: ParsableArguments {
     @Option(
         name: [.customShort("f"), .long],
@@ -29,6 +40,8 @@ struct ConnectorSettingsOptions: ParsableArguments {
     @Flag(help: "Ask for another tenant's topics without their masks.")
     var unmasked = false
 
+    @OptionGroup var losses: ConnectorLossOptions
+
     func request(in context: CommandEnvironment) throws -> ConnectorRequest {
         let documents = try DeclaredFiles(in: context).documents(in: [file])
         guard documents.count == 1 else { throw Failure.usage("'\(file)' has to have the settings of one connector") }
@@ -41,7 +54,8 @@ struct ConnectorSettingsOptions: ParsableArguments {
             config[parts[0]] = try SecretSource.file(parts[1]).read(for: parts[0], in: context)
         }
         return ConnectorRequest(
-            config: config, format: format, keyFormat: keyFormat, masked: unmasked ? false : nil, purpose: purpose)
+            config: config, format: format, keyFormat: keyFormat, masked: unmasked ? false : nil, purpose: purpose,
+            accept: losses.accept)
     }
 }
 

@@ -37,7 +37,7 @@ extension WorkerView: Tabular {
             "cause": cause, "user": user, "application": application, "region": region, "brokers": bootstrapServers,
             "registry": registryUrl,
         ])
-        return facts.lines(on: terminal)
+        return .sections(facts.lines(on: terminal), warnings.asWarnings)
     }
 }
 

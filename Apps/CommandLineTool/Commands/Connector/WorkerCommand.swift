@@ -75,6 +75,7 @@ struct WorkerRegister: ParsableCommand, PortalCommand {
     @Option(help: ArgumentHelp("The schema registry, if the worker has another address for it.", valueName: "url"))
     var registryUrl: String?
 
+    @OptionGroup var losses: ConnectorLossOptions
     @OptionGroup var environment: EnvironmentOptions
     @OptionGroup var common: CommonPortalOptions
 
@@ -82,7 +83,7 @@ struct WorkerRegister: ParsableCommand, PortalCommand {
         let body = WorkerRegistration(
             url: url, user: restUser, password: try restPasswordFile.map(context.readSecret),
             ca: try restCa.map { try TextFile($0, in: context).text }, application: application, region: region,
-            bootstrapServers: brokers, registryUrl: registryUrl)
+            bootstrapServers: brokers, registryUrl: registryUrl, accept: losses.accept)
         let call = PortalCall(ConnectorEndpoints.registerWorker, tenant, query: environment.query, body: body)
         try context.show(try await portal.verbatim(call), as: common.output)
     }

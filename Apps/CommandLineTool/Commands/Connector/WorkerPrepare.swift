@@ -13,7 +13,8 @@ struct WorkerPrepare: ParsableCommand, PortalCommand {
         commandName: "prepare", abstract: "Registers a new worker, and writes the files with which it starts.",
         discussion: """
             The folder gets the key of the application TENANT.connect-worker, and a certificate and a password for \
-            the REST port. A second run keeps those that are still valid. The chart and the playbook run this command.
+            the REST port. A second run keeps those that are still valid. The chart and the playbook run this command. \
+            Another address or region ends all keys of the former worker, so save each connector again.
 
             EXAMPLES:
               myelin worker prepare payments --url https://connect-1:8083 --dir payments
@@ -55,7 +56,7 @@ struct WorkerPrepare: ParsableCommand, PortalCommand {
         let registration = WorkerRegistration(
             url: "https://\(location.server)", user: WorkerFolder.restUser, password: try folder.keepRESTPassword(),
             ca: try folder.keepCertificate(for: location.server.host, at: Date()), application: user, region: region,
-            bootstrapServers: bootstrapServers, registryUrl: registryUrl)
+            bootstrapServers: bootstrapServers, registryUrl: registryUrl, accept: [ConnectorLoss.keys.name])
         try await portal.perform(
             PortalCall(ConnectorEndpoints.registerWorker, tenant, query: environment.query, body: registration))
         // The key comes last, because the team can issue keys itself until the worker is registered.

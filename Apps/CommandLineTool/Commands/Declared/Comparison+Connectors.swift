@@ -58,7 +58,7 @@ extension Comparison {
         }
         let body = ConnectorRequest(
             config: config, format: connector.format, keyFormat: connector.keyFormat, masked: connector.isMasked,
-            purpose: connector.purpose)
+            purpose: connector.purpose, accept: connector.acceptedLosses)
         var change = Change(
             action: isAbsent ? .create : .change, subject: "connector \(name)", fields: fields,
             call: PortalCall(
@@ -113,6 +113,10 @@ extension DeclaredState.Connector {
         }
         _ = fields.changed("format", found?.format, format, text: \.rawValue)
         _ = fields.changed("keyFormat", found?.keyFormat, keyFormat, text: \.rawValue)
+        if found?.needsKey == true { fields.append(Change.Field("key", from: nil, to: "new")) }
+        if let loss = found?.openLoss, acceptedLosses.contains(loss) {
+            fields.append(Change.Field(ConnectorLoss.field, from: nil, to: loss))
+        }
         return fields
     }
 }

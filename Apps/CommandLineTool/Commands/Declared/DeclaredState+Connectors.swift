@@ -15,7 +15,10 @@ extension DeclaredState {
             let kind = "a worker"
             let fields = try value.fields(
                 kind,
-                ["tenant", "url", "user", "password", "ca", "application", "region", "bootstrapServers", "registryUrl"])
+                [
+                    "tenant", "url", "user", "password", "ca", "application", "region", "bootstrapServers",
+                    "registryUrl", "accept",
+                ])
             func text(_ name: String) throws -> String? { try fields[name]?.optionalText(name) }
             // The portal stores addresses without a slash at the end.
             func base(_ url: String) -> String { String(url.reversed().drop { $0 == "/" }.reversed()) }
@@ -25,7 +28,7 @@ extension DeclaredState {
                 url: base(value.required("url", of: kind, in: fields)), user: text("user"),
                 ca: fields["ca"].map { $0.isNull ? "" : try $0.lines("ca") }, application: text("application"),
                 region: text("region"), bootstrapServers: text("bootstrapServers"),
-                registryUrl: text("registryUrl").map(base))
+                registryUrl: text("registryUrl").map(base), accept: fields["accept"]?.lossNames())
             password = try fields["password"].map { try SecretSource($0, "password") }
             place = value.place
         }
@@ -39,11 +42,12 @@ extension DeclaredState {
         let format, keyFormat: ConnectorFormat?
         let isMasked: Bool?
         let purpose: String?
+        let acceptedLosses: [String]
         let place: String
 
         init(_ value: FileValue) throws {
             let (text, fields) = try value.item(
-                "a connector", ["config", "secrets", "format", "keyFormat", "masked", "purpose"])
+                "a connector", ["config", "secrets", "format", "keyFormat", "masked", "purpose", "accept"])
             guard let name = ApplicationName(text) else {
                 throw value.wrong("connector '\(text)' lacks its tenant", advice: "Write it as payments.\(text).")
             }
@@ -59,6 +63,7 @@ extension DeclaredState {
             keyFormat = try fields["keyFormat"]?.word("keyFormat")
             isMasked = try fields["masked"]?.flag("masked")
             purpose = try fields["purpose"]?.text("purpose")
+            acceptedLosses = try fields["accept"]?.lossNames() ?? []
             place = value.place
             try refuseInConfig(ConnectorSecrets(of: config).names)
         }
@@ -78,6 +83,8 @@ extension DeclaredState {
 }
 
 extension FileValue {
+    fileprivate func lossNames() throws -> [String] { try list("accept").map { try $0.text("accept") } }
+
     /// A mapping of a connector's settings, in which a list stands for its items with commas between them.
     func connectorSettings() throws -> [String: String] {
         let settings = try pairs("config").map { name, value in

@@ -56,6 +56,21 @@ extension Connectors {
         return worker
     }
 
+    /// The applications whose keys the present worker has, if the registration would give it another address or region.
+    public func keysLeftBehind(by asked: ConnectWorker, at now: Timestamp) throws -> [ClientApplication] {
+        guard let earlier = try find(ConnectWorker.self, asked.id),
+            earlier.url != asked.url || earlier.region != asked.region
+        else { return [] }
+        let connectors = try list(of: asked.tenant, in: asked.environment)
+        if let busy = connectors.first(where: { $0.isBusy(at: now) }) {
+            throw TenancyRefusal.conflict(.busy, "connector '\(busy.name)' is being changed: try again in a moment")
+        }
+        // The worker's own key would read the connectors' next keys in its config topic.
+        return try (connectors.map(\.user) + [earlier.application].compactMap(\.self))
+            .compactMap { try find(ClientApplication.self, ClientApplication.id(asked.environment, $0)) }
+            .filter { !$0.keys.isEmpty && $0.state != .removing }
+    }
+
     /// Guards the application of a registered worker, whose key reads the secrets of all its connectors.
     public func requireRights(overKeysOf application: ClientApplication, _ account: Account) throws {
         let user = application.user

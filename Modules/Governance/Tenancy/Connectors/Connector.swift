@@ -15,7 +15,16 @@ public struct Connector: Row, Hashable {
     public enum Direction: String, Codable, CaseIterable, Sendable { case source, sink }
 
     /// What the portal waits for while it keeps a connector stopped.
-    public enum Hold: String, Codable, Sendable { case access }
+    public enum Hold: String, Codable, Sendable {
+        /// The grants of a sink.
+        case access
+        /// The worker's answer whether it has offsets under the name of a new source.
+        case offsets
+        /// The team's choice what becomes of such offsets.
+        case decision
+        /// The end of a reset of its offsets.
+        case reset
+    }
 
     public var environment, tenant: String
     /// Without the tenant's prefix. It has this name on the worker too.
@@ -30,6 +39,12 @@ public struct Connector: Row, Hashable {
     public var keyFormat = ConnectorFormat.avro
     public var system: ExternalSystem?
     public var hold: Hold?
+    /// The state that it had before the hold `reset`.
+    public var stateAfterReset: ConnectorState?
+    /// Of the cluster to which a source writes. A failover or a restore leads to another one.
+    var clusterLife: String?
+    /// When that happened; nil once the offsets are reset or the loss is accepted.
+    var clusterChangedAt: Timestamp?
     /// True from when tables are added to a Debezium source until its offsets are reset.
     public var lacksSnapshot: Bool?
     public var createdBy = "", changedBy = ""
@@ -60,16 +75,16 @@ public struct Connector: Row, Hashable {
 
     public func isBusy(at now: Timestamp) -> Bool { busyUntil.map { $0 > now } ?? false }
 
-    /// Whether Debezium may now capture further tables or columns. It reads existing rows only at its first start.
-    func capturesMore(than earlier: Connector) -> Bool {
-        guard direction == .source, className.hasPrefix("io.debezium."), config["snapshot.mode"] != "always" else {
-            return false
-        }
-        return earlier.config.contains { name, value in
-            let before = Set([String].split(value))
-            let after = Set([String].split(config[name] ?? ""))
-            if name.hasSuffix(".include.list") { return after.isEmpty || !after.isSubset(of: before) }
-            return name.hasSuffix(".exclude.list") && !before.isSubset(of: after)
+    var isDebeziumSource: Bool { direction == .source && className.hasPrefix("io.debezium.") }
+    var wasGivenKey: Bool { keyFingerprint != nil }
+
+    public var holdCause: String? {
+        switch hold {
+        case .access: "It starts when \(user) has access to all its topics. See the team's requests."
+        case .offsets: "It starts when the worker has listed its offsets. If this lasts, open them to see the error."
+        case .decision: "It starts when you have reset or accepted the offsets of an earlier connector."
+        case .reset: "The portal finishes the reset of its offsets when the worker answers."
+        case nil: nil
         }
     }
 
@@ -93,14 +108,6 @@ public struct Connector: Row, Hashable {
     private static func mark(_ password: String, of application: ClientApplication) -> String? {
         application.keys.last.map { fingerprint(of: "\($0.number) \(password)".utf8) }
     }
-}
-
-/// Remembers a deleted source, because its worker keeps a second copy of its offsets under its name.
-public struct FormerSource: Row {
-    public static let kind = "former-source"
-
-    /// That of the `Connector`.
-    public var id: String
 }
 
 /// What a team can tell a worker to do with a connector. The raw value is the last step of Connect's path.

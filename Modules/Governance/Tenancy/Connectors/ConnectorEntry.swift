@@ -12,7 +12,7 @@ public enum ConnectorState: String, Codable, CaseIterable, Sendable {
     case unassigned = "UNASSIGNED"
     /// The worker has not reported on it yet.
     case starting = "STARTING"
-    /// A sink lacks a grant.
+    /// The portal keeps it stopped.
     case waiting = "WAITING"
     case unreachable = "UNREACHABLE"
     /// The worker does not have the connector.
@@ -51,6 +51,8 @@ public struct ConnectorEntry: Sendable {
     public var tasks: [ConnectorTask] = []
     public var topics: [String] = []
     public var warnings: [String] = []
+    /// Whether its key has ended, so that it has to be saved again.
+    public var needsKey = false
 
     public init(name: String, tenant: String, environment: String, state: ConnectorState) {
         self.environment = environment
@@ -66,14 +68,8 @@ public struct ConnectorEntry: Sendable {
         direction = connector.direction
         since = connector.changedAt
         topics = connector.topics
-        if connector.lacksSnapshot == true {
-            warnings.append(
-                "Tables or columns were added after its start, so their existing data may be missing. Reset its offsets "
-                    + "to read all rows again.")
-        }
-        guard connector.awaitsAccess else { return }
-        state = .waiting
-        cause = "It starts when \(connector.user) has access to all its topics. See the team's requests."
+        cause = connector.holdCause
+        if connector.hold != nil { state = .waiting }
     }
 }
 
@@ -84,4 +80,12 @@ public struct WorkerEntry: Sendable {
     public var cause: String?
 
     public init(_ worker: ConnectWorker) { self.worker = worker }
+
+    public var warnings: [String] {
+        guard worker.application == nil else { return [] }
+        return [
+            "The registration names no application, so any of the team's Connect keys can join the worker's group, and "
+                + "receive the secrets of connectors and the portal's login. Register it with its application."
+        ]
+    }
 }

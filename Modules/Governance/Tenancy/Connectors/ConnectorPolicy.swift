@@ -7,6 +7,7 @@ internal import Settings
 /// - SeeAlso: docs/reference/connector-settings.md
 public enum ConnectorPolicy {
     public static let classSetting = "connector.class"
+    static let errorHeadersSetting = "errors.deadletterqueue.context.headers.enable"
     private static let settingCountMax = 300
     private static let topicCountMax = 100
 
@@ -74,7 +75,8 @@ public enum ConnectorPolicy {
     }
 
     private static func reservation(of setting: String) -> String? {
-        reservedPrefixes.first { setting.hasPrefix($0.key) }?.value
+        guard setting != errorHeadersSetting else { return nil }
+        return reservedPrefixes.first { setting.hasPrefix($0.key) }?.value
             ?? (reservedParts.contains { setting.contains($0) } ? classReason : nil)
     }
 
@@ -89,6 +91,8 @@ public enum ConnectorPolicy {
         case ("name", _) where value != connector.name: return "has to be the connector's name, or absent"
         case ("topic.prefix", .source) where !"\(value).".hasPrefix("\(connector.tenant)."):
             return "has to begin with '\(connector.tenant).'"
+        case ("errors.max.retries", .source) where connector.isDebeziumSource && !(0...100).contains(Int(value) ?? -1):
+            return "has to be 0 to 100, because a task counts as running while it retries. The portal restarts it"
         case ("errors.tolerance", .source) where value.lowercased() != "none":
             return "has to be none, because a source has no dead letter topic and would lose the records"
         default: return nil

@@ -56,10 +56,12 @@ public struct ConnectorSetup: Sendable {
 
     private func defaults(of source: Connector) -> [String: String] {
         var application = source.application
-        application.program = source.className.hasPrefix("io.debezium.") ? .debezium : .connect
+        application.program = source.isDebeziumSource ? .debezium : .connect
         var defaults = ProgramSettings.connector(
             application, demanded.merging(["myelin.owner": source.tenant]) { $1 },
             source.format.needsRegistry || source.keyFormat.needsRegistry ? .avro : .json)
+        // By default a task retries without end, and counts as running meanwhile.
+        if source.isDebeziumSource { defaults["errors.max.retries"] = "6" }
         if keepsHistory(source) { defaults["schema.history.internal.kafka.topic"] = "\(source.user)-history" }
         return defaults
     }
@@ -85,7 +87,6 @@ public struct ConnectorSetup: Sendable {
             "consumer.override.client.id": Sink.clientID(of: sink.user),
             "consumer.override.isolation.level": "read_committed",
             "errors.deadletterqueue.topic.name": sink.user + Connector.deadLetterSuffix,
-            "errors.deadletterqueue.context.headers.enable": "true",
             // Connect would replace a deleted topic by one without protection. With this factor it fails instead.
             "errors.deadletterqueue.topic.replication.factor": "\(Int16.max)",
         ]

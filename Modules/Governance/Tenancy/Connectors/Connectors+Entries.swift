@@ -7,7 +7,10 @@ extension Connectors {
     public func entries(of tenant: String, in environment: String) throws -> [ConnectorEntry] {
         let worker = try worker(of: tenant, in: environment).map { try status(of: $0) }
         let managed = try list(of: tenant, in: environment).map {
-            try ConnectorEntry($0).showing(status(of: $0), on: worker)
+            var entry = ConnectorEntry($0)
+            entry.warnings = try gaps(of: $0)
+            entry.needsKey = try needsKey($0)
+            return try entry.showing(status(of: $0), on: worker)
         }
         let direct = try statuses(of: tenant, in: environment).filter { !$0.isManaged }.map {
             ConnectorEntry(name: $0.name, tenant: tenant, environment: environment, state: $0.state)

@@ -4,6 +4,7 @@ internal import Primitives
 
 extension NoticeType {
     public static let connectorFailed = Self(rawValue: "connector.failed")
+    public static let connectorGap = Self(rawValue: "connector.gap")
     public static let connectorSlot = Self(rawValue: "connector.slot")
     public static let workerUnreachable = Self(rawValue: "worker.unreachable")
 }

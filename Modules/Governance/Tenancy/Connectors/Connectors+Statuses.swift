@@ -24,7 +24,7 @@ extension Connectors<Draft> {
                 && !mayHaveFailedBeforeSave($0, among: seen)
         }
         var due: [String] = []
-        for var status in direct + settled.map({ self.status(of: $0, among: seen) }) {
+        for var status in direct + (try settled.map { try self.status(of: $0, among: seen) }) {
             status.worker = health.storageUser
             guard var next = try continued(status, askedAt: askedAt) else { continue }
             let restarts =
@@ -116,7 +116,7 @@ extension Connectors<Draft> {
         guard now < connector.changedAt.advanced(byMilliseconds: Self.startMilliseconds),
             let earlier = try status(of: connector), earlier.state != .failed, earlier.since < connector.changedAt
         else { return false }
-        return status(of: connector, among: seen).state == .failed
+        return try status(of: connector, among: seen).state == .failed
     }
 
     /// A time in the future comes from a wrong clock, and must not freeze a row.
@@ -136,9 +136,16 @@ extension Connectors<Draft> {
         return health
     }
 
-    private func status(of connector: Connector, among seen: [ConnectorStatus]) -> ConnectorStatus {
+    private func status(of connector: Connector, among seen: [ConnectorStatus]) throws -> ConnectorStatus {
         var status = seen.first { $0.name == connector.name } ?? status(ofAbsent: connector)
         status.isManaged = true
+        // A source is created stopped, and Connect reports its start a little later.
+        if status.state == .stopped, connector.direction == .source,
+            now < connector.createdAt.advanced(byMilliseconds: Self.startMilliseconds),
+            try self.status(of: connector)?.state ?? .starting == .starting
+        {
+            status.state = .starting
+        }
         return status
     }
 

@@ -90,7 +90,8 @@ extension Connectors<Draft> {
         throws -> ConnectorParts
     {
         _ = try worker(of: wanted.tenant, in: wanted.environment, for: account, as: .developer)
-        guard try find(Connector.self, wanted.id)?.changedAt == earlier?.changedAt else { throw wanted.outdated }
+        let present = try find(Connector.self, wanted.id)
+        guard present?.changedAt == earlier?.changedAt, present?.hold == earlier?.hold else { throw wanted.outdated }
         var parts = try existingParts(of: wanted) ?? newParts(of: wanted, by: account)
         if wanted.direction == .sink {
             parts.access = try requestAccess(for: wanted, wish, by: account)
@@ -99,7 +100,8 @@ extension Connectors<Draft> {
         parts.connector = try claim(parts.connector, until: end)
         // The worker may get the new secrets although the request fails, and its traces must not show them then.
         parts.connector.secretNames = Set(parts.connector.secretNames + wanted.secretNames).sorted()
-        // For the same reason, the row knows of a stop before the worker does.
+        // For the same reason, the row knows of added tables and of a stop before the worker does.
+        parts.connector.lacksSnapshot = wanted.lacksSnapshot
         if try !missingAccess(of: wanted).isEmpty { try hold(&parts.connector) }
         put(parts.connector)
         return parts
@@ -111,7 +113,6 @@ extension Connectors<Draft> {
     {
         guard try holds(claimed) else { throw claimed.outdated }
         var connector = accepted
-        connector.lacksSnapshot = claimed.lacksSnapshot ?? (accepted.capturesMore(than: claimed) ? true : nil)
         connector.createdBy = claimed.createdBy
         connector.createdAt = claimed.createdAt
         connector.changedBy = account.email
@@ -133,6 +134,16 @@ extension Connectors<Draft> {
         return connector
     }
 
+    /// Stores the state to which a claimed connector returns after a reset.
+    public mutating func beginReset(of claimed: Connector, from state: ConnectorState) throws -> Connector {
+        guard try holds(claimed) else { throw claimed.outdated }
+        var connector = claimed
+        connector.hold = .reset
+        connector.stateAfterReset = state
+        put(connector)
+        return connector
+    }
+
     /// Stores a claimed connector without its claim, unless that has passed to another request.
     @discardableResult
     public mutating func release(_ claimed: Connector) throws -> Connector {
@@ -147,7 +158,7 @@ extension Connectors<Draft> {
         try draft.tenant(connector.tenant, for: account, as: .admin)
         try awaitTables(of: [], from: connector, by: account)
         delete(connector)
-        if connector.direction == .source { put(FormerSource(id: connector.id)) }
+        try draft.notices.end(connector.gapNoticeKey)
         if let status = try status(of: connector) { try noteDeletion(of: status) }
         guard try find(ClientApplication.self, connector.id) != nil else { return nil }
         return try draft.applications.delete(connector.user, in: connector.environment, by: account)
@@ -206,7 +217,7 @@ extension Connectors<Draft> {
 }
 
 extension Connector {
-    fileprivate var outdated: TenancyRefusal {
+    public var outdated: TenancyRefusal {
         .conflict(.outdated, "connector '\(name)' was changed meanwhile: save it again")
     }
 }

@@ -50,7 +50,8 @@ public struct KeptSecrets: Sendable {
     }
 
     private static func isHarmless(_ setting: String, to secret: String) -> Bool {
-        ConnectorPolicy.isReserved(setting) || harmlessNames.contains(setting)
+        guard setting != ConnectorPolicy.errorHeadersSetting else { return false }
+        return ConnectorPolicy.isReserved(setting) || harmlessNames.contains(setting)
             || harmlessSuffixes.contains(where: setting.hasSuffix)
             || harmlessPrefixes.contains { setting.hasPrefix($0) && !secret.hasPrefix($0) }
     }

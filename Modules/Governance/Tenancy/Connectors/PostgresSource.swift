@@ -82,8 +82,6 @@ public struct PostgresSource: Equatable, Sendable {
             earlier ?? [
                 "plugin.name": "pgoutput", "slot.name": slot, "publication.name": slot,
                 "publication.autocreate.mode": "filtered", "publish.via.partition.root": "true",
-                // By default a task retries without end, and counts as running meanwhile.
-                "errors.max.retries": "6",
             ]
         config[ConnectorPolicy.classSetting] = Self.className
         config["database.hostname"] = host

@@ -65,6 +65,7 @@ public struct NoticeType: RawRepresentable, Codable, Hashable, Sendable, CustomS
         case .tableFollowsFork: "Table continues from an earlier recovery"
         case .tableSplit: "Table has a split column"
         case .connectorFailed: "Connector failed"
+        case .connectorGap: "Connector may miss rows"
         case .connectorSlot: "Replication slot is not read"
         case .workerUnreachable: "Connect worker unreachable"
         case .copyStopped: "Copy stopped"

@@ -18,10 +18,12 @@ package struct WorkerRegistration: APIBody {
     package var region: String?
     /// Only if the worker reaches the cluster at other addresses than applications are given.
     package var bootstrapServers, registryUrl: String?
+    /// The names of the losses that the caller accepts. A refusal tells them.
+    package var accept: [String]?
 
     package init(
         url: String, user: String? = nil, password: String? = nil, ca: String? = nil, application: String? = nil,
-        region: String? = nil, bootstrapServers: String? = nil, registryUrl: String? = nil
+        region: String? = nil, bootstrapServers: String? = nil, registryUrl: String? = nil, accept: [String]? = nil
     ) {
         self.url = url
         self.user = user
@@ -31,12 +33,13 @@ package struct WorkerRegistration: APIBody {
         self.region = region
         self.bootstrapServers = bootstrapServers
         self.registryUrl = registryUrl
+        self.accept = accept
     }
 
     package static let example = WorkerRegistration(
         url: "https://connect.example.com:8083", user: "portal", password: "x7Kq…", ca: "-----BEGIN CERTIFICATE-----…",
         application: "shop.connect", region: "eu", bootstrapServers: "kafka.example.com:9093",
-        registryUrl: "https://kafka.example.com:8081")
+        registryUrl: "https://kafka.example.com:8081", accept: ["keys"])
 }
 
 package struct WorkerView: APIBody {
@@ -44,12 +47,13 @@ package struct WorkerView: APIBody {
     package var user, ca, application, region, bootstrapServers, registryUrl: String?
     package var state: ConnectorState
     package var cause: String?
+    package var warnings: [String]
 
     package static let example = WorkerView(
         tenant: "shop", environment: "production", url: "https://connect.example.com:8083", user: "portal",
         ca: "-----BEGIN CERTIFICATE-----…", application: "shop.connect", region: "eu",
         bootstrapServers: "kafka.example.com:9093", registryUrl: "https://kafka.example.com:8081", state: .unreachable,
-        cause: "the worker refuses the portal's login")
+        cause: "the worker refuses the portal's login", warnings: ["The registration names no application."])
     package static let schemaName = "Worker"
 }
 
@@ -59,7 +63,7 @@ extension WorkerView {
         self.init(
             tenant: worker.tenant, environment: worker.environment, url: worker.url, user: worker.user, ca: worker.ca,
             application: worker.application, region: worker.region, bootstrapServers: worker.bootstrapServers,
-            registryUrl: worker.registryURL, state: entry.state, cause: entry.cause)
+            registryUrl: worker.registryURL, state: entry.state, cause: entry.cause, warnings: entry.warnings)
     }
 }
 
@@ -71,23 +75,26 @@ package struct ConnectorRequest: APIBody {
     /// For a sink's request to read another team's topic. Absent: masked if the topic has masks.
     package var masked: Bool?
     package var purpose: String?
+    /// The names of the losses that the caller accepts. A refusal tells them.
+    package var accept: [String]?
 
     package init(
         config: [String: String], format: ConnectorFormat? = nil, keyFormat: ConnectorFormat? = nil,
-        masked: Bool? = nil, purpose: String? = nil
+        masked: Bool? = nil, purpose: String? = nil, accept: [String]? = nil
     ) {
         self.config = config.mapValues { SettingText($0) }
         self.format = format
         self.keyFormat = keyFormat
         self.masked = masked
         self.purpose = purpose
+        self.accept = accept
     }
 
     package static let example = ConnectorRequest(
         config: [
             "connector.class": "MongoSinkConnector", "topics": "sales.orders", "database": "reports",
             "connection.uri": "mongodb://reports:x7Kq@db.example.com",
-        ], format: .avro, keyFormat: .string, masked: true, purpose: "Sales by city")
+        ], format: .avro, keyFormat: .string, masked: true, purpose: "Sales by city", accept: ["error-texts"])
 }
 
 package struct ConnectorView: APIBody {
@@ -111,6 +118,10 @@ package struct ConnectorView: APIBody {
     package var system: String?
     /// What to do about the cause, if the portal knows it.
     package var remedy: String?
+    /// The name of a loss that a save can accept. The warnings explain it.
+    package var openLoss: String?
+    /// Whether its key has ended, so that it has to be saved again.
+    package var needsKey: Bool
 
     package static let example = ConnectorView(
         name: "orders", tenant: "shop", environment: "production", isManaged: true, application: "shop.orders",
@@ -118,7 +129,8 @@ package struct ConnectorView: APIBody {
         tasks: [ConnectorTask(id: 0, state: .failed, cause: "Connection refused")], topics: ["sales.orders"],
         warnings: ["It was restarted 3 times."], config: ["connection.uri": "mongodb://db.example.com/[hidden]"],
         secrets: ["connection.uri"], format: .avro, keyFormat: .string, deadLetterTopic: "shop.orders-dead-letters",
-        system: "MongoDB db.example.com/reports", remedy: "Start the database.")
+        system: "MongoDB db.example.com/reports", remedy: "Start the database.", openLoss: "lost-records:3f9c2a7b",
+        needsKey: false)
     package static let schemaName = "Connector"
 }
 
@@ -131,7 +143,7 @@ extension ConnectorView {
             cause: OrNull(entry.cause), since: entry.since.map(Moment.init), tasks: entry.tasks, topics: entry.topics,
             warnings: entry.warnings, config: own?.config, secrets: own?.secretNames, format: own?.format,
             keyFormat: own?.keyFormat, deadLetterTopic: own?.deadLetterTopic, system: own?.system?.description,
-            remedy: entry.remedy?.text)
+            remedy: entry.remedy?.text, openLoss: own?.openLoss?.name, needsKey: entry.needsKey)
     }
 }
 

@@ -35,7 +35,8 @@ package enum ConnectorEndpoints {
     package static let offsets = Endpoint<NoContent, ConnectorOffsets>(
         .get, "\(path)/offsets", "Ask the worker for a connector's offsets", .developer, query: [.environment])
     package static let resetOffsets = Endpoint<NoContent, ConnectorView>(
-        .delete, "\(path)/offsets", "Let a connector start from the beginning", .admin, query: [.environment])
+        .delete, "\(path)/offsets", "Let a connector start from the beginning", .admin,
+        query: [.environment, .acceptedLoss])
 
     package static func endpoint(for action: ConnectorAction) -> Endpoint<NoContent, ConnectorView> {
         let summary =
@@ -51,6 +52,8 @@ package enum ConnectorEndpoints {
 }
 
 extension Parameter {
+    package static let acceptedLoss = Parameter(
+        name: ConnectorLoss.field, meaning: "A source needs unread-changes, because it can skip those")
     package static let forceDeletion = Parameter(
         name: "force", meaning: "Also if the worker fails to delete it. Its key ends, and its secrets stay there",
         schema: ["type": "boolean"])

@@ -38,10 +38,10 @@ package struct CaptureService: SubjectService {
             address: asked.host, database: asked.database, user: asked.user, tables: asked.tables,
             logsWholeRows: asked.wholeRows ?? earlier?.connector.flatMap { PostgresSource($0) }?.logsWholeRows ?? true)
         if asked.current == true { _ = try lakeService.requireAccess() }
+        var hasNeverRun = false
         if let earlier {
-            try await check(source, after: earlier)
-        } else {
-            try await requireNoOffsets(of: "\(tenant).\(name)", in: self.environment(environment))
+            hasNeverRun = try await self.hasNeverRun(earlier)
+            try check(source, after: earlier, hasNeverRun: hasNeverRun)
         }
         var config = source.config(
             ofConnector: Connector.id(environment, "\(tenant).\(name)"), after: earlier?.connector?.config)
@@ -56,7 +56,8 @@ package struct CaptureService: SubjectService {
                 if let refusal = found.fields.flatMap(\.errors).compactMap(source.refusal).first { throw refusal }
             }
             entry = try await connectorService.put(
-                ConnectorRequest(config: config), as: name, of: tenant, in: environment, by: account)
+                ConnectorRequest(config: config), as: name, of: tenant, in: environment, hasNeverRun: hasNeverRun,
+                by: account)
         } catch TenancyRefusal.invalid(ConnectorPolicy.classSetting, _, _) {
             throw TenancyRefusal.conflict(
                 .notConfigured, "the worker lacks Debezium's plug-in for PostgreSQL: ask the platform's administrators")
@@ -100,23 +101,19 @@ package struct CaptureService: SubjectService {
         return obstacle.map { .troubled($0) } ?? .ready(state.table.fullName)
     }
 
-    /// With the offsets of a deleted connector, Debezium would skip the existing rows.
-    private func requireNoOffsets(of user: String, in environment: ClusterEnvironment) async throws {
-        let id = Connector.id(environment.name, user)
-        guard try await store.read({ try $0.find(FormerSource.self, id) != nil }) else { return }
-        throw TenancyRefusal.invalid(
-            field: "name", "was used before, and the worker remembers its offsets: choose another name",
-            validValue: "")
+    private func hasNeverRun(_ entry: ConnectorEntry) async throws -> Bool {
+        guard let connector = entry.connector, [.failed, .waiting].contains(entry.state) else { return false }
+        return try await tables(of: connector).allSatisfy { $0.stage == .awaitsTopic }
     }
 
     /// Debezium reads existing rows only at its first start, so a later table would silently lack them.
-    private func check(_ source: PostgresSource, after entry: ConnectorEntry) async throws {
+    private func check(_ source: PostgresSource, after entry: ConnectorEntry, hasNeverRun: Bool) throws {
         guard let connector = entry.connector, let earlier = PostgresSource(connector) else {
             throw TenancyRefusal.conflict(
                 .wrongState, "connector '\(entry.name)' does not fit this form: change its full settings")
         }
         guard source.database != earlier.database || !Set(source.tables).isSubset(of: earlier.tables) else { return }
-        if entry.state == .failed, try await tables(of: connector).allSatisfy({ $0.stage == .awaitsTopic }) { return }
+        if hasNeverRun { return }
         throw TenancyRefusal.invalid(
             field: source.database == earlier.database ? "tables" : "database",
             "would add tables without their existing rows, because the connector has started: create another connector",

@@ -109,6 +109,11 @@ struct ConnectClient: Sendable {
             offsets: entries.map { .init(partition: texts($0["partition"]), offset: texts($0["offset"])) })
     }
 
+    /// Those in the connector's own topic and in the worker's count alike.
+    func hasOffsets(_ name: String) async throws -> Bool {
+        try await offsets(of: name).offsets.contains { !$0.offset.isEmpty }
+    }
+
     // MARK: Changing connectors
 
     /// Creates a running connector, or replaces the settings of one, which stays paused or stopped if it is.

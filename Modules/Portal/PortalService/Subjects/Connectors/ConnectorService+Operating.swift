@@ -9,12 +9,13 @@ extension ConnectorService {
         _ action: ConnectorAction, on name: String, of tenant: String, in environment: String?, by account: Account
     ) async throws -> ConnectorEntry {
         let (connector, worker) = try await managed(name, of: tenant, in: environment, for: account, as: .developer)
-        guard !connector.awaitsAccess else {
-            throw TenancyRefusal.conflict(
-                .wrongState, "connector '\(name)' starts by itself when it has access to all its topics")
-        }
         let client = try await client(for: connector, on: worker)
-        let changed = try await claiming(connector) { _ in try await client.perform(action, on: name) }
+        let changed = try await claiming(connector) { claimed in
+            if let cause = claimed.holdCause {
+                throw TenancyRefusal.conflict(.wrongState, "connector '\(name)' is waiting. \(cause.dropLast())")
+            }
+            try await client.perform(action, on: name)
+        }
         return try await entry(afterChanging: changed, on: worker)
     }
 
@@ -27,19 +28,20 @@ extension ConnectorService {
     }
 
     /// Stops a connector, deletes its offsets, and returns it to the state that it had.
-    package func resetOffsets(of name: String, of tenant: String, in environment: String?, by account: Account)
+    package func resetOffsets(
+        of name: String, of tenant: String, in environment: String?, accepting losses: [String], by account: Account
+    )
         async throws -> ConnectorEntry
     {
         let (connector, worker) = try await managed(name, of: tenant, in: environment, for: account, as: .admin)
+        if connector.direction == .source { try ConnectorLoss.unreadChanges.require(among: losses) }
         let client = try await client(for: connector, on: worker)
         let changed = try await claiming(connector) { claimed in
-            let former = claimed.awaitsAccess ? .stopped : try await client.state(of: name)
-            try await client.perform(.stop, on: name)
-            var failure: (any Error)?
-            do { try await client.resetOffsets(of: name) } catch { failure = error }
-            if former != .stopped { try await client.perform(former == .paused ? .pause : .resume, on: name) }
-            if let failure { throw failure }
-            claimed.lacksSnapshot = nil
+            if claimed.hold == nil {
+                let state = try await client.state(of: name)
+                claimed = try await store.change { [claimed] in try $0.connectors.beginReset(of: claimed, from: state) }
+            }
+            try await reset(&claimed, with: client)
         }
         return try await entry(afterChanging: changed, on: worker)
     }
@@ -90,11 +92,17 @@ extension ConnectorService {
     /// No request lasts longer.
     var claimEnd: Timestamp { clock.now.advanced(byMilliseconds: clock.milliseconds(of: .keyedRequest)) }
 
-    /// Runs `work` while no other request can change the connector, and stores the row as `work` has left it.
+    /// Runs `work` while no other request can change the connector, and stores the row as `work` has left it, also
+    /// after a failure.
     func claiming(_ connector: Connector, _ work: (inout Connector) async throws -> Void) async throws -> Connector {
         let claimed = try await store.change { [end = claimEnd] in try $0.connectors.claim(connector, until: end) }
         var changed = claimed
-        try await releasingOnFailure(claimed) { try await work(&changed) }
+        do {
+            try await work(&changed)
+        } catch {
+            await releaseAfterFailure(changed)
+            throw error
+        }
         return try await store.change { [changed] in try $0.connectors.release(changed) }
     }
 
@@ -102,9 +110,13 @@ extension ConnectorService {
         do {
             return try await work()
         } catch {
-            // A task of its own also runs after a cancellation. If it fails, the claim expires.
-            _ = await Task { try await store.change { try $0.connectors.release(claimed) } }.result
+            await releaseAfterFailure(claimed)
             throw error
         }
+    }
+
+    /// A task of its own also runs after a cancellation. If it fails, the claim expires.
+    private func releaseAfterFailure(_ claimed: Connector) async {
+        _ = await Task { try await store.change { try $0.connectors.release(claimed) } }.result
     }
 }

@@ -20,6 +20,8 @@ struct ConnectorPlan: Sendable {
     let problems: [String: String]
     let validation: ConnectorValidation
 
+    var replacesSecret: Bool { copy != nil && earlier?.secretNames.contains { copy?[$0] != settings[$0] } == true }
+
     /// Throws the first error. The portal's own come first, because the worker's may only follow from them.
     func requireNoError() throws(TenancyRefusal) {
         if let (name, problem) = problems.min(by: <) { throw .invalid(field: name, problem, validValue: "") }
@@ -39,7 +41,7 @@ extension ConnectorService {
 
     func plan(
         _ request: ConnectorRequest, as name: String, of tenant: String, in environment: ClusterEnvironment,
-        by account: Account
+        hasNeverRun: Bool = false, by account: Account
     ) async throws -> ConnectorPlan {
         let (worker, earlier) = try await store.read { rows in
             let worker = try rows.connectors.worker(of: tenant, in: environment.name, for: account, as: .developer)
@@ -81,6 +83,9 @@ extension ConnectorService {
         connector.config = secrets.shown
         connector.secretNames = secrets.names
         connector.system = ExternalSystem(config: config)
+        let accepted = request.accept ?? []
+        let loss = connector.succeed(earlier, accepting: accepted, hasNeverRun: hasNeverRun)
+        if problems.isEmpty { problems[ConnectorLoss.field] = loss?.problem(accepting: accepted) }
         return ConnectorPlan(
             worker: worker, earlier: earlier, connector: connector, settings: kept.settings, setup: setup, copy: copy,
             problems: problems,

@@ -6,16 +6,23 @@ package import Tenancy
 
 extension ConnectorService {
     /// Creates a connector, or replaces its settings. After a failure, the same request finishes the work.
+    ///
+    /// - Parameter hasNeverRun: Whether the caller knows that the source has read nothing yet.
     package func put(
-        _ request: ConnectorRequest, as name: String, of tenant: String, in environment: String?, by account: Account
+        _ request: ConnectorRequest, as name: String, of tenant: String, in environment: String?,
+        hasNeverRun: Bool = false, by account: Account
     ) async throws -> ConnectorEntry {
         let environment = try self.environment(environment)
-        let plan = try await plan(request, as: name, of: tenant, in: environment, by: account)
+        let plan = try await plan(request, as: name, of: tenant, in: environment, hasNeverRun: hasNeverRun, by: account)
         try plan.requireNoError()
+        // This is the last chance to find the former secret in a trace that outlasts the save.
+        if plan.replacesSecret { try await look(at: plan.worker, withTopics: false) }
         try await tenantService.claimName(of: tenant, in: environment, by: account)
         let wish = try await rehearse(plan, request, in: environment, by: account)
         let parts = try await store.change { [end = claimEnd] in
-            try $0.connectors.prepare(plan.connector, after: plan.earlier, wish, until: end, by: account)
+            // A new key must not go to a worker that was replaced meanwhile.
+            guard try $0.find(ConnectWorker.self, plan.worker.id) == plan.worker else { throw plan.connector.outdated }
+            return try $0.connectors.prepare(plan.connector, after: plan.earlier, wish, until: end, by: account)
         }
         let saved = try await releasingOnFailure(parts.connector) {
             try await provisioner.settle(parts.application)
@@ -28,21 +35,6 @@ extension ConnectorService {
         }
         if saved.direction == .sink { await sinkService.announce(saved.user, in: environment) }
         return try await entry(afterChanging: saved, on: plan.worker)
-    }
-
-    /// Starts a sink that has got all the access that it has waited for.
-    func start(_ sink: Connector, on worker: ConnectWorker, in environment: ClusterEnvironment) async throws {
-        let client = try ConnectClient(worker, clock: clock, within: .question)
-        // Asking first spares the rows a claim in each round while the worker is down.
-        guard try await client.config(of: sink.name) != nil else { return }
-        let started = try await claiming(sink) { claimed in
-            guard claimed.awaitsAccess else { return }
-            try await protectDeadLetters(of: claimed, in: environment)
-            await sinkService.announce(claimed.user, in: environment)
-            try await client.perform(.resume, on: claimed.name)
-            claimed.hold = nil
-        }
-        _ = try await entry(afterChanging: started, on: worker)
     }
 
     /// Tries the decision, and asks the cluster about the topic and the grants that it would store.
@@ -77,17 +69,24 @@ extension ConnectorService {
         if !lacksAccess { try await protectDeadLetters(of: connector, in: environment) }
         let (password, application) = try await key(for: plan, parts, by: account)
         connector.noteKey(password, of: application)
-        connector.hold = lacksAccess ? .access : nil
+        if lacksAccess || connector.awaitsAccess { connector.hold = lacksAccess ? .access : nil }
         let config = plan.setup.config(of: connector, with: plan.settings, password: password)
         let client = try ConnectClient(plan.worker, clock: clock)
             .hiding(ConnectorSecrets(of: config, declared: connector.secretNames))
-        if lacksAccess, plan.copy == nil {
+        if connector.hold != nil, plan.copy == nil {
             try await client.createStopped(config, as: connector.name)
-            return connector
+        } else {
+            if connector.hold != nil { try await client.perform(.stop, on: connector.name) }
+            try await client.put(config, as: connector.name)
         }
-        if lacksAccess { try await client.perform(.stop, on: connector.name) }
-        try await client.put(config, as: connector.name)
-        if !lacksAccess, parts.connector.awaitsAccess { try await client.perform(.resume, on: connector.name) }
+        if connector.hold == nil, parts.connector.hold != nil { try await client.perform(.resume, on: connector.name) }
+        guard connector.hold == .offsets else { return connector }
+        do {
+            let hasOffsets = try await client.hasOffsets(connector.name)
+            try await startNew(&connector, hasOffsets: hasOffsets, with: client)
+        } catch is WorkerFault {
+            // The worker has the settings. The source is shown as waiting, and a job asks again.
+        }
         return connector
     }
 
@@ -107,7 +106,7 @@ extension ConnectorService {
     }
 
     /// Lets a sink's dead letters inherit from its topics. Before the grants, that would reveal their masks.
-    private func protectDeadLetters(of sink: Connector, in environment: ClusterEnvironment) async throws {
+    func protectDeadLetters(of sink: Connector, in environment: ClusterEnvironment) async throws {
         guard let topic = sink.deadLetterTopic else { return }
         let origins = CopyOrigin.text(of: sink.topics.map { CopyOrigin(.deadLetters, of: $0) })
         if let reason = try await environment.protection.add([(topic, [CopyOrigin.settingName: origins])])[topic] {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminProtocol
 internal import Primitives
 internal import Tenancy
 
@@ -14,6 +15,8 @@ extension ConnectorService {
 
     /// Asks a worker about its connectors, stores its answer or its fault, and restarts those that are due.
     func look(at worker: ConnectWorker, withTopics: Bool) async throws {
+        let life = (try? environment(worker.environment))?.health.info.lifeName ?? ""
+        try await store.changeIfNeeded { try $0.connectors.noteGaps(on: worker, inCluster: life) }
         let askedAt = clock.now
         let managed = try await store.read { try $0.connectors.list(of: worker.tenant, in: worker.environment) }
         do {

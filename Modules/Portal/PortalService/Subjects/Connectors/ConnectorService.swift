@@ -35,7 +35,20 @@ package struct ConnectorService: SubjectService {
         }
         // A portal of an earlier release would hand out the keys of the worker and of its connectors.
         try await environment.requireLevel(13, for: "a Kafka Connect worker")
+        let leftBehind = try await store.read { rows in
+            // A registration that would be refused must end no key.
+            var draft = Draft(rows, at: rows.now)
+            _ = try draft.connectors.register(worker, password: filled(asked.password), by: account)
+            return try rows.connectors.keysLeftBehind(by: worker, at: rows.now)
+        }
+        if !leftBehind.isEmpty { try ConnectorLoss.keys.require(among: asked.accept ?? []) }
+        for application in leftBehind {
+            try await applicationService.revokeKey(of: application.user, in: environment.name, by: account)
+        }
         return try await store.change {
+            guard try $0.connectors.keysLeftBehind(by: worker, at: $0.now).isEmpty else {
+                throw TenancyRefusal.conflict(.outdated, "the former worker has got a new key meanwhile: try again")
+            }
             let stored = try $0.connectors.register(worker, password: filled(asked.password), by: account)
             return try $0.connectors.entry(of: stored)
         }

@@ -123,7 +123,8 @@ struct ConnectorAPI: SubjectAPI {
 
     private func resetOffsets(_ call: Call) async throws -> OK<ConnectorView> {
         let entry = try await service.connectors.resetOffsets(
-            of: call.path("connector"), of: call.path("tenant"), in: call.query(.environment), by: call.account)
+            of: call.path("connector"), of: call.path("tenant"), in: call.query(.environment),
+            accepting: [call.query(.acceptedLoss) ?? ""], by: call.account)
         return OK(ConnectorView(entry))
     }
 }

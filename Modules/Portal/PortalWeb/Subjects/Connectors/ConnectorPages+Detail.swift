@@ -13,7 +13,8 @@ extension ConnectorPages {
             .post(ConnectorPath.step("reset")) { visit in
                 try visit.requireConfirmation(of: visit.part("connector"))
                 let entry = try await service.connectors.resetOffsets(
-                    of: visit.part("connector"), of: visit.part("team"), in: visit.environment, by: visit.account)
+                    of: visit.part("connector"), of: visit.part("team"), in: visit.environment,
+                    accepting: ConnectorLoss.unreadChanges.names(in: visit.values), by: visit.account)
                 return .seeOther(href(of: entry), .sentToWorker)
             },
             .post(ConnectorPath.step("delete")) { visit in
@@ -82,7 +83,7 @@ extension ConnectorPages {
                     .init("", note: task.cause == entry.cause ? nil : task.cause, tags: [task.state.tag])
                 ))
         }
-        let requests = entry.state == .waiting ? PageLink("Requests", RequestPath.list) : nil
+        let requests = entry.connector?.awaitsAccess == true ? PageLink("Requests", RequestPath.list) : nil
         var parts: [(any PageContent)?] = [
             Properties(states), entry.cause.map { Callout($0, entry.state.tone, link: requests) },
         ]
@@ -139,9 +140,10 @@ extension ConnectorPages {
         let reset = ActionView(
             csrf: csrf, does: "Reset its offsets",
             consequence: connector.direction == .source
-                ? "It reads its source from the beginning, so readers of its topics get the data a second time. They may miss changes that it has not read yet, such as deletions."
+                ? "It reads its source from the beginning, so readers of its topics get the data a second time."
                 : "It delivers all records that its topics still have a second time.",
-            button: "Reset the offsets", href: address("reset", of: connector), isDanger: true, fields: [confirmation])
+            button: "Reset the offsets", href: address("reset", of: connector), isDanger: true,
+            fields: (connector.direction == .source ? [ConnectorLoss.unreadChanges.checkbox] : []) + [confirmation])
         let slot = "PostgreSQL keeps its log for the replication slot until you drop that slot, or the disk is full."
         let force = FormField.checkbox(
             "force", "Also if the worker does not answer", isOn: false, help: "Its secrets then stay on the worker.")

@@ -54,7 +54,8 @@ extension ConnectorPages {
         let request = ConnectorRequest(
             config: config, format: ConnectorFormat(rawValue: values["format"]),
             keyFormat: ConnectorFormat(rawValue: values["keyFormat"]),
-            masked: values.filled("unmasked") == nil ? nil : false, purpose: values.filled("purpose"))
+            masked: values.filled("unmasked") == nil ? nil : false, purpose: values.filled("purpose"),
+            accept: values[ConnectorLoss.field].split(whereSeparator: ", ".contains).map(String.init))
         do {
             if earlier == nil { try team.requireUnused(name) }
             if let badLine {
@@ -69,7 +70,8 @@ extension ConnectorPages {
             // The refusal has only the first error. It is shown alone if the validation is refused as well.
             let checked = try? await service.connectors.validate(
                 request, as: name, of: team.tenant, in: team.environment, by: visit.account)
-            var form = try await settingsForm(earlier, config, checked: checked?.fields ?? [], team, visit)
+            let fields = checked?.fields.filter { $0.name != ConnectorLoss.field }
+            var form = try await settingsForm(earlier, config, checked: fields ?? [], team, visit)
             if case .invalid(let setting, let reason, _) = refusal, !form.has(setting) {
                 form.problem = "'\(setting)' \(reason)"
             } else {
@@ -110,10 +112,13 @@ extension ConnectorPages {
             help: "One name=value on each line. An empty value removes a setting.", isOptional: true)
         more.isCode = true
         more.mayHoldSecret = true
+        let losses = FormField(
+            name: ConnectorLoss.field, label: "Accepted losses", help: "Only if a refusal or a warning has named one.",
+            isOptional: true, autocomplete: "off")
         groups.append(
             .init(fields: [
                 .choice("format", "Format of the values", earlier?.format.rawValue ?? "", formats),
-                .choice("keyFormat", "Format of the keys", earlier?.keyFormat.rawValue ?? "", formats), more,
+                .choice("keyFormat", "Format of the keys", earlier?.keyFormat.rawValue ?? "", formats), more, losses,
             ]))
         return FormView(
             heading: earlier.map { "Settings of \($0.name)" } ?? "New \(PluginForm.title(of: blank.plugin.className))",

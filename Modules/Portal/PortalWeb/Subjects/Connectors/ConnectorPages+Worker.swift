@@ -14,9 +14,13 @@ extension ConnectorPages {
                 let registration = WorkerRegistration(
                     url: values["url"], user: values.filled("user"), password: values.filled("password"),
                     ca: values.filled("ca"), application: values.filled("application"), region: values.filled("region"),
-                    bootstrapServers: values.filled("bootstrapServers"), registryUrl: values.filled("registryUrl"))
-                _ = try await service.connectors.register(
+                    bootstrapServers: values.filled("bootstrapServers"), registryUrl: values.filled("registryUrl"),
+                    accept: ConnectorLoss.keys.names(in: values))
+                let entry = try await service.connectors.register(
                     registration, for: visit.part("team"), in: visit.environment, by: visit.account)
+                guard entry.warnings.isEmpty else {
+                    return .seeOther(href(visit.path, in: entry.worker.environment), .saved)
+                }
                 return .seeOther(href(of: try await team(visit)), .saved)
             },
             .post(ConnectorPath.removeWorker(of: ":team")) { visit in
@@ -44,8 +48,10 @@ extension ConnectorPages {
             consequence: "The portal forgets the worker, which keeps running. Delete the team’s connectors first.",
             button: "Remove it", href: href(ConnectorPath.removeWorker(of: team.tenant), in: team.environment),
             isDanger: true)
+        let warnings = entry.warnings.isEmpty ? nil : Callout(entry.warnings.joined(separator: " "), .warning)
         return .page(
-            PageView(head, at: .connectors, [Panel("Kafka Connect", [facts, form == nil ? nil : removal]), form]))
+            PageView(
+                head, at: .connectors, [Panel("Kafka Connect", [facts, warnings, form == nil ? nil : removal]), form]))
     }
 
     private func workerForm(_ team: TeamConnectors, _ visit: Visit) -> FormView {
@@ -75,6 +81,7 @@ extension ConnectorPages {
         ]
         return FormView(
             heading: "Registration", action: href(visit.path, in: team.environment), csrf: visit.session.csrfToken,
-            groups: [.init(fields: fields)], submit: "Save", cancelHref: href(of: team), isPart: true)
+            groups: [.init(fields: fields + (worker == nil ? [] : [ConnectorLoss.keys.checkbox]))], submit: "Save",
+            cancelHref: href(of: team), isPart: true)
     }
 }

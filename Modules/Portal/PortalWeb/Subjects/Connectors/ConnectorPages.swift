@@ -114,9 +114,8 @@ struct ConnectorPages: SubjectPages {
             let isDirect = entry.connector == nil
             let place =
                 isDirect ? "made directly on \(entry.worker ?? "the worker")" : entry.connector?.system?.description
-            // The portal's own connectors have their warnings on their pages.
             let notes =
-                [entry.direction?.rawValue, place, entry.cause].compactMap(\.self) + (isDirect ? entry.warnings : [])
+                [entry.direction?.rawValue, place, entry.cause].compactMap(\.self) + entry.warnings
             return [
                 .init(entry.name, note: notes.joined(separator: " · "), href: isDirect ? nil : href(of: entry)),
                 .init("", tags: [entry.state.tag]),
@@ -147,6 +146,13 @@ extension TeamConnectors {
             throw TenancyRefusal.alreadyExists("connector", name: name)
         }
     }
+}
+
+extension ConnectorLoss {
+    var checkbox: FormField { .checkbox(Self.field, "Accept the loss “\(name)”", isOn: false, help: text) }
+
+    /// What a form with this checkbox accepts.
+    func names(in values: FormValues) -> [String] { values.filled(Self.field) == nil ? [] : [name] }
 }
 
 extension ConnectorState {

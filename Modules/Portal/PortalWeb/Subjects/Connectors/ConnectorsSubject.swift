@@ -6,7 +6,7 @@ internal import PortalService
 enum ConnectorsSubject {
     static let definition = Subject(
         api: ConnectorAPI.self, pages: ConnectorPages.self,
-        jobs: [SinkStarts.job, .awaitedTables] + ConnectorWatches.jobs,
+        jobs: [ConnectorStarts.job, .awaitedTables] + ConnectorWatches.jobs,
         indexedMembers: ["environment", "hold", "state", "tenant", "url"])
 }
 

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+internal import Settings
+
+/// What a command would lose or reveal. The portal refuses the command until the user accepts the loss by its name.
+///
+/// - SeeAlso: docs/reference/connector-losses.md
+public struct ConnectorLoss: Hashable, Sendable {
+    /// Of requests, forms and files.
+    public static let field = "accept"
+
+    public static let unreadChanges = Self(
+        "unread-changes",
+        "After a reset, a source can skip the changes that it has not read yet, so readers may keep deleted rows.")
+    public static let errorTexts = Self(
+        "error-texts", "The worker's error messages can quote a secret, and readers of the dead letters would see it.")
+    public static let keys = Self(
+        "keys",
+        "Another address or region ends the keys of the connectors and of the worker's application, because the former "
+            + "worker has them. Each connector stops until it is saved again.")
+
+    public let name, text: String
+
+    /// - Parameter occasion: Becomes part of the name, so that a name which stays in a file accepts no later loss.
+    fileprivate init(_ kind: String, on occasion: String? = nil, _ text: String) {
+        name = occasion.map { "\(kind):\(fingerprint(of: $0.utf8).prefix(8))" } ?? kind
+        self.text = text
+    }
+
+    /// What is wrong with the field; nil if it names this loss.
+    public func problem(accepting names: [String]) -> String? {
+        names.contains(name) ? nil : "has to name the loss '\(name)'. \(text.dropLast())"
+    }
+
+    public func require(among names: [String]) throws(TenancyRefusal) {
+        if let problem = problem(accepting: names) { throw .invalid(field: Self.field, problem, validValue: name) }
+    }
+}
+
+extension Connector {
+    /// Debezium keeps its offsets when these change, although the offsets then belong to another stream.
+    private static let streamSettings = ["database.dbname", "slot.name", "publication.name"]
+    private static let modesWithRows = ["initial", "initial_only", "always", "when_needed"]
+
+    /// Takes over what a save does not replace.
+    ///
+    /// - Parameter hasNeverRun: Whether the caller knows that the source has read nothing yet.
+    /// - Returns: The loss that the new settings cause.
+    public mutating func succeed(_ earlier: Connector?, accepting names: [String], hasNeverRun: Bool = false)
+        -> ConnectorLoss?
+    {
+        hold = earlier == nil && direction == .source ? .offsets : earlier?.hold
+        let exposure: ConnectorLoss? = writesErrorTexts && earlier?.writesErrorTexts != true ? .errorTexts : nil
+        guard let earlier else { return exposure }
+        stateAfterReset = earlier.stateAfterReset
+        clusterLife = earlier.clusterLife
+        lacksSnapshot = earlier.lacksSnapshot
+        clusterChangedAt = earlier.lostRecords.flatMap { names.contains($0.name) ? nil : earlier.clusterChangedAt }
+        if hold == .decision, names.contains(earlier.formerOffsets.name) { hold = nil }
+        let widened = hasNeverRun || hold == .offsets ? [] : settings(capturingMoreThan: earlier)
+        guard !widened.isEmpty else { return exposure }
+        lacksSnapshot = true
+        return ConnectorLoss(
+            "existing-rows", on: widened.map { "\($0) \(earlier.config[$0] ?? "") \(config[$0] ?? "")" }.joined(),
+            "Debezium reads existing rows only at its first start, so after this change of '\(widened[0])' rows are "
+                + "missing until you reset the offsets.")
+    }
+
+    /// Ends the warnings that a new snapshot makes obsolete.
+    public mutating func noteReset() {
+        guard !isDebeziumSource || Self.modesWithRows.contains(config["snapshot.mode"]?.lowercased() ?? "initial")
+        else { return }
+        lacksSnapshot = nil
+        clusterChangedAt = nil
+    }
+
+    public var formerOffsets: ConnectorLoss {
+        ConnectorLoss(
+            "former-offsets", on: "\(id) \(createdAt.rawValue)",
+            "The worker has offsets of an earlier connector of this name, with which it would skip existing rows.")
+    }
+
+    public var lostRecords: ConnectorLoss? {
+        clusterChangedAt.map {
+            ConnectorLoss(
+                "lost-records", on: "\(id) \($0.rawValue)",
+                "After a failover or a restore, its topics may lack records that it will not send again.")
+        }
+    }
+
+    /// The loss that has no command yet, and that a save can accept.
+    public var openLoss: ConnectorLoss? { hold == .decision ? formerOffsets : lostRecords }
+
+    private var writesErrorTexts: Bool {
+        direction == .sink && config[ConnectorPolicy.errorHeadersSetting, default: "false"].lowercased() != "false"
+    }
+
+    private func settings(capturingMoreThan earlier: Connector) -> [String] {
+        guard isDebeziumSource, config["snapshot.mode"] != "always" else { return [] }
+        let lists = earlier.config.filter { name, value in
+            let before = Set([String].split(value))
+            let after = Set([String].split(config[name] ?? ""))
+            if name.hasSuffix(".include.list") { return after.isEmpty || !after.isSubset(of: before) }
+            return name.hasSuffix(".exclude.list") && !before.isSubset(of: after)
+        }
+        return lists.keys.sorted() + Self.streamSettings.filter { config[$0] != earlier.config[$0] }
+    }
+}

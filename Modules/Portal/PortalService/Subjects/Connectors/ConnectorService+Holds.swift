@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Tenancy
+
+// A hold is stored before the worker stops a connector, so a retry or a job can finish what a request has begun.
+extension ConnectorService {
+    /// Does what a held connector waits for. A sink has to have its access.
+    func start(_ held: Connector, on worker: ConnectWorker, in environment: ClusterEnvironment) async throws {
+        // Asking first spares the rows a claim in each round while the worker fails.
+        guard let copy = try await ConnectClient(worker, clock: clock, within: .question).config(of: held.name)
+        else { return }
+        let client = try ConnectClient(worker, clock: clock)
+            .hiding(ConnectorSecrets(of: copy, declared: held.secretNames))
+        let hasOffsets = held.hold == .offsets ? try await client.hasOffsets(held.name) : false
+        let started = try await claiming(held) { claimed in
+            guard claimed.hold == held.hold else { return }
+            switch claimed.hold {
+            case .access:
+                try await protectDeadLetters(of: claimed, in: environment)
+                await sinkService.announce(claimed.user, in: environment)
+                try await client.perform(.resume, on: claimed.name)
+                claimed.hold = nil
+            case .offsets: try await startNew(&claimed, hasOffsets: hasOffsets, with: client)
+            case .reset: try await reset(&claimed, with: client)
+            case .decision, nil: break
+            }
+        }
+        _ = try await entry(afterChanging: started, on: worker)
+    }
+
+    /// Connect keeps offsets by a connector's name, also after its deletion.
+    func startNew(_ source: inout Connector, hasOffsets: Bool, with client: ConnectClient) async throws {
+        try await client.perform(hasOffsets ? .stop : .resume, on: source.name)
+        source.hold = hasOffsets ? .decision : nil
+    }
+
+    /// If the worker refuses, the connector continues from its offsets. If the outcome is unknown, the hold stays.
+    func reset(_ connector: inout Connector, with client: ConnectClient) async throws {
+        try await client.perform(.stop, on: connector.name)
+        do {
+            try await client.resetOffsets(of: connector.name)
+        } catch WorkerFault.refused(let status, let message) {
+            if connector.hold == .reset { try await endReset(of: &connector, with: client) }
+            throw WorkerFault.refused(status: status, message)
+        }
+        connector.noteReset()
+        if !connector.awaitsAccess { try await endReset(of: &connector, with: client) }
+    }
+
+    private func endReset(of connector: inout Connector, with client: ConnectClient) async throws {
+        let state = connector.stateAfterReset
+        if state != .stopped { try await client.perform(state == .paused ? .pause : .resume, on: connector.name) }
+        connector.hold = nil
+        connector.stateAfterReset = nil
+    }
+}
