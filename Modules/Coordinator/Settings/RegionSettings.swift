@@ -41,7 +41,7 @@ let personalDataSettings: [SettingDefinition] = [
     SettingDefinition(
         Protection.knownColumnsName, .list, default: "",
         meaning: "Known columns of a change stream in JSON, such as customers:id name email. Masked readers wait at a "
-            + "row that lacks a masked column and has an unknown one. The portal keeps the list, and changing it "
+            + "row in which a masked column may have another name. The portal keeps the list, and changing it "
             + "needs Alter on the cluster."),
     SettingDefinition(
         MaskedKeys.settingName, .string, default: MaskedKeys.checked.rawValue,
