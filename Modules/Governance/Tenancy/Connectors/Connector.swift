@@ -43,8 +43,10 @@ public struct Connector: Row, Hashable {
     public var stateAfterReset: ConnectorState?
     /// Of the cluster to which a source writes. A failover or a restore leads to another one.
     var clusterLife: String?
-    /// When that happened; nil once the offsets are reset or the loss is accepted.
-    var clusterChangedAt: Timestamp?
+    /// When that was last seen, or a table of its topics found records lost. It can change during a claim.
+    var lostAt: Timestamp?
+    /// The `lostAt` that a reset has repaired or the team has accepted.
+    var settledLostAt: Timestamp?
     /// True from when tables are added to a Debezium source until its offsets are reset.
     public var lacksSnapshot: Bool?
     public var createdBy = "", changedBy = ""

@@ -56,7 +56,8 @@ extension Connector {
         stateAfterReset = earlier.stateAfterReset
         clusterLife = earlier.clusterLife
         lacksSnapshot = earlier.lacksSnapshot
-        clusterChangedAt = earlier.lostRecords.flatMap { names.contains($0.name) ? nil : earlier.clusterChangedAt }
+        settledLostAt = earlier.settledLostAt
+        if let loss = earlier.lostRecords, names.contains(loss.name) { settledLostAt = earlier.lostAt }
         if hold == .decision, names.contains(earlier.formerOffsets.name) { hold = nil }
         let widened = hasNeverRun || hold == .offsets ? [] : settings(capturingMoreThan: earlier)
         guard !widened.isEmpty else { return exposure }
@@ -72,7 +73,7 @@ extension Connector {
         guard !isDebeziumSource || Self.modesWithRows.contains(config["snapshot.mode"]?.lowercased() ?? "initial")
         else { return }
         lacksSnapshot = nil
-        clusterChangedAt = nil
+        settledLostAt = lostAt
     }
 
     public var formerOffsets: ConnectorLoss {
@@ -82,11 +83,10 @@ extension Connector {
     }
 
     public var lostRecords: ConnectorLoss? {
-        clusterChangedAt.map {
-            ConnectorLoss(
-                "lost-records", on: "\(id) \($0.rawValue)",
-                "After a failover or a restore, its topics may lack records that it will not send again.")
-        }
+        guard let lostAt, lostAt != settledLostAt else { return nil }
+        return ConnectorLoss(
+            "lost-records", on: "\(id) \(lostAt.rawValue)",
+            "After a failover or a restore, its topics may lack records that it will not send again.")
     }
 
     /// The loss that has no command yet, and that a save can accept.

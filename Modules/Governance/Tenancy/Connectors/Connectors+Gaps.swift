@@ -34,11 +34,21 @@ extension Connectors<Draft> {
     public mutating func noteGaps(on worker: ConnectWorker, inCluster life: String) throws {
         for var connector in try list(of: worker.tenant, in: worker.environment) where !connector.isBusy(at: now) {
             if connector.direction == .source, !life.isEmpty, connector.clusterLife != life {
-                if connector.clusterLife != nil { connector.clusterChangedAt = now }
+                if connector.clusterLife != nil { connector.lostAt = now }
                 connector.clusterLife = life
                 put(connector)
             }
             try tellOfGaps(of: connector)
+        }
+    }
+
+    /// A restore of data folders and an unclean election keep the cluster's life, so only a table notices them.
+    package mutating func noteLostRecords(of topic: OwnedTopic) throws {
+        for var source in try list(of: topic.tenant, in: topic.environment) where source.direction == .source {
+            let written = try status(of: source)?.topics ?? []
+            guard written.contains(topic.name) || topic.name.hasPrefix("\(source.topicPrefix).") else { continue }
+            source.lostAt = now
+            put(source)
         }
     }
 

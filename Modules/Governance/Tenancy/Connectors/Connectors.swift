@@ -117,8 +117,7 @@ extension Connectors<Draft> {
         connector.createdAt = claimed.createdAt
         connector.changedBy = account.email
         connector.changedAt = now
-        put(connector)
-        return connector
+        return try putKeepingLoss(connector)
     }
 
     /// Keeps other requests and portals away from a connector, because Connect has no conditional writes.
@@ -140,8 +139,7 @@ extension Connectors<Draft> {
         var connector = claimed
         connector.hold = .reset
         connector.stateAfterReset = state
-        put(connector)
-        return connector
+        return try putKeepingLoss(connector)
     }
 
     /// Stores a claimed connector without its claim, unless that has passed to another request.
@@ -149,8 +147,7 @@ extension Connectors<Draft> {
     public mutating func release(_ claimed: Connector) throws -> Connector {
         var connector = claimed
         connector.busyUntil = nil
-        if try holds(claimed) { put(connector) }
-        return connector
+        return try holds(claimed) ? putKeepingLoss(connector) : connector
     }
 
     /// Deletes a connector, and starts deleting its application. Its topics stay.
@@ -173,6 +170,13 @@ extension Connectors<Draft> {
                     + "access for \(sink.user)")
         }
         sink.hold = .access
+    }
+
+    private mutating func putKeepingLoss(_ changed: Connector) throws -> Connector {
+        var connector = changed
+        connector.lostAt = try find(Connector.self, connector.id)?.lostAt
+        put(connector)
+        return connector
     }
 
     private func holds(_ claimed: Connector) throws -> Bool {
