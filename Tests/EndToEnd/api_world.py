@@ -49,8 +49,8 @@ def shared_worker() -> FakeConnect:
     return FakeConnect()
 
 
-def new_registration() -> dict[str, str]:
-    return {"url": f"{shared_worker().url}/workers/{next(numbers)}"}
+def new_registration() -> dict[str, object]:
+    return {"url": f"{shared_worker().url}/workers/{next(numbers)}", "accept": ["keys"]}
 
 
 class World:

@@ -69,6 +69,10 @@ class FakeConnect:
         self.calls: list[tuple[str, str]] = []
         self.validated: list[dict[str, str]] = []
         self.down = self.hangs = False
+        # It goes down at the next call whose path ends with this.
+        self.down_at: str | None = None
+        # Connect keeps the offsets of deleted connectors.
+        self.former_offsets: dict[str, list[dict[str, Any]]] = {}
         self.closed = threading.Event()
         self.server = ThreadingHTTPServer(("127.0.0.1", 0), type("Bound", (Handler,), {"worker": self}))
         self.url = f"http://127.0.0.1:{self.server.server_port}"
@@ -85,6 +89,7 @@ class FakeConnect:
     def add(self, name: str, config: dict[str, str], state: str = "RUNNING") -> FakeConnector:
         connector = self.connectors.setdefault(name, FakeConnector(config | {"name": name}, state))
         connector.config = config | {"name": name}
+        connector.offsets = self.former_offsets.pop(name, connector.offsets)
         if "topics" in config:
             connector.topics = config["topics"].split(",")
         return connector
@@ -141,7 +146,7 @@ class FakeConnect:
                 connector.restarts += 1
                 connector.trace = None if connector.heals else connector.trace
             case "DELETE", "":
-                del self.connectors[name]
+                self.former_offsets[name] = self.connectors.pop(name).offsets
             case _:
                 return 404, "Not found"
         return 202, None
@@ -165,6 +170,9 @@ class Handler(BaseHTTPRequestHandler):
         worker = self.worker
         body = json.loads(self.rfile.read(int(self.headers.get("content-length", 0))) or "null")
         worker.calls.append((self.command, self.path))
+        if worker.down_at and self.path.endswith(worker.down_at):
+            worker.down = True
+            worker.down_at = None
         is_dropped = worker.down or worker.hangs
         while worker.hangs and not worker.closed.wait(0.1):
             pass

@@ -31,8 +31,8 @@ class Team:
         key = {"idempotency-key": f"key-{next(numbers)}"}
         return self.admin.call(method, f"tenants/{self.name}/connectors/{path}", body, headers=key)
 
-    def put(self, name: str, config: dict[str, str]) -> dict[str, Any]:
-        answer = self.call("PUT", name, {"config": config})
+    def put(self, name: str, config: dict[str, str], *losses: str) -> dict[str, Any]:
+        answer = self.call("PUT", name, {"config": config, "accept": losses})
         assert answer.status_code == 200, answer.text
         return answer.json()
 
@@ -61,7 +61,7 @@ def test_a_source_keeps_its_key_and_its_secret_until_it_is_deleted(team: Team) -
     assert logs_in(key) and running.config["value.converter"].endswith("AvroConverter")
     problem(team.admin.post(f"applications/{team.name}.crm/keys"), 409)
 
-    team.put("crm", shown | {"table.include.list": "public.orders"})
+    team.put("crm", shown | {"tasks.max": "2"})
     assert running.config["database.password"] == SOURCE["database.password"] and team.key("crm") == key
     assert problem(team.call("PUT", "crm", {"config": shown | {"database.port": "1"}}), 422)["field"] == "database.password"
     assert "database.password" not in team.worker.validated[-1] and "database.port" not in running.config
@@ -72,7 +72,7 @@ def test_a_source_keeps_its_key_and_its_secret_until_it_is_deleted(team: Team) -
 
     running.offsets = [{"partition": {"server": "crm"}, "offset": {"lsn": 17}}]
     assert team.call("GET", "crm/offsets").json()["offsets"][0]["offset"] == {"lsn": "17"}
-    assert team.call("POST", "crm/pause").ok and team.call("DELETE", "crm/offsets").ok
+    assert team.call("POST", "crm/pause").ok and team.call("DELETE", "crm/offsets?accept=unread-changes").ok
     assert (running.state, running.offsets) == ("PAUSED", [])
 
     team.worker.down = True
@@ -84,6 +84,7 @@ def test_a_source_keeps_its_key_and_its_secret_until_it_is_deleted(team: Team) -
 def test_refused_settings_reach_neither_the_worker_nor_the_rows(team: Team) -> None:
     for name, value in {
         "producer.override.client.id": "refused", "database.user": "${file:refused:user}", "connector.class": "FileStreamSink",
+        "errors.max.retries": "-1",
     }.items():
         assert problem(team.call("PUT", "crm", {"config": SOURCE | {name: value}}), 422)["field"] == name
     assert "refused" not in json.dumps(team.worker.validated) and not team.worker.connectors

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 import pytest
 from api_world import problem
-from fake_connect import MONGO_SINK, FakeConnect, sink
+from fake_connect import MONGO_SINK, SOURCE, FakeConnect, sink
 from portal import Pages, Portal
 from tenant_clients import Team, answered
 from waiting import until
@@ -62,6 +62,16 @@ def test_the_short_form_names_what_is_missing_and_switches_the_table_on(forms: F
     path = f"tenants/{team.name}/connectors/crm"
     assert problem(team.account.call("PUT", f"{path}/postgresql", LOGIN | {"tables": ["customers", "orders"]}), 422)["field"] == "tables"
     assert answered(until(lambda: team.account.get(f"topics/{topic}/table")))["current"]
+
+
+def test_the_forms_ask_for_losses_by_name(forms: Forms) -> None:
+    assert "names no application" in forms.read("worker")
+    answered(forms.team.account.call("PUT", f"tenants/{forms.team.name}/connectors/crm", {"config": SOURCE}))
+    fields = {f"set.{name}": value for name, value in SOURCE.items()} | {"set.table.include.list": "public.orders"}
+    name = re.search(r"existing-rows:\w+", forms.send("connectors/crm/settings", fields))[0]
+    assert "rows may be missing" in forms.send("connectors/crm/settings", fields | {"accept": name})
+    assert "name the loss" in forms.send("connectors/crm/reset", {"confirm": "crm"})
+    assert "rows may be missing" not in forms.send("connectors/crm/reset", {"confirm": "crm", "accept": "on"})
 
 
 def test_the_generated_form_shows_all_errors_and_no_secret(forms: Forms) -> None:

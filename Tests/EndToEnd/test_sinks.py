@@ -36,7 +36,8 @@ class Shop(Team):
         self.move("eu-west")
 
     def move(self, region: str, **more: str) -> None:
-        answered(self.portal.administrator.call("PUT", f"tenants/{self.name}/connect", {"url": self.worker.url, "region": region} | more))
+        registration = {"url": self.worker.url, "region": region, "accept": ["keys"]}
+        answered(self.portal.administrator.call("PUT", f"tenants/{self.name}/connect", registration | more))
 
     def put(self, name: str, config: dict[str, str]) -> Response:
         return self.account.call("PUT", f"tenants/{self.name}/connectors/{name}", {"config": config, "format": "json"})
@@ -93,7 +94,9 @@ def test_a_sink_is_held_back_while_its_worker_is_abroad(shop: Shop) -> None:
     for region, is_abroad in [("us-east", True), ("eu-north", False)]:
         shop.move(region)
         until(lambda: shop.get(f"sinks/{shop.name}.out")["region"] == region)
-        assert shop.is_barred("out", topic) == is_abroad
+        # The move has ended its key, and only a save gives it another.
+        answered(shop.put("out", sink(topic)), 409 if is_abroad else 200)
+        assert shop.get(f"tenants/{shop.name}/connectors/out")["needsKey"] if is_abroad else not shop.is_barred("out", topic)
         assert ("sink.refused" in json.dumps(shop.get("notices"))) == is_abroad
 
 

@@ -72,5 +72,5 @@ def test_the_charts_job_fills_the_secret_and_signs_in_only_for_a_change(portal: 
     first = finish("", PASSWORD)
     assert first["worker.properties"].endswith("bootstrap.servers=myelin.streams.svc:9092")
     assert finish("", "a wrong password") == first
-    assert {name for name, _ in finish("eu", PASSWORD).items() - first.items()} == {"wish", "rest.p12.base64"}
+    assert {name for name, _ in finish("eu", PASSWORD).items() - first.items()} == {"wish", "rest.p12.base64", "key", "worker.properties"}
     assert answered(portal.administrator.get(f"tenants/{team}/connect"))["region"] == "eu"

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Primitives
+import Tenancy
+import Testing
+
+@Suite("what a connector can lose")
+struct ConnectorLossTests {
+    private var world: TenancyWorld
+    private let worker = ConnectWorker(of: "pay", in: "production", url: "http://127.0.0.1:8083")
+    private var source = Connector("in", of: "pay", in: "production", className: "io.debezium.X", direction: .source)
+
+    init() throws {
+        world = try .provisioned()
+        source.config = ["table.include.list": "a,b", "column.exclude.list": "x,y", "topic.prefix": "pay"]
+        try world.rows.decide { [worker, source] in
+            $0.put(worker)
+            $0.put(source)
+        }
+    }
+
+    private func stored() throws -> Connector { try #require(try world.rows.find(Connector.self, source.id)) }
+
+    private func loss(bySetting name: String, to value: String?) -> ConnectorLoss? {
+        var next = source
+        next.config[name] = value
+        return next.succeed(source, accepting: [])
+    }
+
+    private mutating func expectGaps(_ count: Int, inCluster life: String, at time: Int64) throws {
+        try world.rows.decide(at: time) { [worker] in try $0.connectors.noteGaps(on: worker, inCluster: life) }
+        #expect(try world.rows.connectors.entries(of: "pay", in: "production").map(\.warnings.count) == [count])
+        #expect(try world.rows.all(Notice.self, where: "type", is: NoticeType.connectorGap.rawValue).count == count)
+    }
+
+    private mutating func change(_ work: (inout Connector) -> Void) throws {
+        var next = try stored()
+        work(&next)
+        _ = try world.rows.decide { [next] in try $0.connectors.release(next) }
+    }
+
+    @Test("each way to capture more is a loss with a name of its own, and capturing less is none")
+    func widening() {
+        let wider: [(String, String?)] = [
+            ("table.include.list", "a,c"), ("table.include.list", "a,d"), ("table.include.list", nil),
+            ("column.exclude.list", "x"), ("slot.name", "other"), ("database.dbname", "other"),
+        ]
+        #expect(Set(wider.compactMap { loss(bySetting: $0, to: $1)?.name }).count == wider.count)
+        #expect(loss(bySetting: "table.include.list", to: "b") == nil)
+        #expect(loss(bySetting: "column.exclude.list", to: "x,y,z") == nil)
+    }
+
+    @Test("another cluster gives a warning and a notice until that very loss is accepted, or a snapshot repairs it")
+    mutating func failover() throws {
+        try expectGaps(0, inCluster: "east", at: 1_000)
+        try expectGaps(0, inCluster: "", at: 2_000)
+        try expectGaps(1, inCluster: "west", at: 3_000)
+        let name = try #require(try stored().openLoss).name
+        try change { _ = $0.succeed($0, accepting: [name]) }
+        try expectGaps(0, inCluster: "west", at: 4_000)
+        try expectGaps(1, inCluster: "east", at: 5_000)
+        try change { _ = $0.succeed($0, accepting: [name]) }
+        for (mode, count) in [("no_data", 1), ("initial", 0)] {
+            try change {
+                $0.config["snapshot.mode"] = mode
+                $0.noteReset()
+            }
+            try expectGaps(count, inCluster: "east", at: 6_000)
+        }
+    }
+
+    @Test("a loss that a table finds during a claim outlasts the claim")
+    mutating func lossDuringClaim() throws {
+        let topic = try #require(try world.rows.find(OwnedTopic.self, OwnedTopic.id("production", "pay.orders")))
+        try world.rows.decide { [source] in
+            var claimed = try $0.connectors.claim(source, until: Timestamp(60_000))
+            claimed.noteReset()
+            try $0.connectors.noteLostRecords(of: topic)
+            try $0.connectors.release(claimed)
+        }
+        try expectGaps(1, inCluster: "east", at: 2_000)
+    }
+
+    @Test("after a crash, the next claim finds the reset and the state from before it")
+    mutating func crash() throws {
+        _ = try world.rows.decide { [source] in
+            let claimed = try $0.connectors.claim(source, until: Timestamp(60_000))
+            return try $0.connectors.beginReset(of: claimed, from: .paused)
+        }
+        let next = try world.rows.decide(at: 60_000) { [source] in
+            try $0.connectors.claim(source, until: Timestamp(120_000))
+        }
+        #expect(next.hold == .reset && next.stateAfterReset == .paused)
+        #expect(ConnectorEntry(next).state == .waiting)
+    }
+}
