@@ -269,6 +269,7 @@ COMMANDS_WITHOUT_ROUTE = {
     "portal recover": "It is for the day when no account can sign in, so it writes to the cluster.",
     "link create": "Its --portal names no portal: it has the link copy the portal's rows.",
     "link prepare": "Its --portal is that of link create.",
+    "worker prepare": "It writes files, and combines the routes of worker register, app create and app rotate.",
 }
 
 
