@@ -9,12 +9,12 @@ import WireProtocol
 // Other clusters on the same lake.
 extension Story {
     /// The new cluster has earlier rows, and may lack the ends of the logs, or all their records.
-    func replaceCluster(isFailover: Bool) throws {
+    func replaceCluster(isFailover: Bool, losesRecords: Bool = true) throws {
         guard siteCount < 3 else { return produce(in: site) }
         siteCount += 1
         let old = site
         let rows = backup.take() ?? old.rows
-        let cluster = successor(of: old.cluster, isFailover: isFailover)
+        let cluster = successor(of: old.cluster, isFailover: isFailover, losesRecords: losesRecords)
         stage.tell(
             "\(isFailover ? "fail over" : "restore") with the ends \(cluster.logs.map(\.end)), and the head at \(rows.entry?.head.metadataFile?.suffix(34).prefix(8) ?? "none")"
         )
@@ -37,7 +37,7 @@ extension Story {
         site.start(workerCount: workerCount)
     }
 
-    private func successor(of old: ModelCluster, isFailover: Bool) -> ModelCluster {
+    private func successor(of old: ModelCluster, isFailover: Bool, losesRecords: Bool) -> ModelCluster {
         var cluster = old
         cluster.info = ModelCluster().info
         cluster.info.life = "life\(siteCount)"
@@ -49,7 +49,7 @@ extension Story {
         }
         let keepsRecords = isFailover || stage.chance(1, in: 2)
         for (index, log) in old.logs.enumerated() {
-            cluster.logs[index].truncate(to: keepsRecords ? offset(in: log) : 0)
+            if losesRecords { cluster.logs[index].truncate(to: keepsRecords ? offset(in: log) : 0) }
             cluster.logs[index].forgetEpochs()
         }
         return cluster

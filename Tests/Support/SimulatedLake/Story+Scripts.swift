@@ -23,6 +23,8 @@ extension Story {
         case slowErasure = 21
         /// A standby forks from a first commit that then fails.
         case forkOfFailedCommit = 22
+        /// The former cluster masks its table after the standby's copy has begun.
+        case maskDuringFork = 23
         /// The brokers' disks are rolled back, often by a single commit, while the workers keep running.
         case rollback = 26
         /// All machines reboot, and nobody claims the lake.
@@ -54,6 +56,7 @@ extension Story {
         case .maskWithoutSchema: try await maskWithoutSchema(masks)
         case .slowErasure: try await eraseSlowly()
         case .forkOfFailedCommit: try await forkFailedCommit()
+        case .maskDuringFork: try await maskDuringFork(masks)
         case .rollback: try await rollBack()
         case .reboot: try await reboot()
         case .rollbackOfReleasedCommit: try await findReleasedCommit(isRolledBack: true)
@@ -122,6 +125,26 @@ extension Story {
         // A worker does this when its commit has failed.
         for name in uploads { stage.store.send(.delete(name)) { _ in } }
         produce(in: site)
+    }
+
+    private func maskDuringFork(_ masks: [String]) async throws {
+        while site.cluster.records.allSatisfy(\.isTombstone) { produce(in: site) }
+        try await catchUp()
+        let former = site
+        try replaceCluster(isFailover: true, losesRecords: false)
+        let standby = site
+        var hasBegun: Bool { standby.ownsFolder && standby.rows.entry?.head.metadataFile != nil }
+        for _ in 0..<30_000 where !hasBegun { await stage.tasks.sleep(.milliseconds(1)) }
+        world.check(hasBegun, "a standby forks", "not within 30 s")
+        standby.end()
+        await expect("the former cluster stops") { former.workers.isEmpty }
+        site = former
+        setMasks(masks)
+        former.start(workerCount: workerCount)
+        await expect("the former cluster masks its table") { former.rows.entry?.head.maskedFields == masks }
+        former.end()
+        site = standby
+        standby.start(workerCount: workerCount)
     }
 
     private func rollBack() async throws {

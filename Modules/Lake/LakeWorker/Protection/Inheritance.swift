@@ -181,7 +181,7 @@ struct Inheritance {
     private func rows(of source: IcebergTable, after copied: TablePositions) async throws -> [RowRange] {
         let present = try positions(of: source)
         guard present.generation == copied.generation, present.distance(to: copied.offsets) == 0,
-            try await hasSameColumnIDs(as: source)
+            try await hasSameColumnIDs(as: source), try await hasSameMasking(as: source)
         else {
             // The source does not continue the version with which the copy began, so the copy begins anew.
             try await round.write { $0.custody[owes: .fork] = true }
@@ -199,6 +199,20 @@ struct Inheritance {
         let names = Dictionary(source.metadata.schema.allFields.map { ($0.id, $0.name) }) { $1 }
         let own = try await round.table()?.metadata.schema.allFields ?? []
         return own.allSatisfy { names[$0.id, default: $0.name] == $0.name }
+    }
+
+    /// The former cluster's workers may mask or refill the source between two rounds of the copy. The copy would then
+    /// drop the rows' new hashes, and be wrong about the masks that they obey.
+    private func hasSameMasking(as source: IcebergTable) async throws -> Bool {
+        guard let own = try await round.table() else { return true }
+        // A table gets these columns before its first file is masked, and lists the mask only after the last one.
+        let hasSameHashes = [OwnColumn.keyHash, .subjectHashes].allSatisfy {
+            $0.field(in: own.metadata.schema) == $0.field(in: source.metadata.schema)
+        }
+        let hasSameMasks = [Intake.masksKey, Intake.learnedMasksKey].allSatisfy {
+            Set(own.masks(under: $0)) == Set(source.masks(under: $0))
+        }
+        return hasSameHashes && hasSameMasks && own.hasVisibleKeys == source.hasVisibleKeys
     }
 
     /// Commits an empty table with the source's columns, masks and offsets.
@@ -222,13 +236,14 @@ struct Inheritance {
             TableProtection.noteCommit(in: &$0, isMasked: isMasked)
             // The source may have had masks of which these rows have never heard.
             if isMasked { $0.custody.masking.refill(from: []) }
-            if summary[Intake.visibleKeysKey] == "true" { $0.custody.masking.visibleKeys = .allowed }
+            if source.hasVisibleKeys { $0.custody.masking.visibleKeys = .allowed }
         }
     }
 }
 
 extension IcebergTable {
     fileprivate var versionName: String { "\(metadata.uuid) \(metadata.version)" }
+    fileprivate var hasVisibleKeys: Bool { summary[Intake.visibleKeysKey] == "true" }
 }
 
 extension LakeStore {
