@@ -32,7 +32,8 @@ extension ShownPart {
             // The brokers have found that such a key gives no masked value away.
             if part == .key, !remainder.hasBlankedBareValue, value.isBareKey { return value }
             return view.marked(
-                remainder.hasBlankedBareValue ? value.markingBareNulls : value, synonyms: synonyms, budget)
+                remainder.hasBlankedBareValue ? value.markingBareNulls : value, as: part, of: remainder,
+                synonyms: synonyms, budget)
         }
         switch reading {
         case .failed: return nil

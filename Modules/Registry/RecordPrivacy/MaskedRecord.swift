@@ -44,7 +44,15 @@ struct MaskedRecord {
         (record, self.inspection) = (original, inspection)
         inspection.begin(notingValues: original.key != nil || !original.headers.isEmpty, value: original.value)
         if terms.needsTags, try !namesTaggedSchema(isLatest: isLatest) { return }
-        try maskValue()
+        if EventBinding.isBinary(original.headers) {
+            let paths = EventPaths(inspection)
+            try paths.within(paths.state(ofData: EventBinding.dataName)) { () throws(SubjectReader.Gap) in
+                try maskValue()
+            }
+        } else {
+            try maskValue()
+        }
+        if let gap = inspection.eventDataGap { throw gap }
         inspection.hidesRepeats = true
         let hiddenCount = inspection.values.hidden.count
         maskHeaders()
@@ -168,7 +176,7 @@ struct MaskedRecord {
         guard var value = header.value, !value.isEmpty else { return header }
         let name = header.key.string
         let role: FieldRole = isContext ? .own(isShadowed: false) : .data
-        let state = inspection.plans.matcher.state(below: name, as: role, from: .bare, budget)
+        let state = EventPaths(inspection).state(ofHeader: name, as: role)
         let blank = RecordHeader(key: header.key, value: .empty)
         if value[0] == UInt8(ascii: "{"), let walk = ConnectWalk(value, for: inspection) {
             let outer = Self.mayQuoteRecord(name, value) || Baggage.isHeader(name) ? .matched : state
@@ -180,6 +188,7 @@ struct MaskedRecord {
             inspection.values.hide(.bytes(value), budget)
             return blank
         }
+        if EventBinding.isVersion(EventBinding.attribute(inHeader: name), value.string) { return header }
         guard budget.spend(steps: value.count / 4), value.isText, !Self.mayQuoteRecord(name, value) else {
             return blank
         }
@@ -200,7 +209,7 @@ struct MaskedRecord {
 
     /// The message of a failure often quotes the record, in a form that no mask can follow. This covers the dead
     /// letters of Myelin, Connect, Streams and Spring, and those of applications that name their headers alike.
-    private static func mayQuoteRecord(_ name: String, _ value: SharedBytes) -> Bool {
+    static func mayQuoteRecord(_ name: String, _ value: SharedBytes) -> Bool {
         // Most names are decided by their end, before any costly comparison of strings.
         guard let last = name.utf8.last, "enr".utf8.contains(last | 0x20) else { return false }
         let folded = name.utf8.filter(FoldedTexts.isLetter).map { $0 | 0x20 }

@@ -50,6 +50,16 @@ package struct MaskedView {
         marked(value, nil, synonyms, budget) { .bare }
     }
 
+    /// `marked` for a part of a record that may be a CloudEvent in binary mode.
+    package func marked(
+        _ value: JSONValue, as part: RecordPart, of remainder: Remainder, synonyms: [String: [String]],
+        _ budget: WorkBudget
+    ) -> JSONValue {
+        marked(
+            value, nil, synonyms, budget, isEventData: part == .value && EventBinding.isBinary(remainder.record.headers)
+        ) { .bare }
+    }
+
     /// `marked` for the payload of Connect's JSON.
     package func marked(
         payload: JSONValue, _ schema: ConnectSchema, as part: RecordPart, of remainder: Remainder, _ budget: WorkBudget
@@ -63,19 +73,22 @@ package struct MaskedView {
     /// `marked` for a header with text, which counts as a field with a string.
     package func marked(header name: SharedBytes, _ text: SharedBytes, _ budget: WorkBudget) -> JSONValue {
         marked(.string(text.string), nil, [:], budget) {
-            inspection.plans.matcher.state(below: name.string, from: .bare, inspection.budget)
+            EventPaths(inspection).state(ofHeader: name.string)
         }
     }
 
     private func marked(
         _ value: JSONValue, _ schema: ConnectSchema?, _ synonyms: [String: [String]], _ budget: WorkBudget,
-        from start: () -> PathState
+        isEventData: Bool = false, from start: () -> PathState
     ) -> JSONValue {
         inspection.begin(notingValues: false)
         inspection.markingSynonyms = synonyms
         defer { inspection.markingSynonyms = nil }
         let state = start()
-        let masked = try? JSONWalk(inspection).pass(whole: value, schema, in: state) ?? .kept(value)
+        let paths = EventPaths(inspection)
+        let masked = paths.within(isEventData ? paths.state(ofData: EventBinding.dataName) : .bare) {
+            try? JSONWalk(inspection).pass(whole: value, schema, in: state) ?? .kept(value)
+        }
         guard charge(budget), state != .matched, let masked else { return MaskedJSON.hole.marked }
         return masked.marked
     }

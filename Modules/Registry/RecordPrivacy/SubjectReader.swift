@@ -23,6 +23,15 @@ package final class SubjectReader: Sendable {
         /// What the subject `key` means in a topic.
         package static func key(of topic: String) -> Source { topic.hasPrefix("changelog__") ? .stateKey : .key }
 
+        /// Whether a record's value can name the subject, as a structured CloudEvent does in place of a header.
+        package var readsValues: Bool {
+            switch self {
+            case .key, .stateKey: false
+            case .header(let name): EventBinding.attribute(inHeader: name) != nil
+            case .field: true
+            }
+        }
+
         /// One source for each of its paths.
         package var singlePaths: [Source] {
             if case .field = self { SubjectReader.paths(of: self).map(Source.field) } else { [self] }
@@ -161,6 +170,9 @@ package final class SubjectReader: Sendable {
                 // No convention gives a header a schema, so one that only looks tagged has been read in full.
                 if whole.gap == .ambiguous { reading.gap = .ambiguous }
             }
+            if reading.subjects.isEmpty, let attribute = EventBinding.attribute(inHeader: name) {
+                reading = read(attribute, ofStructured: record, loan.inspections[0])
+            }
         case .field:
             var lacksAllNames = true
             for (inspection, isLast) in zip(loan.inspections, endsColumn) {
@@ -244,11 +256,21 @@ package final class SubjectReader: Sendable {
         var (fit, isInDoubt) = (PathMatcher.Fit.absent, false)
         var isChange = false
         let skipsKey = Self.hasKeyWithoutFields(record)
+        let isEvent = EventBinding.isBinary(record.headers)
+        let isInAttribute = isEvent && readAttributes(ofBinary: record, inspection, into: &reading)
+        if isInAttribute { fit = .whole }
         for part in RecordPart.allCases {
             if case .key = part, skipsKey { continue }
-            guard walk(part, of: record, inspection, gap: &reading.gap) else { continue }
+            if isEvent, case .value = part {
+                var gap = reading.gap
+                let isRead = walk(dataOfBinary: record, inspection, gap: &gap)
+                if !isInAttribute || gap != .undecodable { reading.gap = gap }
+                guard isRead else { continue }
+            } else {
+                guard walk(part, of: record, inspection, gap: &reading.gap) else { continue }
+            }
             // An outbox's bytes may have the field, under a schema that the registry lacks.
-            if let gap = inspection.embeddedGap, reading.gap == nil {
+            if let gap = inspection.embeddedGap ?? inspection.eventDataGap, reading.gap == nil {
                 reading.gap = gap
                 reading.isGapEmbedded = true
             }
@@ -260,7 +282,7 @@ package final class SubjectReader: Sendable {
                 for value in inspection.values.hidden { reading.subjects.append(value.text) }
                 for value in inspection.spellings { reading.subjects.append(value.text) }
             }
-            if hasEarlierPeers, !inspection.spellings.isEmpty { isInDoubt = true }
+            if hasEarlierPeers, !inspection.spellings.isEmpty || inspection.isStructuredEvent { isInDoubt = true }
         }
         if reading.subjects.contains(Self.unavailable) { isInDoubt = true }
         if isInDoubt || fit == .loose, reading.gap == nil { reading.gap = .ambiguous }
@@ -268,15 +290,18 @@ package final class SubjectReader: Sendable {
     }
 
     /// - Returns: Whether the inspection has seen all fields of the part.
-    private func walk(_ part: RecordPart, of record: Record, _ inspection: Inspection, gap: inout Gap?) -> Bool {
+    private func walk(
+        _ part: RecordPart, of record: Record, _ inspection: Inspection, isBelowData: Bool = false, gap: inout Gap?
+    ) -> Bool {
         guard let content = part == .key ? record.key : record.value else { return false }
         let header = Inspection.schemaHeader(for: part, of: record)
         inspection.begin(notingValues: true)
+        let start = isBelowData ? EventPaths(inspection).state(ofData: EventBinding.dataName) : .bare
         do throws(Gap) {
-            let isTagged = try inspection.walk(tagged: content, header: header, as: part, from: .bare) != nil
+            let isTagged = try inspection.walk(tagged: content, header: header, as: part, from: start) != nil
             // A key without fields is usual. A value that is not JSON may have the field in a format that is unknown.
             if !isTagged, part == .key ? Self.opensJSON(content) : !content.isEmpty {
-                _ = try inspection.walk(plain: content, as: part, from: .bare)
+                _ = try inspection.walk(plain: content, as: part, from: start)
             } else if !isTagged, part == .key, isUntaggedMessage(key: content, inspection) {
                 let isDecoded = (try? inspection.walk(plain: content, as: .key, from: .bare) == nil) ?? false
                 if isDecoded ? hasEarlierPeers : !content.isText, gap == nil { gap = .ambiguous }
@@ -322,5 +347,46 @@ package final class SubjectReader: Sendable {
         guard bytes.count == 4 || bytes.count == 8 || bytes.count == 16, !bytes.isText else { return nil }
         guard bytes.count < 16 else { return Scalar(uuid: bytes) }
         return .integer(bytes.count == 4 ? Int64(bytes.loadBigEndian(at: 0) as Int32) : bytes.loadBigEndian(at: 0))
+    }
+
+    // MARK: CloudEvents
+
+    /// A path that begins with `data` means the value itself, unless the value has the whole path.
+    private func walk(dataOfBinary record: Record, _ inspection: Inspection, gap: inout Gap?) -> Bool {
+        guard walk(.value, of: record, inspection, gap: &gap) else { return false }
+        guard inspection.plans.matcher.fit != .whole,
+            EventPaths(inspection).state(ofData: EventBinding.dataName) != .notBegun
+        else { return true }
+        if hasEarlierPeers, gap == nil { gap = .ambiguous }
+        return walk(.value, of: record, inspection, isBelowData: true, gap: &gap)
+    }
+
+    /// - Returns: Whether the path names one of the attributes.
+    private func readAttributes(ofBinary record: Record, _ inspection: Inspection, into reading: inout Reading) -> Bool
+    {
+        inspection.begin(notingValues: true)
+        let found = record.headers.filter {
+            EventBinding.attribute(inHeader: $0.key.string).map { EventPaths(inspection).state(ofAttribute: $0) }
+                == .matched
+        }.compactMap(\.value).filter { !$0.isEmpty }
+        reading.subjects += found
+        if hasEarlierPeers && !found.isEmpty || inspection.budget.refusal != nil, reading.gap == nil {
+            reading.gap = .ambiguous
+        }
+        return !found.isEmpty
+    }
+
+    /// What the attribute's header would hold in binary mode.
+    private func read(_ attribute: String, ofStructured record: Record, _ inspection: Inspection) -> Reading {
+        guard let value = record.value, !EventBinding.isBinary(record.headers) else { return Reading() }
+        inspection.begin(notingValues: true)
+        let content = value.dropping(first: Inspection.tag(leading: value)?.byteCount ?? 0)
+        guard let event = try? JSONWalk(inspection).document(in: content), EventBinding.isStructured(event) else {
+            return Reading(gap: EventBinding.announcesStructured(record.headers) ? .undecodable : nil)
+        }
+        guard let found = event[attribute], found != .null else { return Reading() }
+        var reading = readWhole(SharedBytes(found.stringValue ?? found.text), header: nil, inspection)
+        if hasEarlierPeers { reading.gap = .ambiguous }
+        return reading
     }
 }

@@ -47,7 +47,8 @@ final class CellMasker {
         nested.hidden = []
         nested.shown = []
         strayKeys = row.rest.filter { $0.member.name.hasSuffix(".key") }.compactMap(\.member.value.stringValue)
-        let line = mask(members: row.line, row.layout.fields, at: top, isElement: false)
+        let start = EventBinding.isBinary(row.headers) ? top.passing(nil, or: [EventBinding.dataName]) : top
+        let line = mask(members: row.line, row.layout.fields, at: start, isElement: false)
         return (line, nested.hidden, nested.shown)
     }
 

@@ -125,7 +125,13 @@ package final class RowMasker {
         }
         guard raw == nil else { return line + [Self.cell(record.value, own[.value], own[.valueBytes])] }
         let masked = record.value.flatMap { try? JSONValue(parsing: $0.array, depthMax: 200) } ?? .null
-        let kept = untouched(rest, isEvent: columns["op"] != nil || rest.contains { $0.member.name == "op" })
+        // Only the whole record shows that an attribute of a CloudEvent repeats a masked value.
+        let unrepeated = masked[Self.restName].map {
+            zip(rest, Line.elements($0)).filter { $0.document == $1 }.map(\.0)
+        }
+        let kept = untouched(
+            EventBinding.isStructured(document) ? unrepeated ?? [] : rest, of: row,
+            isEvent: columns["op"] != nil || rest.contains { $0.member.name == "op" })
         if !kept.isEmpty { line.append((own[.rest], .string(JSONValue.object(kept).text))) }
         return line + members(of: opened.line, row.layout.fields, masked)
     }
@@ -141,9 +147,13 @@ package final class RowMasker {
     }
 
     /// The members of `_rest` in which nothing is masked.
-    private func untouched(_ rest: [(member: JSONMember, document: JSONValue)], isEvent: Bool) -> [JSONMember] {
+    private func untouched(_ rest: [(member: JSONMember, document: JSONValue)], of row: StoredRow, isEvent: Bool)
+        -> [JSONMember]
+    {
         guard !rest.isEmpty else { return [] }
-        let record = Record(timestamp: .none, value: SharedBytes(JSONValue.array(rest.map(\.document)).text))
+        let record = Record(
+            timestamp: .none, value: SharedBytes(JSONValue.array(rest.map(\.document)).text),
+            headers: EventBinding.attributes(among: row.headers))
         let bytes = masks.using(registry, in: scope) { try? masks.mask(record, isLatest: true).value }
         let masked = Line.elements(bytes.flatMap { try? JSONValue(parsing: $0.array, depthMax: 200) })
         return zip(rest, masked).filter { original, masked in

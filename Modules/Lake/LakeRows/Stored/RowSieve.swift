@@ -88,7 +88,7 @@ package struct RowSieve: Sendable {
 
     /// The columns that `read` needs.
     package func columns(in layout: RowLayout) -> Set<Int> {
-        let readsValues = readers.isEmpty || readers.contains { if case .field = $0.source { true } else { false } }
+        let readsValues = readers.isEmpty || readers.contains(where: \.source.readsValues)
         return readsValues ? layout.allIDs : layout.ids(with: [.key, .keyBytes, .headers, .tombstone, .subjectHashes])
     }
 
@@ -115,12 +115,21 @@ package struct RowSieve: Sendable {
             case .header(let name):
                 let values = record.headers.filter { $0.key == SharedBytes(name) }.map(\.value)
                 if decodes { found = [reader.read(record)] }
+                if decodes, source.readsValues, values.isEmpty {
+                    let members = documents(of: row).flatMap { Cell($0).objectMembers }
+                    let event = members.reduce(JSONValue.object([])) { Cell($0).setting($1.name, to: $1.value) }
+                    let value = row.value ?? SharedBytes(event.text)
+                    found.append(reader.read(Record(timestamp: .none, value: value, headers: row.headers)))
+                }
                 reading.subjects += values.compactMap(\.self)
                 // A mask also takes away a header whose name repeats a masked value.
                 reading.isBlind = reading.isBlind || wasMasked && (values.isEmpty || !values.allSatisfy(Self.isPlain))
             case .field:
                 let documents = documents(of: row)
-                let records = documents.map { Record(timestamp: .none, value: SharedBytes($0.text)) }
+                let attributes = EventBinding.attributes(among: record.headers)
+                let records = documents.map {
+                    Record(timestamp: .none, value: SharedBytes($0.text), headers: attributes)
+                }
                 found = records.map(reader.read)
                 if row.layout.hasConnectRows, let inner = payloadReaders[source] { found += records.map(inner.read) }
                 if let value = row.value {

@@ -5,7 +5,7 @@ internal import SchemaRegistry
 /// What a field is to the paths that pass it. Users name columns, and frameworks put fields of their own around those.
 package enum FieldRole: Equatable, Sendable {
     case data
-    /// `before` or `after` of a change event. A subject's path may begin below it.
+    /// `before` or `after` of a change event, or the data of a CloudEvent. A subject's path may begin below it.
     case row
     /// A framework's field, such as `source`. A path of one name ends here only if it is exactly that name, and the
     /// field is not shadowed, which means that the name can be a column's too.

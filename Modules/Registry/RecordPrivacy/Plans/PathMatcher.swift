@@ -13,7 +13,8 @@ struct PathState: Hashable {
     /// A path is complete, here or further out.
     static let matched = PathState(index: -1)
     fileprivate static let unknown = PathState(index: -2)
-    fileprivate static let notBegun = PathState(index: 1)
+    /// Names have been passed, and none is a step of a path.
+    static let notBegun = PathState(index: 1)
 }
 
 /// Matches names against a list of paths, as an automaton whose states and transitions are made on first use.
@@ -56,6 +57,8 @@ final class PathMatcher {
     fileprivate(set) var byteCount = 0
     /// The best fit of a field since the caller last set this.
     var fit = Fit.absent
+    /// The state from which a first name is passed. It is not `.bare` only within the data of a CloudEvent.
+    var origin = PathState.bare
 
     private init(paths: [FieldPath], isForSubjects: Bool) {
         self.isForSubjects = isForSubjects
@@ -75,6 +78,7 @@ final class PathMatcher {
     /// The state below a member of a JSON object, an entry of a map, or a header.
     func state(below name: String, as role: FieldRole = .data, from state: PathState, _ budget: WorkBudget) -> PathState
     {
+        let state = state == .bare ? origin : state
         guard state != .matched else { return state }
         // The price is the same for a known name, so that the fate of a record does not depend on those before it.
         guard budget.spend(steps: (1 + name.utf8.count) * (1 + states[0].count / 16)) else { return state }
@@ -187,6 +191,7 @@ struct FieldTable {
     }
 
     mutating func state(below field: Int, from state: PathState, _ budget: WorkBudget) -> PathState {
+        let state = state == .bare && matcher.origin != .bare && !steps[field].isEmpty ? matcher.origin : state
         guard state != .matched else { return state }
         let row = Int(state.index)
         let isKnown = row < rows.count && field < rows[row].count && rows[row][field] != .unknown

@@ -57,6 +57,9 @@ final class Inspection {
     var markingSynonyms: [String: [String]]?
     /// A schema that bytes within the record seem to name, and that the image lacks.
     private(set) var embeddedGap: SubjectReader.Gap?
+    /// Whether the value is a CloudEvent in structured mode, and why its data could not be read.
+    var isStructuredEvent = false
+    var eventDataGap: SubjectReader.Gap?
     /// Whether the value is a change event that deletes its row.
     private(set) var deletesRow = false
     /// Whether the value is a database's row or a change of one, in any format.
@@ -79,6 +82,8 @@ final class Inspection {
         plans.trim()
         budget.renew()
         embeddedGap = nil
+        isStructuredEvent = false
+        eventDataGap = nil
         deletesRow = false
         isChange = false
         capturedRow = nil
@@ -208,7 +213,9 @@ final class Inspection {
         let masked: SharedBytes?
         // Even a record that does not need the plan is masked by its tags.
         let latest = latestPlan(of: part)
-        if search != nil, part == .value, latest == nil, let simple = SimpleJSONWalk.mask(content, for: self) {
+        if search != nil, part == .value, latest == nil, embeddingCount == 0, plans.matcher.origin == .bare,
+            let simple = SimpleJSONWalk.mask(content, for: self)
+        {
             return simple
         }
         do throws(DecodeError) {

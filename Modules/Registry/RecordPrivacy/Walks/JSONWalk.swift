@@ -68,12 +68,18 @@ struct JSONWalk {
         } catch { throw .unreadable }
     }
 
-    /// `pass` for a whole key or value, which may be a change event.
+    /// `pass` for a whole key or value, which may be a change event or a CloudEvent.
     func pass(whole value: JSONValue, _ schema: ConnectSchema? = nil, in state: PathState) throws(DecodeError)
         -> MaskedJSON?
     {
         guard let event = ChangeEvent(value) else {
             if let row = CapturedRow(flattened: value, schema) { inspection.meet(row: row) }
+            // In a key or a header, every field is compared with the masked values anyway.
+            if state != .matched, !inspection.hidesRepeats,
+                let walk = StructuredEventWalk(value, schema, for: inspection)
+            {
+                return try walk.run(from: state)
+            }
             return try pass(value, schema, at: .data, in: state)
         }
         if event.row != nil { inspection.meet(row: CapturedRow(event)) }
@@ -83,8 +89,10 @@ struct JSONWalk {
     }
 
     /// - Returns: Nil if nothing changes.
-    func pass(_ value: JSONValue, in state: PathState) throws(DecodeError) -> MaskedJSON? {
-        try pass(value, nil, at: .data, in: state)
+    func pass(_ value: JSONValue, _ schema: ConnectSchema? = nil, in state: PathState) throws(DecodeError)
+        -> MaskedJSON?
+    {
+        try pass(value, schema, at: .data, in: state)
     }
 
     private func pass(_ value: JSONValue, _ schema: ConnectSchema?, at position: Position, in state: PathState)

@@ -51,6 +51,7 @@ struct SimpleJSONWalk {
             guard let place = readString(), take(":"), add(nameAt: place, after: outerCount) else { return false }
             let name = bytes[place].string
             if depth == 1, place.count == 6, name == "before" || name == "schema" { return false }
+            if depth == 1, place.count == 11, name == EventBinding.versionName { return false }
             if isElement, name == "value" { return false }
             let next = matcher.state(below: name, from: state, budget)
             let start = position
