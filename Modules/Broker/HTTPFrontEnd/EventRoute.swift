@@ -8,6 +8,9 @@ internal import Transport
 package struct EventRoute: Sendable {
     static let prefixes = [eventsPrefix, "/v3/", "/kafka/v3/"]
     private static let eventsPrefix = "/topics/"
+    private static let parameterNames = ["key", "sender", "recordName", "keyRecordName"]
+    /// Bounds the search for misspelled names, which runs before the login.
+    private static let checkedNameCountMax = 16
 
     package let call: EventCall
     package let topic: String
@@ -35,6 +38,15 @@ package struct EventRoute: Sendable {
             throw EventRefusal(status: 404, "The path has no valid name of a topic.")
         }
         self.query = try Self.parameters(query)
+        // Other names are ignored, because the services that send webhooks may add their own.
+        for name in self.query.keys.filter({ !Self.parameterNames.contains($0) }).sorted().prefix(
+            Self.checkedNameCountMax)
+        {
+            guard let meant = Spelling.nearest(to: name, among: Self.parameterNames), self.query[meant] == nil else {
+                continue
+            }
+            throw EventRefusal(status: 400, "The query parameter '\(name)' is unknown. Did you mean '\(meant)'?")
+        }
     }
 
     /// The call in whose form a request to `target` is refused, even if the target is no route.

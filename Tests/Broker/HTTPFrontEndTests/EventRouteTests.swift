@@ -15,11 +15,18 @@ struct EventRouteTests {
         #expect(proxy.call == .restProxy(cluster: "c") && proxy.topic == "t")
     }
 
+    @Test("a service may add its own parameters", arguments: ["token=a&shop=b", "key=id&keys=2"])
+    func foreignParameters(query: String) throws {
+        #expect(try EventRoute(path: "/topics/t/events", query: query, clusterID: "c").query.count == 2)
+    }
+
     @Test(
         "any other target is refused",
         arguments: [
             ("/topics/t", "", 404), ("/topics/a%20b/events", "", 404), ("/v3/clusters/other/topics/t/records", "", 404),
             ("/topics/%ff/events", "", 400), ("/topics/t/events", "key=a&key=b", 400),
+            ("/topics/t/events", "keys=id", 400), ("/topics/t/events", "sendr=a", 400),
+            ("/topics/t/events", "recordname=a", 400),
         ])
     func refusals(path: String, query: String, status: Int) {
         let refusal = #expect(throws: EventRefusal.self) { try EventRoute(path: path, query: query, clusterID: "c") }
