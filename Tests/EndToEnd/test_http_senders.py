@@ -106,7 +106,10 @@ def test_a_declared_sender_takes_a_secret_that_is_shown_nowhere(portal: Portal, 
     assert f"sendsTo: {topic}" in myelin("export")
     assert myelin("plan", "-f", "-", text=myelin("export")) == "nothing to do\n"
     assert "cannot change" in myelin("plan", "-f", "-", text=declared.replace("stripe", "github"), status=1)
-    assert f"/topics/{topic}/events?sender=" in myelin("app", "create", f"{team.name}.git", "--sends-to", topic, "--signature", "github")
+    assert "does not exist" in myelin("app", "create", f"{team.name}.git", "--sends-to", f"{topic}2", status=1)
+    created = myelin("app", "create", f"{team.name}.git", "--sends-to", topic, "--signature", "github")
+    assert f"/topics/{topic}/events?sender=" in created and "\nsecret=" in created
+    assert "jaas" not in created and "grant" not in created
 
     pages = Pages(portal.address, team.account)
     page = f"/applications/{name}"

@@ -44,7 +44,7 @@ struct ClientSettingsOptions: ParsableArguments {
     @Option(
         help: """
             properties for Java, librdkafka for kcat -F and clients in C, Python, Go and .NET, or json. Default: the \
-            file of the application's program, or properties for a plain client.
+            file of the application's program, the address and secret of a sender, or properties for a plain client.
             """)
     var form: ClientForm?
 
@@ -58,10 +58,11 @@ struct ClientSettingsOptions: ParsableArguments {
     /// Prints or writes the settings. The portal returns a password only this once.
     func show(_ key: ApplicationKey, _ deed: String, as format: OutputFormat, in context: CommandEnvironment) throws {
         let settings = ClientSettings(key.clientConfig)
-        let programText = form == nil ? key.programSettings?.text : nil
+        let programText = form == nil ? key.programSettings?.text ?? key.senderText : nil
         var fields: [JSONMember] = [.init("name", .string(key.name)), .init("principal", .string(key.principal))]
         if let number = key.number { fields.append(.init("number", .number("\(number)"))) }
         if let url = key.httpUrl { fields.append(.init("httpUrl", .string(url))) }
+        if let needsGrant = key.needsGrant { fields.append(.init("needsGrant", .boolean(needsGrant))) }
         if let url = key.eventsUrl {
             fields.append(.init("eventsUrl", .string(url)))
             if format == .table { context.console.note("\(key.name) sends to \(url)".printable) }
@@ -133,6 +134,10 @@ struct ApplicationCreate: ParsableCommand, PortalCommand {
             ?? .create(name, in: environment, as: program)
         let key = try await portal.call(call)
         try settings.show(key, "created application", as: common.output, in: context)
+        if key.needsGrant == true, common.output == .table, let topic = sending.sendsTo {
+            context.console.note("\(name) cannot send until the owner of \(topic) grants it write access".printable)
+            context.console.note("ask with: myelin request access \(name) \(topic) --write --purpose TEXT".printable)
+        }
     }
 }
 

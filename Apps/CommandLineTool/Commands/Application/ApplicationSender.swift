@@ -34,6 +34,14 @@ extension PortalCall<ApplicationKey> {
     }
 }
 
+extension ApplicationKey {
+    /// What the form of a webhook or an HTTP client asks for; nil unless the application is a sender.
+    var senderText: String? {
+        guard let eventsUrl, let secret = clientConfig["sasl.password"] else { return nil }
+        return "url=\(eventsUrl)\nuser=\(clientConfig["sasl.username"] ?? name)\nsecret=\(secret)\n"
+    }
+}
+
 struct ApplicationKeySet: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
         commandName: "set", abstract: "Makes the secret of a service's webhooks the key of a sender.",

@@ -55,7 +55,13 @@ extension Applications<Draft> {
     ) throws -> ClientApplication {
         var application = try create(name, of: tenant, in: environment, by: account)
         guard let topic = try find(OwnedTopic.self, OwnedTopic.id(environment, sender.topic)), topic.state != .removing
-        else { throw TenancyRefusal.invalid(field: "topic", "has to be the full name of a topic", validValue: "") }
+        else {
+            let advice =
+                sender.topic.contains(".")
+                ? "create it first" : "give its full name, such as '\(tenant).\(sender.topic)'"
+            throw TenancyRefusal.invalid(
+                field: "topic", "names '\(sender.topic)', which does not exist: \(advice)", validValue: "")
+        }
         try draft.workers.requireNoStorage(topic)
         application.declaredProgram = .sender(sender)
         put(application)

@@ -77,17 +77,20 @@ package struct ApplicationKey: APIBody {
     package var httpUrl: String?
     /// The whole address to which a sender posts; absent for other applications.
     package var eventsUrl: String?
+    /// Whether a new sender cannot send until another tenant grants it write access; absent in other answers.
+    package var needsGrant: Bool?
 
     package init(
         name: String, principal: String, clientConfig: [String: String], registryConfig: [String: String]? = nil,
         programSettings: ProgramFile? = nil, number: Int? = nil, listeners: [ListenerAddresses]? = nil,
-        httpUrl: String? = nil, eventsUrl: String? = nil
+        httpUrl: String? = nil, eventsUrl: String? = nil, needsGrant: Bool? = nil
     ) {
         (self.name, self.principal, self.clientConfig) = (name, principal, clientConfig)
         (self.registryConfig, self.programSettings, self.number) = (registryConfig, programSettings, number)
         self.listeners = listeners
         self.httpUrl = httpUrl
         self.eventsUrl = eventsUrl
+        self.needsGrant = needsGrant
     }
 
     package static let example = ApplicationKey(
@@ -97,7 +100,7 @@ package struct ApplicationKey: APIBody {
             "sasl.username": "payments.billing", "sasl.password": "…", "ssl.ca.pem": "…",
         ], registryConfig: ["url": "https://127.0.0.1:8081", "basic.auth.user.info": "payments.billing:…"],
         programSettings: .example, number: 1, listeners: [.example], httpUrl: "https://127.0.0.1:8081",
-        eventsUrl: "https://127.0.0.1:8081/topics/payments.orders/events")
+        eventsUrl: "https://127.0.0.1:8081/topics/payments.orders/events", needsGrant: false)
 }
 
 /// A key that works.

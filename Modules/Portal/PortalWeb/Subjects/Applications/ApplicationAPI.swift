@@ -77,7 +77,11 @@ struct ApplicationAPI: SubjectAPI {
         let settings = try await service.applications.create(
             new.name, of: call.path("tenant"), in: new.environment,
             sender: Sender(topic: new.topic, signature: new.signature), by: call.account)
-        return Created(try await key(with: settings))
+        var created = try await key(with: settings)
+        // The key is shown only once, so a failed look-up must not fail the call.
+        let topic = try? await service.applications.topic(of: settings.application)
+        created.needsGrant = topic.map { $0.tenant != settings.application.tenant }
+        return Created(created)
     }
 
     private func setSecret(_ call: Call, _ new: SenderSecret) async throws -> OK<ApplicationView> {
