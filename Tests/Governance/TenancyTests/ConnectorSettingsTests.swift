@@ -19,8 +19,8 @@ struct ConnectorSettingsTests {
     func defectiveVersions() {
         let versions = ["3.1.1.Final", "3.3.0.Final", "3.10.1.Final", nil]
         let sink = "io.debezium.connector.mongodb.MongoDbSinkConnector"
-        #expect(versions.filter { ConnectorPolicy.defect(ofClass: sink, version: $0) == nil } == ["3.1.1.Final"])
-        #expect(ConnectorPolicy.defect(ofClass: source.className, version: "3.6.3.Final") == nil)
+        #expect(versions.filter { ConnectorLoss.defect(ofClass: sink, version: $0) == nil } == ["3.1.1.Final"])
+        #expect(ConnectorLoss.defect(ofClass: source.className, version: "3.6.3.Final") == nil)
     }
 
     @Test(

@@ -28,6 +28,18 @@ public struct ConnectorLoss: Hashable, Sendable {
         self.text = text
     }
 
+    /// Nil unless this version of a plug-in is known to lose records while it reports no failure.
+    public static func defect(ofClass name: String, version: String?) -> Self? {
+        guard name == "io.debezium.connector.mongodb.MongoDbSinkConnector" else { return nil }
+        let numbers = (version ?? "").split(separator: ".").compactMap { Int($0) }
+        // No release with a fix has been tested: https://github.com/debezium/debezium/pull/7960
+        guard numbers.isEmpty || !numbers.lexicographicallyPrecedes([3, 3]) else { return nil }
+        return Self(
+            "dropped-batches",
+            "Since version 3.3, this sink silently drops each batch that has a delete or a tombstone. Unless the topics "
+                + "have neither, use MongoDB's own sink.")
+    }
+
     /// What is wrong with the field; nil if it names this loss.
     public func problem(accepting names: [String]) -> String? {
         names.contains(name) ? nil : "has to name the loss '\(name)'. \(text.dropLast())"

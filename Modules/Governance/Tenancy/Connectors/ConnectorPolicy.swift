@@ -40,16 +40,6 @@ public enum ConnectorPolicy {
         return !refusedClassParts.contains { name.contains($0) }
     }
 
-    /// Why a version of a plug-in is refused; nil unless it is known to lose records while it reports no failure.
-    public static func defect(ofClass name: String, version: String?) -> String? {
-        guard name == "io.debezium.connector.mongodb.MongoDbSinkConnector" else { return nil }
-        let numbers = (version ?? "").split(separator: ".").compactMap { Int($0) }
-        // No release with a fix has been tested: https://github.com/debezium/debezium/pull/7960
-        guard numbers.isEmpty || !numbers.lexicographicallyPrecedes([3, 3]) else { return nil }
-        return "is refused, because since version 3.3 it silently drops deletes and the records around them: "
-            + "use MongoDB's own sink"
-    }
-
     /// Whether a form leaves the setting out, because a team cannot choose it.
     public static func isReserved(_ setting: String) -> Bool { setting == "name" || reservation(of: setting) != nil }
 

@@ -85,7 +85,10 @@ extension ConnectorService {
         connector.system = ExternalSystem(config: config)
         let accepted = request.accept ?? []
         let loss = connector.succeed(earlier, accepting: accepted, hasNeverRun: hasNeverRun)
-        if problems.isEmpty { problems[ConnectorLoss.field] = loss?.problem(accepting: accepted) }
+        let defect = ConnectorLoss.defect(ofClass: plugin.className, version: plugin.version)
+        if problems.isEmpty {
+            problems[ConnectorLoss.field] = loss?.problem(accepting: accepted) ?? defect?.problem(accepting: accepted)
+        }
         return ConnectorPlan(
             worker: worker, earlier: earlier, connector: connector, settings: kept.settings, setup: setup, copy: copy,
             problems: problems,
@@ -108,9 +111,6 @@ extension ConnectorService {
             throw refusal("has to name one of the worker's plug-ins", example: example ?? "")
         }
         guard ConnectorPolicy.allows(class: named[0].className) else { throw forbidden }
-        if let defect = ConnectorPolicy.defect(ofClass: named[0].className, version: named[0].version) {
-            throw refusal(defect)
-        }
         return named[0]
     }
 

@@ -69,7 +69,6 @@ package struct ConnectorService: SubjectService {
         }
         return try await ConnectClient(worker, clock: clock, within: .question).plugins()
             .filter { ConnectorPolicy.allows(class: $0.className) }
-            .filter { ConnectorPolicy.defect(ofClass: $0.className, version: $0.version) == nil }
     }
 
     // MARK: Connectors, as the rows have them
