@@ -22,6 +22,8 @@ SETTINGS = {
     MONGO_SINK: {"topics": "LIST", "topics.regex": "STRING", "connection.uri": "PASSWORD", "database": "STRING", "collection": "STRING"},
     FILE_SINK: {"topics": "LIST", "file": "STRING"},
 }
+EXACTLY_ONCE = "exactly.once.support"
+NO_TRANSACTIONS = "This worker does not have exactly-once source support enabled."
 REQUIRED = {"name", "connector.class", "database.hostname", "database.user", "database.dbname", "database"}
 SOURCE = {
     "connector.class": POSTGRES, "database.hostname": "127.0.0.1", "database.user": "capture", "database.password": "pg-s3cret-4711",
@@ -69,6 +71,7 @@ class FakeConnect:
         self.calls: list[tuple[str, str]] = []
         self.validated: list[dict[str, str]] = []
         self.down = self.hangs = False
+        self.is_exactly_once = False
         # It goes down at the next call whose path ends with this.
         self.down_at: str | None = None
         # Connect keeps the offsets of deleted connectors.
@@ -109,6 +112,9 @@ class FakeConnect:
             case "PUT", ["connector-plugins", name, "config", "validate"]:
                 self.validated.append(body)
                 configs = [self._validate(setting, kind, body.get(setting)) for setting, kind in (COMMON | SETTINGS[name]).items()]
+                if body.get(EXACTLY_ONCE) == "required":
+                    configs.append(self._validate(EXACTLY_ONCE, "STRING", "required"))
+                    configs[-1]["value"]["errors"] = [] if self.is_exactly_once else [NO_TRANSACTIONS]
                 return 200, {"name": name, "error_count": sum(len(each["value"]["errors"]) for each in configs), "configs": configs}
             case "GET", ["connectors"]:
                 known = self.connectors.copy()

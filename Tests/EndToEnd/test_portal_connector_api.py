@@ -72,6 +72,10 @@ def test_a_source_keeps_its_key_and_its_secret_until_it_is_deleted(team: Team) -
 
     running.offsets = [{"partition": {"server": "crm"}, "offset": {"lsn": 17}}]
     assert team.call("GET", "crm/offsets").json()["offsets"][0]["offset"] == {"lsn": "17"}
+    team.worker.is_exactly_once = True
+    assert "exactly.once.source.support" in problem(team.call("DELETE", "crm/offsets?accept=unread-changes"), 409)["detail"]
+    assert running.state == "RUNNING" and running.offsets
+    team.worker.is_exactly_once = False
     assert team.call("POST", "crm/pause").ok and team.call("DELETE", "crm/offsets?accept=unread-changes").ok
     assert (running.state, running.offsets) == ("PAUSED", [])
 

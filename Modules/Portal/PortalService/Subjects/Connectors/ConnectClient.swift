@@ -67,6 +67,17 @@ struct ConnectClient: Sendable {
             body: JSONValue(sorting: config, JSONValue.string))
     }
 
+    /// Whether the worker runs its sources in transactions. Only an error of a validation tells that.
+    func isExactlyOnce(for source: Connector) async throws -> Bool {
+        let setting = "exactly.once.support"
+        let config = [ConnectorPolicy.classSetting: source.className, "name": source.name, setting: "required"]
+        let answer = try await validate(config, with: ConnectorPlugin(className: source.className, type: .source))
+        guard let outcome = answer.configs.compactMap(\.value).first(where: { $0.name == setting }) else {
+            return false
+        }
+        return outcome.errors?.contains { $0?.contains("does not have exactly-once source support") == true } != true
+    }
+
     // MARK: Reading connectors
 
     /// All connectors of the worker, sorted by name.

@@ -36,6 +36,12 @@ extension ConnectorService {
         let (connector, worker) = try await managed(name, of: tenant, in: environment, for: account, as: .admin)
         if connector.direction == .source { try ConnectorLoss.unreadChanges.require(among: losses) }
         let client = try await client(for: connector, on: worker)
+        if connector.direction == .source, try await client.isExactlyOnce(for: connector) {
+            throw TenancyRefusal.conflict(
+                .wrongState,
+                "Kafka Connect hangs when it resets a source that uses transactions: restart the worker with "
+                    + "exactly.once.source.support=disabled, and repeat the reset")
+        }
         let changed = try await claiming(connector) { claimed in
             if claimed.hold == nil {
                 let state = try await client.state(of: name)
