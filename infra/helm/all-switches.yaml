@@ -6,6 +6,7 @@ brokers:
   mountAdmin: true
   replicas: 6
   storage: {size: 1Ti, storageClass: fast}
+  journal: {size: 8Gi, storageClass: fast}
   settings: {log.segment.bytes: 1073741824, ssl.principal.mapping.rules: "RULE:^CN=(.*),OU=apps$/$1/,DEFAULT"}
   env: [{name: SSL_CERT_FILE, value: /etc/company/ca.pem}]
   volumes: [{name: company, configMap: {name: company-ca}}]

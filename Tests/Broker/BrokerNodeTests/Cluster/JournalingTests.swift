@@ -15,9 +15,16 @@ struct JournalingTests {
     private let topic: TopicID
     private var broker: HandDrivenBroker { cluster.brokers[0] }
 
-    init() throws {
-        cluster = HandDrivenCluster(
-            settings: try BrokerSettings(SettingLayers(flags: ["myelin.journal.bytes": "65536"])))
+    init() throws { try self.init(volume: nil) }
+
+    private init(volume: String?) throws {
+        var flags = ["myelin.journal.bytes": "65536"]
+        flags["myelin.journal.dir"] = volume
+        cluster = HandDrivenCluster(settings: try BrokerSettings(SettingLayers(flags: flags)))
+        if let volume {
+            try cluster.brokers[0].disk.createDirectory(JournalVolume.folder)
+            try JournalVolume.claim(at: volume, run: 1, shardCount: 1, on: cluster.brokers[0].disk)
+        }
         cluster.brokers[0].shard.replicas.openOnAllShards {}
         topic = cluster.create("payments", partitionCount: 4)
         for index in Int32(0)..<4 { try write(to: [index]) }
@@ -70,6 +77,17 @@ struct JournalingTests {
         cluster.run(milliseconds: 60_000)
         #expect(try synchronizeCount { try write(to: [0, 1, 2, 3]) } == 1)
         #expect(endsAfterPowerCut() == [4, 4, 4, 4])
+    }
+
+    @Test("stops relying on a volume that has failed a write, also for idle partitions")
+    func failingVolume() throws {
+        let node = try Self(volume: "/journal")
+        try node.write(to: [0, 1, 2, 3])
+        #expect(node.broker.partition(3, of: node.topic)?.log.journalPosition != nil)
+        node.broker.disk.plan(.failure(errno: 5), of: .synchronize)
+        try node.write(to: [0])
+        node.cluster.run(milliseconds: 10)
+        for index in Int32(0)..<4 { #expect(node.broker.partition(index, of: node.topic)?.log.journalPosition == nil) }
     }
 
     @Test("leaves neither journal nor keys after a graceful stop")

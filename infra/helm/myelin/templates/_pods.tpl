@@ -105,15 +105,23 @@ readinessProbe:
 
 {{/* Takes the values of a role. */}}
 {{- define "myelin.claim" -}}
+{{ include "myelin.namedClaim" (list "data" .storage) }}
+{{- if (.journal).size }}
+{{ include "myelin.namedClaim" (list "journal" .journal) }}
+{{- end }}
+{{- end }}
+
+{{/* Takes a name, and values with a size and a storageClass. */}}
+{{- define "myelin.namedClaim" -}}
 - metadata:
-    name: data
+    name: {{ first . }}
   spec:
     accessModes: [ReadWriteOnce]
-    {{- with .storage.storageClass }}
+    {{- with (last .).storageClass }}
     storageClassName: {{ quote . }}
     {{- end }}
     resources:
-      requests: {storage: {{ quote .storage.size }}}
+      requests: {storage: {{ quote (last .).size }}}
 {{- end }}
 
 {{/* Appends a list or a map of the values to one of the template. */}}

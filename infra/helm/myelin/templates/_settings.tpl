@@ -50,6 +50,7 @@ controller.quorum.bootstrap.servers: {{ regexReplaceAll "[0-9]+@" (include "myel
 myelin.rpc.advertised.host: {{ $host }}
 myelin.rpc.port: 9190
 myelin.registry.port: 8081
+myelin.journal.dir: "{{ if (.Values.brokers.journal).size }}/var/lib/myelin-journal/broker{{ end }}"
 myelin.bootstrap.name: {{ .Values.bootstrapName | default "" | quote }}
 {{- if .Values.external.enabled }}
 listeners: SASL_SSL://:9092,EXTERNAL://:9094

@@ -11,6 +11,9 @@ metadata: {{- include "myelin.metadata" $role | nindent 2 }}
   annotations:
     myelin/issuer: {{ include "myelin.issuer" . }}
     myelin/volume-size: {{ quote $own.storage.size }}
+    {{- with ($own.journal).size }}
+    myelin/journal-size: {{ quote . }}
+    {{- end }}
 spec:
   serviceName: {{ .Release.Name }}-broker
   replicas: {{ $own.replicas }}
@@ -71,6 +74,9 @@ spec:
             {{- end }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/myelin}
+            {{- if ($own.journal).size }}
+            - {name: journal, mountPath: /var/lib/myelin-journal}
+            {{- end }}
             - {name: tls, mountPath: /etc/myelin/tls, readOnly: true}
             {{- if $own.mountAdmin }}
             {{- include "myelin.adminMounts" . | nindent 12 }}

@@ -89,5 +89,9 @@
     {{- if ne . $values.storage.size }}
       {{- fail (printf "%ss.storage.size is %s in the running StatefulSet: follow 'A larger volume' in docs/operations/kubernetes.md" $role .) }}
     {{- end }}
+    {{- $journal := get $running "myelin/journal-size" }}
+    {{- if ne $journal (($values.journal).size | default "") }}
+      {{- fail (printf "%ss.journal.size is '%s' in the running StatefulSet, whose volumes Kubernetes cannot change" $role $journal) }}
+    {{- end }}
   {{- end }}
 {{- end }}

@@ -18,6 +18,14 @@
       register: myelin_installation
       changed_when: myelin_installation.stdout is not search('already the newest version|Nothing to do')
 
+- name: Prepare the volume of the journals
+  ansible.builtin.include_tasks: journal.yaml
+  loop: "{{ myelin_nodes | selectattr('role', '==', 'broker') | map(attribute='id') | list }}"
+  vars:
+    file: "{{ myelin_folder }}/hosts/{{ inventory_hostname }}/broker-{{ item }}.yaml"
+    journal: "{{ (lookup('ansible.builtin.file', file) | from_yaml).get('myelin.journal.dir', '') }}"
+  when: journal != ''
+
 # Running nodes load new certificates at once, so no machine gets its files until those of all have passed.
 - name: Check the settings and certificates
   myelin_settings: &settings
