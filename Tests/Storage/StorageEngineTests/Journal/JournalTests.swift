@@ -98,6 +98,31 @@ struct JournalTests {
         for number in 0..<3 { #expect(try next.values(of: number) == fixture.written[number]) }
     }
 
+    @Test("adds no zeros to a large record, and a small one after it fills the step")
+    func growthByLargeRecord() throws {
+        var fixture = JournalFixture(logCount: 3, journalByteCount: 4 << 20, on: SimulatedDisk(seed: 1, records: true))
+        try fixture.open()
+        var sizes: [Int] = []
+        for count in [1, 90 << 10, 1] {
+            for number in 0..<3 { try fixture.write(String(repeating: "x", count: count), to: number) }
+            try fixture.endRound()
+            if fixture.journal.hasFile { sizes.append(try fixture.disk.durableBytes(of: Self.name).count >> 10) }
+        }
+        #expect(sizes == [272, 512])
+        var next = try afterWorstPowerCut(fixture)
+        try next.open()
+        for number in 0..<3 { #expect(try next.values(of: number) == fixture.written[number]) }
+    }
+
+    @Test("takes less from a log that has acknowledged from memory", arguments: [30, 50])
+    func cached(kibibytes: Int) throws {
+        var fixture = JournalFixture(logCount: 1, journalByteCount: 4 << 20, on: SimulatedDisk(seed: 1))
+        try fixture.open()
+        try fixture.write(String(repeating: "x", count: kibibytes << 10), to: 0)
+        let verdicts = [false, true].map { fixture.journal.suits(fixture.logs[0], among: 1_000, isCached: $0) }
+        #expect(verdicts == [true, kibibytes == 30])
+    }
+
     @Test("leaves a large append to the log's own file")
     func large() throws {
         var fixture = try started()
