@@ -6,7 +6,7 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from typing import Any
 
-from Driver import clients, orders, production
+from Driver import clients, orders, pairs, production
 from Driver.programs import Target
 
 KIB, MIB, GIB = 1 << 10, 1 << 20, 1 << 30
@@ -267,14 +267,12 @@ def client_cases() -> list[Case]:
 
 # MARK: Production
 
-def production_case(row: production.Row) -> Case:
+def production_case(group: str, row: production.Row) -> Case:
     def measure(make_site: MakeServer) -> dict[str, float]:
         with make_site() as site:
             return row.measure(site)
 
-    return Case(
-        f"production/rf{row.brokers}/{row.name}", row.units, measure, rivals=row.rivals, brokers=row.brokers,
-        is_production=True)
+    return Case(f"{group}/{row.name}", row.units, measure, rivals=row.rivals, brokers=row.brokers, is_production=True)
 
 
 def all_cases():
@@ -291,7 +289,8 @@ def all_cases():
         *(allocations(value, batch, depth)
           for value, batch, deep in ((KIB, KIB, 64), (KIB, 64 * KIB, 8), (100, 64 * KIB, 8)) for depth in (1, deep)),
         *client_cases(),
-        *map(production_case, production.rows()),
+        *(production_case("pairs", row) for row in pairs.rows()),
+        *(production_case(f"production/rf{row.brokers}", row) for row in production.rows()),
     ]
 
 

@@ -26,6 +26,19 @@ def busy_seconds() -> float:
     return (user + nice + system + hard + soft) / os.sysconf("SC_CLK_TCK")
 
 
+def parse_device_counts(text: str) -> dict[str, int]:
+    """Linux counts in sectors of 512 bytes, whatever size the device's own have."""
+    fields = text.split()
+    return {"deviceWrites": int(fields[4]), "deviceBytes": int(fields[6]) * 512}
+
+
+def device_counts(folder: Path) -> dict[str, int]:
+    """What all processes have written to the block device of a folder. Empty if its file system names no device."""
+    device = folder.stat().st_dev
+    file = Path(f"/sys/dev/block/{os.major(device)}:{os.minor(device)}/stat")
+    return parse_device_counts(file.read_text()) if file.exists() else {}
+
+
 def mount_of(folder):
     """Device, file system type of the mount that holds a folder."""
     folder, found = str(Path(folder).resolve()), ("unknown", "unknown", "")

@@ -27,6 +27,7 @@ def write(file: Path, about: dict[str, Any], figures: list[Figure], arguments: s
     """The new figures replace those of the same names. An earlier series stays while it has others."""
     results = json.loads(file.read_text())
     names = {figure.name for figure in figures}
+    unsettled = ", ".join(f"`{name}`" for name in about["unsettled"])
     for series in results["comparison"]:
         series["rows"] = [cells for cells in series["rows"] if cells[0] not in names]
     results["comparison"] = [series for series in results["comparison"] if series["rows"]] + [{
@@ -36,5 +37,6 @@ def write(file: Path, about: dict[str, Any], figures: list[Figure], arguments: s
             f"The machine has {about['processorCount']} CPUs ({about['processor']}), {about['memoryGiB']} GiB of memory, "
             f"Linux {about['kernel'].partition('-')[0]} and {about['fileSystem']}."),
         "command": f'KAFKA_HOME=/opt/kafka make bench ARGS="{arguments}"',
-        "rows": [row(figure) for figure in figures]}]
+        "caveat": f"Kafka may not have reached its full speed in {unsettled}." if unsettled else "",
+        "rows": [row(figure) for figure in figures if figure.runs]}]
     save(file, results)

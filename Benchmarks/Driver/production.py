@@ -22,6 +22,7 @@ TOUCH = {"writers": 1, "value": 100, "batch": 100, "bytes": 100 * PARTITIONS, "r
 ROLL_SECONDS = 1
 
 COST_UNITS = {"cpu": "CPU s/GiB", "machine": "CPU s/GiB", "rate": "MiB/s", "memory": "MiB"}
+WRITE_UNITS = COST_UNITS | {"device bytes": "bytes/byte", "device writes": "writes/MiB"}
 QUIET_UNITS = {"among 10": "CPU µs/record", "among 10,000": "CPU µs/record", "10,000 ÷ 10": "times"}
 BYSTANDER_UNITS = {"first": "ms", "roll": "ms", "later": "ms", "first ÷ later": "times", "roll ÷ later": "times"}
 
@@ -41,6 +42,14 @@ def cost(report: dict[str, float], byte_count: float) -> dict[str, float]:
         "rate": byte_count / MIB / report["seconds"], "memory": report["residentBytes"] / MIB}
 
 
+def write_cost(report: dict[str, float]) -> dict[str, float]:
+    written = report["written"]
+    figures = cost(report, written)
+    if "deviceBytes" in report:
+        figures |= {"device bytes": report["deviceBytes"] / written, "device writes": report["deviceWrites"] * MIB / written}
+    return figures
+
+
 def topic_of_row(site: Site, partitions: int, byte_count: int) -> str:
     """The row's first run makes the topic and writes to it, so that no measured run meets a new partition."""
     if not site.topics:
@@ -53,9 +62,9 @@ def write(name: str, brokers: int = 1, partitions: int = PARTITIONS, tls: bool =
         total = run_bytes // brokers
         topic = topic_of_row(site, partitions, total // 8)
         report = site.measure(topic, tls, True, "", bytes=total, warmup=total // 16, **shape)
-        return cost(report, report["written"])
+        return write_cost(report)
 
-    return Row(name, brokers, measure, COST_UNITS)
+    return Row(name, brokers, measure, WRITE_UNITS)
 
 
 def read(site: Site) -> dict[str, float]:

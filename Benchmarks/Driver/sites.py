@@ -85,10 +85,10 @@ class Site:
         except (KafkaException, TimeoutError) as error:
             raise BenchmarkFailed(f"{self.name} refused a request: {error!r}\n{self.output()}") from error
 
-    def create(self, partitions: int) -> str:
+    def create(self, partitions: int, settings: dict[str, str] | None = None) -> str:
         """Makes a topic with a replica on every broker."""
         topic, replicas = f"{TENANT}.topic{next(self.numbers)}", len(self.pids)
-        config = {"min.insync.replicas": str(replicas // 2 + 1)}
+        config = {"min.insync.replicas": str(replicas // 2 + 1)} | (settings or {})
         self.finish(self.client.create_topics([NewTopic(topic, partitions, replicas, config=config)]))
         self.topics.append(topic)
         return topic
@@ -139,7 +139,8 @@ class Site:
                 **options: object) -> dict[str, float]:
         """The load's report, with the processor time of the brokers and of the machine without the load.
 
-        The machine's time includes writing back what the run left in memory. `part` tells apart the profiles of one run.
+        The machine's time and the device's counts include writing back what the run left in memory. `part` tells apart
+        the profiles of one run.
         """
         if self.prepares and prepares:
             machine.prepare(PREPARED_BYTES)
@@ -148,11 +149,13 @@ class Site:
             os.sync()
             with profiled(self.pids, self.profile and self.profile.with_stem(self.profile.stem + part)):
                 brokers, everything = self.processor_seconds(), machine.busy_seconds()
+                device = machine.device_counts(self.folder)
                 report = run()
                 brokers = self.processor_seconds() - brokers
                 report["residentBytes"] = max(map(resident_bytes, self.pids))
                 os.sync()
                 everything = machine.busy_seconds() - everything
+                report |= {name: count - device[name] for name, count in machine.device_counts(self.folder).items()}
         return report | {"processorSeconds": brokers, "machineSeconds": everything - report["ownProcessorSeconds"]}
 
     @contextmanager

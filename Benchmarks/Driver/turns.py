@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """Repeats a case on the node and its rivals by turns."""
 
+import itertools
 import tempfile
-import time
-from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager, nullcontext, suppress
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager, nullcontext
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
@@ -15,6 +15,7 @@ from Driver.benchmarks import Case
 from Driver.kafka import Kafka, KafkaTopic
 from Driver.programs import Bare, Before, BenchmarkFailed, Node, NodeCluster, Target
 from Driver.report import Figure
+from Driver.warm_up import warm_up
 
 # Three JVMs that share two processors with their clients need two minutes to reach their speed.
 WARM_UP_SECONDS_PER_BROKER = 40
@@ -33,6 +34,8 @@ class Turns:
     kafka: Kafka | None = None
     running_sites: dict[str, sites.Site] = field(default_factory=dict)
     running: ExitStack = field(default_factory=ExitStack)
+    # The cases that were measured although Kafka's figures had not settled.
+    unsettled: list[str] = field(default_factory=list)
 
     def measure(self, case: Case) -> list[Figure]:
         servers = [rival for rival in case.rivals if rival != "kafka" or Kafka.home]
@@ -61,15 +64,36 @@ class Turns:
         if self.kafka is None or len(self.kafka.ports) != case.brokers:
             self.stop()
             self.kafka = self.running.enter_context(Kafka(self.folder / "kafka", case.brokers))
-        end = self.end_of_warm_up(case)
-        while time.monotonic() < end and self.kafka.is_running():
-            # A cold JVM can fall too far behind a steady load. A failure that lasts shows in the first measured run.
-            with suppress(BenchmarkFailed):
-                case.measure(partial(self.ready_target, "kafka", case.brokers, prepares=False))
+        kafka = self.kafka
 
-    def end_of_warm_up(self, case: Case) -> float:
+        def run() -> dict[str, float] | None:
+            try:
+                return case.measure(partial(self.ready_target, "kafka", case.brokers, prepares=False))
+            except BenchmarkFailed:
+                if not kafka.is_running():
+                    raise
+                # A cold JVM can fall too far behind a steady load. A failure that lasts shows in the first measured run.
+                return None
+
+        self.repeat_until_warm(case, run)
+
+    def warm_up_site(self, case: Case, kafka: sites.Site) -> None:
+        numbers = itertools.count()
+
+        def run() -> dict[str, float]:
+            # As many runs share a topic as when they are measured, so the warm-up needs no more disk.
+            if next(numbers) % self.repetitions == 0:
+                sites.clear(kafka)
+            return case.measure(lambda: nullcontext(kafka))
+
+        kafka.prepares = False
+        self.repeat_until_warm(case, run)
+        sites.clear(kafka)
+
+    def repeat_until_warm(self, case: Case, run: Callable[[], dict[str, float] | None]) -> None:
         seconds = WARM_UP_SECONDS_PER_BROKER * case.brokers if self.warm_up_seconds is None else self.warm_up_seconds
-        return time.monotonic() + seconds
+        if not warm_up(run, case.units, seconds):
+            self.unsettled.append(case.name)
 
     def start_sites(self, case: Case, servers: list[str]) -> None:
         if {len(site.pids) for site in self.running_sites.values()} != {case.brokers} or set(servers) != set(self.running_sites):
@@ -77,13 +101,7 @@ class Turns:
             self.running_sites = {server: self.start_site(server, case.brokers) for server in servers}
         sites.clear(*self.running_sites.values())
         if kafka := self.running_sites.get("kafka"):
-            kafka.prepares, end = False, self.end_of_warm_up(case)
-            while time.monotonic() < end:
-                # As many runs share a topic as when they are measured, so the warm-up needs no more disk.
-                for _ in range(self.repetitions):
-                    if time.monotonic() < end:
-                        case.measure(lambda: nullcontext(kafka))
-                sites.clear(kafka)
+            self.warm_up_site(case, kafka)
 
     def start_site(self, server: str, brokers: int) -> sites.Site:
         if server == "kafka":

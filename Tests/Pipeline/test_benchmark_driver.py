@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The decisions and the arithmetic of Benchmarks/run, without any server."""
+
+from collections.abc import Iterable
+from itertools import chain, count, repeat
+from pathlib import Path
+from unittest.mock import Mock
+
+import pytest
+from Driver import machine, pairs, production
+from Driver.production import GIB, MIB
+from Driver.warm_up import has_settled, warm_up
+
+REPORT = {"written": GIB, "seconds": 4, "processorSeconds": 2, "machineSeconds": 3, "residentBytes": 100 * MIB}
+
+
+@pytest.mark.parametrize(("unit", "values", "is_settled"), [
+    ("CPU s/GiB", [5, 5, 5], False),
+    ("CPU s/GiB", [9, 8, 7, 6], False),
+    ("CPU s/GiB", [20, 9, 5, 5, 4.9, 4.9], True),
+    ("CPU s/GiB", [0.98 ** run for run in range(30)], False),
+    ("MiB/s", [6, 7, 8, 9], False),
+    ("MiB/s", [9, 8, 7, 6], True),
+])
+def test_figures_have_settled_when_none_improves(unit: str, values: list[float], is_settled: bool) -> None:
+    runs = [{"steady": 0, "figure": value} for value in values]
+    assert has_settled(runs, {"steady": "ms", "figure": unit}) == is_settled
+
+
+@pytest.mark.parametrize(("values", "seconds_min", "outcome"), [
+    (repeat(5), 10, (True, 10)),
+    (chain([None, 40, 20, 10], repeat(5)), 1, (True, 8)),
+    ((0.5 ** run for run in count()), 2, (False, 30)),
+    (repeat(None), 1, (False, 15)),
+    (repeat(5), 0, (False, 0)),
+])
+def test_a_warm_up_has_a_least_and_a_longest_duration(
+        values: Iterable[float | None], seconds_min: int, outcome: tuple[bool, int]) -> None:
+    run = Mock(side_effect=(value and {"p99": value} for value in values))
+    assert (warm_up(run, {"p99": "ms"}, seconds_min, clock=lambda: run.call_count), run.call_count) == outcome
+
+
+@pytest.mark.parametrize(("pair", "server", "settings", "byte_count"), [
+    ("memory", "node", {"write.caching": "true"}, GIB),
+    ("memory", "before", {"write.caching": "true"}, GIB),
+    ("memory", "kafka", {}, GIB),
+    ("disk", "node", {}, GIB),
+    ("disk", "kafka", {"flush.messages": "1"}, GIB // 8),
+    ("defaults", "node", {}, GIB),
+    ("defaults", "kafka", {}, GIB),
+])
+def test_each_server_gets_its_side_of_a_pair(pair: str, server: str, settings: dict[str, str], byte_count: int) -> None:
+    site = Mock(measure=Mock(return_value=REPORT))
+    site.name = server
+    pairs.measure(pair, "burst", "small-batches", site)
+    site.create.assert_called_once_with(1000, settings)
+    assert site.measure.call_args.kwargs["bytes"] == byte_count
+
+
+def test_a_sustained_run_fills_every_journal_four_times() -> None:
+    assert pairs.four_journals([], 2) == pairs.four_journals(["myelin.journal.bytes=0"], 2) == 2 * GIB
+    assert pairs.four_journals(["num.network.threads=3"], 64) == 3 * GIB
+
+
+def test_the_work_of_the_device_is_divided_by_the_bytes_produced() -> None:
+    counts = machine.parse_device_counts("  11 12 13 14  2048 16 4194304 18  0 20 21  22 23 24 25  26 27\n")
+    figures = production.write_cost(REPORT | counts)
+    assert (figures["device bytes"], figures["device writes"]) == (2, 2)
+    assert figures.keys() == production.WRITE_UNITS.keys()
+
+
+def test_a_file_system_without_a_device_has_no_figures_of_one() -> None:
+    assert production.write_cost(REPORT | machine.device_counts(Path("/proc"))).keys() == production.COST_UNITS.keys()
