@@ -104,6 +104,12 @@ struct CloudEventPrivacyTests {
         #expect(reader.read(event(mode)).gap == .ambiguous)
     }
 
+    @Test("an attribute loses a value of masked data that is JSON in a string")
+    func quotedData() throws {
+        let record = event(.structured, JSONValue.string(Self.sale).text, ["source": "/users/\(Self.address)"])
+        #expect(try !shown(record, "data").contains("secret"))
+    }
+
     @Test("data with a schema follows the same paths")
     func schema() throws {
         let version = topic.register(.avro, avroRecord("Sale", ["name": #""string""#]))

@@ -89,6 +89,7 @@ struct StructuredEventWalk {
         guard state != .matched else {
             // All of it is masked, so it need not be readable.
             if let encoded { _ = try? pass(base64: encoded, from: state) }
+            if let text, inspection.isMasking { _ = try JSONWalk(inspection).pass(embedded: .string(text), in: state) }
             return try pass(memberAt: index, in: state)
         }
         if let text, encoded == nil, !text.isEmpty {
