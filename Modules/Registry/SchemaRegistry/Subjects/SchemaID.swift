@@ -10,12 +10,20 @@ public struct SchemaID: Number {
 
 /// A digest of a schema's definition: the same in every context and every registry.
 public struct SchemaGUID: Hashable, Sendable, CustomStringConvertible {
-    private let value: UInt128
+    /// Not one `UInt128`: unoptimized code has crashed on the alignment that it gives to the types around it.
+    private let high, low: UInt64
+
+    private var value: UInt128 { UInt128(high) << 64 | UInt128(low) }
+
+    private init(value: UInt128) {
+        high = UInt64(value >> 64)
+        low = UInt64(truncatingIfNeeded: value)
+    }
 
     /// nil unless there are 16 bytes.
     public init?(bytes: some Collection<UInt8>) {
         guard bytes.count == 16 else { return nil }
-        value = bytes.reduce(0) { $0 << 8 | UInt128($1) }
+        self.init(value: bytes.reduce(0) { $0 << 8 | UInt128($1) })
     }
 
     /// Takes 32 hexadecimal digits, with or without hyphens.
@@ -24,7 +32,7 @@ public struct SchemaGUID: Hashable, Sendable, CustomStringConvertible {
         guard digits.utf8.count == 32, digits.allSatisfy(\.isHexDigit), let value = UInt128(digits, radix: 16) else {
             return nil
         }
-        self.value = value
+        self.init(value: value)
     }
 
     public var bytes: [UInt8] { (0..<16).reversed().map { UInt8(truncatingIfNeeded: value >> ($0 * 8)) } }
