@@ -80,9 +80,7 @@ final class EncodingWorker: Sendable {
         guard let image = registry.image else {
             throw EventRefusal(status: 503, "The schema registry cannot be read at the moment.")
         }
-        let codec = TopicCodec(terms.subjects, image: image, generation: generation)
-        entries.withLock { $0[terms.topic.id]?.codec = codec }
-        return codec
+        return TopicCodec(terms.subjects, image: image, generation: generation)
     }
 
     // MARK: Threads
@@ -92,9 +90,11 @@ final class EncodingWorker: Sendable {
         _ codec: TopicCodec, _ request: EventRequest, _ admission: Admission, on home: Int
     ) async throws(EventRefusal) -> Outcome {
         let work: @Sendable (WorkBudget) -> Outcome = { [self] budget in
+            var codec = codec
             let start = ContinuousClock.now
             let outcome = Outcome { () throws(EventRefusal) in try codec.encode(request, admission, budget: budget) }
             admission.quota?.charge(.now - start, at: loops[home].now)
+            if budget.refusal == nil { entries.withLock { [codec] in $0[admission.terms.topic.id]?.codec = codec } }
             return outcome
         }
         if admission.byteCount <= Self.quickByteCountMax {

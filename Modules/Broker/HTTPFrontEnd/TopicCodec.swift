@@ -5,7 +5,6 @@ internal import Metadata
 internal import Primitives
 internal import SchemaRegistry
 internal import Shard
-internal import Synchronization
 internal import Text
 internal import WireProtocol
 
@@ -19,7 +18,7 @@ struct EncodedRequest: Sendable {
 }
 
 /// Turns requests to one topic into batches, by one image of the registry. It keeps the schemas that it has parsed.
-final class TopicCodec: Sendable {
+struct TopicCodec: Sendable {
     /// Makes the budget look at the clock after each record, because validation has no steps of its own.
     private static let validationStepCount = 1_000
 
@@ -27,23 +26,21 @@ final class TopicCodec: Sendable {
     /// The registry's, read before its image.
     let generation: Int
     private let image: RegistryImage
-    /// Each request works on a copy, so that none waits for another.
-    private let parsed: Mutex<(encoder: EventEncoder, schemas: SchemaCache)>
+    private var encoder: EventEncoder
+    private var schemas = SchemaCache()
 
     init(_ subjects: RecordRequirements, image: RegistryImage, generation: Int) {
         self.subjects = subjects
         self.generation = generation
         self.image = image
-        parsed = Mutex((EventEncoder(subjects, image: image), SchemaCache()))
+        encoder = EventEncoder(subjects, image: image)
     }
 
     /// Makes the leaders' checks of each record beforehand, so that a bad record ends a request before any write. Only
     /// the REST Proxy's call goes on without such a record.
-    func encode(
+    mutating func encode(
         _ request: EventRequest, _ admission: Admission, budget: WorkBudget
     ) throws(EventRefusal) -> EncodedRequest {
-        var (encoder, schemas) = parsed.withLock { $0 }
-        defer { if budget.refusal == nil { parsed.withLock { [encoder, schemas] in $0 = (encoder, schemas) } } }
         let terms = admission.terms
         var records = try encoder.records(of: request, at: admission.time, rights: admission.rights, budget: budget)
         var validator = terms.settings.requirements.map {
