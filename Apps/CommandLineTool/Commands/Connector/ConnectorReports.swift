@@ -14,7 +14,7 @@ extension ConnectorView: TableRow, Tabular {
         facts.add("state", state.cell)
         if let since { facts.add("since", Cell(ago: since)) }
         facts.add(given: [
-            "cause": cause.value, "type": type?.rawValue, "system": system, "worker": worker,
+            "cause": cause.value, "remedy": remedy, "type": type?.rawValue, "system": system, "worker": worker,
             "topics": topics.joined(separator: ", "), "format": format?.rawValue, "key format": keyFormat?.rawValue,
             "dead letters": deadLetterTopic,
         ])

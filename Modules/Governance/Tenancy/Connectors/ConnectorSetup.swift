@@ -60,8 +60,10 @@ public struct ConnectorSetup: Sendable {
         var defaults = ProgramSettings.connector(
             application, demanded.merging(["myelin.owner": source.tenant]) { $1 },
             source.format.needsRegistry || source.keyFormat.needsRegistry ? .avro : .json)
-        // By default a task retries without end, and counts as running meanwhile.
+        // A task counts as running while it retries. This limit does not hold once a source streams.
         if source.isDebeziumSource { defaults["errors.max.retries"] = "6" }
+        // Debezium's own default needs an extension that PostgreSQL does not come with.
+        if source.className == PostgresSource.className { defaults["plugin.name"] = "pgoutput" }
         if keepsHistory(source) { defaults["schema.history.internal.kafka.topic"] = "\(source.user)-history" }
         return defaults
     }

@@ -35,6 +35,8 @@ public struct ConnectorStatus: Row, Hashable {
     /// When the worker was asked. An answer to an earlier question does not replace the row.
     var askedAt = Timestamp(0)
     var restarts = RestartBackoff()
+    /// What the last validation of a running source has found.
+    var checkError: String?
 
     public init(_ name: String, of tenant: String, in environment: String, worker: String?, isRegistered: Bool) {
         self.environment = environment

@@ -44,6 +44,7 @@ extension ConnectorEntry {
             entry.since = status.since
             entry.tasks = status.tasks
         }
+        if let warning = status?.checkWarning { entry.warnings.append("It \(warning)") }
         if let count = status?.restarts.count, count > 0 {
             entry.warnings.append(
                 "The portal has restarted it \(count == 1 ? "once" : "\(count) times") after a failure.")

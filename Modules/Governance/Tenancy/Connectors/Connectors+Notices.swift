@@ -20,6 +20,7 @@ extension Connectors<Draft> {
     /// Raises or ends a connector's condition. A state that may pass leaves it as it is.
     mutating func tell(of status: ConnectorStatus) throws {
         let name = "Connector '\(status.name)'"
+        if let warning = status.checkWarning { return try raise(.connectorFailed, "\(name) \(warning)", of: status) }
         switch status.state {
         case .failed where !status.isManaged || status.restarts.hasNotHelped(at: now):
             let restarts = status.isManaged ? "restarts have not helped" : "has to be restarted on its worker"

@@ -168,6 +168,7 @@ extension Connectors<Draft> {
         if let earlier = try find(ConnectorStatus.self, seen.id) {
             guard !isOutdated(askedAt, by: earlier.askedAt) else { return nil }
             next.askedAt = earlier.askedAt
+            next.checkError = earlier.checkError
             next.topics += earlier.topics
             next.keepSecrets(hiddenIn: earlier)
             if next.direction == nil {

@@ -4,13 +4,19 @@ internal import Tenancy
 
 /// The jobs that gather the states of connectors.
 package enum ConnectorWatches {
-    package static let jobs = [storedConnectors, connectorStates, unreachableWorkers]
+    package static let jobs = [storedConnectors, connectorStates, unreachableWorkers, sourceChecks]
 
     private static let storedConnectors = Job("stored connectors", seconds: 5, in: .eachEnvironment) {
         var watch = StoredConnectorWatch(portal: $0, environment: $1)
         return { _ in try await watch.round() }
     }
     .woken(by: [.any(WorkerTopic.self)])
+
+    private static let sourceChecks = Job("source checks", seconds: 15, in: .eachEnvironment) { portal, environment in
+        var checks = SourceChecks(portal: portal, environment: environment.name)
+        return { _ in try await checks.round() }
+    }
+    .woken(by: [.any(ConnectWorker.self)])
 
     private static let connectorStates = watchingWorkers("connector states", thatAreUnreachable: false)
     /// A job of its own, so that its timeouts do not delay the news of the workers that answer.
