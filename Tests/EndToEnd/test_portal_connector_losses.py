@@ -14,7 +14,7 @@ from test_portal_connector_api import LOGIN, Team
 from test_portal_connector_api import team as team
 from test_portal_connector_watch import notices
 from test_portal_team_tokens import tool
-from waiting import until
+from waiting import PATIENCE, until
 
 OFFSETS = [{"partition": {"server": "crm"}, "offset": {"lsn": 17}}]
 RESET = "crm/offsets?accept=unread-changes"
@@ -29,7 +29,7 @@ def test_added_tables_and_a_reset_need_their_losses_by_name(team: Team) -> None:
     team.put("crm", SOURCE)
     running = team.worker.connectors["crm"]
     running.offsets = OFFSETS
-    assert running.config["errors.max.retries"] == "6"
+    assert running.config["errors.max.retries"] == "6" and running.config["plugin.name"] == "pgoutput"
     name = loss(team.call("PUT", "crm", {"config": WIDER}))
     assert name in team.call("POST", "crm/check", {"config": WIDER}).text and "orders" not in running.config["table.include.list"]
     assert team.put("crm", WIDER, name)["warnings"] and until(lambda: notices(team.admin, "connector.gap"))
@@ -112,3 +112,18 @@ def test_the_tool_and_its_files_accept_losses(portal: Portal, team: Team, tmp_pa
     assert "--accept unread-changes" in tool(portal, team.admin, "connector", "reset", name, "--dry-run", check=False).stderr
     tool(portal, team.admin, "connector", "reset", name, "--accept", "unread-changes", "--yes")
     assert not team.call("GET", "crm").json()["warnings"]
+
+
+@pytest.mark.long
+def test_a_running_source_warns_while_its_database_refuses_it(team: Team) -> None:
+    team.put("crm", SOURCE)
+    team.worker.errors["database.hostname"] = f"{SOURCE['database.password']} was refused"
+    [notice] = until(lambda: notices(team.admin, "connector.failed"), seconds=140 + PATIENCE)
+    shown = team.call("GET", "crm").json()
+    assert shown["state"] == "RUNNING" and team.worker.validated[-1] == team.worker.connectors["crm"].config
+    assert all("[hidden] was refused" in text and "s3cret" not in text for text in (notice, shown["warnings"][0]))
+    team.worker.errors.clear()
+    # A save brings the next check forward.
+    team.put("crm", SOURCE | {"database.password": "pg-s3cret-4712"})
+    until(lambda: not notices(team.admin, "connector.failed"), seconds=20 + PATIENCE)
+    assert team.call("GET", "crm").json()["warnings"] == []

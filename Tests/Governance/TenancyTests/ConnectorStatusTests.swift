@@ -70,6 +70,25 @@ struct ConnectorStatusTests {
         #expect(again.restarts == ["crm"])
     }
 
+    @Test("a failed check of a running source warns until a check of its present settings passes")
+    mutating func failedCheck() throws {
+        connector.className = PostgresSource.className
+        try world.rows.decide { [connector] in $0.put(connector) }
+        try look([seen(.running)], at: 100)
+        for (time, count) in [(Timestamp(219_000), 0), (Timestamp(220_000), 1)] {
+            #expect(try world.rows.connectors.sourcesToCheck(on: worker, runningFor: 120, at: time).count == count)
+        }
+        var outdated = connector
+        outdated.changedAt = Timestamp(1)
+        let steps: [(Connector, String?, Int)] = [(connector, "refused", 1), (outdated, nil, 1), (connector, nil, 0)]
+        for (source, error, count) in steps {
+            try world.rows.decide(at: 220_000) { try $0.connectors.record(checkError: error, of: source) }
+            try look([seen(.running)], at: 220)
+            #expect(try notices(.connectorFailed).count == count)
+            #expect(try entries()[0].warnings.filter { $0.hasSuffix("refused") }.count == count)
+        }
+    }
+
     @Test("a trace from before a save does not show the former secret", arguments: [ConnectorState.running, .failed])
     mutating func formerSecret(before: ConnectorState) throws {
         var status = seen(.running)
