@@ -9,6 +9,8 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any, Self
 from urllib.parse import unquote
 
+from waiting import briefly
+
 POSTGRES = "io.debezium.connector.postgresql.PostgresConnector"
 MONGO_SINK = "com.mongodb.kafka.connect.MongoSinkConnector"
 FILE_SINK = "org.apache.kafka.connect.file.FileStreamSinkConnector"
@@ -180,7 +182,7 @@ class Handler(BaseHTTPRequestHandler):
             worker.down = True
             worker.down_at = None
         is_dropped = worker.down or worker.hangs
-        while worker.hangs and not worker.closed.wait(0.1):
+        while worker.hangs and not worker.closed.wait(briefly(0.1)):
             pass
         if is_dropped:
             return

@@ -19,7 +19,7 @@ from node import Node
 from portal import Portal
 from tenant_clients import Team
 from test_schema_validation import create, order, read, register
-from waiting import PATIENCE, until
+from waiting import PATIENCE, briefly, until
 
 SHOP = "https://shop.example"
 
@@ -137,7 +137,7 @@ def test_no_event_is_lost_or_repeated_while_leaders_stop_and_crash(own_cluster: 
     done = threading.Event()
 
     def send(url: str) -> None:
-        while not done.wait(0.01):
+        while not done.wait(briefly(0.01)):
             events = [{"id": next(numbers)} for _ in range(10)]
             answer = post(url, topic, events, "?key=id")
             assert answer.status_code in (200, 503), answer.text

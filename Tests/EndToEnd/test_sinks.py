@@ -13,7 +13,7 @@ from fake_connect import SOURCE, FakeConnect, sink
 from portal import Pages, Portal
 from requests import Response
 from tenant_clients import Application, Team, answered, values
-from waiting import until
+from waiting import briefly, until
 
 ERASABLE = {"myelin.erasure.subject": "key"}
 IN_EUROPE = {"myelin.residency": "eu-*"}
@@ -51,7 +51,7 @@ class Shop(Team):
 
     def is_barred(self, name: str, topic: str) -> bool:
         with closing(self.task(name).consumer(topic, "probe", partition=0)) as consumer:
-            [record] = until(lambda: consumer.consume(1, 0.05))
+            [record] = until(lambda: consumer.consume(1, briefly(0.05)))
             return record.error() is not None and record.error().code() == KafkaError.TOPIC_AUTHORIZATION_FAILED
 
     def erase(self, topic: str) -> dict[str, Any]:

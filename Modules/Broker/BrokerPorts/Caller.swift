@@ -15,7 +15,7 @@ package protocol Caller: Sendable {
 }
 
 extension Caller {
-    /// Any reader of a topic may speak for a mirror. It must not vouch for a table or a sink, or have the cluster forget one.
+    /// Any reader of a topic may speak for a mirror. It must not vouch for a table or a sink, or have one forgotten.
     package func requireRight(toSpeakFor cluster: String) throws(RPCError) {
         guard CopyKind(storedCluster: cluster) != .mirror, client.node != .portal else { return }
         throw RPCError(
