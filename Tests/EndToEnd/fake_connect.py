@@ -76,6 +76,8 @@ class FakeConnect:
         self.is_exactly_once = False
         # It goes down at the next call whose path ends with this.
         self.down_at: str | None = None
+        # Connect 4.3 never answers the reset of a source that uses transactions.
+        self.drops_resets = False
         # Connect keeps the offsets of deleted connectors.
         self.former_offsets: dict[str, list[dict[str, Any]]] = {}
         self.closed = threading.Event()
@@ -181,7 +183,7 @@ class Handler(BaseHTTPRequestHandler):
         if worker.down_at and self.path.endswith(worker.down_at):
             worker.down = True
             worker.down_at = None
-        is_dropped = worker.down or worker.hangs
+        is_dropped = worker.down or worker.hangs or (worker.drops_resets and self.command == "DELETE" and self.path.endswith("offsets"))
         while worker.hangs and not worker.closed.wait(briefly(0.1)):
             pass
         if is_dropped:

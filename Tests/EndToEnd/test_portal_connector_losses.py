@@ -34,6 +34,10 @@ def test_added_tables_and_a_reset_need_their_losses_by_name(team: Team) -> None:
     assert name in team.call("POST", "crm/check", {"config": WIDER}).text and "orders" not in running.config["table.include.list"]
     assert team.put("crm", WIDER, name)["warnings"] and until(lambda: notices(team.admin, "connector.gap"))
     assert loss(team.call("DELETE", "crm/offsets")) == "unread-changes" and running.offsets
+    team.worker.drops_resets = True
+    problem(team.call("DELETE", RESET), 503)
+    assert running.state == (shown := team.call("GET", "crm").json())["state"] == "RUNNING" and shown["warnings"]
+    team.worker.drops_resets = False
     assert team.call("DELETE", RESET).json()["warnings"] == [] and not notices(team.admin, "connector.gap")
 
 

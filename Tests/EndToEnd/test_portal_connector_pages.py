@@ -28,10 +28,10 @@ class Forms(Pages):
     def read(self, page: str) -> str:
         return html.unescape(self.text(f"/teams/{self.team.name}/{page}"))
 
-    def send(self, action: str, fields: dict[str, str]) -> str:
+    def send(self, action: str, fields: dict[str, str], status: int = 200) -> str:
         token = re.search(r'name="csrf" value="(\w+)"', self.read("from-postgresql"))[1]
         answer = self.session.post(f"{self.address}/teams/{self.team.name}/{action}", data=fields | {"csrf": token})
-        assert answer.status_code == 200 and "s3cret" not in answer.text, answer.text
+        assert answer.status_code == status and "s3cret" not in answer.text, answer.text
         return html.unescape(answer.text)
 
 
@@ -70,7 +70,7 @@ def test_the_forms_ask_for_losses_by_name(forms: Forms) -> None:
     fields = {f"set.{name}": value for name, value in SOURCE.items()} | {"set.table.include.list": "public.orders"}
     name = re.search(r"existing-rows:\w+", forms.send("connectors/crm/settings", fields))[0]
     assert "rows may be missing" in forms.send("connectors/crm/settings", fields | {"accept": name})
-    assert "name the loss" in forms.send("connectors/crm/reset", {"confirm": "crm"})
+    assert "name the loss" in forms.send("connectors/crm/reset", {"confirm": "crm"}, 422)
     assert "rows may be missing" not in forms.send("connectors/crm/reset", {"confirm": "crm", "accept": "on"})
 
 

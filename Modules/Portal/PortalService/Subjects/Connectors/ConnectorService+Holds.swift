@@ -34,14 +34,14 @@ extension ConnectorService {
         source.hold = hasOffsets ? .decision : nil
     }
 
-    /// If the worker refuses, the connector continues from its offsets. If the outcome is unknown, the hold stays.
+    /// The hold stays only if the worker is down. A reset that it refuses, or in which it hangs, is not repeated.
     func reset(_ connector: inout Connector, with client: ConnectClient) async throws {
         try await client.perform(.stop, on: connector.name)
         do {
             try await client.resetOffsets(of: connector.name)
-        } catch WorkerFault.refused(let status, let message) {
+        } catch let fault as WorkerFault {
             if connector.hold == .reset { try await endReset(of: &connector, with: client) }
-            throw WorkerFault.refused(status: status, message)
+            throw fault
         }
         connector.noteReset()
         if !connector.awaitsAccess { try await endReset(of: &connector, with: client) }
