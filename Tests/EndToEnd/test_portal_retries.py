@@ -59,6 +59,7 @@ class Call:
     account: Account
     names: dict[str, Any]
     body: dict[str, Any] | None
+    query: str = ""
 
 
 def prepare(call: Call, route: str, world: World, mail: MailServer) -> None:
@@ -87,6 +88,8 @@ def prepare(call: Call, route: str, world: World, mail: MailServer) -> None:
         case "POST /applications/{application}/secret":
             sender = {"name": "signing", "topic": world.lasting_topic, "signature": "stripe"}
             call.names["application"] = call.account.post(f"{tenant}/senders", sender).json()["name"]
+        case "DELETE /tenants/{tenant}/connectors/{connector}/offsets":
+            call.query = "?accept=unread-changes"
         case "POST /erasures":
             subject = {"settings": {"myelin.erasure.subject": "key"}}
             assert call.account.call("PATCH", f"topics/{world.lasting_topic}", subject).ok
@@ -125,7 +128,7 @@ def attempts(portal: Portal, mail: MailServer) -> list[Attempts]:
         names = {name: world.thing(name, path, actor) for name in re.findall(r"\{(\w+)\}", path)}
         call = Call(world.actors[actor], names, body_of(document, operation, world))
         prepare(call, f"{method} {path}", world, mail)
-        request = method, path[1:].format_map(call.names), call.body
+        request = method, path[1:].format_map(call.names) + call.query, call.body
         key = fresh_key()
         rule = operation["x-myelin-retry"]
         other = with_another_token(call.account)

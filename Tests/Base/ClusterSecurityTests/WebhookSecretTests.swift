@@ -53,7 +53,7 @@ struct WebhookSecretTests {
     @Test("a signature holds only for its body, secret, scheme and headers", arguments: deliveries)
     func vectors(_ delivery: Delivery) {
         #expect(delivery.isAccepted())
-        var accepted = [delivery.isAccepted { $0.body += " " }, delivery.isAccepted { $0.secret += "AAAA" }]
+        var accepted = [delivery.isAccepted { $0.body += " " }, delivery.isAccepted { $0.secret += "BBBB" }]
         for other in WebhookScheme.allCases where other != delivery.scheme {
             accepted.append(delivery.isAccepted { $0.scheme = other })
         }

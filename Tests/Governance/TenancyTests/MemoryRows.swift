@@ -13,13 +13,16 @@ struct MemoryRows: Rows {
 
     func all<R: Row>(_ type: R.Type, where member: String, is value: String) throws -> [R] {
         rows.values.compactMap { $0 as? R }.filter { row in
-            Mirror(reflecting: row).children.contains {
-                guard $0.label == member else { return false }
-                let field = Mirror(reflecting: $0.value)
-                guard field.displayStyle == .optional else { return "\($0.value)" == value }
-                return field.children.contains { "\($0.value)" == value }
-            }
+            Mirror(reflecting: row).children.contains { $0.label == member && Self.text(of: $0.value) == value }
         }.sorted { $0.id < $1.id }
+    }
+
+    /// As in a row's JSON, an optional and a case with a value stand for that value.
+    private static func text(of field: Any) -> String? {
+        let mirror = Mirror(reflecting: field)
+        if mirror.displayStyle == .optional { return mirror.children.first.flatMap { text(of: $0.value) } }
+        if mirror.displayStyle == .enum, let inner = mirror.children.first { return text(of: inner.value) }
+        return "\(field)"
     }
 
     /// Decides and keeps what the decision changes.

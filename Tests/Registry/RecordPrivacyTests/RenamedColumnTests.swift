@@ -102,7 +102,8 @@ struct RenamedColumnTests {
         let renamed = event(layouts[earlier.count], op: op)
         let before = review(earlier, "email").known.description
         #expect(waits(at: renamed, "email", known: before))
-        #expect(!waits(at: renamed, "email,x", known: before))
+        // In that history, `city` moves into the place of `x`, which counts once `x` is masked.
+        #expect(waits(at: renamed, "email,x", known: before) == (history == "id x city email,id city x"))
         for (records, known) in [(earlier + [renamed], before), ([renamed], before), (earlier + [renamed], "")] {
             let found = review(records, "email", known: known)
             #expect(found.suspects == ["x"])
