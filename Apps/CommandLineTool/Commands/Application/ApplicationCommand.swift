@@ -106,7 +106,7 @@ struct ApplicationCreate: ParsableCommand, PortalCommand {
               myelin app create payments.billing --file billing.properties
               myelin app create payments.reports --form librdkafka --file reports.conf
               myelin app create payments.cdc --program debezium --file worker.properties
-              myelin app create payments.github --sends-to payments.commits --signature github
+              myelin app create ci.github --sends-to ci.commits --signature github
               myelin app create payments.audit --output json
             """)
 
