@@ -13,16 +13,15 @@ struct MemoryRows: Rows {
 
     func all<R: Row>(_ type: R.Type, where member: String, is value: String) throws -> [R] {
         rows.values.compactMap { $0 as? R }.filter { row in
-            Mirror(reflecting: row).children.contains { $0.label == member && Self.text(of: $0.value) == value }
+            Mirror(reflecting: row).children.contains { $0.label == member && Self.matches($0.value, value) }
         }.sorted { $0.id < $1.id }
     }
 
     /// As in a row's JSON, an optional and a case with a value stand for that value.
-    private static func text(of field: Any) -> String? {
+    private static func matches(_ field: Any, _ value: String) -> Bool {
         let mirror = Mirror(reflecting: field)
-        if mirror.displayStyle == .optional { return mirror.children.first.flatMap { text(of: $0.value) } }
-        if mirror.displayStyle == .enum, let inner = mirror.children.first { return text(of: inner.value) }
-        return "\(field)"
+        if mirror.displayStyle != .optional, "\(field)" == value { return true }
+        return [.optional, .enum].contains(mirror.displayStyle) && mirror.children.contains { matches($0.value, value) }
     }
 
     /// Decides and keeps what the decision changes.
