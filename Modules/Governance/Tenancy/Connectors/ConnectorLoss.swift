@@ -52,7 +52,9 @@ public struct ConnectorLoss: Hashable, Sendable {
 
 extension Connector {
     /// Debezium keeps its offsets when these change, although the offsets then belong to another stream.
-    private static let streamSettings = ["database.dbname", "slot.name", "publication.name"]
+    private static let streamSettings = [
+        "database.hostname", "database.port", "database.dbname", "slot.name", "publication.name",
+    ]
     private static let modesWithRows = ["initial", "initial_only", "always", "when_needed"]
 
     /// Takes over what a save does not replace.
