@@ -107,7 +107,7 @@ struct ConnectorDelete: ParsableCommand, PortalCommand {
             EXAMPLES:
               myelin connector delete shop.customers
               myelin connector delete shop.customers --force --yes
-            """)
+            """, aliases: ["remove"])
 
     @OptionGroup var connector: ConnectorArgument
 

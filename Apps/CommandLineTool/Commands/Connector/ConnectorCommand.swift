@@ -65,7 +65,7 @@ struct ConnectorShow: ParsableCommand, PortalCommand {
             EXAMPLES:
               myelin connector show shop.customers
               myelin connector show shop.customers --output json
-            """)
+            """, aliases: ["describe"])
 
     @OptionGroup var connector: ConnectorArgument
     @OptionGroup var common: CommonPortalOptions

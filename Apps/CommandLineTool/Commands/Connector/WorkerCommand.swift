@@ -23,7 +23,7 @@ struct WorkerShow: ParsableCommand, PortalCommand {
             EXAMPLES:
               myelin worker show
               myelin worker show shop --output json
-            """)
+            """, aliases: ["describe"])
 
     @OptionGroup var tenant: TenantArgument
     @OptionGroup var environment: EnvironmentOptions

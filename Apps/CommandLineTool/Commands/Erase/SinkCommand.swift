@@ -45,7 +45,7 @@ struct SinkShow: ParsableCommand, PortalCommand {
             EXAMPLES:
               myelin sink show reports.archive
               myelin sink show reports.archive --output json
-            """)
+            """, aliases: ["describe"])
 
     @Argument(help: "Name of the sink, as TENANT.CONNECTOR.")
     var sink: String
