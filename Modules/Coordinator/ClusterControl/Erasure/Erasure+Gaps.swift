@@ -28,7 +28,8 @@ extension Erasure {
         "Copies that consumers have made, also in other topics, unless myelin.copy.of names them.",
         "Mirrors that this cluster has never heard of. After a restore it knows those of its backup and of the "
             + "newest snapshot in its object store, and others only when their links call.",
-        "Iceberg tables that are newer than a backup from which this cluster comes, unless a lake was searched.",
+        "Iceberg tables that are newer than a backup from which this cluster comes, unless a lake was searched. A search "
+            + "misses folders without metadata, and the tables that version 0.4.0 wrote for topics that are gone.",
         "Records that were written after the order, or that name a person only in another field.",
     ]
 
