@@ -3,7 +3,7 @@
 public import Primitives
 internal import Settings
 
-/// What a worker has last said of a connector, whoever made it. The row is written only when that changes.
+/// A worker's latest report of any of its connectors. The portal writes the row only when the report changes.
 public struct ConnectorStatus: Row, Hashable {
     public static let kind = "connector-status"
     // These bound the rows of one worker, whatever it says.
