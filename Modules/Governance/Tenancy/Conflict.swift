@@ -20,6 +20,8 @@ public enum Conflict: String, Hashable, Sendable {
     /// A table lacks a mask or an erasure, and is not served until it has them.
     case withheld
     case incompatibleSchema = "incompatible-schema"
+    /// The result of a query would depend on how records are sliced, so it needs a stateful stream processor.
+    case needsState = "needs-state"
     /// An operator has not set the feature up.
     case notConfigured = "not-configured"
     /// A cluster, its schema registry or the mail server has refused.

@@ -36,6 +36,11 @@ extension Rows {
         _modify { yield &self[movedInto: Deliveries.self] }
     }
 
+    public var derived: DerivedTopics<Self> {
+        get { DerivedTopics(rows: self) }
+        _modify { yield &self[movedInto: DerivedTopics.self] }
+    }
+
     public var erasures: Erasures<Self> {
         get { Erasures(rows: self) }
         _modify { yield &self[movedInto: Erasures.self] }

@@ -334,6 +334,7 @@ extension Topics<Draft> {
                     + "no restore brings back: delete the table first")
         }
         try draft.connectors.requireNoDeadLetters(topic)
+        try draft.derived.requireNoWriter(of: topic)
         try draft.retirements.endRestoring(of: name, in: environment)
         return try remove(topic, by: account)
     }

@@ -26,7 +26,8 @@ extension AccessControl {
         let ofTenants = try Set([owner, NameClaim.tenant(ofTopic: name)].compactMap(\.self))
             .flatMap { try all(ClientApplication.self, where: "tenant", is: $0) }
             .filter { $0.environment == scope.environment }
-        return try ofTenants + named(Set(grants.map(\.application)).subtracting(ofTenants.map(\.user)))
+        let derived = try rows.derived.readers(of: name, in: scope.environment).map(\.user)
+        return try ofTenants + named(Set(grants.map(\.application) + derived).subtracting(ofTenants.map(\.user)))
     }
 
     func workerTopics(in scope: AccessScope, of applications: [ClientApplication]) throws -> [WorkerTopic] {

@@ -44,6 +44,10 @@ extension AccessControl {
                 access.removable.formUnion(NameClaim.all(of: tenant).map { $0.entry(for: user) })
             }
             guard application.state != .removing else { continue }
+            guard !application.isDerived else {
+                access.rules.formUnion(try rows.derived.rules(of: application, in: scope))
+                continue
+            }
             let holdsName = try find(Tenant.self, tenant)?.holdsName(in: scope.environment) ?? false
             let claims = holdsName ? application.claims : []
             if scope.topic == nil { access.rules.formUnion(claims.map { AccessRule($0.entry(for: user)) }) }
@@ -149,7 +153,7 @@ extension TopicAccess {
         AccessControlEntry(.allow, operation, on: ResourcePattern(.topic, topic), to: .user(application))
     }
 
-    fileprivate func opens(_ topic: OwnedTopic?) -> Bool {
+    func opens(_ topic: OwnedTopic?) -> Bool {
         guard let topic, state != .removing else { return false }
         return topicID == nil || topicID == topic.topicID
     }

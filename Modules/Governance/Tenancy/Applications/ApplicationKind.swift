@@ -7,11 +7,17 @@
 enum ApplicationKind: Hashable, Sendable, Codable {
     case program(Program)
     case sender(Sender)
+    /// An earlier release fails on its word too.
+    case derived
+
+    private static let derivedWord = "derived-topic"
 
     init(from decoder: any Decoder) throws {
         let value = try decoder.singleValueContainer()
         if let program = try? value.decode(Program.self) {
             self = .program(program)
+        } else if (try? value.decode(String.self)) == Self.derivedWord {
+            self = .derived
         } else {
             self = .sender(try value.decode(Sender.self))
         }
@@ -21,6 +27,7 @@ enum ApplicationKind: Hashable, Sendable, Codable {
         switch self {
         case .program(let program): try program.encode(to: encoder)
         case .sender(let sender): try sender.encode(to: encoder)
+        case .derived: try Self.derivedWord.encode(to: encoder)
         }
     }
 }

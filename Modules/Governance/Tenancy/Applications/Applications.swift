@@ -40,14 +40,17 @@ public struct ClientApplication: ProvisionedRow {
     /// A sender is a plain client, and stays one.
     public var program: Program {
         get { if case .program(let program) = declaredProgram { program } else { .client } }
-        set { if sender == nil { declaredProgram = newValue == .client ? nil : .program(newValue) } }
+        set { if hasTeamRights { declaredProgram = newValue == .client ? nil : .program(newValue) } }
     }
 
     /// Nil unless the application can only write one topic.
     public var sender: Sender? { if case .sender(let sender) = declaredProgram { sender } else { nil } }
 
+    /// False for senders and derived topics, which may use only certain topics.
+    public var hasTeamRights: Bool { sender == nil && !isDerived }
+
     /// All names that the application may use as its tenant's own.
-    public var claims: [NameClaim] { sender == nil ? NameClaim.claims(of: program, in: tenant) : [] }
+    public var claims: [NameClaim] { hasTeamRights ? NameClaim.claims(of: program, in: tenant) : [] }
 
     /// The user name that clients log in with: `tenant.name`.
     public var user: String { "\(tenant).\(name)" }
@@ -105,6 +108,7 @@ extension Applications<Draft> {
             throw TenancyRefusal.conflict(.busy, "application '\(user)' is being deleted")
         }
         try application.requireNoSender()
+        try application.requireNotDerived()
         try draft.connectors.requireRights(over: application, account)
         if application.program.isWorker {
             try draft.workers.reserve(WorkerTopic.names(of: user), in: environment)
@@ -122,6 +126,7 @@ extension Applications<Draft> {
         _ user: String, in environment: String, by account: Account
     ) throws -> ClientApplication {
         var application = try application(user, in: environment, for: account, as: .admin)
+        try application.requireNotDerived()
         try draft.connectors.requireRights(over: application, account)
         try draft.workers.reserve(WorkerTopic.names(of: user), in: environment)
         application.ask(for: .removing)

@@ -26,6 +26,7 @@ extension Retirements<Draft> {
                 .inUse, "topic '\(name)' has a table, whose history no archive keeps: switch the table off first")
         }
         try draft.connectors.requireNoDeadLetters(topic)
+        try draft.derived.requireNoWriter(of: topic)
         try schedule.check()
         try draft.terms.requireNotice(seconds: schedule.askedSeconds + schedule.readOnlySeconds, ofRetiring: topic)
         guard topic.state == .ready else { throw TenancyRefusal.conflict(.busy, "topic '\(name)' is being changed") }

@@ -165,6 +165,7 @@ extension Applications<Draft> {
         }
         guard old.tenant != tenant else { return old }
         try draft.connectors.requireMovable(old)
+        try old.requireNotDerived()
         // An earlier move may have made the group: of this application, or of another that shares it.
         let copied = try all(ClientApplication.self, where: "tenant", is: tenant)
             .filter { $0.environment == environment }.flatMap { $0.copiedGroups ?? [] }

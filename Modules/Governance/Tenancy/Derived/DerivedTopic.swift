@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Primitives
+
+/// A query that lake workers apply to each new record of one topic. It has an application, an output topic and a dead
+/// letter topic of its own.
+///
+/// - SeeAlso: docs/lake/derived-topics.md
+public struct DerivedTopic: Row, Hashable {
+    public static let kind = "derived-topic"
+    static let deadLetterSuffix = Connector.deadLetterSuffix
+
+    public enum Phase: String, Codable, Sendable {
+        /// A portal has yet to give the cluster the topics, the schema, the ACLs and the key for this definition.
+        case preparing
+        case ready
+    }
+
+    public var environment, tenant: String
+    /// Without the tenant's prefix.
+    public var name: String
+    public var definition: DerivedDefinition
+    public var phase = Phase.preparing
+    /// Why the last attempt to prepare it has failed.
+    public var trouble: ProvisioningTrouble?
+    /// The registry's id of `definition.schema`; nil while it is being prepared.
+    public var schemaID: Int32?
+    /// The ids of its output and its dead letter topic by their names, from its first preparation on. A later topic of
+    /// the same name has not inherited the sources' protection.
+    public var writtenIDs: [String: TopicID] = [:]
+    public var isPaused = false
+    /// Rises with each edit, pause, resumption and replay.
+    public var revision = 1
+    /// Names one pass over the input, and rises with each replay. Offsets that another run has committed do not count.
+    public var run: Int64
+    /// The time of the records with which the run begins; nil for the earliest.
+    public var start: Timestamp?
+    public var createdBy, changedBy: String
+    public var createdAt, changedAt: Timestamp
+
+    public init(
+        _ name: String, of tenant: String, in environment: String, _ definition: DerivedDefinition, by author: String,
+        at now: Timestamp
+    ) {
+        self.environment = environment
+        self.tenant = tenant
+        self.name = name
+        self.definition = definition
+        run = now.rawValue
+        createdBy = author
+        changedBy = author
+        createdAt = now
+        changedAt = now
+    }
+
+    /// That of its application, and of its output's `OwnedTopic`.
+    public var id: String { Self.id(environment, user) }
+    /// The user of its application.
+    public var user: String { "\(tenant).\(name)" }
+    /// Its output.
+    public var topic: String { user }
+    public var deadLetterTopic: String { user + Self.deadLetterSuffix }
+    public var writtenTopics: [String] { [topic, deadLetterTopic] }
+    public var group: String { user + Self.groupSuffix }
+    /// A worker also has to ask for `DerivedTopics.obstacle`.
+    public var isRunnable: Bool { phase == .ready && !isPaused }
+
+    static let groupSuffix = ".derived"
+    var transactionalIDPrefix: String { "\(group)." }
+
+    public func transactionalID(ofPartition index: Int32) -> String { "\(transactionalIDPrefix)\(index)" }
+
+    public static func id(_ environment: String, _ user: String) -> String { "\(environment)/\(user)" }
+}
+
+/// A query, and what the portal has found out about it.
+public struct DerivedDefinition: Codable, Hashable, Sendable {
+    public struct Column: Codable, Hashable, Sendable {
+        public var name: String
+        /// DuckDB's name of the type.
+        public var type: String
+
+        public init(name: String, type: String) {
+            self.name = name
+            self.type = type
+        }
+    }
+
+    public var query: String
+    /// The column that becomes the key; nil keeps the key of the input record.
+    public var key: String?
+    public var input: DerivedSource
+    public var lookups: [DerivedSource]
+    public var columns: [Column]
+    /// The Avro schema of the output's values.
+    public var schema: String
+
+    public var sources: [DerivedSource] { [input] + lookups }
+
+    public init(
+        query: String, key: String? = nil, input: DerivedSource, lookups: [DerivedSource] = [], columns: [Column],
+        schema: String
+    ) {
+        self.query = query
+        self.key = key
+        self.input = input
+        self.lookups = lookups
+        self.columns = columns
+        self.schema = schema
+    }
+}
+
+/// A topic that a query reads, as a stream or through its current state.
+public struct DerivedSource: Codable, Hashable, Sendable {
+    /// What the query calls it, in lower case: `shop.orders`, or `crm.customers_current`.
+    public var table: String
+    public var topic: String
+    public var topicID: TopicID
+    /// The Iceberg schema with which the query was saved, in JSON. Thus `SELECT *` gains no column without an edit.
+    public var schema: String
+
+    public init(table: String, topic: String, topicID: TopicID, schema: String) {
+        self.table = table
+        self.topic = topic
+        self.topicID = topicID
+        self.schema = schema
+    }
+}
+
+/// The password of a derived topic's application. It is a row of its own, so that no answer or export can include it.
+struct DerivedKey: Row {
+    static let kind = "derived-key"
+
+    /// That of the `DerivedTopic`.
+    var id: String
+    var password: String
+}
+
+/// Lets an index find the derived topics that read a topic.
+struct DerivedReading: Row {
+    static let kind = "derived-reading"
+
+    var environment, topic, application: String
+
+    var id: String { "\(environment)/\(topic)/\(application)" }
+}
