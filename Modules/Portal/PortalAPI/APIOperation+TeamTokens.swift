@@ -39,6 +39,10 @@ extension APIOperation {
         ConnectorEndpoints.validate.operation, ConnectorEndpoints.pause.operation, ConnectorEndpoints.resume.operation,
         ConnectorEndpoints.stop.operation, ConnectorEndpoints.restart.operation, ConnectorEndpoints.offsets.operation,
         ConnectorEndpoints.resetOffsets.operation,
+        // Derived topics, without the preview of their records.
+        DerivedEndpoints.list.operation, DerivedEndpoints.show.operation, DerivedEndpoints.check.operation,
+        DerivedEndpoints.create.operation, DerivedEndpoints.edit.operation, DerivedEndpoints.pause.operation,
+        DerivedEndpoints.resume.operation, DerivedEndpoints.replay.operation, DerivedEndpoints.delete.operation,
         // Schemas.
         SchemaEndpoints.subject.operation, SchemaEndpoints.version.operation, SchemaEndpoints.diff.operation,
         SchemaEndpoints.check.operation, SchemaEndpoints.trial.operation, SchemaEndpoints.register.operation,
