@@ -164,7 +164,7 @@ def test_every_changing_route_answers_its_retry_as_before_without_running(attemp
         assert "idempotent-replayed" not in first.headers
         assert not first.ok or second.headers["idempotent-replayed"] == "true", route
     refused = {each.route: each.first.json()["detail"] for each in attempts if not each.first.ok}
-    assert refused.keys() == REFUSED_HERE, json.dumps(refused, indent=1)
+    assert refused.keys() == REFUSED_HERE, {route: refused.get(route, "accepted") for route in refused.keys() ^ REFUSED_HERE}
 
 
 def test_every_retry_without_the_response_follows_the_rule_of_its_route(attempts: list[Attempts]) -> None:

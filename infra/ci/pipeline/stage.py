@@ -135,7 +135,7 @@ class StageRun:
             self.skipped.append(f"{name}: {skip.get('message') or skip.text or 'no reason is given'}")
             return
         if faults := case.findall("failure") + case.findall("error"):
-            self.failed.append(f"{name}: {' '.join(faults[0].get('message', '').split())[:200]}")
+            self.failed.append(f"{name}: {' '.join(faults[0].get('message', '').split())[:800]}")
         else:
             self.passed += 1
         used = case.find("properties/property[@name='processor_seconds']")
