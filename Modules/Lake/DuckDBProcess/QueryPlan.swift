@@ -65,12 +65,10 @@ public struct QueryPlan: Sendable {
         let type = node["type"]?.stringValue ?? ""
         let isUnderstood =
             type == "LOGICAL_GET"
-            ? QuerySyntax.tableFunctions.contains(Self.function(of: node))
+            ? QuerySyntax.tableFunctions.contains(SyntaxTree.function(of: node))
             : !children.isEmpty || Self.leavesWithoutTable.contains(type)
         if !isUnderstood { scans = nil }
     }
-
-    private static func function(of node: JSONValue) -> String { node["qname"]?.list("path").last?.stringValue ?? "" }
 
     private static func scan(_ node: JSONValue) -> Scan? {
         if node["type"] == "LOGICAL_GET" { return tableScan(node) }
@@ -87,7 +85,7 @@ public struct QueryPlan: Sendable {
     }
 
     private static func tableScan(_ node: JSONValue) -> Scan? {
-        guard function(of: node) == "seq_scan", node["table_filters_by_projection"] == true,
+        guard SyntaxTree.function(of: node) == "seq_scan", node["table_filters_by_projection"] == true,
             node.list("projection_ids").isEmpty, let namespace = node["function_data"]?["schema"]?.stringValue,
             let name = node["function_data"]?["table"]?.stringValue
         else { return nil }

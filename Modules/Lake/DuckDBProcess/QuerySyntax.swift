@@ -38,7 +38,7 @@ struct QuerySyntax {
         (name?.stringValue ?? "").utf8.map { (65...90).contains($0) ? $0 + 32 : $0 }
     }
 
-    private static func text(_ name: JSONValue?) -> String { String(decoding: folded(name), as: UTF8.self) }
+    static func text(_ name: JSONValue?) -> String { String(decoding: folded(name), as: UTF8.self) }
 
     /// - Parameter visible: The names that a WITH has given, as far as they reach this node.
     private mutating func check(_ node: JSONValue, isSource: Bool, with visible: Set<Name>) throws(DuckDBFault) {

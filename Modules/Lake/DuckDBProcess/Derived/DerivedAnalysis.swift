@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// What is known of a query that gives the same rows however the records of its stream are sliced.
+public struct DerivedAnalysis: Sendable {
+    /// The column that says which input record a row comes from. No column of a table has a dot in its name.
+    public static let recordColumn = "_.record"
+
+    public let stream: TableName
+    public let lookups: [TableName]
+    /// The query for a stream that has `recordColumn` as its last column. It gives `columns` and then that column, and
+    /// its rows are in no particular order.
+    public let tracedText: String
+    public let columns: [DerivedColumn]
+    /// All fields that the result depends on.
+    public let usedFields: Set<SourceField>
+    /// The fields that decide which rows the result has.
+    public let conditionFields: Set<SourceField>
+    public let equalities: [FieldEquality]
+    /// The lookups of which one output row may combine several rows: by a second join, an aggregate or a window. The
+    /// `equalities` then do not tell which of their rows a value comes from.
+    public let mixedLookups: Set<TableName>
+
+    /// The result stays the same if the table's other columns are null.
+    public func usedColumns(of table: TableName) -> Set<String> {
+        Set(usedFields.filter { $0.table == table }.compactMap(\.path.first))
+    }
+}
+
+/// A column of a derived topic, with its lineage.
+public struct DerivedColumn: Hashable, Sendable {
+    public let name: String
+    /// As DuckDB writes it.
+    public let typeName: String
+    public let type: SQLType
+    /// The fields that its value is made from.
+    public let sources: Set<SourceField>
+    /// The `sources`, and the fields that a condition equates with them. A mask on any of these must cover the column.
+    public let revealed: Set<SourceField>
+    /// The field whose value it has, unless an outer join leaves it null. An integer may have become text.
+    public let copyOf: SourceField?
+}

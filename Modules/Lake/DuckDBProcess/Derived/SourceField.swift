@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// A column of a table that a query reads, or a part of one. It stands for all that is within it.
+public struct SourceField: Hashable, Sendable, Comparable, CustomStringConvertible {
+    public let table: TableName
+    /// The id of the field in the table's schema.
+    public var id: Int
+    /// The names from the column inward. A list adds no step, and a map ends the path.
+    public var path: [String]
+    /// The names within the field's JSON text, such as `a` and `b` for `_value->>'$.a.b'`.
+    public var jsonPath: [String]
+
+    public init(table: TableName, id: Int, path: [String], jsonPath: [String] = []) {
+        self.table = table
+        self.id = id
+        self.path = path
+        self.jsonPath = jsonPath
+    }
+
+    public var description: String { ([table.description] + path + jsonPath).joined(separator: ".") }
+
+    /// Whether `other` is this field or within it.
+    public func contains(_ other: SourceField) -> Bool {
+        table == other.table && (other.path + other.jsonPath).starts(with: path + jsonPath)
+    }
+
+    public static func < (left: SourceField, right: SourceField) -> Bool {
+        (left.description, left.id) < (right.description, right.id)
+    }
+}
+
+/// Two fields whose values are equal in the rows that a query has joined.
+public struct FieldEquality: Hashable, Sendable {
+    public let left: SourceField
+    public let right: SourceField
+}
