@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+public import Iceberg
+import Text
+
+/// A SELECT that is meant to run on every slice of one topic.
+///
+/// DuckDB's parser and binder do the reading, so this module has no rules of its own for names or types. The syntax
+/// tree says whether the query needs state, and the plan says where each column comes from.
+public struct DerivedQuery: Sendable {
+    /// In lower case, and in order.
+    public let tables: [TableName]
+    private let text: String
+    private let syntax: JSONValue
+    private let duckDB: DuckDB
+    private let limits: QueryLimits
+
+    public init(parsing text: String, by duckDB: DuckDB, limits: QueryLimits) async throws(DerivedRefusal) {
+        guard text.utf8.count <= Query.byteCountMax else {
+            throw .invalid("a query has at most \(Query.byteCountMax) bytes")
+        }
+        guard !text.utf8.contains(0) else { throw .invalid("the query has a zero byte; save it as UTF-8") }
+        let parsing = "SELECT json_serialize_sql(\(SQL.encoded(text)),skip_null:=true,skip_empty:=true)"
+        let answer = try await Self.answers(to: [parsing], count: 1, by: duckDB, limits: limits)[0]
+        do {
+            tables = try QuerySyntax(answer).tables.sorted { $0.description < $1.description }
+        } catch {
+            throw DerivedRefusal(error)
+        }
+        syntax = answer.list("statements")[0]["node"] ?? .null
+        self.text = text
+        self.duckDB = duckDB
+        self.limits = limits
+    }
+
+    /// The one table that is not a lookup. Also refuses all that the syntax alone rules out.
+    public func stream(
+        isLookup: (TableName) -> Bool = { $0.name.hasSuffix("_current") }
+    ) throws(DerivedRefusal) -> TableName {
+        let streams = tables.filter { !isLookup($0) }
+        guard let stream = streams.first else { throw Self.withoutStream }
+        guard streams.count == 1 else { throw .needsState(.twoStreams) }
+        _ = try tracedSyntax(for: stream)
+        return stream
+    }
+
+    /// Binds the query to empty tables, in a process that can read no file.
+    ///
+    /// - Parameter schemas: Those of the stream and of every lookup.
+    public func analyze(
+        stream: TableName, schemas: [TableName: IcebergSchema]
+    ) async throws(DerivedRefusal) -> DerivedAnalysis {
+        let tree: JSONValue = ["error": false, "statements": [["node": try tracedSyntax(for: stream)]]]
+        let rewriting = "json_deserialize_sql(\(SQL.encoded(tree.text)))"
+        let creations = schemas.flatMap { $0.creation(of: "TABLE", from: SQL.rows(of: [], as: $1.fields)) }
+        let original = SQL.encoded(text)
+        let questions = [
+            "SELECT to_json(list({name:column_name,type:column_type})) FROM (DESCRIBE FROM query(\(original)))",
+            Self.planning(original),
+            "ALTER TABLE \(stream.sql) ADD \(SQL.name(DerivedAnalysis.recordColumn)) BIGINT",
+            Self.planning(rewriting), "SELECT to_json(\(rewriting))",
+        ]
+        let answers = try await Self.answers(to: creations + questions, count: 4, by: duckDB, limits: limits)
+        let lineage = try PlanLineage(answers[1], stream: stream, schemas: schemas)
+        guard case .array(let described) = answers[0], let tracedText = answers[3].stringValue,
+            described.count == lineage.result.columns.count, described.count == lineage.types.count
+        else { throw .unavailable(.failed("its plan does not have the query's columns")) }
+        try Self.checkTrace(answers[2], against: lineage)
+        let columns = described.enumerated().map { index, column in
+            let origin = lineage.result.columns[index]
+            return DerivedColumn(
+                name: column["name"]?.stringValue ?? "", typeName: column["type"]?.stringValue ?? "",
+                type: lineage.types[index], sources: lineage.uses.sources(of: origin),
+                revealed: lineage.uses.revealed(by: origin), copyOf: origin.copied)
+        }
+        return DerivedAnalysis(
+            stream: stream, lookups: tables.filter { $0 != stream }, tracedText: tracedText, columns: columns,
+            usedFields: lineage.uses.all(with: lineage.result.columns), conditionFields: lineage.uses.conditions,
+            equalities: lineage.result.equalities.sorted { ($0.left, $0.right) < ($1.left, $1.right) },
+            mixedLookups: lineage.mixedTables.subtracting([stream]))
+    }
+
+    private static let withoutStream = DerivedRefusal.invalid(
+        "a derived topic reads one topic, such as shop.orders, and may join current-state tables to it")
+
+    private func tracedSyntax(for stream: TableName) throws(DerivedRefusal) -> JSONValue {
+        guard let traced = try RecordTracer(stream: stream).trace(syntax) else { throw Self.withoutStream }
+        try Repeatability.check(syntax)
+        return traced
+    }
+
+    /// Proves on DuckDB's own plan that the rewriting has added the record's column, and changed no other.
+    private static func checkTrace(_ plan: JSONValue, against original: PlanLineage) throws(DerivedRefusal) {
+        let field = IcebergField(id: 0, name: DerivedAnalysis.recordColumn, type: .long)
+        let record = SourceField(table: original.stream, id: field.id, path: [field.name])
+        var schemas = original.schemas
+        schemas[original.stream]?.fields.append(field)
+        guard let traced = try? PlanLineage(plan, stream: original.stream, schemas: schemas),
+            traced.result.columns == original.result.columns + [.copy(record, .long)],
+            !traced.uses.conditions.contains(record)
+        else {
+            throw .invalid(
+                "a derived topic cannot use a whole row of its input as one value, or find its columns by a position "
+                    + "or by a pattern that matches any name. Name the columns, or use *")
+        }
+    }
+
+    /// DuckDB writes NaN and the infinities bare, which JSON does not allow. Lineage needs no numeric constant.
+    private static func planning(_ query: String) -> String {
+        "SELECT regexp_replace(json_serialize_plan(\(query),skip_null:=true,skip_empty:=true),"
+            + #"'"value":-?(nan|infinity)','"value":0','gi')"#
+    }
+
+    private static func answers(
+        to statements: [String], count: Int, by duckDB: DuckDB, limits: QueryLimits
+    ) async throws(DerivedRefusal) -> [JSONValue] {
+        let script = Script(
+            statements: statements, memoryBytes: limits.memoryBytes, timeoutMilliseconds: limits.timeoutMilliseconds,
+            isQuery: true, outputBytesMax: 16 << 20)
+        let answers: [JSONValue]
+        do {
+            answers = try await script.values(by: duckDB)
+        } catch is ParseError {
+            throw .invalid("the query is nested too deeply")
+        } catch {
+            throw DerivedRefusal(error)
+        }
+        guard answers.count == count else { throw .unavailable(.failed("it left a question unanswered")) }
+        return answers
+    }
+}

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+import Text
+
+/// Finds the origins of the expressions of one operator in a plan.
+///
+/// An expression is computed from every column that it mentions. Only the few functions that pick a part of a value
+/// have a narrower rule, so an unknown function can never hide a source.
+struct ExpressionLineage {
+    /// The operator's input, which most expressions refer to by position.
+    let columns: [Origin]
+    /// The outputs of earlier operators by their `table_index`, which the arguments of a table function refer to.
+    let bindings: [Int: [Origin]]
+
+    /// A lambda numbers its own parameters. The columns that it captures are further arguments of its function.
+    private static let withoutColumns: Set = ["lambda_expr", "function_data", "return_type"]
+
+    func origins(of expressions: [JSONValue]) throws(DerivedRefusal) -> [Origin] { try expressions.map(origin) }
+
+    func origin(of expression: JSONValue) throws(DerivedRefusal) -> Origin {
+        switch expression["expression_class"]?.stringValue {
+        case "BOUND_REF": return try Self.column(expression.integer("index") ?? 0, of: columns)
+        case "BOUND_COLUMN_REF":
+            let table = expression["binding"]?.integer("table_index").flatMap { bindings[$0] }
+            return try Self.column(expression["binding"]?.integer("column_index"), of: table ?? [])
+        case "BOUND_UNNEST":
+            let list = try origin(of: expression["child"] ?? .null)
+            return list.element ?? .computed(list.sources)
+        case "BOUND_FUNCTION":
+            let arguments = try origins(of: expression.list("children"))
+            return Self.part(pickedBy: expression, from: arguments) ?? Origin(from: arguments)
+        default: return Origin(from: try origins(of: SyntaxTree.parts(of: expression, except: Self.withoutColumns)))
+        }
+    }
+
+    static func column(_ index: Int?, of columns: [Origin]) throws(DerivedRefusal) -> Origin {
+        guard let index, columns.indices.contains(index) else { throw PlanLineage.notUnderstood("a column") }
+        return columns[index]
+    }
+
+    private static func part(pickedBy call: JSONValue, from arguments: [Origin]) -> Origin? {
+        guard let whole = arguments.first, arguments.dropFirst().allSatisfy(\.sources.isEmpty) else { return nil }
+        let children = call.list("children")
+        let name = children.last?["value"]?["value"]?.stringValue
+        switch SyntaxTree.function(of: call) {
+        case "struct_extract", "array_extract", "list_extract": return whole.element ?? name.flatMap(whole.member)
+        case "json_extract": return name.flatMap { whole.extracting($0, asText: false) }
+        case "->>", "json_extract_string": return name.flatMap { whole.extracting($0, asText: true) }
+        case "__cast" where call["function_data"]?["try_cast"] != true:
+            let old = SQLType(of: children[0])
+            let new = SQLType(of: call)
+            let keepsValue =
+                old == new || (old.isInteger && new.isInteger) || ((old.isInteger || old.isText) && new.isText)
+            return keepsValue ? whole : nil
+        default: return nil
+        }
+    }
+}

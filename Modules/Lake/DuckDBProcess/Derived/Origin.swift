@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+import Iceberg
+
+/// Where a value of a query comes from.
+enum Origin: Equatable {
+    /// The unchanged value of a field.
+    case copy(SourceField, IcebergType)
+    /// The JSON of a part of a field's text. Unlike a copy, a string still has its quotes.
+    case json(SourceField)
+    case computed(Set<SourceField>)
+
+    init(from parts: some Sequence<Origin>) { self = .computed(Set(parts.flatMap(\.sources))) }
+
+    var sources: Set<SourceField> {
+        switch self {
+        case .copy(let field, _), .json(let field): [field]
+        case .computed(let fields): fields
+        }
+    }
+
+    var copied: SourceField? { if case .copy(let field, _) = self { field } else { nil } }
+
+    /// The origin of an element, if this is a list of a table.
+    var element: Origin? {
+        guard case .copy(var field, .list(let element)) = self else { return nil }
+        field.id = element.id
+        return .copy(field, element.type)
+    }
+
+    /// The origin of a member, if this is a struct of a table.
+    func member(_ name: String) -> Origin? {
+        guard case .copy(var field, .structure(let members)) = self else { return nil }
+        let matches = members.filter { $0.name.lowercased() == name.lowercased() }
+        guard matches.count == 1 else { return nil }
+        field.id = matches[0].id
+        field.path.append(matches[0].name)
+        return .copy(field, matches[0].type)
+    }
+
+    /// The origin of what a JSON path finds, if this is text of a table and the path has only plain names.
+    func extracting(_ path: String, asText: Bool) -> Origin? {
+        var field: SourceField
+        switch self {
+        case .copy(let whole, .string), .json(let whole): field = whole
+        default: return nil
+        }
+        let parts = path.split(separator: ".", omittingEmptySubsequences: false)
+        let steps = parts[0] == "$" ? parts.dropFirst().map(Self.unquoted) : [path]
+        let isPlain = steps.joined().allSatisfy { $0.isLetter || $0.isNumber || $0 == "_" || $0 == "-" }
+        // A number may be a position in an array.
+        guard isPlain, !steps.isEmpty, steps.allSatisfy({ !$0.isEmpty && Int($0) == nil }) else { return nil }
+        field.jsonPath += steps
+        return asText ? .copy(field, .string) : .json(field)
+    }
+
+    private static func unquoted(_ step: Substring) -> String {
+        String(step.first == "\"" && step.last == "\"" ? step.dropFirst().dropLast() : step)
+    }
+}

@@ -1,0 +1,268 @@
+// SPDX-License-Identifier: Apache-2.0
+import Iceberg
+import Text
+
+/// Follows each column through the plan that DuckDB has bound, but not optimized.
+///
+/// In that plan all names, stars and macros are resolved, and subqueries have become joins. Masks rest on the answer, so
+/// a plan with an unknown operator is refused.
+struct PlanLineage {
+    /// The output of an operator.
+    struct Rows {
+        var columns: [Origin] = []
+        var tables: Set<TableName> = []
+        /// The fields that have decided which rows these are.
+        var conditions: Set<SourceField> = []
+        var equalities: Set<FieldEquality> = []
+    }
+
+    let stream: TableName
+    let schemas: [TableName: IcebergSchema]
+    private(set) var result = Rows()
+    /// The types of the result's columns, which are those of the last projection.
+    private(set) var types: [SQLType] = []
+    private(set) var uses = FieldUses()
+    private(set) var mixedTables: Set<TableName> = []
+    private var bindings: [Int: [Origin]] = [:]
+    private var commonTables: [Int: Rows] = [:]
+
+    private static let equalComparisons: [JSONValue?] = ["COMPARE_EQUAL", "COMPARE_NOT_DISTINCT_FROM"]
+    /// The id of a column that is not in the schema. A scan that needs no column reads `rowid`.
+    private static let rowID = -1
+
+    /// - Parameter answer: What `json_serialize_plan` returns.
+    init(_ answer: JSONValue, stream: TableName, schemas: [TableName: IcebergSchema]) throws(DerivedRefusal) {
+        self.stream = stream
+        self.schemas = schemas
+        guard let plan = answer.list("plans").first else {
+            throw .invalid("the query has no plan: \((answer["error_message"]?.stringValue ?? "").prefix(1_000))")
+        }
+        result = try rows(of: plan)
+        guard !uses.all(with: result.columns).contains(where: { $0.id == Self.rowID }) else {
+            throw .invalid("there is no column rowid; _partition and _offset identify a record")
+        }
+    }
+
+    static func notUnderstood(_ part: String) -> DerivedRefusal {
+        .invalid("the lineage of \(part) in the query's plan is unknown, so a derived topic cannot use it")
+    }
+
+    private mutating func rows(of node: JSONValue) throws(DerivedRefusal) -> Rows {
+        let type = (node["type"]?.stringValue ?? "").trimmingPrefix("LOGICAL_")
+        if type == "MATERIALIZED_CTE" { return try withCommonTable(node) }
+        if type == "RECURSIVE_CTE" { throw Self.notUnderstood("WITH RECURSIVE") }
+        var inputs: [Rows] = []
+        for child in node.list("children") { inputs.append(try rows(of: child)) }
+        var rows = inputs.first ?? Rows()
+        let expressions = node.list("expressions")
+        switch type {
+        case "DUMMY_SCAN": rows.columns = [.computed([])]
+        case "GET": rows = SyntaxTree.function(of: node) == "seq_scan" ? try scan(node) : try call(node, on: rows)
+        case "CTE_REF":
+            guard let common = commonTables[node.integer("cte_index") ?? 0] else { throw Self.notUnderstood("WITH") }
+            rows = common
+        case "EXPRESSION_GET":
+            var listed: [[Origin]] = []
+            for row in expressions { listed.append(try origins(of: SyntaxTree.parts(of: row), on: rows)) }
+            rows.columns = Self.stacked(listed)
+        case "PROJECTION":
+            rows.columns = try origins(of: expressions, on: rows)
+            uses.touch(rows.columns.filter { $0.copied == nil })
+            types = expressions.map(SQLType.init(of:))
+        case "FILTER": for condition in expressions { try filter(&rows, by: condition) }
+        case "UNNEST":
+            let elements = try origins(of: expressions, on: rows)
+            uses.touch(elements)
+            rows.columns += elements
+        case "WINDOW": rows.columns += combining(try origins(of: expressions, on: rows), over: rows)
+        case "AGGREGATE_AND_GROUP_BY": rows.columns = try aggregate(node, over: rows)
+        case "DISTINCT", "ORDER_BY", "LIMIT":
+            try filter(&rows, by: .array(SyntaxTree.parts(of: node, except: ["children"])))
+        case "UNION", "EXCEPT", "INTERSECT":
+            rows = merged(inputs)
+            rows.columns = Self.stacked(inputs.map(\.columns))
+            rows.equalities = []
+            if type != "UNION" { restrict(&rows, by: Origin(from: rows.columns)) }
+        case "CROSS_PRODUCT", "COMPARISON_JOIN", "ANY_JOIN", "ASOF_JOIN": rows = try join(node, of: inputs)
+        default: throw Self.notUnderstood(String(type))
+        }
+        rows.columns = try Self.picking(node["projection_map"], of: rows.columns)
+        if let index = node.integer("table_index") { bindings[index] = rows.columns }
+        return rows
+    }
+
+    private mutating func withCommonTable(_ node: JSONValue) throws(DerivedRefusal) -> Rows {
+        var common = try rows(of: node.list("children").first ?? .null)
+        // These are the parameters of a correlated subquery, whose result the outer query's filters do not change.
+        if node["ctename"]?.stringValue?.hasPrefix("__duckdb_delim_dedup") == true {
+            common = Rows(columns: common.columns, tables: common.tables.intersection([stream]))
+        }
+        commonTables[node.integer("table_index") ?? 0] = common
+        return try rows(of: node.list("children").last ?? .null)
+    }
+
+    private func scan(_ node: JSONValue) throws(DerivedRefusal) -> Rows {
+        let names = node["function_data"]
+        let table = TableName(namespace: names?["schema"]?.stringValue ?? "", name: names?["table"]?.stringValue ?? "")
+        guard let fields = schemas[table]?.fields else { throw Self.notUnderstood("\(table)") }
+        let columns = node.list("column_indexes").map { column -> Origin in
+            guard let index = column.integer("index"), fields.indices.contains(index) else {
+                return .copy(SourceField(table: table, id: Self.rowID, path: ["rowid"]), .long)
+            }
+            return .copy(
+                SourceField(table: table, id: fields[index].id, path: [fields[index].name]), fields[index].type)
+        }
+        return Rows(columns: columns, tables: [table])
+    }
+
+    /// A table function, whose arguments are the first columns of its input.
+    private mutating func call(_ node: JSONValue, on input: Rows) throws(DerivedRefusal) -> Rows {
+        let function = SyntaxTree.function(of: node)
+        guard QuerySyntax.tableFunctions.contains(function) else { throw Self.notUnderstood(function) }
+        let arguments = Array(input.columns.prefix(node.list("input_table_types").count))
+        let element = function == "unnest" && arguments.count == 1 ? arguments[0].element : nil
+        uses.touch(arguments)
+        var rows = input
+        rows.columns = node.list("column_indexes").map { column in
+            (column.integer("index") == 0 ? element : nil) ?? Origin(from: arguments)
+        }
+        if !node.list("projected_input").isEmpty {
+            rows.columns += try Self.picking(node["projected_input"], of: input.columns)
+        }
+        return rows
+    }
+
+    private mutating func aggregate(_ node: JSONValue, over input: Rows) throws(DerivedRefusal) -> [Origin] {
+        let groups = try origins(of: node.list("groups"), on: input)
+        // `RecordTracer` has refused GROUP BY on the stream, so any groups here belong to a subquery for one record.
+        if groups.isEmpty, input.tables.contains(stream) { throw .needsState(.aggregate) }
+        uses.touch(groups)
+        let counted = Origin(from: input.columns.filter { $0.copied?.id != Self.rowID })
+        let values = try origins(of: node.list("expressions"), on: input).map { $0.sources.isEmpty ? counted : $0 }
+        return groups + combining(values, over: input)
+            + node.list("grouping_functions").map { _ in Origin(from: groups) }
+    }
+
+    /// A value that is made of several rows also tells which rows have passed the conditions.
+    private mutating func combining(_ values: [Origin], over input: Rows) -> [Origin] {
+        mixedTables.formUnion(input.tables.intersection(Origin(from: values).sources.map(\.table)))
+        return values.map { $0.sources.isEmpty ? $0 : .computed($0.sources.union(input.conditions)) }
+    }
+
+    private mutating func join(_ node: JSONValue, of inputs: [Rows]) throws(DerivedRefusal) -> Rows {
+        guard inputs.count == 2 else { throw Self.notUnderstood("a join") }
+        let left = withStandIn(inputs[0])
+        let right = withStandIn(inputs[1])
+        var rows = merged([left, right])
+        rows.conditions = right.conditions
+        var parameters: [Origin] = []
+        for condition in node.list("conditions") {
+            guard let first = condition["left"], let second = condition["right"] else {
+                try filter(&rows, by: condition["left"] ?? condition)
+                continue
+            }
+            let sides = try origins(of: [first], on: left) + origins(of: [second], on: right)
+            // This is how DuckDB returns the result of a correlated subquery to its outer row.
+            if sides[0] == sides[1], condition["comparison"] == "COMPARE_NOT_DISTINCT_FROM" {
+                parameters.append(sides[0])
+            } else {
+                compare(sides, by: condition["comparison"], in: &rows)
+            }
+        }
+        if let condition = node["condition"] { try filter(&rows, by: condition) }
+        uses.touch(parameters)
+        let match = Origin(from: parameters + [.computed(rows.conditions)])
+        rows.conditions.formUnion(left.conditions)
+        rows.columns = try Self.picking(node["left_projection_map"], of: left.columns)
+        switch node["join_type"]?.stringValue ?? "INNER" {
+        case "SEMI": break
+        case "ANTI": rows.equalities = left.equalities
+        case "MARK":
+            rows.equalities = left.equalities
+            rows.columns.append(match)
+        case "INNER": rows.columns += try Self.picking(node["right_projection_map"], of: right.columns)
+        case "LEFT", "RIGHT", "FULL", "SINGLE":
+            // A constant is null here unless a row has matched.
+            let optional = zip(inputs[1].columns, right.columns).map {
+                $0.sources.isEmpty ? Origin(from: [$1, match]) : $1
+            }
+            rows.columns += try Self.picking(node["right_projection_map"], of: optional)
+        case let kind: throw Self.notUnderstood("a \(kind) join")
+        }
+        return rows
+    }
+
+    private mutating func withStandIn(_ side: Rows) -> Rows {
+        guard side.tables.isEmpty else { return side }
+        let standIn = uses.makeStandIn()
+        var side = side
+        side.columns = side.columns.map { .computed($0.sources.union([standIn])) }
+        return side
+    }
+
+    /// The inputs side by side.
+    private mutating func merged(_ inputs: [Rows]) -> Rows {
+        var rows = Rows()
+        for input in inputs {
+            mixedTables.formUnion(rows.tables.intersection(input.tables))
+            rows.columns += input.columns
+            rows.tables.formUnion(input.tables)
+            rows.conditions.formUnion(input.conditions)
+            rows.equalities.formUnion(input.equalities)
+        }
+        return rows
+    }
+
+    private mutating func filter(_ rows: inout Rows, by condition: JSONValue) throws(DerivedRefusal) {
+        let operands = condition.list("children")
+        if condition["type"] == "CONJUNCTION_AND" {
+            for operand in operands { try filter(&rows, by: operand) }
+        } else if Self.equalComparisons.contains(condition["type"]), operands.count == 2 {
+            compare(try origins(of: operands, on: rows), by: condition["type"], in: &rows)
+        } else {
+            restrict(&rows, by: try origins(of: [condition], on: rows)[0])
+            try equateOperands(within: condition, on: rows)
+        }
+    }
+
+    /// An `=` under an OR holds only for some rows, but reveals its other side in those.
+    private mutating func equateOperands(within condition: JSONValue, on rows: Rows) throws(DerivedRefusal) {
+        let operands = condition.list("children")
+        if Self.equalComparisons.contains(condition["type"]) || condition["type"] == "COMPARE_IN" {
+            let sides = try origins(of: operands, on: rows)
+            uses.equate(Origin(from: sides.prefix(1)), Origin(from: sides.dropFirst()))
+        } else {
+            for operand in operands { try equateOperands(within: operand, on: rows) }
+        }
+    }
+
+    private mutating func compare(_ sides: [Origin], by comparison: JSONValue?, in rows: inout Rows) {
+        restrict(&rows, by: Origin(from: sides))
+        guard Self.equalComparisons.contains(comparison) else { return }
+        uses.equate(sides[0], sides[1])
+        guard let left = sides[0].copied, let right = sides[1].copied, left != right else { return }
+        rows.equalities.insert(FieldEquality(left: min(left, right), right: max(left, right)))
+    }
+
+    private mutating func restrict(_ rows: inout Rows, by condition: Origin) {
+        rows.conditions.formUnion(condition.sources)
+        uses.addCondition(on: condition.sources)
+    }
+
+    private func origins(of expressions: [JSONValue], on rows: Rows) throws(DerivedRefusal) -> [Origin] {
+        try ExpressionLineage(columns: rows.columns, bindings: bindings).origins(of: expressions)
+    }
+
+    /// The columns of rows that stand below each other.
+    private static func stacked(_ parts: [[Origin]]) -> [Origin] {
+        parts.reduce(parts.first ?? []) { zip($0, $1).map { Origin(from: [$0, $1]) } }
+    }
+
+    /// The columns at a list of positions. An empty list means all.
+    private static func picking(_ positions: JSONValue?, of columns: [Origin]) throws(DerivedRefusal) -> [Origin] {
+        guard case .array(let positions)? = positions, !positions.isEmpty else { return columns }
+        return try positions.map { position throws(DerivedRefusal) in
+            try ExpressionLineage.column(Int(position.text), of: columns)
+        }
+    }
+}
