@@ -69,6 +69,7 @@ public struct RecentUsage: Sendable {
     private var byTopic: [String: [Int]] = [:]
     private var byApplication: [String: [Int]] = [:]
     private var topicCosts: [String: Int64] = [:]
+    private var baseCosts: [String: Int64] = [:]
     private var applicationCosts: [String: Int64] = [:]
     private var applicationStarts: [String: Timestamp] = [:]
 
@@ -91,6 +92,9 @@ public struct RecentUsage: Sendable {
             for item in items {
                 cost.addClamping(item.amount)
                 topicCosts[OwnedTopic.id(item.environment, item.topic), default: 0].addClamping(item.amount)
+                if item.application.isEmpty {
+                    baseCosts[OwnedTopic.id(item.environment, item.topic), default: 0].addClamping(item.amount)
+                }
                 // An earlier tenant of the name may have had an application of the same name.
                 if item.application.tenantPrefix == payer {
                     applicationCosts[item.application, default: 0].addClamping(item.amount)
@@ -112,6 +116,11 @@ public struct RecentUsage: Sendable {
     /// What all tenants pay for the topic.
     public func cost(ofTopic name: String, in environment: String) -> Int64 {
         topicCosts[OwnedTopic.id(environment, name)] ?? 0
+    }
+
+    /// The part of that which belongs to no application, such as storage.
+    public func baseCost(ofTopic name: String, in environment: String) -> Int64 {
+        baseCosts[OwnedTopic.id(environment, name)] ?? 0
     }
 
     /// The application's lines of its tenant's statement, in all environments. Storage belongs to no application.

@@ -20,6 +20,7 @@ extension TopicCatalogue<Draft> {
         try draft.retirements.end(
             of: known, because: "another cluster has taken over, which cannot tell who has used it")
         try draft.lake.carry(known, to: mirror)
+        try draft.derived.carry(known, to: mirror)
         var topic = known
         topic.topicID = mirror
         return topic

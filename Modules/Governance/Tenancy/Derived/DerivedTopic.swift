@@ -8,6 +8,7 @@ public import Primitives
 /// - SeeAlso: docs/lake/derived-topics.md
 public struct DerivedTopic: Row, Hashable {
     public static let kind = "derived-topic"
+    public static let groupSuffix = ".derived"
     static let deadLetterSuffix = Connector.deadLetterSuffix
 
     public enum Phase: String, Codable, Sendable {
@@ -65,7 +66,6 @@ public struct DerivedTopic: Row, Hashable {
     /// A worker also has to ask for `DerivedTopics.obstacle`.
     public var isRunnable: Bool { phase == .ready && !isPaused }
 
-    static let groupSuffix = ".derived"
     var transactionalIDPrefix: String { "\(group)." }
 
     public func transactionalID(ofPartition index: Int32) -> String { "\(transactionalIDPrefix)\(index)" }

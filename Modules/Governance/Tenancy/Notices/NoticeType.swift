@@ -68,6 +68,7 @@ public struct NoticeType: RawRepresentable, Codable, Hashable, Sendable, CustomS
         case .connectorGap: "Connector may miss rows"
         case .connectorSlot: "Replication slot is not read"
         case .workerUnreachable: "Connect worker unreachable"
+        case .derivedStopped: "Derived topic stopped"
         case .copyStopped: "Copy stopped"
         case .erasureOrdered: "People are being erased"
         case .erasureCertified: "Erasure certified"

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Primitives
+
+extension DerivedTopics<Draft> {
+    /// Of one tenant in one environment.
+    static var countMax: Int { 200 }
+    /// Leaves room for the suffix of the dead letter topic.
+    private static var nameLengthMax: Int { 40 }
+    /// The row, and a copy of it for a retry, have to fit into one record of the portal's topic.
+    private static var definitionByteCountMax: Int { 256 << 10 }
+
+    /// Stores a derived topic with its application, key and topics, so that any portal can finish preparing it.
+    ///
+    /// - Parameter topics: Its output and its dead letter topic.
+    public mutating func create(_ derived: DerivedTopic, topics: [TopicPlan], password: String, by account: Account)
+        throws -> DerivedTopic
+    {
+        precondition(topics.map(\.name) == derived.writtenTopics, "\(derived.user) with \(topics.map(\.name))")
+        try checkName(of: derived, by: account)
+        guard try list(of: derived.tenant, in: derived.environment).count < Self.countMax else {
+            throw TenancyRefusal.conflict(.limitReached, "a team can have \(Self.countMax) derived topics")
+        }
+        var application = try draft.applications.create(
+            derived.name, of: derived.tenant, in: derived.environment, by: account)
+        application.declaredProgram = .derived
+        put(application)
+        for plan in topics {
+            _ = try draft.topics.create(plan, of: derived.tenant, in: derived.environment, by: account)
+        }
+        put(DerivedKey(id: derived.id, password: password))
+        try noteSources(of: derived)
+        put(derived)
+        return derived
+    }
+
+    /// Replaces the query from the next record on. A new topic under the input's name is read from its start.
+    public mutating func edit(_ seen: DerivedTopic, to definition: DerivedDefinition, by account: Account) throws
+        -> DerivedTopic
+    {
+        var derived = try named(seen.name, of: seen.tenant, in: seen.environment, for: account, as: .developer)
+        guard derived.createdAt == seen.createdAt, derived.definition == seen.definition else {
+            throw TenancyRefusal.conflict(.outdated, "derived topic '\(seen.name)' was edited meanwhile: save it again")
+        }
+        let input = derived.definition.input
+        guard definition.input.topic == input.topic else {
+            throw Self.refusal("has to keep its input '\(input.topic)': create another derived topic")
+        }
+        for name in derived.writtenTopics
+        where try topic(name, withID: derived.writtenIDs[name], in: derived.environment)?.tenant != derived.tenant {
+            throw TenancyRefusal.conflict(
+                .wrongState, "topic '\(name)' was deleted or handed over, so the query cannot be edited")
+        }
+        if definition.input.topicID != input.topicID { derived.beginRun(from: nil, at: now) }
+        for reading in derived.readings { delete(reading) }
+        derived.definition = definition
+        derived.prepareAgain()
+        try noteSources(of: derived)
+        return revise(derived, by: account)
+    }
+
+    public mutating func setPaused(
+        _ isPaused: Bool, _ name: String, of tenant: String, in environment: String, by account: Account
+    ) throws -> DerivedTopic {
+        var derived = try named(name, of: tenant, in: environment, for: account, as: .developer)
+        guard derived.isPaused != isPaused else { return derived }
+        derived.isPaused = isPaused
+        return revise(derived, by: account)
+    }
+
+    /// Has the input processed again. The output keeps what it has.
+    ///
+    /// - Parameter start: Nil for the earliest record.
+    public mutating func replay(
+        _ name: String, from start: Timestamp?, of tenant: String, in environment: String, by account: Account
+    ) throws -> DerivedTopic {
+        var derived = try named(name, of: tenant, in: environment, for: account, as: .developer)
+        if let start, start > now {
+            throw TenancyRefusal.invalid(field: "from", "is in the future", validValue: "earliest")
+        }
+        derived.beginRun(from: start, at: now)
+        return revise(derived, by: account)
+    }
+
+    /// Deletes a derived topic, and starts deleting its application. Its topics stay, because others may read them.
+    public mutating func delete(_ name: String, of tenant: String, in environment: String, by account: Account) throws
+        -> ClientApplication?
+    {
+        let derived = try named(name, of: tenant, in: environment, for: account, as: .admin)
+        delete(derived)
+        for reading in derived.readings { delete(reading) }
+        if let key = try find(DerivedKey.self, derived.id) { delete(key) }
+        try draft.notices.end(derived.noticeKey)
+        guard var application = try find(ClientApplication.self, derived.id) else { return nil }
+        application.ask(for: .removing)
+        put(application)
+        try draft.access.endAccess(of: application, by: account)
+        return application
+    }
+
+    private func checkName(of derived: DerivedTopic, by account: Account) throws {
+        try draft.tenant(derived.tenant, for: account, as: .developer)
+        try Draft.check(name: derived.name, "name", example: "large-orders")
+        guard derived.name.utf8.count <= Self.nameLengthMax, !derived.name.hasSuffix(DerivedTopic.deadLetterSuffix)
+        else {
+            throw TenancyRefusal.invalid(
+                field: "name",
+                "has to have at most \(Self.nameLengthMax) characters, and not to end in \(DerivedTopic.deadLetterSuffix)",
+                validValue: "large-orders")
+        }
+        guard try find(DerivedTopic.self, derived.id) == nil else {
+            throw TenancyRefusal.alreadyExists("derived topic", name: derived.name)
+        }
+        var taken = try derived.writtenTopics
+            .filter { try find(OwnedTopic.self, OwnedTopic.id(derived.environment, $0)) != nil }
+            .map { "topic '\($0)'" }
+        if try find(ClientApplication.self, derived.id) != nil { taken.append("application '\(derived.user)'") }
+        guard !taken.isEmpty else { return }
+        throw TenancyRefusal.conflict(
+            .nameTaken, "the name is taken by \(listing(taken)), and a derived topic needs its own: choose another")
+    }
+
+    private mutating func noteSources(of derived: DerivedTopic) throws {
+        let definition = derived.definition
+        let texts =
+            [definition.query, definition.schema] + definition.sources.map(\.schema) + definition.columns.map(\.type)
+        guard texts.reduce(0, { $0 + $1.utf8.count }) <= Self.definitionByteCountMax else {
+            throw Self.refusal("has more than \(Self.definitionByteCountMax >> 10) KiB with the schemas of its tables")
+        }
+        try checkSources(of: derived, at: now)
+        for reading in derived.readings { put(reading) }
+    }
+
+    private mutating func revise(_ changed: DerivedTopic, by account: Account) -> DerivedTopic {
+        var derived = changed
+        derived.revision += 1
+        derived.changedBy = account.email
+        derived.changedAt = now
+        put(derived)
+        return derived
+    }
+}
+
+extension DerivedTopic {
+    fileprivate var readings: [DerivedReading] {
+        definition.sources.map { DerivedReading(environment: environment, topic: $0.topic, application: user) }
+    }
+
+    fileprivate mutating func beginRun(from start: Timestamp?, at now: Timestamp) {
+        run = max(run + 1, now.rawValue)
+        self.start = start
+    }
+}
