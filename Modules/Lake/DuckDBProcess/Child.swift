@@ -4,7 +4,7 @@ import Dispatch
 import Glibc
 import Synchronization
 
-/// A confined DuckDB that starts at once, and then waits for its one piece of work. It is killed if none comes.
+/// A confined DuckDB that starts at once, and then waits for work. It is killed when this object goes.
 ///
 /// The process lives no longer than the thread that starts it, and that thread blocks. So it has one of its own.
 final class Child: Sendable {
@@ -18,6 +18,36 @@ final class Child: Sendable {
         mutating func close(_ stream: Int) {
             if streams[stream].fd >= 0 { Glibc.close(streams[stream].fd) }
             streams[stream].fd = -1
+        }
+
+        /// Sends as much of `input` as the process takes now, and removes that from it.
+        ///
+        /// - Returns: False if the process reads no more.
+        func send(_ input: inout ArraySlice<UInt8>) -> Bool {
+            let flags = Int32(MSG_NOSIGNAL | MSG_DONTWAIT)
+            let count = unsafe input.withUnsafeBytes {
+                unsafe Glibc.send(streams[0].fd, $0.baseAddress, $0.count, flags)
+            }
+            guard count >= 0 else { return errno == EAGAIN }
+            input = input.dropFirst(count)
+            return true
+        }
+
+        /// Reads from a stream that is ready, and closes it at its end.
+        mutating func receive(from stream: Int, into buffer: inout [UInt8]) -> ArraySlice<UInt8> {
+            let count = unsafe read(streams[stream].fd, &buffer, buffer.count)
+            if count < 0 ? errno != EINTR : count == 0 { close(stream) }
+            return buffer[..<max(0, count)]
+        }
+
+        /// Of all its threads since its start; nil once it has ended.
+        var cpuTime: Duration? {
+            var clock = clockid_t()
+            var time = timespec()
+            guard id > 0, unsafe clock_getcpuclockid(id, &clock) == 0, unsafe clock_gettime(clock, &time) == 0 else {
+                return nil
+            }
+            return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
         }
 
         mutating func end() {
@@ -39,8 +69,14 @@ final class Child: Sendable {
         func carryOut() {
             var process = start()
             arrival.wait()
-            work.withLock { $0 }?(&process)
+            while maybeWork(on: &process) { arrival.wait() }
             process.end()
+        }
+
+        private func maybeWork(on process: inout Process) -> Bool {
+            guard let next = work.withLock({ $0.take() }) else { return false }
+            next(&process)
+            return true
         }
     }
 
@@ -84,17 +120,21 @@ final class Child: Sendable {
 
     deinit { order.arrival.signal() }
 
-    /// Runs `work` on the child's thread, and returns when the process is gone. Only one call is allowed.
-    func perform<Value: Sendable>(_ work: @escaping @Sendable (inout Process) throws -> Value) async throws -> Value {
+    /// Runs `work` on the child's thread. Calls must not overlap.
+    ///
+    /// - Parameter keepsProcess: Whether more work may follow. Otherwise the call returns when the process is gone.
+    func perform<Value: Sendable>(
+        keepsProcess: Bool = false, _ work: @escaping @Sendable (inout Process) throws -> Value
+    ) async throws -> Value {
         try await withCheckedThrowingContinuation { continuation in
             order.work.withLock { slot in
-                precondition(slot == nil, "a child does one piece of work")
+                precondition(slot == nil, "a child does one piece of work at a time")
                 slot = { process in
                     guard process.id > 0 else {
                         return continuation.resume(throwing: DuckDBFault.couldNotStart(errorText(-process.id)))
                     }
                     let result = Result { try work(&process) }
-                    process.end()
+                    if !keepsProcess { process.end() }
                     continuation.resume(with: result)
                 }
             }

@@ -61,7 +61,7 @@ struct Script: Sendable {
         return values.withLock { $0 }
     }
 
-    private func input() throws(DuckDBFault) -> String {
+    func input() throws(DuckDBFault) -> String {
         let paths = readable.map(SQL.literal).joined(separator: ",")
         // A run that writes a file streams the left side of each join, whatever DuckDB estimates.
         let optimizers = writable == nil ? "" : "join_order,build_side_probe_side,common_subplan"
@@ -95,16 +95,9 @@ struct Script: Sendable {
             if ContinuousClock.now >= deadline { throw DuckDBFault.timedOut }
             if isQuery, myelin_sandbox_resident_bytes(process.id) > memoryBytes { throw DuckDBFault.outOfMemory }
             guard unsafe poll(&process.streams, 3, 20) > 0 else { continue }
-            if case let stream = process.streams[0], stream.revents != 0 {
-                let flags = Int32(MSG_NOSIGNAL | MSG_DONTWAIT)
-                let count = unsafe input.withUnsafeBytes { unsafe send(stream.fd, $0.baseAddress, $0.count, flags) }
-                input = input.dropFirst(max(0, count))
-                if count < 0 ? errno != EAGAIN : input.isEmpty { process.close(0) }
-            }
+            if process.streams[0].revents != 0, !process.send(&input) || input.isEmpty { process.close(0) }
             for index in 1...2 where process.streams[index].revents != 0 {
-                let count = unsafe Glibc.read(process.streams[index].fd, &buffer, buffer.count)
-                if count < 0 ? errno != EINTR : count == 0 { process.close(index) }
-                var rest = buffer[..<max(0, count)]
+                var rest = process.receive(from: index, into: &buffer)
                 if index == 2 {
                     errors += rest.prefix(buffer.count - errors.count)
                     continue
@@ -124,7 +117,7 @@ struct Script: Sendable {
         return true
     }
 
-    private static func failure(status: Int32, errors: [UInt8]) -> any Error {
+    static func failure(status: Int32, errors: [UInt8]) -> any Error {
         let lines = errors.split(separator: 10)
         let said = lines.lazy.compactMap { try? JSONValue(parsing: $0.drop { $0 != UInt8(ascii: "{") }) }.first
         if let kind = said?["exception_type"]?.stringValue, let message = said?["exception_message"]?.stringValue {

@@ -36,6 +36,13 @@ public final class UnnamedFile: Sendable {
 
     deinit { close(descriptor) }
 
+    /// The file is not emptied first, because ext4 would then write it to the disk when the next reader closes it.
+    func replace(with bytes: SharedBytes) throws(DuckDBFault) {
+        guard unsafe bytes.withUnsafeBytes({ unsafe write($0) }), ftruncate(descriptor, bytes.count) == 0 else {
+            throw fault
+        }
+    }
+
     public func read() throws(DuckDBFault) -> SharedBytes {
         let count = lseek(descriptor, 0, SEEK_END)
         guard count >= 0 else { throw fault }

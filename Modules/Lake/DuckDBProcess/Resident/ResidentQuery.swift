@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Iceberg
+package import Primitives
+
+/// The query of a derived topic in a DuckDB of its own, which holds the lookups in memory and gets slice after slice.
+///
+/// Calls must not overlap, and none may follow a fault or an outcome that `endsProcess`.
+package final class ResidentQuery: Sendable {
+    package struct Definition: Sendable {
+        package let analysis: DerivedAnalysis
+        package let fields: [OutputType.Field]
+        package var key: OutputType.Field?
+        private let schemas: [TableName: IcebergSchema]
+
+        /// - Parameter schemas: Those with which the query was analyzed.
+        package init(_ analysis: DerivedAnalysis, schemas: [TableName: IcebergSchema]) {
+            self.analysis = analysis
+            self.schemas = schemas
+            fields = analysis.columns.map { OutputType.Field(name: $0.name, type: $0.type) }
+        }
+
+        package func columns(of table: TableName) -> [IcebergField] {
+            guard let schema = schemas[table] else { preconditionFailure("\(table) was analyzed without a schema") }
+            return schema.fields
+        }
+
+        package func usedColumns(of table: TableName) -> [IcebergField] {
+            let names = analysis.usedColumns(of: table)
+            return columns(of: table).filter { names.contains($0.name) }
+        }
+    }
+
+    /// The column of a line that has its record's number.
+    private static let number = IcebergField(id: 0, name: DerivedAnalysis.recordColumn, type: .long)
+    private static let lineBytesMax = 16 << 20
+    /// Loading runs none of the author's code, and memory limits it long before this does.
+    private static let loadingTimeMax = Duration.seconds(30)
+
+    private let definition: Definition
+    private let lookups: [TableName: LocalTable]
+    private let slice: UnnamedFile
+    private let session: Session
+    private let streamColumns: [IcebergField]
+    private let selection: String
+
+    /// Starts the process. Call `load` for the stream and each lookup next.
+    package init(
+        _ definition: Definition, lookups: [TableName: LocalTable], by duckDB: DuckDB, in folder: String,
+        memoryBytes: Int
+    ) throws(DuckDBFault) {
+        self.definition = definition
+        self.lookups = lookups
+        streamColumns = definition.usedColumns(of: definition.analysis.stream) + [Self.number]
+        selection = Self.selection(for: definition)
+        slice = try UnnamedFile(in: folder)
+        session = try Session(
+            duckDB, readable: [slice.path] + lookups.values.flatMap(\.files), memoryBytes: memoryBytes)
+    }
+
+    /// Of the process, since its start.
+    package var cpuTime: Duration { session.cpuTime }
+
+    /// Makes a table known under its name. Only the columns that the query uses take memory, and the others are null.
+    ///
+    /// A lookup's columns are found by name and cast to the analyzed types, because its table may have been rebuilt.
+    package func load(_ table: TableName) async throws(DuckDBFault) -> StatementOutcome {
+        var all = definition.columns(of: table)
+        var used = definition.usedColumns(of: table)
+        let rows: String
+        if table == definition.analysis.stream {
+            all.append(Self.number)
+            used = streamColumns
+            rows = "FROM \(SQL.rows(of: [], as: used))"
+        } else {
+            guard let local = lookups[table] else { throw .failed("the files of \(table) are not at hand") }
+            let casts = used.map { "\(SQL.name($0.name))::\(SQL.type($0.type)) AS \(SQL.name($0.name))" }
+            let files = SQL.rows(of: local.files, as: local.schema.fields)
+            rows = "SELECT \(casts.isEmpty ? "true" : casts.joined(separator: ",")) FROM \(files)"
+        }
+        let usedIDs = Set(used.map(\.id))
+        let shown = all.map { (usedIDs.contains($0.id) ? "" : "NULL::\(SQL.type($0.type)) AS ") + SQL.name($0.name) }
+        let view = "(SELECT \(shown.joined(separator: ",")) FROM \(Self.storage(of: table)))"
+        return try await session.run(
+            ["CREATE TABLE \(Self.storage(of: table)) AS \(rows)"] + table.creation(of: "VIEW", from: view),
+            cpuTimeMax: Self.loadingTimeMax)
+    }
+
+    /// Runs the query on these lines alone, so no other record can make it fail.
+    ///
+    /// It prints a line `[number,key,[values]]` for each row, in no particular order, and ends after `rowCountMax`.
+    package func run(on lines: SharedBytes, cpuTimeMax: Duration, rowCountMax: Int, outputBytesMax: Int)
+        async throws(DuckDBFault) -> StatementOutcome
+    {
+        try slice.replace(with: lines)
+        let table = Self.storage(of: definition.analysis.stream)
+        let rows = SQL.rows(ofLines: slice.path, as: streamColumns, lineBytesMax: Self.lineBytesMax)
+        // Unlike a file, a table has a known size. So a join builds its hash table of the slice, and not of a lookup.
+        return try await session.run(
+            ["DROP TABLE IF EXISTS \(table)", "CREATE TABLE \(table) AS \(rows)", "\(selection) LIMIT \(rowCountMax)"],
+            cpuTimeMax: cpuTimeMax, outputBytesMax: outputBytesMax)
+    }
+
+    /// No table of the lake has a space in its name.
+    private static func storage(of table: TableName) -> String { "memory.main." + SQL.name("rows of \(table)") }
+
+    private static func selection(for definition: Definition) -> String {
+        let key = definition.key.map { $0.type.printed(asKey: SQL.name($0.name)) } ?? "NULL"
+        let values = definition.fields.map { $0.type.printed(SQL.name($0.name)) }.joined(separator: ",")
+        return "SELECT json_array(\(SQL.name(number.name)),\(key),row(\(values))) "
+            + "FROM query(\(SQL.encoded(definition.analysis.tracedText)))"
+    }
+}
