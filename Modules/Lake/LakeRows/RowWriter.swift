@@ -13,7 +13,7 @@ internal import Text
 /// - SeeAlso: docs/lake/columns.md
 package final class RowWriter {
     /// What the topic's settings say about its own subject.
-    package struct Home: Equatable {
+    package struct Home: Equatable, Sendable {
         /// Nil for that of the scope.
         package var context: ContextName?
         /// Whether it has records of other topics, whose masks its own subject must not interpret.

@@ -79,6 +79,18 @@ final class RowComposer {
         }
     }
 
+    /// Writes a record that a broker has masked already, or that needs no mask.
+    ///
+    /// - Returns: False if the record has to wait for its schema.
+    func maybeCompose(asItIs record: Record) throws(MaskedColumns) -> Bool {
+        repeat {
+            do throws(SubjectReader.Gap) {
+                try compose(masked: record, keyText: text(ofKeyOf: record))
+            } catch { return false }
+        } while try !plans.settle()
+        return true
+    }
+
     private func addHashes(of record: Record, keyText: SharedBytes?, originHeaders: [SharedBytes]) {
         guard let hasher = plans.hasher else { return }
         // A dead letter gets the masks of its origins after it has become a line.
@@ -273,6 +285,7 @@ final class RowComposer {
     private func writeColumns(of value: FramedValue) throws(Obstacle) {
         let bound: BoundPlan
         do { bound = try plans.plan(of: value.source, variant: value.variant) } catch { throw .refusal(error) }
+        if let field = bound.retypedField { row.error = "'\(field)' has another type than its column." }
         if !value.isAssumed { write(typeOf: bound, isDoubtful: false) }
         row.paths = bound.plan.paths
         let start = line.count

@@ -16,6 +16,10 @@ struct ColumnBinder {
     /// The columns that the table has for masked fields.
     private(set) var maskedColumns: Set<Int> = []
     private(set) var hasLongName = false
+    /// Whether a field without a column is skipped, instead of getting one.
+    var isClosed = false
+    /// The path of a field that was skipped although a column of another type has its name.
+    private(set) var retypedField: String?
     private let rules: ColumnRules
 
     init(_ plan: RowPlan, lastID: Int, _ rules: ColumnRules) {
@@ -89,7 +93,11 @@ struct ColumnBinder {
             var found = free.first { draft.fits(fields[$0].type) }
             if found == nil, rules != .first { found = free.first { draft.fits(fields[$0].type, promotingIn: plan) } }
             var type = found.map { fields[$0].type }
-            if found == nil, draft.hasColumns {
+            if found == nil, draft.hasColumns, isClosed {
+                if !claimed.isSuperset(of: candidates) {
+                    retypedField = (path.compactMap(\.self) + [own]).joined(separator: ".")
+                }
+            } else if found == nil, draft.hasColumns {
                 if own.utf8.count > SchemaRefusal.nameByteCountMax { hasLongName = true }
                 found = fields.count
                 fields.append(newField(ColumnName.new(for: own, among: &taken)))

@@ -15,6 +15,8 @@ final class BoundPlan {
     let isRecord: Bool
     /// As a JSON string.
     let typeName: SharedBytes?
+    /// See `ColumnBinder.retypedField`.
+    fileprivate(set) var retypedField: String?
 
     init(_ plan: RowPlan, root: Int, isRecord: Bool, typeName: String?) {
         (self.plan, self.root, self.isRecord) = (plan, root, isRecord)
@@ -25,6 +27,8 @@ final class BoundPlan {
 /// The columns of a table while schemas add to them.
 struct TableColumns {
     let rules: ColumnRules
+    /// Whether schemas add no columns.
+    var isClosed = false
     private let schemaID: Int
     private(set) var fields: [IcebergField]
     /// Those of every table in the order of `OwnColumn`, and then the others as they were added.
@@ -93,6 +97,7 @@ struct TableColumns {
             draft.children = draft.children.map { ColumnDraft(node: $0.node, form: .absent) }
         }
         var (binder, type) = (ColumnBinder(plan, lastID: lastID, rules), Optional(IcebergType.structure(fields)))
+        binder.isClosed = isClosed
         root = binder.bind(draft, to: &type, at: [])
         maskedColumns.formUnion(binder.maskedColumns)
         let (grown, key) = (type?.children ?? [], source.schema?.version.key)
@@ -101,7 +106,9 @@ struct TableColumns {
         else { return .failure(.tooManyColumns(key)) }
         if !isTrial { (fields, lastID) = (described(grown), binder.lastID) }
         if !isTrial, source.rowColumns != nil { note(OwnColumn.envelopeNote, on: .key) }
-        return .success(BoundPlan(binder.plan, root: root, isRecord: isRecord, typeName: source.typeName(of: variant)))
+        let bound = BoundPlan(binder.plan, root: root, isRecord: isRecord, typeName: source.typeName(of: variant))
+        bound.retypedField = binder.retypedField
+        return .success(bound)
     }
 
     /// A string or number without a name could be the content of any field, so the masker blanks it.

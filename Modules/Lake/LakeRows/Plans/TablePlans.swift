@@ -18,6 +18,8 @@ final class TablePlans {
     private static let memberCountMax = 250_000
 
     let masks: MaskedTopic
+    /// Reads the schemas for a reader that may see all fields, so that `masks` never learns their tags.
+    private var unmaskedReader: MaskedTopic?
     private(set) var columns: TableColumns
     private var sources: [Key: SourceSchema] = [:] {
         didSet { lastValue = nil }
@@ -55,6 +57,9 @@ final class TablePlans {
         masks.learn(payloadMasks.hasBareName && note == OwnColumn.connectNote ? ["*"] : payloadMasks.inner)
     }
 
+    /// Gives columns also to the fields that schemas tag. Call it before anything else.
+    func ignoreTags() { unmaskedReader = MaskedTopic(topic, fields: [], learnedMasks: []) }
+
     /// Those of the values' subject, also the deleted ones.
     private func versions(in context: ContextName) -> [SchemaVersion] {
         let subject = SubjectName(RecordPart.value.subject(of: topic).rawValue, in: context)
@@ -81,7 +86,7 @@ final class TablePlans {
             && !scope.distrustsIDs
         masks.assume(valuesOf: masksUntaggedProtobuf ? latestTag : nil)
         defer { registry = RegistryImage() }
-        try masks.using(image, in: scope) {
+        try (unmaskedReader ?? masks).using(image, in: scope) {
             Result { () throws(MaskedColumns) in
                 _ = try settle()
                 try work()
@@ -127,7 +132,7 @@ final class TablePlans {
             if case .value = part { lastValue = (tag, known) }
             return known
         }
-        let schema = try masks.schema(tagged: tag, of: part, in: scope, registry)
+        let schema = try (unmaskedReader ?? masks).schema(tagged: tag, of: part, in: scope, registry)
         // A key keeps its stored values, by which erasures and queries of the state compare it.
         let rules = part == .key ? .first : columns.rules
         let isOlder = rules != .first && tag != latestTag && .guid(schema.version.guid) != latestTag

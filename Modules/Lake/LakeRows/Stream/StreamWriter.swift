@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Iceberg
+internal import Primitives
+package import RecordBatch
+package import RecordPrivacy
+package import SchemaRegistry
+
+/// Turns records into the rows that the query of a derived topic reads. They have the columns of the topic's table.
+///
+/// Unlike `RowWriter`, it keeps the order of the records, and masks none: the caller has them as its team may see them.
+/// It is not thread-safe.
+package final class StreamWriter {
+    /// Why the writer did not continue.
+    package enum End {
+        case complete, limit, missingSchema
+    }
+
+    private let plans: TablePlans
+    /// Whether a record without a value gets a row.
+    package var writesTombstones = true
+
+    /// - Parameters:
+    ///   - maskedFields: Nil for a reader that may see everything. Otherwise these fields and those that schemas tag
+    ///     get no column, so that no query takes a blank for data.
+    ///   - columns: The only ones to write. With nil, schemas and records add columns as they do to a new table.
+    package init(topic: String, maskedFields: [String]?, home: RowWriter.Home, columns: IcebergSchema?) {
+        var table = TableColumns(columns, lastID: 0, .latest)
+        table.isClosed = columns != nil
+        plans = TablePlans(table, topic: topic, maskedFields: maskedFields ?? [], learnedMasks: [])
+        plans.home = home
+        if maskedFields == nil { plans.ignoreTags() }
+    }
+
+    package var schema: IcebergSchema { plans.columns.schema }
+
+    /// Adds the columns of the latest version of the topic's subject.
+    package func addLatestColumns(in scope: SchemaScope, _ registry: RegistryImage) throws(MaskedColumns) {
+        try plans.using(registry, in: scope) { () throws(MaskedColumns) in try plans.review(addsLatest: true) }
+    }
+
+    /// Adds the first of `records` to `lines`, until those are full.
+    ///
+    /// - Parameter isLatest: As for `RowWriter.write`.
+    package func write(
+        _ records: [Record], of partition: Int32, to lines: StreamLines, in scope: SchemaScope,
+        _ registry: RegistryImage, isLatest: Bool
+    ) throws(MaskedColumns) -> End {
+        let composer = RowComposer(plans, partition: partition, isLatest: isLatest)
+        var end = End.complete
+        try plans.using(registry, in: scope) { () throws(MaskedColumns) in
+            for record in records {
+                guard !lines.isFull else { return end = .limit }
+                guard writesTombstones || record.value != nil else {
+                    lines.skip()
+                    continue
+                }
+                guard try composer.maybeCompose(asItIs: record) else { return end = .missingSchema }
+                lines.append(composer.row)
+            }
+        }
+        return end
+    }
+}
