@@ -357,6 +357,12 @@ let lake: [Target] = [
         "LakeRows", .unchecked, ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordPrivacy", "Iceberg"]),
     cModule("CSandbox", links: []),
     module("DuckDBProcess", .off, ["CSandbox", "Primitives", "Text", "Iceberg"]),
+    module(
+        "Derivation", .on,
+        [
+            "Primitives", "Text", "RecordBatch", "SchemaRegistry", "MaskedReading", "Iceberg", "LakeRows",
+            "DuckDBProcess",
+        ]),
     module("LakeFiles", .off, ["Primitives", "Text", "Transport", "HTTPCalls", "ObjectStorage", "Iceberg"]),
     module(
         "LakeWorker", .off,
@@ -372,6 +378,12 @@ let lake: [Target] = [
         "LakeFiles",
         ["Primitives", "Text", "Transport", "HTTPRouting", "HTTPCalls", "ObjectStorage", "Iceberg", "LakeFiles"]),
     tests("LakeRows", ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordPrivacy", "Iceberg", "LakeRows"]),
+    tests(
+        "Derivation",
+        [
+            "Primitives", "Text", "RecordBatch", "SchemaRegistry", "MaskedReading", "Iceberg", "DuckDBProcess",
+            "Derivation",
+        ]),
     tests("DuckDBProcess", ["Text", "Iceberg", "DuckDBProcess"]),
     tests(
         "LakeWorker",

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import DuckDBProcess
+package import Primitives
+
+/// Why a slice has no result. No single record is to blame, and no text has a value of a record or a lookup.
+package enum DerivationFault: Error, Equatable, CustomStringConvertible {
+    case duckDB(DuckDBFault)
+    case registry(String)
+    case corruptBatch(partition: Int32, offset: Offset)
+    /// The paths of fields that the query uses, and that the team may no longer see.
+    case maskedColumns([String])
+    case lookupChanged(TableName)
+    case lookupsTooLarge
+    /// It fails without any input.
+    case queryFails(String)
+    /// Record after record exceeds the limit of time or memory.
+    case tooCostly
+
+    /// Whether a later attempt may succeed although nobody has changed the query.
+    package var mayPass: Bool {
+        switch self {
+        case .duckDB, .registry, .corruptBatch: true
+        case .maskedColumns, .lookupChanged, .lookupsTooLarge, .queryFails, .tooCostly: false
+        }
+    }
+
+    package var description: String {
+        switch self {
+        case .duckDB(let fault): "\(fault)."
+        case .registry(let cause): "The schemas of the input cannot be read from the registry: \(cause)"
+        case .corruptBatch(let partition, let offset):
+            "The batch at offset \(offset) of partition \(partition) has a wrong checksum."
+        case .maskedColumns(let names):
+            "The query reads fields that are now masked for its team: \(names.joined(separator: ", ")). Edit the query."
+        case .lookupChanged(let table):
+            "A column of \(table) that the query uses is gone or has another type. Edit the query."
+        case .lookupsTooLarge: "The lookup tables do not fit into the query's memory. Use fewer of their columns."
+        case .queryFails(let cause): "The query fails even without input records: \(cause)"
+        case .tooCostly: "The query exceeds its limit of CPU time or memory even for single records. Simplify it."
+        }
+    }
+}

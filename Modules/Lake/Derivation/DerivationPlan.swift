@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import DuckDBProcess
+package import Iceberg
+internal import LakeRows
+internal import Primitives
+internal import SchemaRegistry
+package import Text
+
+/// A query whose result can be written as Avro records.
+package struct DerivationPlan: Sendable {
+    let query: ResidentQuery.Definition
+    private let schema: ParsedSchema
+
+    /// - Parameters:
+    ///   - schemas: Those with which the query was analyzed. The query never sees other columns.
+    ///   - key: The name of a column of the result, in any letter case.
+    package init(_ analysis: DerivedAnalysis, schemas: [TableName: IcebergSchema], key: String?) throws(DerivedRefusal)
+    {
+        var query = ResidentQuery.Definition(analysis, schemas: schemas)
+        let record = OutputType.record(query.fields)
+        if let name = record.firstInvalidName {
+            throw .invalid(
+                "'\(name.prefix(200))' cannot be the name of an Avro field; give it a name of letters, digits and "
+                    + "underscores with AS")
+        }
+        if let key {
+            query.key = query.fields.first { $0.name.lowercased() == key.lowercased() }
+            guard query.key != nil else {
+                let names = query.fields.map(\.name).joined(separator: ", ")
+                throw .invalid("the key '\(key.prefix(200))' is not a column of the result, which has \(names)")
+            }
+        }
+        self.query = query
+        do { schema = try ParsedSchema(.avro, SchemaSource(record.avroSchema(in: "derived").text)) } catch {
+            throw .invalid("the result has no Avro schema: \(error)")
+        }
+    }
+
+    /// Every field can be null and defaults to null, so an edit that adds or drops a column is fully compatible.
+    package func avroSchema(forTopic topic: String) -> JSONValue {
+        OutputType.record(query.fields).avroSchema(in: AvroName.namespace(ofTopic: topic))
+    }
+
+    /// The record's value as people read it; null if it is too large to decode.
+    package func row(of record: DerivedRecord) -> JSONValue {
+        let payload = record.value.array.dropFirst(RowEncoder.tagByteCount)
+        guard let value = try? schema.plainValue(of: payload) else { return .null }
+        return OutputType.record(query.fields).withoutUnions(value)
+    }
+
+    /// A query that does not look at `_tombstone` would take a tombstone for a record whose fields are all null.
+    var readsTombstones: Bool {
+        query.analysis.usedColumns(of: query.analysis.stream).contains(OwnColumn.tombstone.rawValue)
+    }
+
+    /// The columns to write for each record. The writer needs all its own, whose comments have its rules.
+    var writtenColumns: IcebergSchema {
+        let stream = query.analysis.stream
+        let used = query.analysis.usedColumns(of: stream)
+        return IcebergSchema(
+            fields: query.columns(of: stream).filter { used.contains($0.name) || OwnColumn($0) != nil })
+    }
+}

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Primitives
+
+/// What a query has made of the first records of some partitions. The caller commits all of it or nothing.
+package struct DerivedSlice: Sendable {
+    /// In the order of each input partition.
+    package var records: [DerivedRecord] = []
+    /// In the same order. A record that has failed has no output.
+    package var failures: [FailedRecord] = []
+    /// For each partition of the input, the first offset that is not dealt with. It may not have moved.
+    package var nextOffsets: [Int32: Offset] = [:]
+    /// Whether a limit has ended the work. The caller passes the rest again.
+    package var isCut = false
+    /// The partitions whose next record names a schema that a cluster link has not copied yet.
+    package var awaitingSchemas: Set<Int32> = []
+    package var inputCount = 0
+    /// DuckDB's.
+    package var cpuTime = Duration.zero
+
+    package init() {}
+}
+
+package struct DerivedRecord: Sendable {
+    package let origin: InputRecord
+    /// The key column as text or bytes. Without a key column, it is the key of the input record.
+    package let key: SharedBytes?
+    /// Avro after a schema id.
+    package let value: SharedBytes
+
+    package init(origin: InputRecord, key: SharedBytes?, value: SharedBytes) {
+        self.origin = origin
+        self.key = key
+        self.value = value
+    }
+}

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Primitives
+package import RecordBatch
+
+package struct InputRecord: Sendable {
+    package let partition: Int32
+    package let record: Record
+
+    package init(partition: Int32, record: Record) {
+        self.partition = partition
+        self.record = record
+    }
+}
+
+/// The next committed batches of one partition, masked as the query's team may see them.
+package struct InputBatches: Sendable {
+    /// The first records of the batches.
+    struct Unpacked {
+        var records: [Record] = []
+        var byteCount = 0
+        /// Stands for the rest of a batch that cannot be read, from its offset to `end`. It follows the records.
+        var unreadable: Record?
+        var end: Offset
+        var isCut = false
+    }
+
+    package let partition: Int32
+    package let batches: [Batch]
+    package let start: Offset
+    /// Whether a schema that is still missing makes a dead letter, although a cluster link might yet copy it.
+    package var hasWaitedForSchemas = false
+
+    package init(partition: Int32, batches: [Batch], from start: Offset) {
+        self.partition = partition
+        self.batches = batches
+        self.start = start
+    }
+
+    func unpack(countMax: Int, byteCountMax: Int, using decompressor: Decompressor) throws(DerivationFault) -> Unpacked
+    {
+        var result = Unpacked(end: start)
+        var hasRoom: Bool {
+            result.unreadable == nil && result.records.count < countMax && result.byteCount < byteCountMax
+        }
+        for batch in batches where batch.header.nextOffset > result.end {
+            let header = batch.header
+            result.isCut = !hasRoom
+            if result.isCut { return result }
+            guard batch.computedChecksum == header.checksum else {
+                throw .corruptBatch(partition: partition, offset: header.baseOffset)
+            }
+            do throws(RecordsError) {
+                var records = header.isControl || header.isEmpty ? nil : try Records(batch, using: decompressor)
+                records?.headerCountMax = 65_536
+                while let record = try records?.next() {
+                    guard record.offset >= result.end else { continue }
+                    result.isCut = !hasRoom
+                    if result.isCut { return result }
+                    result.records.append(record)
+                    result.byteCount += Self.byteCount(of: record)
+                    result.end = record.offset.next
+                }
+            } catch {
+                if case let offset = max(header.baseOffset, result.end), offset < header.nextOffset {
+                    result.unreadable = Record(offset: offset, timestamp: header.maxTimestamp, value: nil)
+                }
+            }
+            result.end = header.nextOffset
+        }
+        return result
+    }
+
+    /// In memory.
+    private static func byteCount(of record: Record) -> Int {
+        record.headers.reduce((record.key?.count ?? 0) + (record.value?.count ?? 0)) {
+            $0 + MemoryLayout<RecordHeader>.stride + $1.key.count + ($1.value?.count ?? 0)
+        }
+    }
+}

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Iceberg
+package import LakeRows
+package import MaskedReading
+
+/// The topic that a query reads, as the query's team sees it.
+package struct StreamSource: Sendable {
+    /// The topic's masks if the team has a masked grant; nil if it may read everything.
+    package var maskedFields: [String]?
+    package var home = RowWriter.Home()
+    let masking: TopicMasking
+    private let topic: String
+
+    /// - Parameter masking: Finds the topic's schemas. Nobody else may refresh it during a call.
+    package init(topic: String, masking: TopicMasking) {
+        self.topic = topic
+        self.masking = masking
+    }
+
+    /// The columns for a new query: those of the subject's latest version, and those that the samples add.
+    package func columns(sampling samples: [InputBatches]) async throws(DerivationFault) -> IcebergSchema {
+        try await refresh()
+        while true {
+            let writer = writer(of: nil)
+            let view = masking.view
+            do { try writer.addLatestColumns(in: view.scope, view.registry) } catch {
+                throw .maskedColumns(error.names)
+            }
+            _ = try SliceInput(samples, by: writer, masking, DerivationLimits())
+            guard try await maybeResolve() else { return writer.schema }
+        }
+    }
+
+    func writer(of columns: IcebergSchema?) -> StreamWriter {
+        StreamWriter(topic: topic, maskedFields: maskedFields, home: home, columns: columns)
+    }
+
+    /// A producer registers its schema first, so afterwards the schemas of all fetched records are at hand.
+    func refresh() async throws(DerivationFault) {
+        do { try await masking.refresh() } catch { throw .registry("\(error)") }
+    }
+
+    /// Asks a broker about the schema ids that were met for the first time. The caller then reads its records again.
+    func maybeResolve() async throws(DerivationFault) -> Bool {
+        guard masking.hasQuestions else { return false }
+        do { try await masking.resolve() } catch { throw .registry("\(error)") }
+        return true
+    }
+}

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Reads the JSON that DuckDB has printed, without a tree. It has no objects, and no white space within a line.
+///
+/// DuckDB runs other people's code, so nothing that it prints is trusted.
+struct PrintedCursor {
+    struct Malformed: Error {}
+
+    private let bytes: [UInt8]
+    private var position = 0
+
+    init(_ bytes: [UInt8]) { self.bytes = bytes }
+
+    var isAtEnd: Bool { position == bytes.count }
+
+    mutating func maybeSkip(_ character: Unicode.Scalar) -> Bool {
+        guard !isAtEnd, bytes[position] == UInt8(ascii: character) else { return false }
+        position += 1
+        return true
+    }
+
+    mutating func skip(_ character: Unicode.Scalar) throws(Malformed) {
+        guard maybeSkip(character) else { throw Malformed() }
+    }
+
+    mutating func maybeSkipNull() -> Bool {
+        guard maybeSkip("n") else { return false }
+        _ = readWord()
+        return true
+    }
+
+    mutating func readBoolean() -> Bool { bytes[readWord()].first == UInt8(ascii: "t") }
+
+    mutating func readDouble() throws(Malformed) -> Double {
+        let word = readWord()
+        guard let number = Double(String(decoding: bytes[word], as: UTF8.self)) else { throw Malformed() }
+        return number
+    }
+
+    mutating func readInteger() throws(Malformed) -> Int64 {
+        guard let integer = Int64(exactly: try readDigits()) else { throw Malformed() }
+        return integer
+    }
+
+    /// The digits of a decimal in a string, as one integer.
+    mutating func readUnscaled() throws(Malformed) -> Int128 {
+        try skip("\"")
+        let unscaled = try readDigits()
+        try skip("\"")
+        return unscaled
+    }
+
+    /// Replaces `text` with the UTF-8 of the next string.
+    mutating func readString(into text: inout [UInt8]) throws(Malformed) {
+        try skip("\"")
+        text.removeAll(keepingCapacity: true)
+        while let end = bytes[position...].firstIndex(where: { $0 == UInt8(ascii: "\"") || $0 == UInt8(ascii: "\\") }) {
+            text += bytes[position..<end]
+            position = end + 1
+            if bytes[end] == UInt8(ascii: "\"") { return }
+            text.append(try readEscaped())
+        }
+        throw Malformed()
+    }
+
+    private mutating func readEscaped() throws(Malformed) -> UInt8 {
+        guard !isAtEnd else { throw Malformed() }
+        let letter = bytes[position]
+        position += 1
+        switch Unicode.Scalar(letter) {
+        case "b": return 0x08
+        case "t": return 0x09
+        case "n": return 0x0a
+        case "f": return 0x0c
+        case "r": return 0x0d
+        case "u":
+            // DuckDB escapes only control characters in this way.
+            let digits = bytes[position...].prefix(4)
+            position += digits.count
+            guard let code = UInt8(String(decoding: digits, as: UTF8.self), radix: 16), code < 0x80 else {
+                throw Malformed()
+            }
+            return code
+        default: return letter
+        }
+    }
+
+    /// Skips a decimal point.
+    private mutating func readDigits() throws(Malformed) -> Int128 {
+        let isNegative = maybeSkip("-")
+        var number: Int128 = 0
+        for index in readWord() where bytes[index] != UInt8(ascii: ".") {
+            let digit = bytes[index] &- UInt8(ascii: "0")
+            guard digit < 10, number < Int128.max / 10 else { throw Malformed() }
+            number = number &* 10 &+ Int128(digit)
+        }
+        return isNegative ? -number : number
+    }
+
+    private mutating func readWord() -> Range<Int> {
+        let start = position
+        while !isAtEnd, !Self.endsWord(bytes[position]) { position += 1 }
+        return start..<position
+    }
+
+    private static func endsWord(_ byte: UInt8) -> Bool {
+        byte == UInt8(ascii: ",") || byte == UInt8(ascii: "]") || byte == UInt8(ascii: "\"")
+    }
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import DuckDBProcess
+internal import Primitives
+
+/// Keeps a query's DuckDB running while it is needed, and tells failures of the query from those of its records.
+actor QueryProcess {
+    private let query: ResidentQuery.Definition
+    private let duckDB: DuckDB
+    private let folder: String
+    private let limits: DerivationLimits
+    private var lookups: [TableName: LocalTable] = [:]
+    private var resident: ResidentQuery?
+    /// Of all its processes.
+    private(set) var cpuTime = Duration.zero
+
+    init(_ query: ResidentQuery.Definition, duckDB: DuckDB, folder: String, limits: DerivationLimits) {
+        self.query = query
+        self.duckDB = duckDB
+        self.folder = folder
+        self.limits = limits
+    }
+
+    func setLookups(_ tables: [TableName: LocalTable]) {
+        lookups = tables
+        end()
+    }
+
+    func end() { resident = nil }
+
+    /// - Parameter isVerdict: Whether a failure makes a dead letter.
+    func run(on lines: SharedBytes, isVerdict: Bool) async throws(DerivationFault) -> StatementOutcome {
+        do {
+            if let resident {
+                let outcome = try await run(on: lines, in: resident)
+                // Memory that earlier slices have left behind must not count against a record.
+                guard isVerdict, case .outOfMemory = outcome else { return outcome }
+            }
+            return try await run(on: lines, in: start())
+        } catch {
+            end()
+            throw error
+        }
+    }
+
+    private func start() async throws(DerivationFault) -> ResidentQuery {
+        let started: ResidentQuery
+        do {
+            started = try ResidentQuery(
+                query, lookups: lookups, by: duckDB, in: folder, memoryBytes: limits.memoryBytes)
+        } catch { throw .duckDB(error) }
+        // It is kept before it loads, so that lookups which arrive in the meantime end it.
+        resident = started
+        for table in [query.analysis.stream] + query.analysis.lookups {
+            switch try await call(started, { () async throws(DuckDBFault) in try await started.load(table) }) {
+            case .printed: break
+            case .failed("Binder", _), .failed("Conversion", _), .failed("Mismatch Type", _):
+                throw .lookupChanged(table)
+            case .failed, .tooMuchOutput: throw .duckDB(.failed("\(table) could not be loaded"))
+            case .outOfMemory, .tooSlow: throw .lookupsTooLarge
+            }
+        }
+        switch try await run(on: .empty, in: started) {
+        case .printed: return started
+        case .failed(_, let message):
+            throw .queryFails(ErrorText.withoutLookups(message, query: query.analysis.tracedText, line: .empty))
+        case .outOfMemory, .tooSlow, .tooMuchOutput: throw .tooCostly
+        }
+    }
+
+    private func run(on lines: SharedBytes, in resident: ResidentQuery) async throws(DerivationFault)
+        -> StatementOutcome
+    {
+        try await call(resident) { [limits] () async throws(DuckDBFault) in
+            // One row more than the limit shows that there are too many.
+            try await resident.run(
+                on: lines, cpuTimeMax: limits.cpuTimeMax, rowCountMax: limits.outputCountMax + 1,
+                outputBytesMax: limits.outputByteCountMax)
+        }
+    }
+
+    private func call(_ resident: ResidentQuery, _ work: @Sendable () async throws(DuckDBFault) -> StatementOutcome)
+        async throws(DerivationFault) -> StatementOutcome
+    {
+        let before = resident.cpuTime
+        defer { cpuTime += resident.cpuTime - before }
+        let outcome: StatementOutcome
+        do { outcome = try await work() } catch { throw .duckDB(error) }
+        if case .failed("IO", _) = outcome { throw .duckDB(.failed("a local file could not be read")) }
+        if outcome.endsProcess { end() }
+        return outcome
+    }
+}
