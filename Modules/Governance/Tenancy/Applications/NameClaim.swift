@@ -48,7 +48,7 @@ public struct NameClaim: Hashable, Sendable {
             prefixes.map { NameClaim(.topic, "\($0.rawValue)\(tenant).") }
         }
         switch program {
-        case .client, .kafkaStreams:
+        case .client, .kafkaStreams, .flink:
             return Resource.allCases.map { NameClaim($0, "\(tenant).") }
         case .connect:
             // Connect derives these names from its `group.id` and from the names of sink connectors. With the plain

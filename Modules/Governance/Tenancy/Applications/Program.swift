@@ -10,6 +10,7 @@ public enum Program: String, Codable, CaseIterable, Sendable {
     /// Workers of Kafka Connect that run Debezium's connectors.
     case debezium
     case quixStreams = "quix-streams"
+    case flink
 
     /// Whether it runs in Kafka Connect.
     public var isWorker: Bool { self == .connect || self == .debezium }
@@ -22,6 +23,7 @@ public enum Program: String, Codable, CaseIterable, Sendable {
         case .connect: "Kafka Connect"
         case .debezium: "Debezium"
         case .quixStreams: "Quix Streams"
+        case .flink: "Apache Flink"
         }
     }
 }

@@ -38,6 +38,9 @@ public struct ProgramSettings: Hashable, Sendable {
         case .quixStreams:
             fileName = "quix_settings.py"
             text = Self.quix(application, login)
+        case .flink:
+            fileName = "flink.sql"
+            text = FlinkSettings(user: application.user, clientConfig: login).starter
         }
     }
 

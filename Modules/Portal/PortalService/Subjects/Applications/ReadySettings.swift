@@ -60,7 +60,7 @@ extension ClusterApplications {
         let asked: [Admin.ConfigSetting]
         switch application.program {
         // Quix Streams copies the settings of the topics that it reads.
-        case .client, .quixStreams: return [:]
+        case .client, .flink, .quixStreams: return [:]
         case .connect, .debezium: asked = []
         // Streams asks for this for its repartition topics, and trims them itself.
         case .kafkaStreams: asked = [.with { ($0.name, $0.value) = ("retention.ms", "-1") }]
