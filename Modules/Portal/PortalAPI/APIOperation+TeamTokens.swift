@@ -24,7 +24,7 @@ extension APIOperation {
         ApplicationEndpoints.rotateKey.operation, ApplicationEndpoints.revokeKey.operation,
         ApplicationEndpoints.addKey.operation, ApplicationEndpoints.keyEntry.operation,
         ApplicationEndpoints.endKey.operation, ApplicationEndpoints.createSender.operation,
-        ApplicationEndpoints.setSecret.operation,
+        ApplicationEndpoints.setSecret.operation, ApplicationEndpoints.flinkScript.operation,
         // Topics and tables, without their records.
         TopicEndpoints.topics.operation, TopicEndpoints.topic.operation, TopicEndpoints.createTopic.operation,
         TopicEndpoints.checkTopic.operation, TopicEndpoints.editTopic.operation, TopicEndpoints.checkEdit.operation,

@@ -27,6 +27,9 @@ package enum ApplicationEndpoints {
     package static let applicationSettings = Endpoint<NoContent, ApplicationKey>(
         .get, "applications/{application}/settings", "What its client needs, without the password", .viewer,
         query: [.environment])
+    package static let flinkScript = Endpoint<FlinkJob, FlinkFile>(
+        .dryRun, "applications/{application}/flink/sql", "A script for Flink, without the password; nothing is changed",
+        .viewer, query: [.environment])
     package static let deleteApplication = Endpoint<NoContent, NoContent>(
         .delete, "applications/{application}", "Delete an application with its access", .admin, query: [.environment])
     package static let rotateKey = Endpoint<NoContent, ApplicationKey>(

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import SchemaRegistry
+internal import Tenancy
+
+/// The columns that Flink derives from an Avro schema. Its format refuses a table that differs from them at all.
+struct FlinkAvroColumns {
+    /// Flink has no type for a union of several types, or for a type within itself.
+    private struct Unsupported: Error {}
+
+    /// Named types multiply where they are used, so their expansion is bounded.
+    private static let depthMax = 32
+    private var bytesLeft = 256 << 10
+    private let definitions: [AvroDefinition]
+
+    /// Nil unless the schema is a record whose types Flink has.
+    static func columns(of schema: AvroSchema) -> [String]? {
+        guard case .named(let place) = schema.type.form, case .record(let fields, _) = schema.definitions[place].body
+        else { return nil }
+        var writer = FlinkAvroColumns(definitions: schema.definitions)
+        return try? writer.columns(fields, depth: 0)
+    }
+
+    /// The schema that matches the columns. Flink takes microseconds for milliseconds, so they stay plain numbers.
+    static func readerText(of schema: AvroSchema) -> String {
+        ["timestamp-micros", "time-micros"].reduce(schema.selfContainedText) { text, unit in
+            text.replacing(#""logicalType":"\#(unit)""#, with: #""originalLogicalType":"\#(unit)""#)
+        }
+    }
+
+    private init(definitions: [AvroDefinition]) { self.definitions = definitions }
+
+    private mutating func columns(_ fields: [AvroField], depth: Int) throws -> [String] {
+        try fields.map { field in
+            bytesLeft -= field.name.utf8.count
+            return "\(FlinkSettings.name(field.name)) \(try type(field.type, depth: depth))"
+        }
+    }
+
+    private mutating func type(_ type: AvroType, depth: Int) throws -> String {
+        bytesLeft -= 16
+        guard depth < Self.depthMax, bytesLeft > 0 else { throw Unsupported() }
+        let branches = if case .union(let branches) = type.form { branches } else { [type] }
+        let present = branches.filter { $0.form != .primitive(.null) }
+        guard present.count == 1 else { throw Unsupported() }
+        return try name(of: present[0], depth: depth + 1) + (branches.count == 1 ? " NOT NULL" : "")
+    }
+
+    private mutating func name(of type: AvroType, depth: Int) throws -> String {
+        switch AvroLogicalType(of: type, among: definitions) {
+        case .decimal(let precision, let scale, _):
+            guard precision <= 38 else { throw Unsupported() }
+            return "DECIMAL(\(precision), \(scale))"
+        case .date: return "DATE"
+        case .time(unitNanoseconds: 1_000_000): return "TIME(3)"
+        case .timestamp(unitNanoseconds: 1_000_000, isLocal: false): return "TIMESTAMP(3)"
+        default: break
+        }
+        switch type.form {
+        case .primitive(.long): return "BIGINT"
+        case .primitive(let primitive): return primitive.rawValue.uppercased()
+        case .array(let element): return "ARRAY<\(try self.type(element, depth: depth))>"
+        case .map(let value): return "MAP<STRING NOT NULL, \(try self.type(value, depth: depth))>"
+        case .union: throw Unsupported()
+        case .named(let place):
+            return switch definitions[place].body {
+            case .record(let fields, _): "ROW<\(try columns(fields, depth: depth).joined(separator: ", "))>"
+            case .enumeration: "STRING"
+            case .fixed(let byteCount): "VARBINARY(\(byteCount))"
+            }
+        }
+    }
+}

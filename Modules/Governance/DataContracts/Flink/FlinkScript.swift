@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import SchemaRegistry
+public import Tenancy
+
+/// A job for Flink's SQL client: settings, a table for each input, and the query with its output. It has no password.
+public struct FlinkScript: Sendable {
+    /// A topic, with the name that it has in SQL.
+    public struct Table: Sendable {
+        public let topic: String
+        let database: String
+        let name: String
+
+        public init(topic: String, database: String, name: String) {
+            self.topic = topic
+            self.database = database
+            self.name = name
+        }
+
+        public var fullName: String { "\(database).\(name)" }
+
+        func sql(suffix: String = "") -> String {
+            "\(FlinkSettings.name(database)).\(FlinkSettings.name(name + suffix))"
+        }
+    }
+
+    /// What the user should know before running it, in sentences.
+    public private(set) var warnings: [String] = []
+    private let settings: FlinkSettings
+    private let registryURL: String?
+    private var databases: Set<String> = []
+    private var statements: [String] = []
+
+    private static let ownColumns = ["_key", "_value", "_partition", "_offset", "_timestamp"]
+    /// Flink has no format for JSON behind a schema id. In Latin-1 each byte is a character, so those five can be cut.
+    private static let jsonText = """
+        `_value` AS DECODE(ENCODE(REGEXP_REPLACE(DECODE(`_value_bytes`, 'ISO-8859-1'), '(?s)^\\x00.{4}', ''), \
+        'ISO-8859-1'), 'UTF-8')
+        """
+
+    public init(_ settings: FlinkSettings, registryURL: String?) {
+        self.settings = settings
+        self.registryURL = registryURL
+    }
+
+    public var text: String {
+        let naming = "SET 'pipeline.name' = \(FlinkSettings.literal(settings.user))"
+        let creations = databases.sorted().map { "CREATE DATABASE IF NOT EXISTS \(FlinkSettings.name($0))" }
+        return FlinkSettings.preamble + ([naming] + creations + statements).map { "\n\($0);\n" }.joined()
+    }
+
+    /// - Parameter schema: The latest schema of the topic's values.
+    public mutating func read(_ table: Table, schema: ParsedSchema?) {
+        switch schema {
+        case nil: addSource(table, columns: ["`_value` STRING"])
+        case .json(let json): addJSONSource(table, fields: FieldTree(of: .json(json)).children)
+        case .protobuf: addBytes(of: table, because: "Flink has no format for Protobuf with a schema registry")
+        case .avro(let avro):
+            let isOwn = { (column: String) in Self.ownColumns.contains { column.hasPrefix(FlinkSettings.name($0)) } }
+            guard let columns = FlinkAvroColumns.columns(of: avro) else {
+                return addBytes(of: table, because: "its schema has a type that Flink lacks, such as a union")
+            }
+            if registryURL == nil { warnings.append("Replace REGISTRY_URL: the schema registry has given no address.") }
+            addSource(
+                table, columns: columns, format: avroFormat(avro),
+                ownPrefix: columns.contains(where: isOwn) ? "_kafka" : "")
+        }
+    }
+
+    /// Ends the script with a query whose rows go to `output` as JSON, or else to the screen.
+    ///
+    /// - Parameter key: The columns by which a later row replaces an earlier one; empty if rows are only added.
+    public mutating func run(_ query: String, into output: Table?, key: [String]) {
+        var query = query[...]
+        while let last = query.last, last.isWhitespace || last == ";" { query.removeLast() }
+        // The query's last line may be a comment, which would swallow the semicolon.
+        guard let output else { return statements.append("\(query)\n") }
+        var options = settings.sink(named: output.topic)
+        options["topic"] = output.topic
+        options["value.format"] = "json"
+        options["value.json.timestamp-format.standard"] = "ISO-8601"
+        options["value.json.encode.decimal-as-plain-number"] = "true"
+        var constraints: [String] = []
+        if !key.isEmpty {
+            options["connector"] = "upsert-kafka"
+            options["key.format"] = "json"
+            constraints = ["PRIMARY KEY (\(key.map(FlinkSettings.name).joined(separator: ", "))) NOT ENFORCED"]
+        }
+        databases.insert(output.database)
+        let creation = FlinkSettings.creation(of: output.sql(), columns: constraints, options: options)
+        statements.append("\(creation) AS\n\(query)\n")
+    }
+
+    /// The names of two parts in a query, in lower case. Those after FROM, JOIN or TABLE are sure to mean tables.
+    public static func names(in query: String) -> (all: Set<String>, ofTables: Set<String>) {
+        let words = query.lowercased().filter { $0 != "`" && $0 != "\"" }
+            .split { !($0.isLetter || $0.isNumber || $0 == "_" || $0 == ".") }.map(String.init)
+        let places = words.indices.filter { words[$0].split(separator: ".").count == 2 }
+        let sure = places.filter { place in
+            let before = words[..<place].suffix(3)
+            return ["from", "join", "table"].contains(before.last) && before.first != "extract"
+        }
+        return (Set(places.map { words[$0] }), Set(sure.map { words[$0] }))
+    }
+
+    /// - Parameter ownPrefix: Goes before `_key` and the metadata columns, if the value has such names itself.
+    private mutating func addSource(
+        _ table: Table, suffix: String = "", columns: [String], format: FlinkSettings.Options = ["value.format": "raw"],
+        ownPrefix: String = ""
+    ) {
+        var options = settings.source.merging(format) { $1 }
+        options["topic"] = table.topic
+        options["key.format"] = "raw"
+        options["key.fields"] = ownPrefix + "_key"
+        options["value.fields-include"] = "EXCEPT_KEY"
+        let own = (["`_key` STRING"] + FlinkSettings.metadataColumns).map { $0.replacing("`_", with: "`\(ownPrefix)_") }
+        databases.insert(table.database)
+        statements.append(
+            FlinkSettings.creation(of: table.sql(suffix: suffix), columns: columns + own, options: options))
+    }
+
+    private mutating func addBytes(of table: Table, because reason: String) {
+        warnings.append("\(table.fullName) has its values only as _value_bytes, because \(reason).")
+        addSource(table, columns: ["`_value_bytes` BYTES"])
+    }
+
+    private mutating func addJSONSource(_ table: Table, fields: [FieldTree]) {
+        let suffix = "$records"
+        addSource(table, suffix: suffix, columns: ["`_value_bytes` BYTES", Self.jsonText])
+        let columns = fields.compactMap(Self.jsonColumn) + Self.ownColumns.map(FlinkSettings.name)
+        let list = columns.joined(separator: ",\n  ")
+        statements.append("CREATE VIEW \(table.sql()) AS SELECT\n  \(list)\nFROM \(table.sql(suffix: suffix))")
+    }
+
+    /// Nil for a name that a JSON path would have to escape. Such a field is still in `_value`.
+    private static func jsonColumn(_ field: FieldTree) -> String? {
+        let isPlain = field.name.unicodeScalars.allSatisfy {
+            $0.properties.isAlphabetic || "0123456789_-".unicodeScalars.contains($0)
+        }
+        guard isPlain, !field.name.isEmpty, !ownColumns.contains(field.name) else { return nil }
+        let arguments = "(`_value`, \(FlinkSettings.literal("$." + field.name)))"
+        let value =
+            switch field.kind {
+            case .integer: "CAST(JSON_VALUE\(arguments) AS BIGINT)"
+            case .number: "CAST(JSON_VALUE\(arguments) AS DOUBLE)"
+            case .boolean: "CAST(JSON_VALUE\(arguments) AS BOOLEAN)"
+            case .object, .array: "JSON_QUERY\(arguments)"
+            case .string, .date, .time, .timestamp: "JSON_VALUE\(arguments)"
+            case nil: "COALESCE(JSON_VALUE\(arguments), JSON_QUERY\(arguments))"
+            }
+        return "\(value) AS \(FlinkSettings.name(field.name))"
+    }
+
+    private func avroFormat(_ schema: AvroSchema) -> FlinkSettings.Options {
+        [
+            "value.format": "avro-confluent", "value.avro-confluent.url": registryURL ?? "REGISTRY_URL",
+            "value.avro-confluent.schema": FlinkAvroColumns.readerText(of: schema),
+            "value.avro-confluent.basic-auth.credentials-source": "USER_INFO",
+            "value.avro-confluent.basic-auth.user-info": "\(settings.user):\(ProgramSettings.passwordPlaceholder)",
+        ]
+    }
+}
