@@ -9,10 +9,10 @@ package enum DerivedEndpoints {
     package static let show = Endpoint<NoContent, DerivedTopicView>(
         .get, path, "One derived topic with its state, lag and cost", .viewer, query: [.environment])
     package static let preview = Endpoint<DerivedTrial, DerivedPreview>(
-        .post(retry: .safe), "tenants/{tenant}/derived-preview", "Run a query on the latest records of its input",
+        .post(retry: .safe), "tenants/{tenant}/derived/preview", "Run a query on the latest records of its input",
         .developer, query: [.environment])
     package static let check = Endpoint<NewDerivedTopic, DerivedCheck>(
-        .dryRun, "tenants/{tenant}/derived-check", "Check a new derived topic, or a new query for an existing one",
+        .dryRun, "tenants/{tenant}/derived/check", "Check a new derived topic, or a new query for an existing one",
         .developer, query: [.environment])
     package static let create = Endpoint<NewDerivedTopic, DerivedTopicView>(
         .post(retry: .resumed), listPath, "Keep a query running, and write its rows to a new topic", .developer,
