@@ -24,6 +24,20 @@ private let tableSettings: [SettingDefinition] = [
         "myelin.lake.memory.bytes", .long, default: "268435456", .atLeast(67_108_864), .bytes,
         meaning: "Memory that DuckDB may use for each table that is being written."),
     SettingDefinition(
+        "myelin.lake.derived.concurrency", .int, default: "4", .between(1, 64),
+        meaning: "Derived topics of which a lake worker processes a slice at the same time. One team gets at most half."
+    ),
+    SettingDefinition(
+        "myelin.lake.derived.memory.bytes", .long, default: "335544320", .atLeast(67_108_864), .bytes,
+        meaning: "Memory that DuckDB may use for each derived topic, including its lookup tables."),
+    SettingDefinition(
+        "myelin.lake.derived.resident.max.count", .int, default: "16", .between(0, 1_024),
+        meaning: "Busy derived topics whose DuckDB a lake worker keeps running between slices. One team gets at most "
+            + "half. The others start DuckDB and load their lookup tables for each slice."),
+    SettingDefinition(
+        "myelin.lake.derived.lookup.lag.ms", .long, default: "300000", .between(0, 604_800_000), .milliseconds,
+        meaning: "How far a lookup table may exceed its own lag before the derived topics that join it wait."),
+    SettingDefinition(
         "myelin.lake.file.bytes", .int, default: "67108864", .between(4_096, 201_326_592), .bytes,
         meaning: "Size up to which small data files are merged."),
     SettingDefinition(
@@ -146,6 +160,10 @@ extension BrokerKey where Value == String {
 extension BrokerKey where Value == Int {
     public static var lakeConcurrency: Self { Self("myelin.lake.concurrency") }
     public static var lakeMemoryBytes: Self { Self("myelin.lake.memory.bytes") }
+    public static var derivedConcurrency: Self { Self("myelin.lake.derived.concurrency") }
+    public static var derivedMemoryBytes: Self { Self("myelin.lake.derived.memory.bytes") }
+    public static var derivedResidentCountMax: Self { Self("myelin.lake.derived.resident.max.count") }
+    public static var derivedLookupLagMilliseconds: Self { Self("myelin.lake.derived.lookup.lag.ms") }
     public static var lakeFileBytes: Self { Self("myelin.lake.file.bytes") }
     public static var lakeLeaseMilliseconds: Self { Self("myelin.lake.lease.ms") }
     public static var lakeTakeoverGraceMilliseconds: Self { Self("myelin.lake.takeover.grace.ms") }

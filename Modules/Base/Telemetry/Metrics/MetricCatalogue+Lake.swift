@@ -34,10 +34,29 @@ extension MetricCatalogue {
     public static let lakeDeletedFiles = Metric(
         "myelin_lake_deleted_files_total", .counter, help: "Files that no table used, and that were deleted.")
 
+    public static let derivedState = Metric(
+        "myelin_derived_state", .gauge, .one, ["environment", "topic", "state"], seriesCountMax: 10_000,
+        help: "1 for the state of this worker's partitions of each derived topic.")
+    public static let derivedBacklog = Metric(
+        "myelin_derived_backlog_records", .gauge, .one, ["environment", "topic"], seriesCountMax: 10_000,
+        help: "Offsets of this worker's input partitions that a derived topic has yet to process.")
+    public static let derivedRecords = Metric(
+        "myelin_derived_records_total", .counter, .one, ["environment", "topic"], seriesCountMax: 10_000,
+        help: "Records that this worker has committed to a derived topic.")
+    public static let derivedLetters = Metric(
+        "myelin_derived_dead_letters_total", .counter, .one, ["environment", "topic"], seriesCountMax: 10_000,
+        help: "Input records that this worker has committed to a derived topic's dead letters.")
+    public static let derivedCPU = Metric(
+        "myelin_derived_cpu_seconds_total", .counter, .seconds, ["environment", "topic"], seriesCountMax: 10_000,
+        help: "CPU time that DuckDB has spent on a derived topic's query.")
+    public static let derivedFaults = Metric(
+        "myelin_derived_failed_rounds_total", .counter, .one, ["environment", "topic"], seriesCountMax: 10_000,
+        help: "Rounds of work on a derived topic that failed, or that another worker fenced.")
+
     /// What a lake worker exports beside `process`.
     public static let lake = [
         lakeState, lakeTrouble, lakeLag, lakeLagTarget, lakeBacklog, lakeGaps, lakeErrorRows, lakeRecords,
-        lakeReadBytes,
-        lakeCommits, lakeFaults, lakeDeletedFiles,
+        lakeReadBytes, lakeCommits, lakeFaults, lakeDeletedFiles, derivedState, derivedBacklog, derivedRecords,
+        derivedLetters, derivedCPU, derivedFaults,
     ]
 }
