@@ -61,7 +61,7 @@ extension ClientError {
     ///   - subject: what the broker was asked about: a topic, a partition, a group.
     ///   - detail: The error message that the broker sent with the code.
     ///   - endOffset: The partition's actual end offset, for END_OFFSET_CHANGED.
-    init(code: Int16, _ subject: String, detail: String? = nil, endOffset: Offset? = nil) {
+    package init(code: Int16, _ subject: String, detail: String? = nil, endOffset: Offset? = nil) {
         guard let known = ErrorCode(rawValue: code) else {
             self.init(.refused(String(code)), "\(subject): the broker answered with the unknown error \(code)")
             return

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import KafkaProtocol
+package import KafkaProtocol
 package import Primitives
 package import RecordBatch
 internal import WireProtocol
@@ -70,7 +70,7 @@ extension MyelinClient {
 }
 
 extension FetchRequest {
-    fileprivate init(after positions: [(TopicPartition, ReadPosition)], in id: TopicID, byteCountMax: Int32) {
+    package init(after positions: [(TopicPartition, ReadPosition)], in id: TopicID, byteCountMax: Int32) {
         var topic = FetchTopic()
         topic.topicID = id
         topic.partitions = positions.map { partition, position in
@@ -87,8 +87,7 @@ extension FetchRequest {
 }
 
 extension Continuation {
-    fileprivate init(_ answer: FetchResponse.PartitionData, of partition: TopicPartition, after position: ReadPosition)
-    {
+    package init(_ answer: FetchResponse.PartitionData, of partition: TopicPartition, after position: ReadPosition) {
         guard answer.errorCode == 0 else {
             self = .refused(ClientError(code: answer.errorCode, "\(partition)"))
             return

@@ -13,7 +13,7 @@ public enum OffsetPlace: Equatable, Sendable {
     case at(Timestamp)
 
     /// The timestamp that stands for this position in ListOffsets (KIP-79).
-    fileprivate var timestamp: Int64 {
+    package var timestamp: Int64 {
         switch self {
         case .earliest: -2
         case .latest: -1

@@ -26,7 +26,7 @@ struct Lane: Hashable, Sendable {
     fileprivate let number: Int
     /// The lane for metadata and other short requests.
     static let control = Lane(number: 0)
-    /// The lane for fetches that are answered at once, but may be large.
+    /// The lane for requests that are no long polls, but may be large.
     static let scan = Lane(number: -1)
 }
 
@@ -107,8 +107,10 @@ actor Cluster {
     /// Returns a usable session, opening one if necessary.
     func session(at address: NetworkAddress, _ lane: Lane) async throws(ClientError) -> BrokerSession {
         let key = SessionKey(address: address, lane: lane)
-        if let known = sessions[key], case .success(let session) = await known.value, await session.isUsable {
-            return session
+        if let known = sessions[key] {
+            if case .success(let session) = await known.value, await session.isUsable { return session }
+            // Concurrent callers share one replacement, because nothing would close a second one.
+            if let newer = sessions[key], newer != known { return try await newer.value.get() }
         }
         guard !isClosed else { throw .closed }
         let client = clients[address] ?? RPCClient(address: address, hello: hello, loop: group.loops[0])

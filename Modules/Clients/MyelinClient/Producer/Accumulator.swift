@@ -87,14 +87,14 @@ package struct Accumulator<Receipt> {
 }
 
 extension BatchBuilder {
-    func hasRoom(for record: Record, below byteCountMax: Int) -> Bool {
+    package func hasRoom(for record: Record, below byteCountMax: Int) -> Bool {
         uncompressedByteCount + record.byteCountMax <= byteCountMax
     }
 }
 
 extension Record {
     /// An upper bound on the record's uncompressed size in a batch: its contents plus the longest possible varints.
-    var byteCountMax: Int {
+    package var byteCountMax: Int {
         let fields = (key?.count ?? 0) + (value?.count ?? 0)
         return headers.reduce(fields + 35) { $0 + $1.key.count + ($1.value?.count ?? 0) + 10 }
     }
