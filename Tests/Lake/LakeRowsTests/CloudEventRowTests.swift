@@ -35,6 +35,23 @@ struct CloudEventRowTests {
         }
     }
 
+    @Test("a later mask hides the attributes that repeat a field, although the schema lacks specversion")
+    func versionInRest() throws {
+        let table = Table(masking: [])
+        let data = #"{"type":"object","properties":{"name":{"type":"string"},"city":{"type":"string"}}}"#
+        let version = table.register(.json, #"{"properties":{"subject":{"type":"string"},"data":\#(data)}}"#)
+        let event = """
+            {"specversion":"1.0","type":"sold","subject":"Annabel","partitionkey":"Annabel",
+            "data":{"name":"Annabel","city":"Oslo"}}
+            """
+        let row = try table.stored(Record(value: table.encode(event, version)))
+        let masker = RowMasker(
+            topic: "sales", maskedFields: ["data.name"], learnedMasks: [], schema: table.writer.schema, in: table.scope,
+            table.image)
+        let text = masker.mask(row).text
+        #expect(text.contains("Oslo") && text.contains("sold") && !text.contains("Annabel"))
+    }
+
     @Test("a row names the same subjects in both modes", arguments: [true, false])
     func subjects(isBinary: Bool) throws {
         let table = Table(masking: [])

@@ -108,7 +108,7 @@ package final class RowMasker {
         let event = row.envelope(of: columns)
         let document =
             event.map { adding(extras, toRowOf: $0, isText: columns["source"]?.stringValue != nil) }
-            ?? columns.adding(extras)
+            ?? Self.restoringEvent(columns, from: rest.map(\.member)).adding(extras)
         let original = Record(
             timestamp: .none, key: row.key,
             value: isTombstone == true ? nil : raw ?? SharedBytes(document.text),
@@ -134,6 +134,12 @@ package final class RowMasker {
             isEvent: columns["op"] != nil || rest.contains { $0.member.name == "op" })
         if !kept.isEmpty { line.append((own[.rest], .string(JSONValue.object(kept).text))) }
         return line + members(of: opened.line, row.layout.fields, masked)
+    }
+
+    /// A schema can lack the members by which the masker recognizes a CloudEvent, which are then in `_rest`.
+    private static func restoringEvent(_ columns: JSONValue, from rest: [JSONMember]) -> JSONValue {
+        let whole = columns.adding(.object(rest.filter { !$0.name.contains(".") && columns[$0.name] == nil }))
+        return !EventBinding.isStructured(columns) && EventBinding.isStructured(whole) ? whole : columns
     }
 
     /// An envelope must not have further members, so its row carries them.
