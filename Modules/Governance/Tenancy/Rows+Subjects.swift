@@ -36,6 +36,11 @@ extension Rows {
         _modify { yield &self[movedInto: Deliveries.self] }
     }
 
+    public var derivedLineage: DerivedLineages<Self> {
+        get { DerivedLineages(rows: self) }
+        _modify { yield &self[movedInto: DerivedLineages.self] }
+    }
+
     public var derived: DerivedTopics<Self> {
         get { DerivedTopics(rows: self) }
         _modify { yield &self[movedInto: DerivedTopics.self] }

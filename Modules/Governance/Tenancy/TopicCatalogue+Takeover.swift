@@ -21,6 +21,7 @@ extension TopicCatalogue<Draft> {
             of: known, because: "another cluster has taken over, which cannot tell who has used it")
         try draft.lake.carry(known, to: mirror)
         try draft.derived.carry(known, to: mirror)
+        try draft.derivedLineage.noteTakeover(of: known)
         var topic = known
         topic.topicID = mirror
         return topic

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+public import Settings
+
+/// What derived topics are made from, and what becomes of them after a failover or a restore.
+public struct DerivedLineages<Base: Rows>: TenancySubject {
+    package var rows: Base
+    package init(rows: Base) { self.rows = rows }
+}
+
+extension DerivedLineages {
+    public func lineage(of topic: String, in environment: String) throws -> DerivedLineage? {
+        try find(DerivedLineage.self, OwnedTopic.id(environment, topic))
+    }
+
+    public func current(of derived: DerivedTopic) throws -> QueryLineage? {
+        try find(DerivedLineage.self, derived.id)?.current
+    }
+
+    /// The columns that masked readers of the output do not get.
+    public func maskedColumns(of derived: DerivedTopic) throws -> Set<String> {
+        let mask = FieldMask(try find(OwnedTopic.self, derived.id)?.maskedFields ?? [])
+        return Set(derived.definition.columns.map(\.name).filter { mask.hides(field: [$0]) })
+    }
+
+    public func warnings(of derived: DerivedTopic) throws -> [String] {
+        guard derived.phase == .ready, let lineage = try find(DerivedLineage.self, derived.id),
+            let output = try find(OwnedTopic.self, derived.id)
+        else { return [] }
+        var sources: [String: Protection] = [:]
+        for origin in output.origins {
+            let id = OwnedTopic.id(derived.environment, origin.topic)
+            sources[origin.topic] = try find(OwnedTopic.self, id)?.protection
+        }
+        return lineage.warnings(given: sources, subject: output.protection.subject)
+    }
+}
+
+extension DerivedLineages<Draft> {
+    /// Leaves room within the largest record of the portal's table.
+    private static let byteCountMax = 400_000
+
+    /// Adds the query with which a derived topic is created or edited.
+    public mutating func record(_ query: QueryLineage, of derived: DerivedTopic) throws {
+        var lineage = DerivedLineage(of: derived.topic, in: derived.environment, query)
+        // An output that has yet to be created has no records of earlier queries.
+        if try find(OwnedTopic.self, derived.id)?.topicID != nil, let known = try find(DerivedLineage.self, derived.id)
+        {
+            lineage = known
+            lineage.queries = known.queries.filter { $0 != query } + [query]
+        }
+        guard lineage.queries.reduce(0, { $0 + $1.byteCount }) <= Self.byteCountMax else {
+            throw TenancyRefusal.conflict(
+                .limitReached,
+                "the queries of '\(derived.topic)' use too many fields to keep their lineage: select fewer columns, "
+                    + "or create a new derived topic")
+        }
+        put(lineage)
+    }
+
+    /// Notes the subject that the portal has given an output.
+    public mutating func note(_ subject: ErasureSubject, of id: String) throws {
+        guard var lineage = try find(DerivedLineage.self, id), lineage.subjects.last != "\(subject)" else { return }
+        // The brokers themselves report an output without a subject.
+        lineage.subjectSetAt = lineage.subjects.isEmpty ? nil : now
+        lineage.subjects = lineage.subjects.filter { $0 != "\(subject)" } + ["\(subject)"]
+        put(lineage)
+    }
+
+    /// Holds back the derived topics that read or write a topic whose mirror has taken over, until they are paused.
+    mutating func noteTakeover(of topic: OwnedTopic) throws {
+        let writers = [try draft.derived.writer(of: topic.name, in: topic.environment)].compactMap(\.self)
+        for derived in try draft.derived.readers(of: topic.name, in: topic.environment) + writers {
+            guard var lineage = try find(DerivedLineage.self, derived.id) else { continue }
+            lineage.life = ""
+            put(lineage)
+        }
+    }
+
+    /// Pauses a derived topic whose cluster has another life. Links and snapshots copy the offsets and the output at
+    /// different moments, so only its team can choose between missing records and repeated ones.
+    public mutating func pause(_ id: String, unlessIn life: String) throws {
+        guard var lineage = try find(DerivedLineage.self, id), lineage.life != life,
+            var derived = try find(DerivedTopic.self, id)
+        else { return }
+        lineage.life = life
+        put(lineage)
+        derived.isPaused = true
+        derived.revision += 1
+        // The new cluster may lack its key and its schema.
+        derived.prepareAgain()
+        put(derived)
+        try draft.notices.announce(
+            Notice(
+                .derivedStopped, key: "derived/recovered/\(id)", to: .admins(of: derived.tenant), about: derived.topic,
+                text: "\(derived.topic) is paused after a failover or a restore, because its last records may be "
+                    + "missing. Replay it from a time before the incident, or resume it as it is.",
+                path: "/teams/\(derived.tenant)/derived-topics/\(derived.name)?environment=\(derived.environment)"))
+    }
+}
