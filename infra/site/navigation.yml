@@ -77,6 +77,7 @@
 - Tables and SQL:
   - lake/README.md
   - lake/sql.md
+  - lake/derived-topics.md
   - lake/readers.md
   - lake/catalogs.md
   - lake/current.md
