@@ -17,7 +17,26 @@ extension ErasureService {
         if image.allowsFitness, !image.isRestoring, !added.isEmpty { try await noteLake(of: added) }
         return .with {
             $0.lakeClusterIDs = known + added
-            $0.awaitingIDs = image.openErasures().filter { $0.awaitsLakeSearch(in: image) }.map(\.order.id)
+            $0.awaitingIDs = image.openErasures().filter {
+                $0.awaitsLakeSearch(in: image) && !FollowUp.isOpen(after: $0.order, in: image)
+            }.map(\.order.id)
+            $0.history = Self.tracesForDerivedTopics(in: image)
+        }
+    }
+
+    /// A worker compares these before and after each slice, during which a whole order can come and go.
+    private static func tracesForDerivedTopics(in image: MetadataImage) -> [Admin.ErasureTrace] {
+        let relevant = image.erasures().filter { erasure in
+            erasure.progress.stage != .certified || erasure.order.scopes.contains { $0.isDerived == true }
+        }
+        return relevant.flatMap { erasure in
+            erasure.order.scopes.map { scope in
+                Admin.ErasureTrace.with {
+                    $0.id = erasure.order.id
+                    $0.topicID = scope.id
+                    $0.isRunning = erasure.progress.stage == .running
+                }
+            }
         }
     }
 

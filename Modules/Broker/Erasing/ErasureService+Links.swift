@@ -68,9 +68,17 @@ extension ErasureService {
                 ? erasure.awaitsLakeSearch(in: image)
                 : !erasure.scopes(awaiting: request.link, of: request.clusterID, in: image, caller).isEmpty
         else { throw RPCError(.notFound, "no erasure '\(request.id)' waits for link '\(request.link)'") }
-        let fact = try request.fact(expectsUntaggedRecords: image.allowsFitness)
+        var fact = try request.fact(expectsUntaggedRecords: image.allowsFitness)
         guard !request.validateOnly else { return Admin.ErasureConfirmResponse() }
-
+        if request.isLakeSearch, case .confirmed(let search, let places, let limits, var evidence) = fact {
+            // The worker is asked again when the follow-up has its certificate.
+            guard let gaps = try await FollowUp(service: self, erasure: erasure).gaps(in: request.erasure.topics) else {
+                return Admin.ErasureConfirmResponse()
+            }
+            let reported = Set(evidence?.gaps.map(\.name) ?? [])
+            evidence?.gaps += gaps.filter { !reported.contains($0.name) }
+            fact = .confirmed(search, places: places, limits: limits, evidence: evidence)
+        }
         _ = try await cluster.command(ReportErasure(request.id, fact))
         return Admin.ErasureConfirmResponse()
     }

@@ -53,7 +53,7 @@ extension ErasureService {
     }
 
     /// They lie past the high watermarks, because a producer with `acks=1` has been told that its record is stored.
-    private func logEnds(of scope: ErasureScope, in image: MetadataImage) async throws(RPCError) -> [Offset] {
+    func logEnds(of scope: ErasureScope, in image: MetadataImage) async throws(RPCError) -> [Offset] {
         let ids = image.topic(scope.id)?.partitionIDs ?? []
         var ends: [Offset] = []
         for answer in await cluster.ends(of: ids.map { TopicPartition(topic: scope.name, partition: $0.index) }) {

@@ -87,8 +87,10 @@ extension Erasure {
             "A lake worker has yet to search the lake for tables that the cluster does not know. If this lasts, start "
             + "a worker or read its log. If the lake no longer exists, delete the cluster's setting "
             + "\(LakeSetting.name)."
+        let followUp = "Order \(FollowUp.id(after: order)) has yet to erase what was derived while this one ran."
+        let last = FollowUp.isOpen(after: order, in: image) ? followUp : lake
         return obstacles(among: debts.keys + searcher, in: image) + working + removals + search + mirrors
-            + (awaitsLakeSearch(in: image) ? [lake] : [])
+            + (awaitsLakeSearch(in: image) ? [last] : [])
     }
 
     /// Whether a broker that has work to do is away, or cannot go on.
