@@ -365,8 +365,15 @@ let lake: [Target] = [
         ]),
     module("LakeFiles", .off, ["Primitives", "Text", "Transport", "HTTPCalls", "ObjectStorage", "Iceberg"]),
     module(
+        "DerivedProtection", .off,
+        [
+            "Primitives", "Text", "RecordBatch", "AdminProtocol", "Settings", "SchemaRegistry", "RecordPrivacy",
+            "Tenancy", "MaskedReading", "Iceberg", "LakeRows", "DuckDBProcess",
+        ]),
+    module(
         "LakeWorker", .off,
         [
+            "DerivedProtection",
             "Primitives", "RecordBatch", "WireProtocol", "AdminProtocol", "Tenancy", "Settings", "SchemaRegistry",
             "Transport", "HTTPCalls", "ObjectStorage", "Telemetry", "NodeRuntime", "AdminClient", "MyelinClient",
             "MaskedReading", "Iceberg", "LakeRows", "DuckDBProcess", "LakeFiles", "RowStore", "OrderedCollections",
@@ -384,6 +391,7 @@ let lake: [Target] = [
             "Primitives", "Text", "RecordBatch", "SchemaRegistry", "MaskedReading", "Iceberg", "DuckDBProcess",
             "Derivation",
         ]),
+    tests("DerivedProtection", ["Text", "Settings", "SchemaRegistry", "Tenancy", "Iceberg", "DerivedProtection"]),
     tests("DuckDBProcess", ["Text", "Iceberg", "DuckDBProcess"]),
     tests(
         "LakeWorker",
@@ -413,6 +421,7 @@ let portal: [Target] = [
     module(
         "PortalService", .off,
         [
+            "DerivedProtection",
             "CPatterns", "Primitives", "Text", "Cryptography", "RecordBatch", "WireProtocol", "AdminProtocol",
             "ClusterSecurity", "Governance", "Tenancy", "Metering", "Usage", "Ledger", "Adoption", "Settings",
             "SchemaRegistry",

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Iceberg
+internal import Text
+
+extension IcebergSchema {
+    init(text: String) throws { try self.init(json: JSONValue(parsing: Array(text.utf8))) }
+
+    /// The fields without named fields within them, at or below a path. A list adds no step, and a map is a leaf.
+    func leaves(below path: [String]) -> [(path: [String], field: IcebergField)] {
+        func leaves(of field: IcebergField, at place: [String]) -> [(path: [String], field: IcebergField)] {
+            guard place.starts(with: path) || path.starts(with: place) else { return [] }
+            switch field.type {
+            case .structure(let inner): return inner.flatMap { leaves(of: $0, at: place + [$0.name]) }
+            case .list(let element): return leaves(of: element, at: place)
+            default: return [(place, field)]
+            }
+        }
+        return fields.flatMap { leaves(of: $0, at: [$0.name]) }
+    }
+}

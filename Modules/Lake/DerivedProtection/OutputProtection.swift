@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import SchemaRegistry
+package import Settings
+package import Tenancy
+
+/// The settings that a derived topic's output and dead letters need. The portal adds them, and a worker writes nothing
+/// while one is missing. The controller passes on the rest along the edges.
+///
+/// - SeeAlso: docs/lake/derived-protection.md
+package struct OutputProtection: Sendable {
+    /// The masks of the output that follow from the lineage of its columns, sorted.
+    package private(set) var masks: [String] = []
+    /// The protection of the sources that still count, by name.
+    package let sources: [String: Protection]
+    /// The input's protection, with the masks that its schemas add.
+    package private(set) var input = Protection()
+    private let lineage: DerivedLineage
+    private let topics: [String: ProtectedTopic]
+    private let isRunning: Bool
+
+    /// - Parameters:
+    ///   - topics: Those of `topicNames(of:)` that exist.
+    ///   - isRunning: False once the derived topic is deleted. Its team can then remove an origin like any other.
+    package init(
+        of lineage: DerivedLineage, given topics: [String: ProtectedTopic], _ registry: RegistryImage, isRunning: Bool
+    )
+        throws
+    {
+        self.lineage = lineage
+        self.topics = topics
+        self.isRunning = isRunning
+        let read = isRunning ? lineage.current.sources.map(\.topic) : []
+        let origins = read + (topics[lineage.topic]?.origins.map(\.topic) ?? [])
+        let counted = topics.filter { origins.contains($0.key) }
+        sources = counted.mapValues(\.protection)
+        var all: Set<String> = []
+        for query in lineage.queries {
+            let hidden = try query.sources.map { source in
+                try counted[source.topic].map { try SourceMasks(of: source, $0, in: registry) }
+            }
+            all.formUnion(query.columns.flatMap { Self.masks(of: $0, hidden) } + Self.headerMasks(of: query, hidden))
+            input = hidden[0]?.protection ?? Protection()
+        }
+        masks = all.sorted()
+    }
+
+    package static func topicNames(of lineage: DerivedLineage) -> [String] {
+        [lineage.topic, lineage.deadLetterTopic] + lineage.sourceTopics
+    }
+
+    /// The subject that the output should have; nil if there is none, or its team has chosen one.
+    package var subject: ErasureSubject? {
+        guard let own = topics[lineage.topic]?.protection.subject, !sources.isEmpty else { return nil }
+        return lineage.isChosenByTeam(own) ? nil : lineage.bestSubject(given: sources)
+    }
+
+    /// The values to set, or to append where the setting is a list. Empty if both topics are protected.
+    package var additions: [(topic: String, settings: [String: String])] {
+        let query = lineage.current
+        let output = missing(
+            in: lineage.topic, origins: query.sources.map { CopyOrigin(.derived, of: $0.topic) }, masks: masks,
+            subject: subject)
+        // A letter is an input record, and has nothing of a lookup.
+        let letters = missing(
+            in: lineage.deadLetterTopic, origins: [CopyOrigin(.deadLetters, of: query.input.topic)],
+            masks: masks.filter { $0 == QueryLineage.subjectHeader }, subject: letterSubject)
+        return [(lineage.topic, output), (lineage.deadLetterTopic, letters)].filter { !$0.1.isEmpty }
+    }
+
+    /// The header also tells an erasure when a mask has taken the subject out of a letter.
+    private var letterSubject: ErasureSubject? {
+        guard input.subject != .unnamed else { return nil }
+        let hasHeaders = lineage.queries.allSatisfy { $0.input.trace?.subject == "\(input.subject)" }
+        return hasHeaders ? DerivedLineage.headerSubject : input.subject
+    }
+
+    private func missing(in name: String, origins: [CopyOrigin], masks: [String], subject: ErasureSubject?)
+        -> [String: String]
+    {
+        // A later topic of the same name has nothing to do with a deleted query.
+        guard let topic = topics[name], isRunning || !topic.origins.isEmpty else { return [:] }
+        let present = topic.protection
+        return [
+            CopyOrigin.settingName: CopyOrigin.text(of: origins.filter { isRunning && !topic.origins.contains($0) }),
+            Protection.maskedFieldsName: masks.filter { !present.maskedFields.contains($0) }.joined(separator: ","),
+            Protection.subjectName: subject == present.subject ? "" : subject?.description ?? "",
+        ].filter { !$0.value.isEmpty }
+    }
+
+    private static func masks(of column: QueryLineage.Column, _ sources: [SourceMasks?]) -> [String] {
+        func parts(of fields: [LineageField], isCautious: Bool) -> [[String]] {
+            fields.flatMap { sources[$0.source]?.hiddenParts(of: $0, isCautious: isCautious) ?? [] }
+        }
+        let own = parts(of: column.sources, isCautious: true)
+        guard parts(of: column.equated, isCautious: false).isEmpty else { return [column.name] }
+        // Only an unchanged struct still has its masked fields in their places.
+        guard let copied = column.copyOf, column.sources == [copied] else { return own.isEmpty ? [] : [column.name] }
+        return own.map { FieldMask.entry(for: [column.name] + $0) }
+    }
+
+    private static func headerMasks(of query: QueryLineage, _ sources: [SourceMasks?]) -> [String] {
+        let input = sources[0]
+        let hidesKey = input.map { !$0.isEmpty && !$0.showsKeys } ?? false
+        let hidesSubject = zip(query.sources, sources).contains { source, own in
+            guard let trace = source.trace else { return false }
+            // A header that repeats a masked column is blanked with that column.
+            return trace.inInput.contains { $0 == "key" ? hidesKey : input?.protection.mayMask($0) == true }
+                || trace.subject != "key" && own?.protection.mayMask(trace.subject) == true
+        }
+        return (hidesSubject ? [QueryLineage.subjectHeader] : [])
+            + (hidesKey && query.keepsKey ? [QueryLineage.keyHeader] : [])
+    }
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import DuckDBProcess
+internal import Iceberg
+internal import LakeRows
+package import Settings
+package import Tenancy
+internal import Text
+
+extension QueryLineage {
+    /// - Parameter protections: Those of the sources, by topic.
+    package init(_ analysis: DerivedAnalysis, of definition: DerivedDefinition, under protections: [String: Protection])
+        throws
+    {
+        let given = definition.sources
+        func field(_ field: SourceField) -> LineageField {
+            guard let index = given.firstIndex(where: { $0.table == "\(field.table)" }) else {
+                preconditionFailure("\(field.table) is not among the sources of its query")
+            }
+            return LineageField(source: index, topic: given[index].topic, path: field.path, jsonPath: field.jsonPath)
+        }
+        let used = analysis.usedFields.sorted().map(field)
+        let sources = try given.enumerated().map { index, source in
+            let names = Set(used.filter { $0.source == index }.compactMap(\.path.first))
+            var schema = try IcebergSchema(text: source.schema)
+            // The comments of the metadata columns say by which rules the others were made.
+            schema.fields.removeAll { !names.contains($0.name) && (OwnColumn($0) == nil || $0.doc == nil) }
+            let isMixed = analysis.mixedLookups.contains { "\($0)" == source.table }
+            return Source(topic: source.topic, schema: schema.json.text, isMixed: isMixed)
+        }
+        let columns = analysis.columns.map {
+            Column(
+                name: $0.name, sources: $0.sources.sorted().map(field),
+                equated: $0.revealed.subtracting($0.sources).sorted().map(field), copyOf: $0.copyOf.map(field))
+        }
+        self.init(sources: sources, columns: columns, keepsKey: definition.key == nil)
+        usedFields = used
+        equalities = analysis.equalities.map { [field($0.left), field($0.right)] }
+        traceSubjects(under: protections)
+    }
+
+    /// Decides whom the headers of the output's records name.
+    package mutating func traceSubjects(under protections: [String: Protection]) {
+        let own = protections[input.topic] ?? Protection()
+        for (index, source) in sources.enumerated() {
+            let trace = protections[source.topic].flatMap { SubjectSearch(for: index, under: $0, in: self).trace }
+            // A join on a masked field of the input must not put that field into a header.
+            let exposes = trace?.inInput.contains { $0 != "key" && own.mayMask($0) } == true
+            sources[index].trace = index > 0 && exposes ? nil : trace
+        }
+    }
+}
+
+extension Protection {
+    /// Whether masked readers may not get what is at a place, which is written like an erasure subject.
+    func mayMask(_ place: String) -> Bool {
+        Protection(maskedFields: maskedFields, subject: ErasureSubject.read(place) ?? .unnamed).mayMaskSubject
+    }
+}
