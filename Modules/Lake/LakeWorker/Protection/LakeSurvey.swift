@@ -75,7 +75,10 @@ actor LakeSurvey {
         surveyed = nil
         findings = try await survey(on: occasion, erasing: Set(orders.flatMap(\.topics)))
         surveyed = occasion
-        for order in orders { try await source.brokers.confirm(findings.confirmation(of: order)) }
+        for order in orders {
+            let derived = try await DerivedFindings(of: order, in: source, rows)
+            try await source.brokers.confirm(findings.confirmation(of: order, derived))
+        }
     }
 
     private func isDue(on occasion: Occasion) async throws -> Bool {

@@ -13,7 +13,7 @@ struct SurveyFindings {
     /// The topics whose tables the portal's rows have and the brokers lack, so that no order waits for them.
     var unannouncedTopics: Set<String> = []
 
-    func confirmation(of order: Admin.ErasureDescription) -> Admin.ErasureConfirmRequest {
+    func confirmation(of order: Admin.ErasureDescription, _ derived: DerivedFindings) -> Admin.ErasureConfirmRequest {
         var checks = order.topics.filter(unannouncedTopics.contains).map {
             Admin.Check(
                 "unannounced:\($0)", unknownBecause: "a table of \($0) that the brokers did not know yet",
@@ -27,9 +27,11 @@ struct SurveyFindings {
                     remedy: "The lake worker's log names them. Delete the folders, or create their topics again with "
                         + "the myelin.copy.of that they had. Then repeat the order."))
         }
+        checks += derived.checks
         var request = Admin.ErasureConfirmRequest.lakeSearch
         request.id = order.id
         request.readsUntaggedRecords = true
+        request.erasure.topics = derived.writtenTopics
         request.erasure.stage = .certified
         request.erasure.verdict = Admin.Verdict(checks + [Admin.Check("search", compared: 1, of: 1, "lakes")])
         return request

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import DerivedProtection
 internal import AdminProtocol
 internal import DuckDBProcess
 internal import Iceberg
@@ -150,16 +151,4 @@ struct TableIdentity {
 
 extension LakeCustody {
     var maskedRows: MaskedRows { MaskedRows(wasMasked: wasMasked, areMarked: marksMaskedRows == true) }
-}
-
-extension SubjectReader.Source {
-    /// Nil if the topic does not say where it names people.
-    init?(_ subject: ErasureSubject, of topic: String) {
-        switch subject {
-        case .unnamed: return nil
-        case .key: self = .key(of: topic)
-        case .header(let name): self = .header(name)
-        case .field(let path): self = .field(path)
-        }
-    }
 }
