@@ -4,7 +4,7 @@ import Primitives
 
 /// Memory that the kernel or a worker reads into. It then serves as the owner of the resulting `SharedBytes`.
 @safe final class ReadBuffer: @unchecked Sendable {
-    // Proof of @unchecked: only one operation writes to it at a time, and it is never written after `shared` is called.
+    // Proof of @unchecked: only one operation writes to it at a time, and never to bytes that `shared` has given out.
     let base: UnsafeMutableRawPointer
     let count: Int
     private let allocation: UnsafeMutableRawPointer
@@ -42,6 +42,11 @@ import Primitives
             position >= 0 && piece.count <= count - position, "\(piece.count) bytes at \(position) of \(count)")
         let target = unsafe UnsafeMutableRawBufferPointer(start: base + position, count: piece.count)
         unsafe piece.withUnsafeBytes { unsafe target.copyMemory(from: $0) }
+    }
+
+    func storeBigEndian<Integer: FixedWidthInteger & BitwiseCopyable>(_ value: Integer, at position: Int) {
+        precondition(position >= 0 && Integer.bitWidth / 8 <= count - position, "a number at \(position) of \(count)")
+        unsafe base.storeBytes(of: value.bigEndian, toByteOffset: position, as: Integer.self)
     }
 
     /// The first `count` bytes, which must already be written and must not change again.

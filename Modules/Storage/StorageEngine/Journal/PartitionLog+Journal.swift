@@ -36,7 +36,7 @@ extension PartitionLog {
         defer { unjournaled.removeAll() }
         guard let key = journalKey, let range = unjournaledRange, let file = segments[active].file,
             journalKeyIsDurable, segments[active].nameIsDurable,
-            let pieces = unjournaled.pieces(at: range, of: segment) ?? Self.cached(range, of: file, on: disk)
+            let pieces = unjournaled.pieces(at: range, of: segment) ?? cached(range, of: file, on: disk)
         else { return nil }
         let older = journalPosition
         journalStart = older ?? position
@@ -46,7 +46,8 @@ extension PartitionLog {
         return JournalEntry(folder: folder, key: key, segment: segment, position: range.lowerBound, pieces: pieces)
     }
 
-    private static func cached(_ range: Range<Int64>, of file: FileID, on disk: any Disk) -> [SharedBytes]? {
+    private mutating func cached(_ range: Range<Int64>, of file: FileID, on disk: any Disk) -> [SharedBytes]? {
+        do throws(DiskFault) { try flushBuffer(on: disk) } catch { return nil }
         guard let bytes = try? disk.readJustWritten(file, at: range.lowerBound, count: range.count) else { return nil }
         return bytes.count == range.count ? [bytes] : nil
     }

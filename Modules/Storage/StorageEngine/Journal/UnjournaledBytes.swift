@@ -12,13 +12,13 @@ struct UnjournaledBytes: Sendable {
     private var pieces: [SharedBytes] = []
 
     /// Notes a write. It keeps no more than one entry of the journal can hold.
-    mutating func note(_ written: ArraySlice<SharedBytes>, at place: Range<Int64>, of segment: Offset) {
+    mutating func note(_ written: some Collection<SharedBytes>, at place: Range<Int64>, of segment: Offset) {
         if pieces.isEmpty || segment != self.segment || place.lowerBound != range.upperBound {
             removeAll()
             (self.segment, range) = (segment, place.lowerBound..<place.lowerBound)
         }
         guard place.upperBound - range.lowerBound <= Journal.crowdedEntryByteCountMax else { return removeAll() }
-        pieces += written
+        for piece in written { pieces.append(piece) }
         range = range.lowerBound..<place.upperBound
     }
 

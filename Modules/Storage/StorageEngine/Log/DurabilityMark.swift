@@ -30,6 +30,12 @@ struct DurabilityMark: Equatable {
         return room < Int64(byteCount) ? end + room : end
     }
 
+    /// Appends the bytes that follow a write which ends at `end`.
+    func write(behind end: Int64, to writer: inout ByteWriter) {
+        writer.writeZeros(Int(Self.position(behind: end) - end))
+        write(to: &writer)
+    }
+
     func write(to writer: inout ByteWriter) {
         let start = writer.count
         writer.writeInt64(endOffset.rawValue)

@@ -9,14 +9,22 @@ struct Staging: Sendable {
     /// header.
     enum Stamp {
         case none, place, header
+
+        var byteCount: Int {
+            switch self {
+            case .none: 0
+            case .place: 16
+            case .header: BatchHeader.byteCount
+            }
+        }
     }
 
     struct Entry: Sendable {
         /// The header as it will be stored.
         let header: BatchHeader
-        let stampStart: Int
-        /// The number of rewritten bytes; 0 for a batch that is stored unchanged.
-        let stampByteCount: Int
+        let stamp: Stamp
+        /// Where `writtenStamps` has the rewritten bytes, once the batch is written.
+        var stampStart = 0
         /// The bytes after the stamp, sharing the memory of the request.
         let body: SharedBytes
         let time: Timestamp
@@ -31,7 +39,7 @@ struct Staging: Sendable {
     var entries: [Entry] = []
     /// The rewritten leading bytes of all staged batches, concatenated so that a whole write needs one allocation.
     var stamps = ByteWriter()
-    /// An immutable copy of `stamps` as of the last write.
+    /// An immutable copy of `stamps` as of the last write, or the bytes that it added to the `WriteBuffer`.
     var writtenStamps = SharedBytes.empty
     var pieces: [SharedBytes] = []
     /// The producers before each staged producer reset, the latest last.
@@ -41,11 +49,26 @@ struct Staging: Sendable {
     var position: Int64 = 0
     var firstAppend: Timestamp = .none
 
+    /// Adds the rewritten bytes of an entry to `stamps`.
+    mutating func writeStamp(of index: Int) {
+        let header = entries[index].header
+        entries[index].stampStart = stamps.count
+        switch entries[index].stamp {
+        case .none: break
+        case .place:
+            stamps.writeInt64(header.baseOffset.rawValue)
+            stamps.writeInt32(header.batchLength)
+            stamps.writeInt32(header.partitionLeaderEpoch.rawValue)
+        case .header: header.write(to: &stamps)
+        }
+    }
+
     mutating func removeAll() {
         entries.removeAll(keepingCapacity: true)
         if !forgotten.isEmpty { forgotten = [] }
-        stamps.reset()
         writtenStamps = .empty
+        guard !pieces.isEmpty else { return }
+        stamps.reset()
         pieces.removeAll(keepingCapacity: true)
     }
 }
@@ -116,22 +139,16 @@ extension PartitionLog {
 
     mutating func stage(_ batch: Batch, _ header: BatchHeader, stamp: Staging.Stamp, at now: Timestamp) {
         if staging.entries.isEmpty {
-            let active = segments[segments.count - 1]
-            (staging.segment, staging.position) = (active.baseOffset, active.byteCount)
-            staging.firstAppend = active.firstAppend
+            let active = segments.count - 1
+            staging.segment = segments[active].baseOffset
+            staging.position = segments[active].byteCount
+            staging.firstAppend = segments[active].firstAppend
         }
         var snapshot: SharedBytes?
         if mustRoll(before: header, at: now) {
             snapshot = ProducerSnapshot.encode(producers)
             (staging.segment, staging.position, staging.firstAppend) = (header.baseOffset, 0, .none)
         }
-        let stampStart = staging.stamps.count
-        switch stamp {
-        case .none: break
-        case .place: writePlace(of: header)
-        case .header: header.write(to: &staging.stamps)
-        }
-        let stampByteCount = staging.stamps.count - stampStart
         let beganEpoch = epochs.note(header.partitionLeaderEpoch, at: header.baseOffset)
         let marker = header.isControl ? EndTransactionMarker(batch) : nil
         let aborted = marker.flatMap { Self.aborted(by: $0, header, in: producers) }
@@ -144,19 +161,12 @@ extension PartitionLog {
         }
         staging.entries.append(
             Staging.Entry(
-                header: header, stampStart: stampStart, stampByteCount: stampByteCount,
-                body: batch.bytes.slice(from: stampByteCount, count: batch.bytes.count - stampByteCount), time: now,
+                header: header, stamp: stamp,
+                body: batch.bytes.slice(from: stamp.byteCount, count: batch.bytes.count - stamp.byteCount), time: now,
                 beganEpoch: beganEpoch, producerBefore: before, aborted: aborted, snapshot: snapshot))
         if staging.firstAppend == .none { staging.firstAppend = now }
         staging.position += Int64(header.totalByteCount)
         logEndOffset = header.nextOffset
-    }
-
-    /// Base offset, length and leader epoch: the bytes a broker sets, outside the checksum.
-    private mutating func writePlace(of header: BatchHeader) {
-        staging.stamps.writeInt64(header.baseOffset.rawValue)
-        staging.stamps.writeInt32(header.batchLength)
-        staging.stamps.writeInt32(header.partitionLeaderEpoch.rawValue)
     }
 
     /// Whether the batch has to begin a new segment: by size, age, a full index, or offsets too far from the base.
@@ -167,9 +177,8 @@ extension PartitionLog {
         if header.lastOffset.distance(from: staging.segment) > Int64(Int32.max) { return true }
         let ageMax = configuration.segmentAgeMax(of: staging.segment)
         if now > staging.firstAppend.advanced(byMilliseconds: ageMax) { return true }
-        guard staging.segment == segments[segments.count - 1].baseOffset, let index = segments.last?.index else {
-            return false
-        }
+        let active = segments.count - 1
+        guard staging.segment == segments[active].baseOffset, let index = segments[active].index else { return false }
         return max(index.offsetByteCount, index.timeByteCount) > configuration.indexByteCountMax - 12
     }
 }
@@ -188,21 +197,31 @@ extension PartitionLog {
     }
 
     /// Like `writeStaged(on:)`, and also moves the written batches into `written` unless that is nil.
-    public mutating func writeStaged(on disk: any Disk, keeping written: inout WrittenBatches?) throws(LogFault) {
-        do throws(LogFault) { try flushStaged(on: disk, keeping: &written) } catch {
+    ///
+    /// - Parameter mayBuffer: Whether small batches may stay in memory, because nobody is told of them before they are
+    ///   durable. The caller must then call `flushBuffer` some time later.
+    public mutating func writeStaged(
+        on disk: any Disk, keeping written: inout WrittenBatches?, mayBuffer: Bool = false
+    ) throws(LogFault) {
+        do throws(LogFault) { try flushStaged(on: disk, keeping: &written, mayBuffer: mayBuffer) } catch {
             discardStaged()
             throw error
         }
     }
 
     /// Like `writeStaged`, but after a failure the unwritten batches stay staged.
-    mutating func flushStaged(on disk: any Disk, keeping written: inout WrittenBatches?) throws(LogFault) {
+    mutating func flushStaged(
+        on disk: any Disk, keeping written: inout WrittenBatches?, mayBuffer: Bool = false
+    ) throws(LogFault) {
+        // Even with nothing staged, the caller may be about to acknowledge the duplicate of a buffered batch.
+        do throws(DiskFault) { if !mayBuffer { try flushBuffer(on: disk) } } catch { throw fault(error) }
         guard hasStaged else { return }
         try checkInService()
         var next = 0
         do throws(DiskFault) {
+            if mayBuffer, try maybeBufferStaged(on: disk) { next = staging.entries.count }
             while next < staging.entries.count {
-                try rollIfDue(before: staging.entries[next], on: disk)
+                try rollIfDue(before: next, on: disk)
                 var end = next + 1
                 while end < staging.entries.count, staging.entries[end].snapshot == nil { end += 1 }
                 try write(next..<end, on: disk)
@@ -234,8 +253,9 @@ extension PartitionLog {
         let active = segments.count - 1
         guard let file = segments[active].file else { preconditionFailure("the active segment has no file") }
         let start = segments[active].byteCount
+        try flushBuffer(on: disk)
         if mustCut { try cutBack(on: disk) }
-        let end = staging.entries[range].reduce(start) { $0 + Int64($1.header.totalByteCount) }
+        let end = range.reduce(start) { $0 + Int64(staging.entries[$1].header.totalByteCount) }
         try reserve(upTo: end, on: disk)
         let now = staging.entries[range.lowerBound].time
         pace.noteWrite(at: start, durableByteCount: segments[active].durableByteCount, now: now)
@@ -246,7 +266,7 @@ extension PartitionLog {
             mustCut = true
             throw error
         }
-        for index in range { commit(staging.entries[index]) }
+        for index in range { commit(index) }
         guard journalKey != nil else { return }
         unjournaled.note(staging.pieces[..<batchPieceCount], at: start..<end, of: segments[active].baseOffset)
     }
@@ -254,15 +274,17 @@ extension PartitionLog {
     /// - Returns: How many of the pieces are of batches. A durability mark and zeros may follow them.
     private mutating func collectPieces(_ range: Range<Int>, upTo end: Int64, folioByteCount: Int64?) -> Int {
         staging.pieces.removeAll(keepingCapacity: true)
+        for index in range { staging.writeStamp(of: index) }
         let markStart = staging.stamps.count
-        writeMark(of: staging.entries[range.upperBound - 1].header, endingAt: end)
+        let nextOffset = staging.entries[range.upperBound - 1].header.nextOffset
+        mark(of: nextOffset, behind: end)?.write(behind: end, to: &staging.stamps)
         let stamps = staging.stamps.shared
         staging.writtenStamps = stamps
-        for entry in staging.entries[range] {
-            if entry.stampByteCount > 0 {
-                staging.pieces.append(stamps.slice(from: entry.stampStart, count: entry.stampByteCount))
+        for index in range {
+            if case let count = staging.entries[index].stamp.byteCount, count > 0 {
+                staging.pieces.append(stamps.slice(from: staging.entries[index].stampStart, count: count))
             }
-            if !entry.body.isEmpty { staging.pieces.append(entry.body) }
+            if !staging.entries[index].body.isEmpty { staging.pieces.append(staging.entries[index].body) }
         }
         let batchPieceCount = staging.pieces.count
         if stamps.count > markStart {
@@ -282,26 +304,23 @@ extension PartitionLog {
         staging.pieces.append(DiskBlock.zeros(count: Int(paddedEnd - end)))
     }
 
-    /// Omits the mark if no space is reserved for it, which happens at the end of a full segment and on a full disk.
-    private mutating func writeMark(of last: BatchHeader, endingAt end: Int64) {
-        let start = DurabilityMark.position(behind: end)
-        guard start + Int64(DurabilityMark.byteCount) <= segments[segments.count - 1].reservedByteCount else { return }
-        staging.stamps.writeZeros(Int(start - end))
-        DurabilityMark(endOffset: last.nextOffset, durableOffset: max(durableOffset, provenOffset))
-            .write(to: &staging.stamps)
+    /// Nil if no space is reserved for the mark, which happens at the end of a full segment and on a full disk.
+    func mark(of endOffset: Offset, behind end: Int64) -> DurabilityMark? {
+        let markEnd = DurabilityMark.position(behind: end) + Int64(DurabilityMark.byteCount)
+        guard markEnd <= segments[segments.count - 1].reservedByteCount else { return nil }
+        return DurabilityMark(endOffset: endOffset, durableOffset: max(durableOffset, provenOffset))
     }
 
-    private mutating func commit(_ entry: Staging.Entry) {
+    /// Makes a staged entry part of the active segment.
+    mutating func commit(_ index: Int) {
         let active = segments.count - 1
-        recent.noteAppended(
-            .init(
-                offset: entry.header.baseOffset, segment: segments[active].baseOffset,
-                position: segments[active].byteCount))
-        if segments[active].firstAppend == .none { segments[active].firstAppend = entry.time }
+        let header = staging.entries[index].header
         let position = segments[active].byteCount
-        segments[active].note(entry.header, indexing: configuration)
+        recent.noteAppended(.init(offset: header.baseOffset, segment: segments[active].baseOffset, position: position))
+        if segments[active].firstAppend == .none { segments[active].firstAppend = staging.entries[index].time }
+        segments[active].note(header, indexing: configuration)
         segments[active].verified.add(position..<segments[active].byteCount)
-        if let aborted = entry.aborted { segments[active].aborted?.append(aborted) }
+        if let aborted = staging.entries[index].aborted { segments[active].aborted?.append(aborted) }
     }
 
     /// Durably truncates whatever a failed write left behind, blocking on the disk. Otherwise recovery could find those
@@ -320,7 +339,7 @@ extension PartitionLog {
 
     /// Reserves space up to `end` plus a durability mark, in steps that double while the partition is busy. On a nearly
     /// full disk it reserves only what the batches need.
-    private mutating func reserve(upTo end: Int64, on disk: any Disk) throws(DiskFault) {
+    mutating func reserve(upTo end: Int64, on disk: any Disk) throws(DiskFault) {
         let active = segments.count - 1
         let marked = min(end + DurabilityMark.reachByteCount, configuration.segmentByteCountMax)
         guard max(end, marked) > segments[active].reservedByteCount, let file = segments[active].file else { return }
@@ -346,16 +365,17 @@ extension PartitionLog {
 // MARK: Roll
 
 extension PartitionLog {
-    /// If `entry` begins a segment, trims the active one to its real size and starts the next with a producer snapshot.
-    private mutating func rollIfDue(before entry: Staging.Entry, on disk: any Disk) throws(DiskFault) {
+    /// If the entry begins a segment, trims the active one and starts the next with a producer snapshot.
+    private mutating func rollIfDue(before index: Int, on disk: any Disk) throws(DiskFault) {
+        guard let snapshot = staging.entries[index].snapshot else { return }
+        let offset = staging.entries[index].header.baseOffset
         // The segment may already exist, if an earlier attempt rolled and then failed to write.
-        guard let snapshot = entry.snapshot, segments[segments.count - 1].baseOffset < entry.header.baseOffset else {
-            return
-        }
-        try beginSegment(at: entry.header.baseOffset, snapshot: snapshot, on: disk)
+        guard segments[segments.count - 1].baseOffset < offset else { return }
+        try beginSegment(at: offset, snapshot: snapshot, on: disk)
     }
 
     mutating func beginSegment(at offset: Offset, snapshot: SharedBytes, on disk: any Disk) throws(DiskFault) {
+        try flushBuffer(on: disk)
         if mustCut { try cutBack(on: disk) }
         let old = segments.count - 1
         guard let oldFile = segments[old].file else { preconditionFailure("the active segment has no file") }

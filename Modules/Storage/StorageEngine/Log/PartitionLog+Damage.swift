@@ -20,6 +20,7 @@ extension PartitionLog {
     mutating func noteDamage(
         metAt position: Int64, from place: RecentPositions.Place? = nil, inSegment number: Int, on disk: any Disk
     ) throws(DiskFault) -> LogDamage {
+        if number == segments.count - 1 { try flushBuffer(on: disk) }
         let segment = segments[number]
         var scrub = SegmentScrub(
             number, of: self, byteCount: segment.byteCount, nextOffset: segment.nextOffset, from: place)

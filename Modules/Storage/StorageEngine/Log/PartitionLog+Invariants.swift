@@ -13,6 +13,7 @@ extension PartitionLog {
         precondition(!segments.isEmpty, "\(folder) has no segment")
         checkOffsets()
         checkSegments(from: thoroughly ? 0 : max(0, segments.count - 2))
+        checkBuffer()
         guard thoroughly else { return }
         checkEpochs()
         checkProducers()
@@ -44,6 +45,15 @@ extension PartitionLog {
             precondition(end <= next, "\(folder): segment \(next) overlaps the one that ends at \(end)")
             precondition(end == next || mayHaveGaps, "\(folder): no segment has the offsets from \(end) to \(next)")
         }
+    }
+
+    private func checkBuffer() {
+        guard let buffer, let active = segments.last else { return }
+        let range = buffer.start.position..<buffer.start.position + Int64(buffer.byteCount)
+        precondition(buffer.start.segment == active.baseOffset, "\(folder) buffers for a closed segment")
+        precondition(range.upperBound == active.byteCount, "\(folder) buffers \(range) of \(active.byteCount) bytes")
+        precondition(range.upperBound <= active.reservedByteCount, "\(folder) has reserved no space for \(range)")
+        precondition(range.lowerBound >= active.durableByteCount, "\(folder) has synchronized the buffered \(range)")
     }
 
     private func checkEpochs() {

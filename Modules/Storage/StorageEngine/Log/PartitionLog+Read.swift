@@ -38,12 +38,12 @@ extension PartitionLog {
         guard isReadable(at: start) else {
             throw state == .closed ? .closed : .offsetOutOfRange(logStart: logStartOffset, logEnd: writtenOffset)
         }
-        let limit = min(bound, writtenOffset)
-        guard start < limit else { return nil }
+        guard start < min(bound, writtenOffset) else { return nil }
+        let limit = try flushBuffer(toRead: start, min(bound, writtenOffset), on: disk)
         let number = segmentNumber(holding: start)
         // A gap between segments has no file to open.
         if start >= segments[number].nextOffset { try checkUndamaged(start) }
-        let file = try openFile(ofSegment: number, on: disk)
+        let file = try openFile(ofSegment: number, upTo: 0, on: disk)
         try checkUndamaged(start)
         let first = try place(of: start, inSegment: number, on: disk)
         let end = try endPlace(below: limit, after: first, inSegment: number, on: disk)
@@ -203,6 +203,7 @@ extension PartitionLog {
     ) throws(ReadRefusal) -> RecentPositions.Place {
         let base = segments[number].baseOffset
         if let known = recent.place(of: offset), known.segment == base, !isDamaged(known) { return known }
+        if let start = buffer?.start, start.offset == offset, start.segment == base { return start }
         let beginning = RecentPositions.Place(offset: base, segment: base, position: 0)
         if offset == base, !isDamaged(beginning) { return beginning }
         try loadIndex(ofSegment: number, on: disk)
@@ -269,7 +270,7 @@ extension PartitionLog {
     private mutating func plausibleHeader(
         at position: Int64, inSegment number: Int, on disk: any Disk
     ) throws(ReadRefusal) -> BatchHeader? {
-        let file = try openFile(ofSegment: number, on: disk)
+        let file = try openFile(ofSegment: number, upTo: position + Int64(BatchHeader.byteCount), on: disk)
         // Bytes beyond the end of a short file can never be cached, so they must not be reported as cold.
         let left = min(segments[number].byteCount, segments[number].reservedByteCount) - position
         guard left >= Int64(BatchHeader.byteCount) else { return nil }
@@ -289,15 +290,22 @@ extension PartitionLog {
         } catch { return nil }
     }
 
-    mutating func openFile(ofSegment number: Int, on disk: any Disk) throws(ReadRefusal) -> FileID {
-        do throws(DiskFault) { return try openCheckedFile(ofSegment: number, on: disk) } catch { throw .disk(error) }
+    mutating func openFile(
+        ofSegment number: Int, upTo end: Int64 = .max, on disk: any Disk
+    ) throws(ReadRefusal) -> FileID {
+        do throws(DiskFault) { return try openCheckedFile(ofSegment: number, upTo: end, on: disk) } catch {
+            throw .disk(error)
+        }
     }
 
     /// Opens a segment's file if necessary, and records damage if it is shorter than expected.
+    ///
+    /// - Postcondition: None of the segment's bytes before `end` are buffered.
     @discardableResult
     mutating func openCheckedFile(
-        ofSegment number: Int, on disk: any Disk
+        ofSegment number: Int, upTo end: Int64 = .max, on disk: any Disk
     ) throws(DiskFault) -> FileID {
+        if number == segments.count - 1, end > buffer?.start.position ?? .max { try flushBuffer(on: disk) }
         if let file = segments[number].file { return file }
         let file = try disk.open(path(segments[number], LogFiles.log), .readWrite)
         segments[number].file = file

@@ -34,10 +34,12 @@ extension PartitionLog {
         return catchingUp != nil
     }
 
-    private func submitSynchronize(on disk: any Disk, ticket: DiskTicket) -> Synchronizing? {
+    private mutating func submitSynchronize(on disk: any Disk, ticket: DiskTicket) -> Synchronizing? {
         let number = firstUnsettled
         guard case .open = state, !segments[number].isDurable else { return nil }
         guard let file = segments[number].file else { preconditionFailure("a segment with unsynced bytes has no file") }
+        // The owner of the buffer reports the fault, when it tries again.
+        do throws(DiskFault) { try flushBuffer(on: disk) } catch { return nil }
         let hasNewNames = !segments[number].nameIsDurable || journalKey != nil && !journalKeyIsDurable
         if hasNewNames {
             disk.submitSynchronize(paths: pathsOfNames, then: file, ticket: ticket)
@@ -63,7 +65,7 @@ extension PartitionLog {
             if !done.isJournaled, !fault.isOutOfDescriptors { state = .failed(fault) }
             return
         }
-        guard let number = segments.firstIndex(where: { $0.baseOffset == done.segment }) else { return }
+        guard let number = segments.indices.last(where: { segments[$0].baseOffset == done.segment }) else { return }
         if done.coversNames {
             (folderIsDurable, segments[number].nameIsDurable) = (true, true)
             if journalKey != nil, journalKey == done.journalKey { journalKeyIsDurable = true }
@@ -137,6 +139,7 @@ extension PartitionLog {
 
     /// Waits until all written records are durable in their files.
     mutating func synchronizeWritten(on disk: any Disk) throws(LogFault) {
+        do throws(DiskFault) { try flushBuffer(on: disk) } catch { throw .disk(error) }
         unjournaled.removeAll()
         if segments.contains(where: { !$0.nameIsDurable }) { try makeNamesDurable(on: disk) }
         do throws(DiskFault) {

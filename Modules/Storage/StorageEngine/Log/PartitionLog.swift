@@ -15,6 +15,7 @@ public struct PartitionLog: Sendable {
     public var configuration: LogConfiguration
     public internal(set) var state: LogState = .open {
         didSet {
+            if case .closed = state { buffer = nil }
             // A failed synchronize drops from the page cache what the file lacks. Readers may ask for those bytes,
             // which were durable in the journal, and must not get the device's zeros instead.
             guard case .failed = state else { return }
@@ -36,7 +37,7 @@ public struct PartitionLog: Sendable {
     public internal(set) var damages: [LogDamage] = []
     public internal(set) var recovery = RecoveryReport()
 
-    /// All records below this offset are in the files; those from here to `logEndOffset` are staged.
+    /// All records below this offset are in the files or in `buffer`; those from here to `logEndOffset` are staged.
     public private(set) var writtenOffset: Offset = .zero
 
     /// Sorted by base offset and never empty. The last segment is active: it takes appends and has its file and index
@@ -57,6 +58,8 @@ public struct PartitionLog: Sendable {
     var doubts: [Range<Offset>] = []
     var epochs = LeaderEpochs()
     var staging = Staging()
+    /// Ends where the active segment does.
+    var buffer: WriteBuffer?
     var recent = RecentPositions()
     /// The synchronize or write of the journal that makes new records durable.
     var synchronizing: Synchronizing?

@@ -121,6 +121,9 @@ extension PartitionLog {
         guard let next else { return nil }
         segments[next].verified = VerifiedRanges()
         let found = segments[next]
+        if let end = buffer?.start, end.segment == found.baseOffset, end.position < found.safeByteCount {
+            return SegmentScrub(next, of: self, byteCount: end.position, nextOffset: end.offset)
+        }
         return SegmentScrub(
             next, of: self, byteCount: found.safeByteCount,
             nextOffset: found.isDurable ? found.nextOffset : durableOffset)

@@ -39,7 +39,7 @@ public struct WrittenBatches: Sendable {
         var run = Run(from: offset)
         for entry in entries[first...] {
             if run.byteCount > 0, run.byteCount + entry.header.totalByteCount > byteCountMax { break }
-            run.append(entry, stamps.slice(from: entry.stampStart, count: entry.stampByteCount))
+            run.append(entry, stamps.slice(from: entry.stampStart, count: entry.stamp.byteCount))
         }
         return run
     }
