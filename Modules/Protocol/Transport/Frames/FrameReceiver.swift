@@ -6,7 +6,7 @@ internal import NIOCore
 ///
 /// With no partial frame, that is a buffer from the loop's pool. A partial frame stays in its buffer if there is room;
 /// otherwise it moves to a buffer that grows with the bytes received. So a large frame ends up contiguous, its bytes
-/// move at most once on average, and a size prefix alone reserves no memory.
+/// move at most once on average, and a size prefix alone reserves at most 1 MiB.
 final class FrameReceiver: RecvByteBufferAllocator, @unchecked Sendable {
     // Proof of @unchecked: NIO asks for memory on the channel's loop, and the handler runs there too.
 
@@ -14,11 +14,15 @@ final class FrameReceiver: RecvByteBufferAllocator, @unchecked Sendable {
     static let readByteCountMax = 256 << 10
     /// NIO's own pool keeps a connection's first buffer forever, so that buffer is small.
     static let firstReadByteCount = 512
+    /// The most room that a frame gets because earlier ones were large: a full request of Kafka's producers.
+    private static let earnedByteCountMax = 1 << 20
 
     let loop: ShardLoop
     /// Whether a size prefix reserves the whole frame's memory, so that no byte moves after the first read. That is
     /// for the answers of a server that this end has chosen.
     private let trustsSizes: Bool
+    /// The room that the bytes of earlier frames have justified, so that one like them moves only once.
+    private var earnedByteCount = FrameReceiver.readByteCountMax
     private var isFirstRead = true
     private var partial: ByteBuffer?
     /// The size of the partial frame, prefix included; 4 while the prefix itself is incomplete.
@@ -74,7 +78,8 @@ final class FrameReceiver: RecvByteBufferAllocator, @unchecked Sendable {
         let arrived = buffer.readableBytes
         let missing = frameByteCount - arrived
         precondition(missing > 0, "\(arrived) bytes of a frame of \(frameByteCount) are complete")
-        let room = trustsSizes ? missing : min(missing, max(4 * arrived, Self.readByteCountMax))
+        let room = trustsSizes ? missing : min(missing, max(4 * arrived, earnedByteCount))
+        earnedByteCount = min(max(earnedByteCount, 4 * arrived), Self.earnedByteCountMax)
         let isReady = buffer.modifyIfUniquelyOwned { buffer in
             if buffer.writableBytes >= room { return true }
             guard buffer.capacity >= arrived + room else { return false }
