@@ -111,7 +111,7 @@ let base: [Target] = [
 let storage: [Target] = [
     cModule("CCompression", links: ["z", "zstd", "lz4", "snappy"]),
     module("RecordBatch", .on, ["CCompression", "Primitives"]),
-    module("StorageEngine", .on, ["CShims", "Primitives", "RecordBatch"]),
+    module("StorageEngine", .unchecked, ["CShims", "Primitives", "RecordBatch"]),
     module("Tiering", .on, ["Primitives", "RecordBatch", "StorageEngine", "DequeModule"]),
     module("ObjectStorage", .off, ["Primitives", "Text", "Cryptography", "Transport", "HTTPCalls", "DequeModule"]),
 

@@ -103,4 +103,7 @@ public enum LogState: Hashable, Sendable {
     /// reopened.
     case failed(DiskFault)
     case closed
+
+    /// Cheaper than `==`, which copies both sides for the sake of the fault.
+    var isClosed: Bool { if case .closed = self { true } else { false } }
 }

@@ -29,7 +29,7 @@ extension PartitionLog {
 
     /// Whether a read may begin at `offset`.
     package func isReadable(at offset: Offset) -> Bool {
-        state != .closed && offset >= logStartOffset && offset <= writtenOffset
+        !state.isClosed && offset >= logStartOffset && offset <= writtenOffset
     }
 
     private mutating func slice(

@@ -15,7 +15,7 @@ public struct PartitionLog: Sendable {
     public var configuration: LogConfiguration
     public internal(set) var state: LogState = .open {
         didSet {
-            if case .closed = state { buffer = nil }
+            if state.isClosed { buffer = nil }
             // A failed synchronize drops from the page cache what the file lacks. Readers may ask for those bytes,
             // which were durable in the journal, and must not get the device's zeros instead.
             guard case .failed = state else { return }
@@ -110,6 +110,7 @@ public struct PartitionLog: Sendable {
     var snapshotStart: Offset = .zero
     /// The files renamed to `.deleted`, with the time of the rename.
     var removedFiles: [RemovedFile] = []
+    private let passing = PassedByAddress()
 
     struct RemovedFile: Sendable {
         let path: String
@@ -150,7 +151,7 @@ public struct PartitionLog: Sendable {
     }
 
     /// Bytes of all segments, reserved space not counted.
-    public var byteCount: Int64 { segments.reduce(0) { $0 + $1.byteCount } }
+    public var byteCount: Int64 { segments.indices.reduce(0) { $0 + segments[$1].byteCount } }
     /// Leader epoch of the last record, `.none` in an empty log.
     public var latestEpoch: LeaderEpoch { epochs.latest }
     /// Base offset and size of each segment, in order.
