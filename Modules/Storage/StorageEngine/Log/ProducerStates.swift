@@ -115,7 +115,14 @@ struct ProducerStates: Sendable {
 
     var count: Int { slotOfProducer.count }
 
-    func state(of producer: ProducerID) -> ProducerState? { slotOfProducer[producer].map { slots[$0].state } }
+    func state(of producer: ProducerID) -> ProducerState? { slot(of: producer).map { slots[$0].state } }
+
+    /// Most batches come from the producer of the previous one, or from producers that take turns, and need no hashing.
+    private func slot(of producer: ProducerID) -> Int? {
+        guard newest != Self.nowhere else { return nil }
+        if slots[newest].state.producerID == producer { return newest }
+        return slots[oldest].state.producerID == producer ? oldest : slotOfProducer[producer]
+    }
 
     /// Validates a batch's producer epoch and sequence without changing any state.
     ///
@@ -186,7 +193,8 @@ struct ProducerStates: Sendable {
     mutating func note(
         _ header: BatchHeader, _ marker: EndTransactionMarker?, at baseOffset: Offset, wroteAt time: Timestamp
     ) -> ProducerState? {
-        let before = state(of: header.producerID)
+        let slot = slot(of: header.producerID)
+        let before = slot.map { slots[$0].state }
         var state = before ?? ProducerState(header.producerID, epoch: header.producerEpoch)
         if state.epoch != header.producerEpoch { state.begin(header.producerEpoch) }
         state.lastWrite = time
@@ -202,7 +210,7 @@ struct ProducerStates: Sendable {
                 transactions.begin(header.producerID, at: baseOffset)
             }
         }
-        put(state)
+        put(state, in: slot)
         return before
     }
 
@@ -213,8 +221,10 @@ struct ProducerStates: Sendable {
     }
 
     /// Stores a state and makes it the most recently used.
-    mutating func put(_ state: ProducerState) {
-        if let slot = slotOfProducer[state.producerID] {
+    mutating func put(_ state: ProducerState) { put(state, in: slot(of: state.producerID)) }
+
+    private mutating func put(_ state: ProducerState, in known: Int?) {
+        if let slot = known {
             slots[slot].state = state
             guard slot != newest else { return }
             unlink(slot)
