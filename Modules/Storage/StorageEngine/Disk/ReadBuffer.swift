@@ -28,6 +28,10 @@ import Primitives
         {
             return pieces[0]
         }
+        return copying(pieces, alignment: alignment)
+    }
+
+    static func copying(_ pieces: [SharedBytes], alignment: Int = 16) -> SharedBytes {
         let buffer = ReadBuffer(count: pieces.reduce(0) { $0 + $1.count }, alignment: alignment)
         var filled = 0
         for piece in pieces {
@@ -42,6 +46,10 @@ import Primitives
             position >= 0 && piece.count <= count - position, "\(piece.count) bytes at \(position) of \(count)")
         let target = unsafe UnsafeMutableRawBufferPointer(start: base + position, count: piece.count)
         unsafe piece.withUnsafeBytes { unsafe target.copyMemory(from: $0) }
+    }
+
+    func copy(_ text: consuming String, to position: Int) {
+        text.withUTF8 { copy(unsafe SharedBytes(base: $0.baseAddress, count: $0.count, owner: nil), to: position) }
     }
 
     func storeBigEndian<Integer: FixedWidthInteger & BitwiseCopyable>(_ value: Integer, at position: Int) {

@@ -20,10 +20,32 @@ struct JournalEntry: Equatable, Sendable {
 struct JournalRecord {
     static let headerByteCount = 12
     /// The most bytes that an entry takes besides its batches.
-    static let entryOverheadMax = 29 + 255
+    static let entryOverheadMax = Head.fixedByteCount + 255
     /// "MYLJ" in ASCII.
     private static let magic: UInt32 = 0x4d59_4c4a
 
+    /// What precedes the batches of an entry.
+    private struct Head {
+        static let fixedByteCount = 29
+
+        let folder: String
+        let key: UInt64
+        let segment: Offset
+        let position: Int64
+        /// The entry's part of `body`.
+        let pieces: Range<Int>
+
+        func store(at start: Int, before batchByteCount: Int, in buffer: ReadBuffer) {
+            buffer.storeBigEndian(key, at: start)
+            buffer.storeBigEndian(segment.rawValue, at: start + 8)
+            buffer.storeBigEndian(position, at: start + 16)
+            buffer.storeBigEndian(UInt32(batchByteCount), at: start + 24)
+            buffer.storeBigEndian(UInt8(folder.utf8.count), at: start + 28)
+            buffer.copy(folder, to: start + Self.fixedByteCount)
+        }
+    }
+
+    private var heads: [Head] = []
     private var body: [SharedBytes] = []
     /// The size so far, header included.
     private(set) var byteCount = headerByteCount
@@ -31,30 +53,27 @@ struct JournalRecord {
     /// Where the batches of each entry are.
     private(set) var places: [Range<Int>] = []
 
-    var isEmpty: Bool { body.isEmpty }
+    var isEmpty: Bool { heads.isEmpty }
 
     mutating func removeAll() {
         body.removeAll(keepingCapacity: true)
-        (byteCount, places) = (Self.headerByteCount, [])
+        heads.removeAll(keepingCapacity: true)
+        places.removeAll(keepingCapacity: true)
+        byteCount = Self.headerByteCount
     }
 
     mutating func add(_ entry: JournalEntry) {
-        var writer = ByteWriter(capacity: Self.entryOverheadMax)
-        writer.writeInteger(entry.key)
-        writer.writeInt64(entry.segment.rawValue)
-        writer.writeInt64(entry.position)
-        writer.writeInteger(UInt32(entry.byteCount))
-        writer.writeUInt8(UInt8(entry.folder.utf8.count))
-        writer.writeUTF8(entry.folder)
-        add(writer.shared)
-        let start = byteCount
-        for piece in entry.pieces { add(piece) }
+        heads.append(
+            Head(
+                folder: entry.folder, key: entry.key, segment: entry.segment, position: entry.position,
+                pieces: body.count..<body.count + entry.pieces.count))
+        let start = byteCount + Head.fixedByteCount + entry.folder.utf8.count
+        byteCount = start
+        for piece in entry.pieces {
+            byteCount += piece.count
+            body.append(piece)
+        }
         places.append(start..<byteCount)
-    }
-
-    private mutating func add(_ piece: SharedBytes) {
-        byteCount += piece.count
-        body.append(piece)
     }
 
     /// The header, the entries and zeros up to `paddedByteCount`, in memory that suits a direct write.
@@ -62,18 +81,21 @@ struct JournalRecord {
         let buffer = ReadBuffer(count: paddedByteCount, alignment: DiskBlock.byteCount)
         var checksum = CRC32C()
         var position = Self.headerByteCount
-        for piece in body {
-            buffer.copy(piece, to: position)
-            // The copy has just brought the piece into the processor's cache.
-            checksum.update(piece)
-            position += piece.count
+        for (head, place) in zip(heads, places) {
+            let start = position
+            head.store(at: start, before: place.count, in: buffer)
+            position = place.lowerBound
+            for index in head.pieces {
+                buffer.copy(body[index], to: position)
+                position += body[index].count
+            }
+            // The copy has just brought the entry into the processor's cache.
+            unsafe checksum.update(UnsafeRawBufferPointer(start: buffer.base + start, count: position - start))
         }
         buffer.copy(DiskBlock.zeros(count: paddedByteCount - position), to: position)
-        var header = ByteWriter(capacity: Self.headerByteCount)
-        header.writeInteger(Self.magic)
-        header.writeInteger(UInt32(byteCount - Self.headerByteCount))
-        header.writeInteger(checksum.value)
-        buffer.copy(header.shared, to: 0)
+        buffer.storeBigEndian(Self.magic, at: 0)
+        buffer.storeBigEndian(UInt32(byteCount - Self.headerByteCount), at: 4)
+        buffer.storeBigEndian(checksum.value, at: 8)
         return buffer.shared(count: paddedByteCount)
     }
 
