@@ -58,8 +58,8 @@ extension PartitionLog {
     /// Voids all entries of this log, after making its files durable. Call this before stored bytes change or move, or
     /// a replay would bring the old ones back.
     mutating func leaveJournal(on disk: any Disk) throws(LogFault) {
-        guard let key = journalKey else { return }
         tail = LogTail()
+        guard let key = journalKey else { return }
         try synchronizeWritten(on: disk)
         do throws(DiskFault) {
             let file = path(LogFiles.name(ofKey: key))

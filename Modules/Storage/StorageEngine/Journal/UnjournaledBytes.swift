@@ -27,5 +27,13 @@ struct UnjournaledBytes: Sendable {
         !pieces.isEmpty && segment == self.segment && place == range ? pieces : nil
     }
 
+    /// A copy of all that is kept, if it ends at `end` and has at most `byteCountMax` bytes.
+    func joined(endingAt end: Int64, of segment: Offset, byteCountMax: Int) -> SharedBytes? {
+        guard range.upperBound == end, range.count <= byteCountMax, let pieces = pieces(at: range, of: segment) else {
+            return nil
+        }
+        return ReadBuffer.copying(pieces)
+    }
+
     mutating func removeAll() { pieces.removeAll(keepingCapacity: pieces.count <= Self.keptCountMax) }
 }

@@ -267,7 +267,6 @@ extension PartitionLog {
             throw error
         }
         for index in range { commit(index) }
-        guard journalKey != nil else { return }
         unjournaled.note(staging.pieces[..<batchPieceCount], at: start..<end, of: segments[active].baseOffset)
     }
 
