@@ -15,6 +15,7 @@ final class ProduceRoute {
     fileprivate var pattern: ProducePattern
     /// The first request without its records, for responses that are more than an acknowledgement.
     fileprivate let request: ProduceRequest
+    fileprivate let terms: ProduceTerms
     fileprivate let version: Int16
     fileprivate let clientID: String?
     fileprivate let topic: TopicID
@@ -22,12 +23,13 @@ final class ProduceRoute {
     fileprivate let rates: ClientRates?
 
     fileprivate init(
-        _ pattern: ProducePattern, _ request: ProduceRequest, _ context: RequestContext, topic: TopicID,
-        partitionCount: Int
+        _ pattern: ProducePattern, _ request: ProduceRequest, _ terms: ProduceTerms, _ context: RequestContext,
+        topic: TopicID, partitionCount: Int
     ) {
         var request = request
         request.topicData[0].partitionData[0].records = nil
         (self.pattern, self.request, self.topic, self.partitionCount) = (pattern, request, topic, partitionCount)
+        self.terms = terms
         (version, clientID, rates) = (context.version, context.clientID, context.rates)
     }
 }
@@ -43,20 +45,10 @@ struct RoutedRequests {
         let arrival: Instant
     }
 
-    fileprivate enum Waiter {
-        case request(Request)
-        /// One of this shard's partitions in a request for many, which any shard may have received.
-        case part(of: AppendOutcomes, position: Int)
-    }
-
-    private var waiters: [Waiter?] = []
+    private var waiters: [Request?] = []
     private var freePlaces: [Int] = []
 
-    mutating func add(partAt position: Int, of outcomes: AppendOutcomes) -> Int {
-        add(.part(of: outcomes, position: position))
-    }
-
-    fileprivate mutating func add(_ waiter: consuming Waiter) -> Int {
+    fileprivate mutating func add(_ waiter: consuming Request) -> Int {
         guard let place = freePlaces.popLast() else {
             waiters.append(waiter)
             return waiters.count - 1
@@ -65,7 +57,7 @@ struct RoutedRequests {
         return place
     }
 
-    fileprivate mutating func remove(at place: Int) -> Waiter {
+    fileprivate mutating func remove(at place: Int) -> Request {
         guard let waiter = waiters[place].take() else { preconditionFailure("request \(place) is answered twice") }
         freePlaces.append(place)
         return waiter
@@ -74,7 +66,7 @@ struct RoutedRequests {
 
 extension ProduceHandler {
     /// Gives the connection a route for requests like this one, if they can do without the general path.
-    func addRoute(for request: ProduceRequest, to id: PartitionID, _ context: RequestContext) {
+    func addRoute(for request: ProduceRequest, to id: PartitionID, _ terms: ProduceTerms, _ context: RequestContext) {
         let (connection, authorizer) = (context.connection, shard.authorizer)
         guard connection.routes.count < ProduceRoute.countMax, let topic = shard.image.topic(id.topic),
             // Ask for the rules themselves. A refusal that is only audited must be audited each time.
@@ -84,7 +76,7 @@ extension ProduceHandler {
             let pattern = ProducePattern(of: request, version: context.version, clientID: context.clientID)
         else { return }
         connection.routes.append(
-            ProduceRoute(pattern, request, context, topic: id.topic, partitionCount: topic.partitions.count))
+            ProduceRoute(pattern, request, terms, context, topic: id.topic, partitionCount: topic.partitions.count))
     }
 
     /// Handles a produce request that fits one of the connection's routes.
@@ -104,32 +96,19 @@ extension ProduceHandler {
             let request = RoutedRequests.Request(
                 connection: connection, route: route, slot: slot, correlationID: match.correlationID,
                 index: match.index, arrival: arrival)
-            let place = kafka.routedRequests.add(.request(request))
+            let place = kafka.routedRequests.add(request)
             charge(frame.count, to: route.rates, of: connection)
-            append(match, by: route, of: connection, place: place)
+            let id = PartitionID(topic: route.topic, index: PartitionIndex(match.index))
+            shard.append(ProducedRecords(match.records, to: .known(id), route.terms), to: id, place: place)
             _ = route.rates?.request?.use(Double(shard.now.nanoseconds - arrival.nanoseconds), at: shard.now)
             return true
         }
         return false
     }
 
-    private func append(
-        _ match: ProducePattern.Match, by route: ProduceRoute, of connection: KafkaConnection, place: Int
-    ) {
-        let id = PartitionID(topic: route.topic, index: PartitionIndex(match.index))
-        let terms = terms(of: route.request, version: route.version, rates: route.rates, of: connection)
-        shard.append(terms.records(match.records, to: .known(id)), to: id, place: place)
-    }
-
     /// Answers the request at `place` among the routed requests.
     func answerRouted(at place: Int, _ result: Result<ProducedBatch, ProduceFailure>) {
-        switch kafka.routedRequests.remove(at: place) {
-        case .request(let asked): answer(asked, result)
-        case .part(let outcomes, let position): outcomes.set(result, at: position)
-        }
-    }
-
-    private func answer(_ asked: RoutedRequests.Request, _ result: Result<ProducedBatch, ProduceFailure>) {
+        let asked = kafka.routedRequests.remove(at: place)
         let (route, now) = (asked.route, shard.roundTime.now)
         guard case .success(let batch) = result, route.request.acks != 0,
             route.rates?.waitNanoseconds(at: now) ?? 0 == 0
@@ -149,6 +128,6 @@ extension ProduceHandler {
             connection: asked.connection, slot: asked.slot, api: .produce, version: route.version,
             correlationID: asked.correlationID, clientID: route.clientID, arrival: asked.arrival, byteCount: 0,
             rates: route.rates)
-        answerProduce(request, [result], context)
+        answerProduce(request, AppendOutcomes(result), context)
     }
 }

@@ -33,17 +33,6 @@ struct TopicRoutes {
     }
 }
 
-/// The records for one partition of a routed request.
-private struct RoutedPart: Sendable {
-    let id: PartitionID
-    let bytes: SharedBytes?
-    /// Among all partitions of the request.
-    let position: Int
-}
-
-typealias AppendOutcome = Result<ProducedBatch, ProduceFailure>
-typealias AppendOutcomes = Gathering<AppendOutcome>
-
 extension ProduceHandler {
     /// Gives the connection routes to those topics of `request` that can do without the general path.
     func addTopicRoutes(for request: ProduceRequest, _ context: RequestContext) {
@@ -62,62 +51,24 @@ extension ProduceHandler {
         }
     }
 
-    /// Appends and answers a request for many partitions whose topics all have routes.
-    ///
-    /// Each other shard gets its partitions in one message, and answers in one when the last of them is acknowledged.
-    /// - Returns: False, having done nothing, for every other request.
-    func produceByTopicRoutes(_ request: ProduceRequest, _ context: RequestContext) -> Bool {
+    /// The parts of a request for many partitions whose topics all have routes. Nil if it needs the general path.
+    func routedParts(of request: ProduceRequest, _ terms: ProduceTerms, _ context: RequestContext) -> [ProducedRecords]?
+    {
         let count = request.topicData.reduce(0) { $0 + $1.partitionData.count }
-        guard count > 1, let partsByShard = parts(of: request, count: count, context) else { return false }
-        let terms = terms(of: request, version: context.version, rates: context.rates, of: context.connection)
-        let outcomes = AppendOutcomes(count: count) { answerProduce(request, $0, context) }
-        for (owner, parts) in partsByShard.enumerated() where !parts.isEmpty {
-            guard owner != shard.index else {
-                for part in parts { append(part, terms, into: outcomes, at: part.position) }
-                continue
-            }
-            shard.ask(owner, { shard, reply in Self(shard: shard).appendForOtherShard(parts, terms, then: reply) }) {
-                (answers: [AppendOutcome]) in
-                for (part, answer) in zip(parts, answers) { outcomes.set(answer, at: part.position) }
-            }
-        }
-        return true
-    }
-
-    /// The partitions of `request` for each shard, in the request's order. Nil if any of them needs the general path.
-    private func parts(of request: ProduceRequest, count: Int, _ context: RequestContext) -> [[RoutedPart]]? {
+        guard count > 1 else { return nil }
         let routes = context.connection.topicRoutes
         if let id = request.transactionalID, TopicRoutes.Name(id) != routes.transactionalID { return nil }
-        var parts = [[RoutedPart]](repeating: [], count: shard.node.shardCount)
-        var position = 0
+        var parts: [ProducedRecords] = []
+        parts.reserveCapacity(count)
         for topic in request.topicData {
             guard let route = routes[topic, context.version] else { return nil }
             for partition in topic.partitionData {
                 guard partition.index >= 0, partition.index < route.partitionCount, partition.expectedEndOffset == -1
                 else { return nil }
                 let id = PartitionID(topic: route.topic, index: PartitionIndex(partition.index))
-                let owner = shard.shard(of: id)
-                if parts[owner].isEmpty { parts[owner].reserveCapacity(count / parts.count + 1) }
-                parts[owner].append(RoutedPart(id: id, bytes: partition.records, position: position))
-                position += 1
+                parts.append(ProducedRecords(partition.records, to: .known(id), terms))
             }
         }
         return parts
-    }
-
-    /// Appends this shard's part of a request that another shard has received, and charges the client for the time.
-    private func appendForOtherShard(
-        _ parts: [RoutedPart], _ terms: ProduceTerms, then reply: @escaping ([AppendOutcome]) -> Void
-    ) {
-        let start = terms.requestRate == nil ? nil : shard.now
-        let outcomes = AppendOutcomes(count: parts.count, then: reply)
-        for (position, part) in parts.enumerated() { append(part, terms, into: outcomes, at: position) }
-        if let start { terms.requestRate?.use(Double(shard.now.nanoseconds - start.nanoseconds), at: shard.now) }
-    }
-
-    /// Appends to a partition of this shard. The outcome comes by a place, so that no partition needs a closure.
-    private func append(_ part: RoutedPart, _ terms: ProduceTerms, into outcomes: AppendOutcomes, at position: Int) {
-        let place = kafka.routedRequests.add(partAt: position, of: outcomes)
-        shard.append(terms.records(part.bytes, to: .known(part.id)), to: part.id, place: place)
     }
 }

@@ -34,11 +34,14 @@ package struct ProducedBatch: Sendable, Equatable {
 enum ProduceReply {
     /// To a request that waits at `place` in the front end of the shard `home`. This allocates nothing.
     case routed(on: BrokerShard, home: Int, place: Int)
+    /// To one position among the appends of a request.
+    case part(of: AppendOutcomes.Collector, position: Int)
     case callback((Result<ProducedBatch, ProduceFailure>) -> Void)
 
     func callAsFunction(_ result: Result<ProducedBatch, ProduceFailure>) {
         switch self {
         case .routed(let shard, let home, let place): shard.answerRouted(on: home, at: place, result)
+        case .part(let outcomes, let position): outcomes.set(result, at: position)
         case .callback(let callback): callback(result)
         }
     }

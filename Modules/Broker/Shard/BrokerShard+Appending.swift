@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import ClusterSecurity
 internal import Governance
 internal import Metadata
 package import Primitives
@@ -8,51 +7,37 @@ internal import RecordBatch
 internal import Replication
 internal import StorageEngine
 
-/// The records of one partition of a produce request.
-package struct ProducedRecords: Sendable {
-    package let resolved: ResolvedPartition
-    let bytes: SharedBytes?
-    let acks: RequiredAcks?
-    /// The append is refused unless the partition ends at this offset. Nil accepts any end.
-    let expectedEnd: Offset?
-    /// How long the client waits for acknowledgement by all replicas.
-    let timeoutMilliseconds: Int64
-    let transactionalID: String?
-    /// The version of the Produce request.
-    let version: Int16
-    /// The producer, whose rights count for dead letters; nil where access is not controlled.
-    let client: ClientIdentity?
-    /// The name of the producer's user; empty while usage is not counted.
-    let principal: String
-    /// The producer's quota of processing time, which schema validation is charged to.
-    let requestRate: SharedRate?
-
-    package init(
-        resolved: ResolvedPartition, bytes: SharedBytes?, acks: RequiredAcks?, expectedEnd: Offset?,
-        timeoutMilliseconds: Int64, transactionalID: String?, version: Int16, client: ClientIdentity?,
-        principal: String = "", requestRate: SharedRate?
-    ) {
-        (self.resolved, self.bytes, self.acks, self.expectedEnd) = (resolved, bytes, acks, expectedEnd)
-        (self.timeoutMilliseconds, self.transactionalID, self.version) = (timeoutMilliseconds, transactionalID, version)
-        (self.client, self.principal, self.requestRate) = (client, principal, requestRate)
-    }
-}
-
 extension BrokerShard {
-    /// Has the owner of each partition append its records. The outcomes come together, in the order of `items`.
-    package func append(
-        _ items: [(id: PartitionID?, item: ProducedRecords)],
-        then continuation: @escaping ([Result<ProducedBatch, ProduceFailure>]) -> Void
-    ) {
-        let home = index
-        askPartitions(
-            items,
-            { shard, _, records, reply in
-                // The front end charges the client for the time that the request takes on its own shard.
-                shard.charging(shard.index == home ? nil : records.requestRate) {
-                    shard.appendProduced(records, reply: .callback(reply))
-                }
-            }, then: continuation)
+    /// Has the owner of each partition append its part of one request.
+    ///
+    /// Each other shard gets its parts in one message, and answers in one when the last of them is acknowledged.
+    package func append(_ parts: [ProducedRecords], then continuation: @escaping (AppendOutcomes) -> Void) {
+        let outcomes = AppendOutcomes.Collector(count: parts.count, then: continuation)
+        var foreign = [[Int]](repeating: [], count: node.shardCount)
+        for position in parts.indices {
+            guard let id = parts[position].resolved.id, case let owner = shard(of: id), owner != index else {
+                appendProduced(parts[position], reply: .part(of: outcomes, position: position))
+                continue
+            }
+            if foreign[owner].isEmpty { foreign[owner].reserveCapacity(parts.count / foreign.count + 1) }
+            foreign[owner].append(position)
+        }
+        for (owner, positions) in foreign.enumerated() where !positions.isEmpty {
+            ask(owner, { shard, reply in shard.append(positions, of: parts, then: reply) }) { answers in
+                for (place, position) in positions.enumerated() { outcomes.set(answers[place], at: position) }
+            }
+        }
+    }
+
+    /// Appends this shard's parts of a request that another shard has received, and charges the client for the time.
+    private func append(_ positions: [Int], of parts: [ProducedRecords], then reply: @escaping (AppendOutcomes) -> Void)
+    {
+        let outcomes = AppendOutcomes.Collector(count: positions.count, then: reply)
+        charging(parts[0].terms.requestRate) {
+            for (place, position) in positions.enumerated() {
+                appendProduced(parts[position], reply: .part(of: outcomes, position: place))
+            }
+        }
     }
 
     /// Has the owner of a partition append records, and gives the outcome to this shard's front end under `place`.
@@ -61,7 +46,7 @@ extension BrokerShard {
         let (home, owner) = (index, shard(of: id))
         guard owner != home else { return appendProduced(records, reply: .routed(on: self, home: home, place: place)) }
         tell(owner) { shard in
-            shard.charging(records.requestRate) {
+            shard.charging(records.terms.requestRate) {
                 shard.appendProduced(records, reply: .routed(on: shard, home: home, place: place))
             }
         }
@@ -84,7 +69,7 @@ extension BrokerShard {
         }
         // The partition exists, but this broker no longer has a replica of it.
         guard let partition = partitions[id] else { return reply(.failure(.notLeader)) }
-        guard let acks = records.acks else { return reply(.failure(.invalidAcks)) }
+        guard let acks = records.terms.acks else { return reply(.failure(.invalidAcks)) }
         guard !partition.settings.isInternal else { return reply(.failure(.internalTopic)) }
         if let state = partition.mirror.readOnlyState { return reply(.failure(.readOnly(state))) }
         if let failure = refusal(of: acks, by: partition) { return reply(.failure(failure)) }
@@ -92,10 +77,10 @@ extension BrokerShard {
         let (now, wall) = roundTime
         do throws(BatchRefusal) {
             let rules = partition.settings.batchRules(at: wall)
-            let valid = try codecs.validator.validate(records.bytes ?? .empty, rules: rules)
+            let valid = try codecs.validator.validate(records.bytes, rules: rules)
             let terms = AppendTerms(
-                acks: acks, deadline: now.advanced(byMilliseconds: records.timeoutMilliseconds),
-                expectedEnd: records.expectedEnd, principal: records.principal)
+                acks: acks, deadline: now.advanced(byMilliseconds: records.terms.timeoutMilliseconds),
+                expectedEnd: records.expectedEnd, principal: records.terms.principal)
             // Batches may still be waiting after validation was turned off, and later ones must not overtake them.
             if partition.settings.schemas != nil || partition.schemaChecks != nil, let schemaAdmission {
                 return schemaAdmission.admit(valid, records, in: partition, terms, reply: reply)

@@ -64,14 +64,12 @@ package struct EventAppender {
     /// The leader's end of `Replicas.appendEvents`.
     func serve(_ request: Replicas.AppendEventsRequest, reply: @escaping ([Outcome]) -> Void) {
         let client = ClientIdentity(.user(request.user), host: request.host, listener: "HTTP")
+        let terms = ProduceTerms(
+            acks: .all, timeoutMilliseconds: Int64(request.timeoutMilliseconds),
+            client: shard.authorizer == nil ? nil : client, principal: shard.usage == nil ? "" : request.user)
         let items = request.batches.map { batch -> (id: PartitionID?, item: ProducedRecords) in
             let id = PartitionID(topic: request.topicID, index: batch.partitionIndex)
-            let records = ProducedRecords(
-                resolved: .known(id), bytes: batch.bytes, acks: .all, expectedEnd: nil,
-                timeoutMilliseconds: Int64(request.timeoutMilliseconds), transactionalID: nil, version: 0,
-                client: shard.authorizer == nil ? nil : client, principal: shard.usage == nil ? "" : request.user,
-                requestRate: nil)
-            return (id, records)
+            return (id, ProducedRecords(batch.bytes, to: .known(id), terms))
         }
         shard.askPartitions(
             items,

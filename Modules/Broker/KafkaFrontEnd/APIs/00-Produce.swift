@@ -6,24 +6,6 @@ internal import Primitives
 internal import Shard
 internal import StorageEngine
 
-/// What all partitions of a produce request have in common.
-struct ProduceTerms: Sendable {
-    fileprivate let acks: RequiredAcks?
-    fileprivate let timeoutMilliseconds: Int64
-    fileprivate let transactionalID: String?
-    fileprivate let version: Int16
-    fileprivate let client: ClientIdentity?
-    fileprivate let principal: String
-    let requestRate: SharedRate?
-
-    func records(_ bytes: SharedBytes?, to resolved: ResolvedPartition, expectedEnd: Offset? = nil) -> ProducedRecords {
-        ProducedRecords(
-            resolved: resolved, bytes: bytes, acks: acks, expectedEnd: expectedEnd,
-            timeoutMilliseconds: timeoutMilliseconds, transactionalID: transactionalID, version: version,
-            client: client, principal: principal, requestRate: requestRate)
-    }
-}
-
 struct ProduceHandler {
     let shard: BrokerShard
     var kafka: KafkaService { .of(shard) }
@@ -32,25 +14,25 @@ struct ProduceHandler {
     /// `ProduceRoute` instead, and those for many take its `TopicRoutes`.
     func handle(_ request: ProduceRequest, _ context: RequestContext) {
         charge(context.byteCount, to: context.rates, of: context.connection)
-        if produceByTopicRoutes(request, context) { return }
-        let terms = terms(of: request, version: context.version, rates: context.rates, of: context.connection)
+        let terms = terms(of: request, context)
+        if let parts = routedParts(of: request, terms, context) {
+            return shard.append(parts) { answerProduce(request, $0, context) }
+        }
         let gate = context.gate(on: shard)
         defer { gate?.tell() }
         let refusal = request.transactionalID.flatMap { gate?.refusal(.write, .transactionalID, $0) }
-        var items: [(id: PartitionID?, item: ProducedRecords)] = []
+        var parts: [ProducedRecords] = []
         for topic in request.topicData {
             let refusal = refusal ?? gate?.refusal(.write, topic: topic.name, topic.topicID)
             for partition in topic.partitionData {
                 let resolved = refusal.map { .refused($0) } ?? resolve(partition.index, of: topic, context)
-                let records = terms.records(
-                    partition.records, to: resolved,
-                    expectedEnd: partition.expectedEndOffset == -1 ? nil : Offset(partition.expectedEndOffset))
-                items.append((records.resolved.id, records))
+                let expectedEnd = partition.expectedEndOffset == -1 ? nil : Offset(partition.expectedEndOffset)
+                parts.append(ProducedRecords(partition.records, to: resolved, expectedEnd: expectedEnd, terms))
             }
         }
-        if items.count == 1, let id = items[0].id { addRoute(for: request, to: id, context) }
-        if items.count > 1 { addTopicRoutes(for: request, context) }
-        shard.append(items) { answers in answerProduce(request, answers, context) }
+        if parts.count == 1, let id = parts[0].resolved.id { addRoute(for: request, to: id, terms, context) }
+        if parts.count > 1 { addTopicRoutes(for: request, context) }
+        shard.append(parts) { answerProduce(request, $0, context) }
     }
 
     /// Charges the client for what it sent. If it exceeds its quota, the connection is muted now rather than after the
@@ -60,14 +42,13 @@ struct ProduceHandler {
         if wait > 0 { connection.mute(forNanoseconds: wait) }
     }
 
-    func terms(
-        of request: ProduceRequest, version: Int16, rates: ClientRates?, of connection: KafkaConnection
-    ) -> ProduceTerms {
-        ProduceTerms(
+    private func terms(of request: ProduceRequest, _ context: RequestContext) -> ProduceTerms {
+        let client = context.connection.client
+        return ProduceTerms(
             acks: RequiredAcks(rawValue: request.acks), timeoutMilliseconds: Int64(max(0, request.timeoutMs)),
-            transactionalID: request.transactionalID, version: version,
-            client: shard.authorizer == nil ? nil : connection.client,
-            principal: shard.usage == nil ? "" : connection.client.principal.name, requestRate: rates?.request)
+            transactionalID: request.transactionalID, version: context.version,
+            client: shard.authorizer == nil ? nil : client, principal: shard.usage == nil ? "" : client.principal.name,
+            requestRate: context.rates?.request)
     }
 
     private func resolve(
@@ -76,13 +57,11 @@ struct ProduceHandler {
         context.version >= 13 ? shard.resolve(topic.topicID, index) : shard.resolve(topic.name, index)
     }
 
-    func answerProduce(
-        _ request: ProduceRequest, _ answers: [Result<ProducedBatch, ProduceFailure>], _ context: RequestContext
-    ) {
+    func answerProduce(_ request: ProduceRequest, _ answers: AppendOutcomes, _ context: RequestContext) {
         let wait = context.rates?.produce?.waitNanoseconds(at: shard.now) ?? 0
         guard request.acks != 0 else {
             // With acks=0, only closing the connection can report an error. The client then refreshes its metadata.
-            let failures = answers.compactMap(\.failure)
+            let failures = answers.failuresInOrder
             for failure in failures { kafka.metrics.rejectedBatch(failure.kafkaCode) }
             if !failures.isEmpty { context.connection.stream?.close() }
             context.respondNothing(errorCode: (failures.first?.kafkaCode ?? .none).rawValue, on: shard)
@@ -103,9 +82,9 @@ struct ProduceHandler {
             for partition in topic.partitionData {
                 let answer = answers[next]
                 var one = partitionResponse(partition.index, answer, version: context.version)
-                if context.version >= 10, let code = answer.failure?.kafkaCode,
+                if context.version >= 10, case .failure(let failure) = answer,
                     let leader = leaders.leader(
-                        of: resolve(partition.index, of: topic, context), refused: code, by: shard)
+                        of: resolve(partition.index, of: topic, context), refused: failure.kafkaCode, by: shard)
                 {
                     one.currentLeader = ProduceResponse.LeaderIdAndEpoch(leader)
                 }
@@ -150,12 +129,5 @@ struct ProduceHandler {
             }
         }
         return response
-    }
-}
-
-extension Result {
-    fileprivate var failure: Failure? {
-        if case .failure(let failure) = self { return failure }
-        return nil
     }
 }

@@ -163,10 +163,9 @@ package struct DeadLetterWriter {
         _ batch: SharedBytes, to id: PartitionID, as principal: String,
         then done: @escaping (DeadLetterFailure?) -> Void
     ) {
-        let records = ProducedRecords(
-            resolved: .known(id), bytes: batch, acks: .all, expectedEnd: nil,
-            timeoutMilliseconds: Self.deadLetterMilliseconds, transactionalID: nil, version: 0, client: nil,
-            principal: principal, requestRate: nil)
+        let terms = ProduceTerms(
+            acks: .all, timeoutMilliseconds: Self.deadLetterMilliseconds, client: nil, principal: principal)
+        let records = ProducedRecords(batch, to: .known(id), terms)
         shard.ask(
             shard.shard(of: id),
             { shard, reply in

@@ -130,9 +130,9 @@ final class SchemaAdmission {
         let generation = registry.generation
         let job = ValidationWorker.Job(
             batch: arrival.batch, settings: settings, partition: arrival.partition.id.index, registry: registry,
-            receivedAt: shard.wallClock, rights: .of(arrival.records.client, on: shard))
+            receivedAt: shard.wallClock, rights: .of(arrival.records.terms.client, on: shard))
         run(job) { [self] outcome in
-            arrival.records.requestRate?.use(outcome.busyTime / .nanoseconds(1), at: shard.now)
+            arrival.records.terms.requestRate?.use(outcome.busyTime / .nanoseconds(1), at: shard.now)
             if settings.requirements.level == .id {
                 checks.remember(outcome.acceptedTags, for: settings.requirements, at: generation)
             }
@@ -144,8 +144,8 @@ final class SchemaAdmission {
                 // The letters go first: once the rest is stored, a retry is acknowledged without another check.
                 shard.deadLetters.store(
                     letters, in: settings.deadLetterTopic ?? "", from: arrival.partition.id,
-                    for: arrival.records.client,
-                    as: arrival.records.principal
+                    for: arrival.records.terms.client,
+                    as: arrival.records.terms.principal
                 ) { failure in
                     if failure == nil { checks.count(invalid, asDeadLetters: true) }
                     finish(failure.map { .failure($0.produceFailure(for: invalid)) } ?? .success(rest))

@@ -49,8 +49,8 @@ extension BrokerShard {
     ) {
         let header = valid.header
         guard !header.isControl else { return reply(.failure(.controlBatch)) }
-        guard let transactionalID = records.transactionalID else { return reply(.failure(.noTransactionalID)) }
-        let version = records.version
+        guard let transactionalID = records.terms.transactionalID else { return reply(.failure(.noTransactionalID)) }
+        let version = records.terms.version
         let producer = TransactionalProducer(
             transactionalID: transactionalID, id: header.producerID, epoch: header.producerEpoch,
             addsImplicitly: version >= 12)

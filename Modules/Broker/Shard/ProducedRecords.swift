@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import ClusterSecurity
+package import Primitives
+
+/// What all partitions of a produce request have in common. It is a class, so that they share it without a copy.
+package final class ProduceTerms: Sendable {
+    let acks: RequiredAcks?
+    /// How long the client waits for acknowledgement by all replicas.
+    let timeoutMilliseconds: Int64
+    let transactionalID: String?
+    /// The version of the Produce request.
+    let version: Int16
+    /// The producer, whose rights count for dead letters; nil where access is not controlled.
+    let client: ClientIdentity?
+    /// The name of the producer's user; empty while usage is not counted.
+    let principal: String
+    /// The producer's quota of processing time, which schema validation is charged to.
+    let requestRate: SharedRate?
+
+    package init(
+        acks: RequiredAcks?, timeoutMilliseconds: Int64, transactionalID: String? = nil, version: Int16 = 0,
+        client: ClientIdentity?, principal: String, requestRate: SharedRate? = nil
+    ) {
+        self.acks = acks
+        self.timeoutMilliseconds = timeoutMilliseconds
+        self.transactionalID = transactionalID
+        self.version = version
+        self.client = client
+        self.principal = principal
+        self.requestRate = requestRate
+    }
+}
+
+/// The records of one partition of a produce request.
+package struct ProducedRecords: Sendable {
+    package let resolved: ResolvedPartition
+    let bytes: SharedBytes
+    /// The append is refused unless the partition ends at this offset. Nil accepts any end.
+    let expectedEnd: Offset?
+    let terms: ProduceTerms
+
+    package init(
+        _ bytes: SharedBytes?, to resolved: ResolvedPartition, expectedEnd: Offset? = nil, _ terms: ProduceTerms
+    ) {
+        self.resolved = resolved
+        self.bytes = bytes ?? .empty
+        self.expectedEnd = expectedEnd
+        self.terms = terms
+    }
+}
