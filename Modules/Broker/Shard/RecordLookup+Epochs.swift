@@ -33,7 +33,7 @@ extension RecordLookup {
 
     /// Like `endOffset(of:in:reply:)` for a caller that cannot wait. An epoch that ends in the tier may end earlier.
     func endBound(of epoch: LeaderEpoch, in partition: Partition) -> EpochEnd? {
-        var end = partition.log.endOffset(of: epoch)
+        var end = partition.inspectLog { $0.endOffset(of: epoch) }
         func limit(to offset: Offset) {
             end = EpochEnd(epoch: end?.epoch ?? epoch, endOffset: min(end?.endOffset ?? offset, offset))
         }

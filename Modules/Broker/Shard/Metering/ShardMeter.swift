@@ -17,6 +17,8 @@ package final class ShardMeter {
     let reporter: UsageReporter?
     package private(set) lazy var recounter = Recounter(shard: shard)
     private var reads = ReadMeter()
+    /// Spares all but the first partition of a topic in a response the lookup.
+    private var lastRead: (id: TopicID, name: String)?
     /// Facts that were complete before the next report: of ended leaderships, and of recounts.
     private var facts = FactSheet()
     private var hasAskedForReport = false
@@ -66,12 +68,17 @@ package final class ShardMeter {
         in rack: String
     ) {
         // A portal that shows or archives records is not one of the topic's consumers.
-        guard consumer.node == nil, let topic = shard.image.catalog.topic(partition.topic)?.name,
-            MeteredTopic.isMetered(topic)
-        else { return }
+        guard consumer.node == nil, let topic = meteredName(of: partition.topic) else { return }
         reads.sent(
             offsets, byteCount: byteCount, of: partition, topic: topic, to: consumer.principal.name,
             isCrossRack: !rack.isEmpty && rack != shard.node.rack ?? rack)
+    }
+
+    private func meteredName(of id: TopicID) -> String? {
+        if let lastRead, lastRead.id == id { return lastRead.name }
+        guard let name = shard.image.catalog.topic(id)?.name, MeteredTopic.isMetered(name) else { return nil }
+        lastRead = (id, name)
+        return name
     }
 
     package func committed(_ commit: Groups.OffsetCommitRequest, by consumer: ClientIdentity) {

@@ -11,7 +11,8 @@ extension Partition {
     /// The state of the log as the replication core needs it.
     var status: ReplicaStatus {
         ReplicaStatus(
-            logStart: log.logStartOffset, logEnd: log.logEndOffset, durableEnd: safeOffset, lastEpoch: log.latestEpoch)
+            logStart: log.logStartOffset, logEnd: log.logEndOffset, durableEnd: safeOffset,
+            lastEpoch: inspectLog { $0.latestEpoch })
     }
 
     /// The metadata's view of the replicas as the leader needs it.
@@ -67,7 +68,7 @@ extension Partition {
     /// records that are gone and may not have been part of this leader's history.
     private func forgetStranger(before batches: SharedBytes, on disk: any Disk) throws(LogFault) {
         guard log.logStartOffset == log.logEndOffset, let first = BatchRun(batches).first,
-            first.partitionLeaderEpoch < log.latestEpoch
+            first.partitionLeaderEpoch < inspectLog({ $0.latestEpoch })
         else { return }
         try withLog { log throws(LogFault) in try log.resetDiscarding(to: log.logEndOffset, on: disk) }
     }
