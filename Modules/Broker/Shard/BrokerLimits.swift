@@ -14,6 +14,10 @@ package struct BrokerLimits: Sendable {
     package var fetchByteCountMax = 55 << 20
     /// The journal's memory that all shards together keep for consumers: a quarter of `queued.max.request.bytes`.
     var tailByteCountMax = 32 << 20
+    /// The write buffers of all shards together may take as much again.
+    var bufferedByteCountMax: Int { tailByteCountMax }
+    /// A shard buffers small writes after this many without a pause. Fewer take too little time to be worth the memory.
+    package var busyWriteCount = 2_000
     /// The longest that records produced with acks=0 or 1 stay unsynchronized while no request waits for them.
     var lazySynchronizeMilliseconds: Int64 = 20
     /// The same limit for topics with `write.caching`, where no request ever waits for the disk.

@@ -83,6 +83,8 @@ extension BrokerShard {
         // records that no other replica has.
         for partition in reconfigured {
             partition.settings = PartitionSettings(configs, topic: partition.topic)
+            // From now on, records are acknowledged as soon as they count as written.
+            if partition.settings.writeCaching { resources.buffers.flush(partition) }
         }
         for partition in publication.delta.tiers.compactMap({ partitions[$0] }) {
             roles.noteTier(of: partition)

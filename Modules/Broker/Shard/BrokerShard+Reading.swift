@@ -65,7 +65,9 @@ extension BrokerShard {
         }
         guard !erasureHold.withholds(partition.id.topic) else { return reply(.failure(.offsetNotAvailable)) }
         let filter = erasureFilter.isEmpty ? nil : erasureFilter.filter(of: partition.id, from: target.fetchOffset)
-        if filter == nil, maybeAddTail(to: &read, of: partition, target.fetchOffset, reader, room: byteCountMax) {
+        if filter == nil,
+            maybeAddTail(to: &read, of: partition, target.fetchOffset, reader, room: byteCountMax, minOneBatch)
+        {
             return reply(.success(read))
         }
         var request = LocatedRead(
@@ -76,25 +78,31 @@ extension BrokerShard {
         locate(request) { reply($0.flatMap(filter)) }
     }
 
-    /// Serves a consumer that lacks only the latest append from the journal's memory.
+    /// Serves a consumer that lacks only the latest appends, from the journal's memory or the log's write buffer.
     private func maybeAddTail(
-        to read: inout PartitionRead, of partition: Partition, _ start: Offset, _ reader: RecordReader, room: Int
+        to read: inout PartitionRead, of partition: Partition, _ start: Offset, _ reader: RecordReader, room: Int,
+        _ minOneBatch: Bool
     ) -> Bool {
         let end = reader.readsCommitted ? read.lastStableOffset : read.highWatermark
-        guard let bytes = partition.inspectLog({ $0.tailBatches(from: start, to: end) }), bytes.count <= room,
-            !reader.takesFiles || bytes.count <= Self.copiedByteCountMax
-        else { return false }
+        let found = partition.inspectLog { log -> (bytes: SharedBytes, nextOffset: Offset)? in
+            guard let bytes = log.tailBatches(from: start, to: end), bytes.count <= room,
+                !reader.takesFiles || bytes.count <= Self.copiedByteCountMax
+            else { return log.bufferedBatches(from: start, byteCountMax: room, below: end, minOneBatch: minOneBatch) }
+            return (bytes, end)
+        }
+        guard let (bytes, next) = found else { return false }
+        guard !bytes.isEmpty else { return true }
         if reader.readsCommitted {
             // After a refusal, the ordinary lookup meets it again and reports it.
             let aborted = partition.withLog { log in
-                log.decidedEnd(from: start, below: end) == end
-                    ? try? log.abortedTransactions(from: start, to: end, on: disk) : nil
+                log.decidedEnd(from: start, below: next) == next
+                    ? try? log.abortedTransactions(from: start, to: next, on: disk) : nil
             }
             guard let aborted else { return false }
             read.abortedTransactions = aborted
         }
-        (read.records, read.nextOffset) = (.bytes(bytes), end)
-        count(read.records, from: start, to: end, of: partition)
+        (read.records, read.nextOffset) = (.bytes(bytes), next)
+        count(read.records, from: start, to: next, of: partition)
         return true
     }
 

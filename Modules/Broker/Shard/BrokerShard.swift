@@ -303,6 +303,8 @@ extension BrokerShard {
         diskWaiters = [:]
         producerIDs.abandon()
         resources.preallocation.abandon()
+        resources.buffers.abandon()
+        resources.tails.abandon()
         outboxes = Array(repeating: Outbox(), count: node.shardCount)
         for watch in fetchWatches.values { watch.end() }
         (partitions, groups.drivers, transactions.drivers, lossReports.ledgers) = ([:], [:], [:], [:])
@@ -357,8 +359,13 @@ extension BrokerShard {
     private func write(_ partition: Partition) {
         guard partition.hasStaged else { return }
         let now = roundTime.now
-        knownTime = nil
-        let fault = partition.writeStaged(on: disk(toWrite: partition), at: now)
+        let resources = resources
+        let mayBuffer = partition.acknowledgesFromDisk && resources.buffers.admit(partition, at: now)
+        // An answer from memory goes out at once, and its latency includes the write.
+        if !mayBuffer { knownTime = nil }
+        let fault = partition.writeStaged(on: disk(toWrite: partition), mayBuffer: mayBuffer, at: now)
+        if mayBuffer { resources.buffers.written(partition, at: now) } else { resources.tails.written(partition) }
+        partition.releaseAnswered()
         if let fault { noteFault(fault) }
         resources.reviewSoon()
         note(diskRefuses: fault?.isRefusal == true, partition.id)

@@ -70,7 +70,7 @@ package final class Partition {
 
     var folder: String { log.folder }
 
-    /// Reads the log in place. Through `log`, a computed property would first copy all of it.
+    /// Reads the log in place. Through `log`, a computed property would first copy it and retain its arrays.
     @inline(__always)
     func inspectLog<Value>(_ read: (inout PartitionLog) -> Value) -> Value { read(&log) }
 
@@ -84,7 +84,9 @@ package final class Partition {
     /// Whether a producer, consumer or leader is waiting for a synchronize. With `write.caching` none of them waits for
     /// the disk, and only the number of unsynchronized bytes counts.
     var isSynchronizeWanted: Bool {
-        guard !settings.writeCaching else { return log.unsynchronizedByteCount >= Self.cachedByteCountMax }
+        guard !settings.writeCaching else {
+            return inspectLog { $0.unsynchronizedByteCount } >= Self.cachedByteCountMax
+        }
         return pending.hasWaiters || isWatched
     }
 }
@@ -170,26 +172,32 @@ extension Partition {
     /// Whether the round has staged something that is not yet written.
     var hasStaged: Bool { pending.hasStaged }
 
+    /// Whether nothing that is staged will be acknowledged before it is durable.
+    var acknowledgesFromDisk: Bool { !settings.writeCaching && !pending.hasEarlyAnswers }
+
+    var hasBuffered: Bool { inspectLog { $0.flushedOffset < $0.writtenOffset } }
+
     /// Writes what the round staged, and answers the appends that do not wait for the high watermark.
     ///
     /// - Returns: The fault that made appends of this round fail. Each of those has been answered.
-    func writeStaged(on disk: any Disk, at now: Instant) -> LogFault? {
+    func writeStaged(on disk: any Disk, mayBuffer: Bool, at now: Instant) -> LogFault? {
         guard hasStaged else { return nil }
         var round = pending.takeStaged()
         defer { pending.recycle(&round) }
         var fault: LogFault?
         do throws(LogFault) {
             if let leadership {
-                try log.writeStaged(on: disk, keeping: &leadership.written)
+                try log.writeStaged(on: disk, keeping: &leadership.written, mayBuffer: mayBuffer)
             } else {
-                try log.writeStaged(on: disk)
+                var unwanted = WrittenBatches?.none
+                try log.writeStaged(on: disk, keeping: &unwanted, mayBuffer: mayBuffer)
             }
         } catch {
             fault = error
         }
         for append in round {
             // If the segment rolled during the round, the appends before the roll may have succeeded.
-            if let fault, append.nextOffset > log.writtenOffset {
+            if let fault, append.nextOffset > inspectLog({ $0.flushedOffset }) {
                 append.reply(.failure(.storage(fault)))
                 continue
             }
@@ -204,10 +212,13 @@ extension Partition {
             }
         }
         noteWritten(fault, at: now)
-        // Only unanswered requests count against the memory for requests.
-        if settings.writeCaching || !pending.hasUnacknowledged { log.releaseUnjournaled() }
         if let fault, case .failed = fault { failPending(.storage(fault)) }
         return fault
+    }
+
+    /// Lets go of the written batches unless a request waits. Only those count against the memory for requests.
+    func releaseAnswered() {
+        if settings.writeCaching || !pending.hasUnacknowledged { log.releaseUnjournaled() }
     }
 
     /// Tells replication what has been written. After a fault, it refuses the leader's appends that were lost.

@@ -41,8 +41,6 @@ struct PendingRequests {
     }
 
     private var staged: [Staged] = []
-    /// An empty buffer that is swapped with `staged`, so that a round does not allocate.
-    private var spare: [Staged] = []
     /// In the order of writing. A duplicate has the offset of its original, so the offsets need not ascend.
     private var waiting: [Waiting] = []
     /// Index of the first entry of `waiting` that is still unanswered.
@@ -54,6 +52,8 @@ struct PendingRequests {
     var hasStagedReplicated = false
 
     var hasStaged: Bool { !staged.isEmpty || hasStagedReplicated }
+    /// Whether a staged append is answered as soon as it is written.
+    var hasEarlyAnswers: Bool { staged.indices.contains { staged[$0].terms.acks != .all } }
     /// Whether a producer or the leader waits for the answer to written records.
     var hasUnacknowledged: Bool { waitingStart < waiting.count || !replicated.isEmpty }
     var hasDeadlines: Bool { waitingStart < waiting.count || !endWaiters.isEmpty }
@@ -69,13 +69,13 @@ struct PendingRequests {
     mutating func takeStaged() -> [Staged] {
         var round: [Staged] = []
         swap(&round, &staged)
-        swap(&staged, &spare)
         return round
     }
 
     mutating func recycle(_ round: inout [Staged]) {
         round.removeAll(keepingCapacity: true)
-        spare = round
+        // A reply may have staged the next append.
+        if staged.isEmpty { swap(&staged, &round) }
     }
 
     /// Removes the first waiting append, if its records are below the high watermark.

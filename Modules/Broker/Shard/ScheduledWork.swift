@@ -8,6 +8,8 @@ struct ScheduledWork {
 
     /// A check for requests that have timed out.
     var isWatchedForDeadlines = false
+    /// A flush of the log's write buffer.
+    var isFlushDue = false
     /// A lazy synchronize.
     var isSweepDue = false
     /// The next write of the shard's journal. Set exactly while the `Synchronizer` has the partition in its queue.

@@ -4,7 +4,7 @@ internal import DequeModule
 internal import Primitives
 internal import StorageEngine
 
-/// Bounds the journal's memory that the logs of a shard keep as their tails, by size and by age.
+/// Bounds the memory that the logs of a shard keep as their tails, by size and by age.
 final class TailBudget {
     /// A record is kept for one to two of these periods. A consumer that keeps up has fetched it by then.
     private static let periodMilliseconds: Int64 = 500
@@ -25,12 +25,22 @@ final class TailBudget {
     func keep(_ memory: JournalMemory, of members: [Partition]) {
         lastNumber += 1
         var kept: [Partition] = []
-        for (entry, partition) in members.enumerated() where partition.isWatched {
+        for (entry, partition) in members.enumerated() where partition.isWatched && !partition.settings.writeCaching {
             partition.inspectLog { $0.keepTail(entry, of: memory, as: lastNumber) }
             kept.append(partition)
         }
-        guard !kept.isEmpty else { return }
-        let cost = memory.byteCount + kept.count * Self.entryByteCount
+        if !kept.isEmpty { add(memory.byteCount, of: kept) }
+    }
+
+    /// Keeps what `partition` has just written, if its consumers get that before the journal does.
+    func written(_ partition: Partition) {
+        guard partition.settings.writeCaching, partition.isWatched else { return }
+        lastNumber += 1
+        if let copied = partition.inspectLog({ $0.copyToTail(as: lastNumber) }) { add(copied, of: [partition]) }
+    }
+
+    private func add(_ keptByteCount: Int, of kept: [Partition]) {
+        let cost = keptByteCount + kept.count * Self.entryByteCount
         records.append((lastNumber, cost, kept))
         byteCount += cost
         while byteCount > shard.limits.tailByteCountMax / shard.node.shardCount { dropOldest() }

@@ -7,6 +7,8 @@ package final class ShardResources {
     private unowned let shard: BrokerShard
     package let producers: ProducerBudget
     let preallocation: Preallocation
+    let buffers: WriteBuffers
+    let tails: TailBudget
     private var isReviewDue = false
 
     /// A review looks at every partition, so it cannot follow every write.
@@ -16,6 +18,8 @@ package final class ShardResources {
         self.shard = shard
         producers = ProducerBudget(shard: shard)
         preallocation = Preallocation(shard: shard)
+        buffers = WriteBuffers(shard: shard)
+        tails = TailBudget(shard: shard)
     }
 
     func opened(_ partition: Partition) {

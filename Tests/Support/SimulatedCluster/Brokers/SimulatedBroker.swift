@@ -74,6 +74,8 @@ final class SimulatedBroker {
         var limits = BrokerLimits(settings)
         // A scene has few partitions, and some of them should have to wait for their roll.
         limits.rollCountMax = 1
+        // Every other broker buffers its writes from the start.
+        if id.rawValue.isMultiple(of: 2) { limits.busyWriteCount = 0 }
         limits.guardsLoop = true
         let kafka = KafkaService.Shared()
         lanes = shared.views.indices.map { ShardLane(self, index: $0) }
