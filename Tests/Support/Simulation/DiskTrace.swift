@@ -29,7 +29,7 @@ public struct DiskTrace {
         case allocate(FileID, size: Int64)
         case truncate(FileID, to: Int64)
         case write(FileID, [UInt8], position: Int64, shift: Int64)
-        case synchronize(file: Int, through: Int, fails: Bool)
+        case synchronize(file: Int, range: Range<Int64>?, through: Int, fails: Bool)
     }
 
     var start: DiskImage?
@@ -91,14 +91,14 @@ extension SimulatedDisk {
         case .write(let file, let bytes, let position, let shift):
             if shift != 0 { plan(.misdirection(sectors: shift), of: .write) }
             try write([SharedBytes(bytes)], to: file, at: position)
-        case .synchronize(let file, let last, let fails):
-            replaySynchronize(file, through: last, fails: fails)
+        case .synchronize(let file, let range, let last, let fails):
+            replaySynchronize(file, range, through: last, fails: fails)
         }
     }
 
-    private func replaySynchronize(_ file: Int, through last: Int, fails: Bool) {
+    private func replaySynchronize(_ file: Int, _ range: Range<Int64>?, through last: Int, fails: Bool) {
         operationCount += 1
-        if files[file] != nil { files[file]!.synchronize(through: last, fails: fails) }
-        if unlinked[file] != nil { unlinked[file]!.synchronize(through: last, fails: fails) }
+        if files[file] != nil { files[file]!.synchronize(range, through: last, fails: fails) }
+        if unlinked[file] != nil { unlinked[file]!.synchronize(range, through: last, fails: fails) }
     }
 }

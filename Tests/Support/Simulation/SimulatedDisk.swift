@@ -59,14 +59,14 @@ public final class SimulatedDisk: Disk {
     }
 
     private enum Submission {
-        case synchronize(file: Int, path: String, through: Int, DiskTicket)
+        case synchronize(file: Int, path: String, range: Range<Int64>?, through: Int, DiskTicket)
         indirect case paths([String], then: Submission?, DiskTicket)
         case read(file: Int, path: String, position: Int64, count: Int, DiskTicket)
         case remove(String, DiskTicket)
 
         var ticket: DiskTicket {
             switch self {
-            case .synchronize(_, _, _, let ticket), .read(_, _, _, _, let ticket), .remove(_, let ticket): ticket
+            case .synchronize(_, _, _, _, let ticket), .read(_, _, _, _, let ticket), .remove(_, let ticket): ticket
             case .paths(_, _, let ticket): ticket
             }
         }
@@ -316,14 +316,14 @@ public final class SimulatedDisk: Disk {
     }
 
     /// Moves what operations up to `last` wrote, and nothing written since.
-    func synchronize(file: Int, _ path: String, through last: Int) throws(DiskFault) {
+    func synchronize(file: Int, _ path: String, range: Range<Int64>? = nil, through last: Int) throws(DiskFault) {
         try perform(.synchronize, path, runsWhenFailing: true) { step throws(SystemError) in
             withFile(file) {
-                $0.synchronize(through: last, fails: step.fails)
+                $0.synchronize(range, through: last, fails: step.fails)
                 // As `FileDisk` does: nobody is to believe what the platter lacks.
                 if step.fails { $0.evict() }
             }
-            record(.synchronize(file: file, through: last, fails: step.fails), step.ordinal)
+            record(.synchronize(file: file, range: range, through: last, fails: step.fails), step.ordinal)
         }
     }
 
@@ -338,15 +338,19 @@ public final class SimulatedDisk: Disk {
         submitted.append(beginSynchronize(file, ticket))
     }
 
+    public func submitSynchronize(_ file: FileID, range: Range<Int64>, ticket: DiskTicket) {
+        submitted.append(beginSynchronize(file, ticket, range: range))
+    }
+
     public func submitSynchronize(paths: [String], then file: FileID?, ticket: DiskTicket) {
         submitted.append(.paths(paths, then: file.map { beginSynchronize($0, ticket) }, ticket))
     }
 
-    private func beginSynchronize(_ file: FileID, _ ticket: DiskTicket) -> Submission {
+    private func beginSynchronize(_ file: FileID, _ ticket: DiskTicket, range: Range<Int64>? = nil) -> Submission {
         let handle = opened(file)
         precondition(synchronizing[file] == nil, "two synchronizes of file \(file.rawValue) in flight")
         synchronizing[file] = ticket
-        return .synchronize(file: handle.file, path: handle.path, through: operationCount, ticket)
+        return .synchronize(file: handle.file, path: handle.path, range: range, through: operationCount, ticket)
     }
 
     public func submitRead(_ file: FileID, at position: Int64, count: Int, ticket: DiskTicket) {
@@ -388,9 +392,9 @@ public final class SimulatedDisk: Disk {
 
     private func finish(_ submission: Submission) -> DiskCompletion {
         switch submission {
-        case .synchronize(let file, let path, let through, let ticket):
+        case .synchronize(let file, let path, let range, let through, let ticket):
             return complete(ticket) { () throws(DiskFault) in
-                try synchronize(file: file, path, through: through)
+                try synchronize(file: file, path, range: range, through: through)
                 return .synchronized
             }
         case .paths(let paths, let last, let ticket):

@@ -137,6 +137,34 @@ struct SimulatedFile {
         pending = left + pending
     }
 
+    /// Like `synchronize`, but writes stay pending outside the sectors of `range`. A failure is about the whole file.
+    mutating func synchronize(_ range: Range<Int64>?, through ordinal: Int, fails: Bool) {
+        guard let range, !fails else { return synchronize(through: ordinal, fails: fails) }
+        let sectors = units(of: SparseBytes.sectorByteCount, at: range.lowerBound, count: range.count)
+        let start = sectors.lowerBound * SparseBytes.sectorByteCount
+        let end = sectors.upperBound * SparseBytes.sectorByteCount
+        let later = pending.filter { $0.ordinal > ordinal }
+        var inside: [Pending] = []
+        var outside: [Pending] = []
+        for one in pending where one.ordinal <= ordinal {
+            if case .resize(let target) = one.change {
+                inside.append(one)
+                outside = outside.compactMap { $0.piece(0..<target) }
+                continue
+            }
+            // The file's length becomes durable as a whole.
+            if let length = one.length {
+                inside.append(Pending(ordinal: one.ordinal, change: .resize(length), length: length))
+            }
+            let write = Pending(ordinal: one.ordinal, change: one.change, length: nil)
+            if let piece = write.piece(start..<end) { inside.append(piece) }
+            outside += [0..<start, end..<Int64.max].compactMap(write.piece)
+        }
+        pending = inside
+        synchronize(through: ordinal, fails: false)
+        pending = outside + later
+    }
+
     private mutating func applyToSettled(_ change: Pending.Change) {
         switch change {
         case .write(let bytes, let position, _): settled.write(bytes, at: position)

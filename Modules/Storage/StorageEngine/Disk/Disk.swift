@@ -122,6 +122,12 @@ public protocol Disk: AnyObject {
     /// Closes the descriptors of all such files.
     func parkFiles()
     func size(of file: FileID) throws(DiskFault) -> Int64
+    /// Like `freeByteCount()`, for the file system that has `file`.
+    func freeByteCount(beside file: FileID) throws(DiskFault) -> Int64
+    /// A number that a renamed file keeps and a copy does not; nil if the file system has no lasting one.
+    func identity(of file: FileID) throws(DiskFault) -> UInt64?
+    /// A position from which on the file has only zeros, at or after `start`; `.max` if the disk cannot tell.
+    func endOfData(in file: FileID, from start: Int64) -> Int64
     /// Reserves space so that the file is at least `size` bytes long; the new bytes read as zeros.
     func allocate(_ file: FileID, size: Int64) throws(DiskFault)
     /// Truncates or zero-extends the file to `size` bytes and releases any space reserved beyond that.
@@ -149,6 +155,8 @@ public protocol Disk: AnyObject {
     // Submitted operations.
     /// - Precondition: at most one synchronize of a file is in flight.
     func submitSynchronize(_ file: FileID, ticket: DiskTicket)
+    /// A synchronize that need not cover bytes outside `range`. Its fault may still be about any byte of the file.
+    func submitSynchronize(_ file: FileID, range: Range<Int64>, ticket: DiskTicket)
     /// Synchronizes the files and directories at `paths` in order, and then `file`. It stops at the first fault.
     ///
     /// The paths are opened off this thread. If the fault is of `.open`, that path was not synchronized at all, so the
@@ -208,6 +216,13 @@ enum DiskBlock {
 extension Disk {
     public func allowParking(_ file: FileID, at path: String) {}
     public func parkFiles() {}
+    public func freeByteCount(beside file: FileID) throws(DiskFault) -> Int64 { try freeByteCount() }
+    public func identity(of file: FileID) throws(DiskFault) -> UInt64? { nil }
+    public func endOfData(in file: FileID, from start: Int64) -> Int64 { .max }
+
+    public func submitSynchronize(_ file: FileID, range: Range<Int64>, ticket: DiskTicket) {
+        submitSynchronize(file, ticket: ticket)
+    }
 
     public func trim(_ file: FileID, to size: Int64) throws(DiskFault) { try truncate(file, to: size) }
 

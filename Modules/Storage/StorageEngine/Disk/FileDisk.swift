@@ -23,7 +23,7 @@ public final class FileDisk: Disk {
     private let engine: any SubmissionEngine
     /// Removes and trims files on its own thread, as io_uring would. Freeing blocks takes milliseconds.
     private let remover: WorkerPool
-    /// Synchronizes by path, which takes an open, a sync and a close for each. io_uring would use threads too.
+    /// Synchronizes paths and ranges, which take three system calls each. io_uring would use threads too.
     private let pathWorkers: WorkerPool
     private let files: FileTable
     /// A second descriptor, opened for direct and synchronous writes, of each file that has had a durable write.
@@ -98,11 +98,7 @@ public final class FileDisk: Disk {
         lacking.insert(.directorySynchronize)
     }
 
-    public func freeByteCount() throws(DiskFault) -> Int64 {
-        var status = statvfs()
-        guard unsafe fstatvfs(root.descriptor, &status) == 0 else { throw fault(.measureFreeSpace, ".") }
-        return Int64(clamping: status.f_bavail) * Int64(clamping: status.f_frsize)
-    }
+    public func freeByteCount() throws(DiskFault) -> Int64 { try SystemCalls.freeByteCount(beside: root) }
 
     // MARK: Files
 
@@ -144,6 +140,16 @@ public final class FileDisk: Disk {
         var status = stat()
         guard unsafe fstat(file.descriptor, &status) == 0 else { throw fault(.size, file.path) }
         return Int64(status.st_size)
+    }
+
+    public func freeByteCount(beside file: FileID) throws(DiskFault) -> Int64 {
+        try SystemCalls.freeByteCount(beside: opened(file))
+    }
+
+    public func identity(of file: FileID) throws(DiskFault) -> UInt64? { SystemCalls.identity(of: try opened(file)) }
+
+    public func endOfData(in file: FileID, from start: Int64) -> Int64 {
+        (try? SystemCalls.endOfData(in: opened(file), from: start)) ?? .max
     }
 
     public func allocate(_ file: FileID, size target: Int64) throws(DiskFault) {
@@ -241,6 +247,15 @@ public final class FileDisk: Disk {
         } catch { refuse(ticket, error) }
     }
 
+    public func submitSynchronize(_ file: FileID, range: Range<Int64>, ticket: DiskTicket) {
+        do throws(DiskFault) {
+            let opened = try beginSynchronize(of: file)
+            // The other bytes still need this descriptor, which would report their loss.
+            files[file].isDirty = true
+            pathWorkers.submit(Submission(ticket: ticket, work: .synchronizeRange(opened, range)))
+        } catch { refuse(ticket, error) }
+    }
+
     public func submitSynchronize(paths: [String], then file: FileID?, ticket: DiskTicket) {
         var last: OpenFile?
         do throws(DiskFault) {
@@ -321,7 +336,8 @@ public final class FileDisk: Disk {
         }
         for one in finished {
             switch one.submission.work {
-            case .synchronize(let file), .durableWrite(let file, _, _): files.synchronizeEnded(file.id, one.outcome)
+            case .synchronize(let file), .synchronizeRange(let file, _), .durableWrite(let file, _, _):
+                files.synchronizeEnded(file.id, one.outcome)
             case .synchronizePaths(_, _, let file): if let file { files.synchronizeEnded(file.id, one.outcome) }
             case .read(_, _, let buffer): readByteCount -= buffer.count
             case .remove: break

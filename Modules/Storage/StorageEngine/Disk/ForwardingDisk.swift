@@ -19,6 +19,9 @@ extension ForwardingDisk {
     package func open(_ path: String, _ mode: OpenMode) throws(DiskFault) -> FileID { try disk.open(path, mode) }
     package func close(_ file: FileID) { disk.close(file) }
     package func size(of file: FileID) throws(DiskFault) -> Int64 { try disk.size(of: file) }
+    package func freeByteCount(beside file: FileID) throws(DiskFault) -> Int64 { try disk.freeByteCount(beside: file) }
+    package func identity(of file: FileID) throws(DiskFault) -> UInt64? { try disk.identity(of: file) }
+    package func endOfData(in file: FileID, from start: Int64) -> Int64 { disk.endOfData(in: file, from: start) }
     package func allocate(_ file: FileID, size: Int64) throws(DiskFault) { try disk.allocate(file, size: size) }
     package func truncate(_ file: FileID, to size: Int64) throws(DiskFault) { try disk.truncate(file, to: size) }
     package func trim(_ file: FileID, to size: Int64) throws(DiskFault) { try disk.trim(file, to: size) }
@@ -40,6 +43,10 @@ extension ForwardingDisk {
     }
 
     package func submitSynchronize(_ file: FileID, ticket: DiskTicket) { disk.submitSynchronize(file, ticket: ticket) }
+
+    package func submitSynchronize(_ file: FileID, range: Range<Int64>, ticket: DiskTicket) {
+        disk.submitSynchronize(file, range: range, ticket: ticket)
+    }
 
     package func submitSynchronize(paths: [String], then file: FileID?, ticket: DiskTicket) {
         disk.submitSynchronize(paths: paths, then: file, ticket: ticket)

@@ -6,6 +6,7 @@ import Primitives
 struct Submission: Sendable {
     enum Work: Sendable {
         case synchronize(OpenFile)
+        case synchronizeRange(OpenFile, Range<Int64>)
         /// `root` is the directory that the paths start from.
         case synchronizePaths([String], root: OpenFile, then: OpenFile?)
         /// The file is open for synchronous writes.
@@ -21,7 +22,7 @@ struct Submission: Sendable {
 
     func synchronizes(_ id: FileID) -> Bool {
         switch work {
-        case .synchronize(let file), .durableWrite(let file, _, _): file.id == id
+        case .synchronize(let file), .synchronizeRange(let file, _), .durableWrite(let file, _, _): file.id == id
         case .synchronizePaths(_, _, let file): file?.id == id
         case .read, .remove, .trim: false
         }
@@ -33,6 +34,9 @@ struct Submission: Sendable {
             switch work {
             case .synchronize(let file):
                 try SystemCalls.synchronize(file)
+                return .synchronized
+            case .synchronizeRange(let file, let range):
+                try SystemCalls.synchronize(range, of: file)
                 return .synchronized
             case .synchronizePaths(let paths, let root, let file):
                 for path in paths { try SystemCalls.synchronize(path, below: root.descriptor) }

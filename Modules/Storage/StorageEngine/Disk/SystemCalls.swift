@@ -107,6 +107,50 @@ enum SystemCalls {
         guard fdatasync(file.descriptor) == 0 else { throw synchronizeFault(file, errno: errno) }
     }
 
+    /// Linux implements `msync` as an `fdatasync` of the mapped range, however its pages were written. Unlike
+    /// `sync_file_range`, that includes the metadata and the device's cache. The mapping is never touched.
+    static func synchronize(_ range: Range<Int64>, of file: OpenFile) throws(DiskFault) {
+        let start = range.lowerBound - range.lowerBound % Int64(sysconf(Int32(_SC_PAGESIZE)))
+        let count = Int(range.upperBound - start)
+        let address = unsafe mmap(nil, count, PROT_READ | PROT_WRITE, MAP_SHARED, file.descriptor, off_t(start))
+        guard unsafe address != MAP_FAILED else { return try synchronize(file) }
+        defer { _ = unsafe munmap(address, count) }
+        guard unsafe msync(address, count, MS_SYNC) == 0 else { throw synchronizeFault(file, errno: errno) }
+    }
+
+    static func freeByteCount(beside file: OpenFile) throws(DiskFault) -> Int64 {
+        var status = statvfs()
+        guard unsafe fstatvfs(file.descriptor, &status) == 0 else {
+            throw DiskFault(.measureFreeSpace, target: file.path, errno: errno)
+        }
+        return Int64(clamping: status.f_bavail) * Int64(clamping: status.f_frsize)
+    }
+
+    /// Reserved space that is neither written nor cached counts as a hole.
+    static func endOfData(in file: OpenFile, from start: Int64) -> Int64? {
+        // Swift imports neither SEEK_DATA nor SEEK_HOLE.
+        let seekData: Int32 = 3
+        let seekHole: Int32 = 4
+        var end = off_t(start)
+        while case let data = lseek(file.descriptor, end, seekData), data >= 0 {
+            let hole = lseek(file.descriptor, data, seekHole)
+            guard hole > end else { return nil }
+            end = hole
+        }
+        return errno == ENXIO ? Int64(end) : nil
+    }
+
+    /// The inode's number and generation. A file system without generations may renumber its inodes at each mount.
+    static func identity(of file: OpenFile) -> UInt64? {
+        // FS_IOC_GETVERSION, which Swift cannot import.
+        let request: UInt = 0x8008_7601
+        var generation: UInt64 = 0
+        var status = stat()
+        guard unsafe ioctl(file.descriptor, request, &generation) == 0, unsafe fstat(file.descriptor, &status) == 0
+        else { return nil }
+        return (generation << 32) ^ UInt64(status.st_ino)
+    }
+
     /// Synchronizes a file or a directory by its name.
     static func synchronize(_ path: String, below root: Int32) throws(DiskFault) {
         let descriptor = unsafe openat(root, path, O_RDONLY | O_CLOEXEC)

@@ -74,6 +74,10 @@ final class ShardDisk: Disk {
     func submitSynchronize(_ file: FileID, ticket: DiskTicket) {
         disk.submitSynchronize(file, ticket: outer(ticket))
     }
+    func submitSynchronize(_ file: FileID, range: Range<Int64>, ticket: DiskTicket) {
+        disk.submitSynchronize(file, range: range, ticket: outer(ticket))
+    }
+
     func submitSynchronize(paths: [String], then file: FileID?, ticket: DiskTicket) {
         disk.submitSynchronize(paths: paths, then: file, ticket: outer(ticket))
     }
