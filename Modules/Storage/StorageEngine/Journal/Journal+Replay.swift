@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Primitives
-
 extension Journal {
     static let suffix = ".journal"
     /// The name carries the version of the format.
@@ -30,39 +28,13 @@ extension Journal {
 
     /// Like `replay`, for the journals at these paths, which stay.
     static func restore(_ folders: [String], from journals: [String], on disk: any Disk) throws(DiskFault) -> Int {
-        var restoredByteCount = 0
+        var replay = JournalReplay(into: folders, on: disk)
+        defer { replay.closeFiles() }
         for journal in journals {
             guard journal.hasSuffix(currentSuffix) else { throw DiskFault(.open, target: journal, errno: 95) }
-            let entries = JournalRecord.entries(in: try LogFiles.read(journal, on: disk) ?? .empty)
-            let byFolder = Dictionary(grouping: entries, by: \.folder)
-            for folder in folders {
-                guard let entries = byFolder[folder] else { continue }
-                restoredByteCount += try restore(entries, in: folder, on: disk)
-            }
+            try replay.restore(from: journal)
         }
-        return restoredByteCount
-    }
-
-    private static func restore(
-        _ entries: [JournalEntry], in folder: String, on disk: any Disk
-    ) throws(DiskFault) -> Int {
-        let keys = Set(entries.map(\.key)).filter { disk.exists(folder + "/" + LogFiles.name(ofKey: $0)) }
-        let bySegment = Dictionary(grouping: entries.filter { keys.contains($0.key) }, by: \.segment)
-        var restoredByteCount = 0
-        for (segment, entries) in bySegment.sorted(by: { $0.key < $1.key }) {
-            let path = folder + "/" + LogFiles.name(segment, LogFiles.log)
-            // Retention may have removed the segment.
-            guard disk.exists(path) else { continue }
-            let file = try disk.open(path, .readWrite)
-            defer { disk.close(file) }
-            // After `kill -9` the page cache still has everything, and nothing needs to be written.
-            for entry in entries
-            where (try? [disk.read(file, at: entry.position, count: entry.byteCount)]) != entry.pieces {
-                try disk.write(entry.pieces, to: file, at: entry.position)
-                restoredByteCount += entry.byteCount
-            }
-            try disk.synchronize(file)
-        }
-        return restoredByteCount
+        try replay.finishFiles()
+        return replay.restoredByteCount
     }
 }

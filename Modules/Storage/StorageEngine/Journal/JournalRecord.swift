@@ -99,14 +99,14 @@ struct JournalRecord {
         return buffer.shared(count: paddedByteCount)
     }
 
-    /// The entries of all intact records of a journal file.
+    /// The entries of the intact records that begin before `limit` in a part of a journal, and where the next may begin.
     ///
     /// A block that begins no intact record is skipped: it is unused, torn by a power cut, or the rest of a record that
     /// the next lap has partly overwritten.
-    static func entries(in file: SharedBytes) -> [JournalEntry] {
+    static func entries(in file: SharedBytes, before limit: Int) -> (entries: [JournalEntry], end: Int) {
         var entries: [JournalEntry] = []
         var position = 0
-        while position < file.count {
+        while position < min(limit, file.count) {
             var reader = ByteReader(file, from: position)
             if let found = try? read(&reader) {
                 entries += found
@@ -115,7 +115,7 @@ struct JournalRecord {
                 position += DiskBlock.byteCount
             }
         }
-        return entries
+        return (entries, position)
     }
 
     private static func read(_ record: inout ByteReader) throws(DecodeError) -> [JournalEntry]? {
