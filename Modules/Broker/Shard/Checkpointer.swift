@@ -8,6 +8,9 @@ internal import StorageEngine
 package final class Checkpointer {
     /// A checkpoint is written once recovery after a crash would have to scan more bytes than this.
     private static let scanByteCountMax: Int64 = 128 << 20
+    /// The same limit for all logs of the node together. Each shard has an equal part, or enough for two logs.
+    private static let totalScanByteCountMax: Int64 = 2 << 30
+    private static let surveyMilliseconds: Int64 = 500
     /// More would delay the names of new segments, which the same few threads make durable.
     private static let inFlightCountMax = 2
     /// How long a job waits for its records before it looks at its log again, which may have been closed.
@@ -34,13 +37,37 @@ package final class Checkpointer {
     private var jobs: [ObjectIdentifier: Job] = [:]
     private var ready = Deque<Job>()
     private var inFlightCount = 0
+    private var isSurveyDue = false
 
     init(shard: BrokerShard) { self.shard = shard }
 
     /// Begins a checkpoint if recovery would have too much to scan. Call this whenever records have become durable.
     func consider(_ partition: Partition) {
         if !jobs.isEmpty, let job = jobs[ObjectIdentifier(partition)] { return resume(job) }
-        if partition.inspectLog({ $0.byteCountBeyondCheckpoint }) > Self.scanByteCountMax { _ = job(for: partition) }
+        let byteCount = partition.inspectLog { $0.byteCountBeyondCheckpoint }
+        if byteCount > Self.scanByteCountMax { _ = job(for: partition) }
+        guard !isSurveyDue, byteCount >= PartitionLog.checkpointDistanceMin else { return }
+        isSurveyDue = true
+        shard.schedule(afterMilliseconds: Self.surveyMilliseconds) { [self] in survey() }
+    }
+
+    /// Begins checkpoints of the logs with the most to scan, until the rest is within the shard's limit.
+    private func survey() {
+        isSurveyDue = false
+        var excess = -max(2 * Self.scanByteCountMax, Self.totalScanByteCountMax / Int64(shard.node.shardCount))
+        var candidates: [(partition: Partition, byteCount: Int64)] = []
+        for partition in shard.partitions.values where jobs[ObjectIdentifier(partition)] == nil {
+            let byteCount = partition.inspectLog { $0.byteCountBeyondCheckpoint }
+            guard byteCount >= partition.inspectLog({ $0.byteCountWorthCheckpoint }) else { continue }
+            excess += byteCount
+            candidates.append((partition, byteCount))
+        }
+        guard excess > 0 else { return }
+        candidates.sort { ($0.byteCount, $0.partition.id) > ($1.byteCount, $1.partition.id) }
+        for candidate in candidates where excess > 0 {
+            _ = job(for: candidate.partition)
+            excess -= candidate.byteCount
+        }
     }
 
     /// Durably moves the log start to `start`, or to the log's end, and takes the segments before it out of service.

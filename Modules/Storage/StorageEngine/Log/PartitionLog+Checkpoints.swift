@@ -31,6 +31,20 @@ extension PartitionLog {
     /// Bytes that recovery would have to scan after a crash now.
     public var byteCountBeyondCheckpoint: Int64 { max(0, byteCount - checkpointByteCount) }
 
+    /// From this many bytes beyond the checkpoint on, another one adds only a few percent to what the disk writes.
+    package var byteCountWorthCheckpoint: Int64 {
+        let indexByteCount = segments[segments.count - 1].index.map { $0.offsetByteCount + $0.timeByteCount } ?? 0
+        return max(Self.checkpointDistanceMin, 32 * Int64(indexByteCount))
+    }
+
+    package static let checkpointDistanceMin: Int64 = 2 << 20
+
+    /// The index files that become durable with a checkpoint. Without them, recovery would read the whole segment.
+    private func indexPaths(of checkpoint: LogCheckpoint) -> [String] {
+        guard let last = checkpoint.segments.last, last.byteCount >= Self.checkpointDistanceMin else { return [] }
+        return [LogFiles.index, LogFiles.timeIndex].map { path(LogFiles.name(last.baseOffset, $0)) }
+    }
+
     /// Captures indexes, epochs, producers and the recovery point, and submits them once their records are durable.
     ///
     /// - Parameter start: The log start moves here, or to the written end, when the checkpoint is durable.
@@ -58,7 +72,8 @@ extension PartitionLog {
         } catch { throw .disk(error) }
         // The checkpoint may list an empty segment that nothing else has made durable.
         let hasNewNames = !folderIsDurable || segments.contains { !$0.nameIsDurable }
-        disk.submitSynchronize(paths: [next] + (hasNewNames ? pathsOfNames : []), then: nil, ticket: ticket)
+        let paths = [next] + (hasNewNames ? pathsOfNames : []) + indexPaths(of: checkpoint)
+        disk.submitSynchronize(paths: paths, then: nil, ticket: ticket)
         pendingCheckpoint = PendingCheckpoint(checkpoint: checkpoint, stage: .synchronizingFile(ticket))
         return .awaitsDisk
     }
@@ -69,7 +84,8 @@ extension PartitionLog {
     ) throws(LogFault) -> CheckpointProgress {
         guard case .open = state else { return .ended }
         let pending = pendingCheckpoint.take()
-        if let fault {
+        // The indexes come last, and recovery can rebuild them.
+        if let fault, ![LogFiles.index, LogFiles.timeIndex].contains(where: fault.target.hasSuffix) {
             // A second synchronize of the folder would succeed even if names were lost.
             if !fault.isOutOfDescriptors, fault.target != path(LogFiles.nextCheckpoint) { state = .failed(fault) }
             throw self.fault(fault)

@@ -246,6 +246,9 @@ extension PartitionLog {
         guard let file = segments[number].file else { preconditionFailure("a segment to scan has no file") }
         var scanner = SegmentScanner(
             file, base: segments[number].baseOffset, byteCount: segments[number].reservedByteCount)
+        if scanner.byteCount > segments[number].byteCount {
+            scanner.endOfData = disk.endOfData(in: file, from: segments[number].byteCount)
+        }
         while true {
             let position = segments[number].byteCount
             let next = segments[number].nextOffset

@@ -15,6 +15,8 @@ struct SegmentScanner {
     /// The segment's base offset. All its batches lie within 2^31-1 offsets from it, the range of the indexes.
     let base: Offset
     let byteCount: Int64
+    /// The file has only zeros from here on, so searches need not read its reserved space.
+    var endOfData = Int64.max
     private var window = SharedBytes.empty
     private var windowStart: Int64 = 0
     /// Created by the first search, which may have to check many overlapping, crafted look-alikes of batches.
@@ -93,7 +95,7 @@ struct SegmentScanner {
     mutating func endOfContent(from position: Int64, on disk: any Disk) throws(DiskFault) -> Int64 {
         var end = position
         var start = position
-        while start < byteCount {
+        while start < min(byteCount, endOfData) {
             let bytes = try available(at: start, on: disk)
             guard !bytes.isEmpty else { break }
             if !bytes.isZero {
@@ -112,7 +114,7 @@ struct SegmentScanner {
 
     private mutating func firstMagic(from start: Int64, on disk: any Disk) throws(DiskFault) -> Int64? {
         var position = start
-        while position < byteCount {
+        while position < min(byteCount, endOfData) {
             let bytes = try available(at: position, on: disk)
             guard !bytes.isEmpty else { return nil }
             let magic = UInt8(bitPattern: BatchHeader.magic)
