@@ -103,6 +103,7 @@ package struct JournalFolder: Sendable {
         case .incomplete: "files in \(path) are missing or damaged"
         case .older: "\(path) is older than the data folder"
         case .newer: "the data folder is older than \(path)"
+        case .copied: "\(path) has a copy of them, which may lack the latest records"
         case .claimDamaged: "the data folder's record of them is damaged"
         }
     }

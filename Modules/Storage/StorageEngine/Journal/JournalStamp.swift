@@ -18,6 +18,8 @@ struct JournalStamp {
     let shardCount: Int
     /// The volume's path, for messages.
     let place: String
+    /// The `Disk.identity` of the volume's stamp file, or 0 if it has none.
+    let original: UInt64
 
     /// Where in the file this stamp belongs.
     var position: Int64 { count % 2 * Int64(DiskBlock.byteCount) }
@@ -32,6 +34,7 @@ struct JournalStamp {
         writer.writeInteger(UInt16(shardCount))
         writer.writeInteger(UInt16(place.utf8.count))
         writer.writeUTF8(place)
+        writer.writeInteger(original)
         writer.writeInteger(CRC32C.checksum(of: writer.shared))
         writer.writeZeros(DiskBlock.byteCount - writer.count)
         return writer.shared
@@ -60,9 +63,10 @@ struct JournalStamp {
         let shardCount: UInt16 = try reader.readInteger()
         let placeByteCount: UInt16 = try reader.readInteger()
         let place = try reader.readString(count: Int(placeByteCount))
+        let original: UInt64 = try reader.readInteger()
         let checksum = CRC32C.checksum(of: block.slice(from: 0, count: reader.position))
         guard try reader.readInteger() == checksum, count >= 0 else { return nil }
-        return JournalStamp(run: run, count: count, shardCount: Int(shardCount), place: place)
+        return JournalStamp(run: run, count: count, shardCount: Int(shardCount), place: place, original: original)
     }
 }
 
@@ -71,7 +75,7 @@ package struct JournalStamper {
     private var stamp: JournalStamp
     private let volumeFile: FileID
     private let claimFile: FileID
-    private var isVolumeAhead = false
+    package private(set) var isVolumeAhead = false
 
     /// Nil if the data folder has no claim on a volume. The files stay open for as long as the disk.
     package init?(on disk: any Disk) throws(DiskFault) {

@@ -10,7 +10,7 @@ package struct JournalVolume {
     /// Why the journals that the data folder relies on are not at hand.
     package struct Loss: Equatable, Sendable {
         package enum Cause: Sendable {
-            case missing, exchanged, incomplete, older, newer, claimDamaged
+            case missing, exchanged, incomplete, older, newer, copied, claimDamaged
         }
 
         package let cause: Cause
@@ -44,7 +44,7 @@ package struct JournalVolume {
         let found = try Self.journals(on: disk)
         isForeign = stamp == nil ? !found.isEmpty : stamp?.run != claim?.run
         journals = isClaimed ? found : []
-        if isClaimed, !isStoppedCleanly, let cause = Self.mismatch(of: claim, with: stamp, found) {
+        if isClaimed, !isStoppedCleanly, let cause = try Self.mismatch(of: claim, with: stamp, found, on: disk) {
             loss = Loss(cause: cause, id: "run-" + String(claim?.run ?? 0, radix: 16), place: claim?.place ?? "")
         } else {
             loss = nil
@@ -52,15 +52,24 @@ package struct JournalVolume {
     }
 
     private static func mismatch(
-        of claim: JournalStamp?, with stamp: JournalStamp?, _ journals: [String]
-    ) -> Loss.Cause? {
+        of claim: JournalStamp?, with stamp: JournalStamp?, _ journals: [String], on disk: any Disk
+    ) throws(DiskFault) -> Loss.Cause? {
         guard let claim else { return .claimDamaged }
         guard let stamp else { return journals.isEmpty ? .missing : .incomplete }
         guard stamp.run == claim.run else { return .exchanged }
         guard stamp.count >= claim.count else { return .older }
         // The ring may have overwritten records that this copy of the data folder lacks.
         guard stamp.count - claim.count <= 1 else { return .newer }
-        return Set(journals).isSuperset(of: paths(of: claim)) ? nil : .incomplete
+        guard Set(journals).isSuperset(of: paths(of: claim)) else { return .incomplete }
+        // Nothing shows whether a copy with the right count was taken before or after the last record.
+        let identity = try identityOfStamp(.read, on: disk)
+        return claim.original == 0 || claim.original == identity ? nil : .copied
+    }
+
+    private static func identityOfStamp(_ mode: OpenMode, on disk: any Disk) throws(DiskFault) -> UInt64 {
+        let file = try disk.open(stampPath, mode)
+        defer { disk.close(file) }
+        return try disk.identity(of: file) ?? 0
     }
 
     /// Replays the journals of the volume and of the data folder, and deletes them. This forgets the `loss`, so the
@@ -76,7 +85,8 @@ package struct JournalVolume {
 
     /// Creates an empty journal for each shard, and records that the logs rely on them.
     package static func claim(at place: String, run: UInt64, shardCount: Int, on disk: any Disk) throws(DiskFault) {
-        let stamp = JournalStamp(run: run, shardCount: shardCount, place: place)
+        let original = try identityOfStamp(.createOrOpen, on: disk)
+        let stamp = JournalStamp(run: run, shardCount: shardCount, place: place, original: original)
         try stamp.write(to: idleClaimPath, on: disk)
         try disk.synchronizeDirectory("")
         try stamp.write(to: stampPath, on: disk)
