@@ -2,12 +2,15 @@
 
 internal import Groups
 package import Settings
+package import StorageEngine
 internal import Transactions
 
 /// The limits of one shard.
 package struct BrokerLimits: Sendable {
     var groups = GroupLimits()
     var transactions = TransactionLimits()
+    /// Its `burstByteCount` is for all shards together.
+    package var journal: JournalLimits
     /// The longest long poll. A fetch that asks to wait longer gets an empty response after this time.
     package var fetchWaitMillisecondsMax: Int64 = 60_000
     /// Most record bytes in one fetch response, a first batch excepted (`fetch.max.bytes`).
@@ -36,7 +39,14 @@ package struct BrokerLimits: Sendable {
     /// The interval between retention checks.
     var retentionCheckMilliseconds: Int64 = 300_000
 
+    /// The default and maximum of `myelin.journal.bytes`. An operator who has lowered it wants no larger journal.
+    private static let journalByteCountMax = 256 << 20
+
     package init(_ settings: BrokerSettings) {
+        journal = JournalLimits(byteCount: Int64(settings[.journalBytes]))
+        if settings[.journalBytes] == Self.journalByteCountMax {
+            journal.burstByteCount = Int64(settings[.journalBurstBytes])
+        }
         #if DEBUG
             guardsLoop = true
         #endif

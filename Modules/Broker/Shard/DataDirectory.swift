@@ -87,7 +87,7 @@ package struct DataDirectory {
         let directory = try LogDirectory(on: shard.disk)
         let contents = try directory.scan(on: shard.disk)
         try ErasureHold.load(contents, on: shard)
-        try JournalPulse(shard: shard).start()
+        try shard.synchronizer.pulse.start()
         shard.duties?.logDirectory = directory
         if directory.health != .healthy {
             broadcastHealth()

@@ -4,34 +4,67 @@ internal import NodeRuntime
 internal import StorageEngine
 
 /// Drives the `JournalStamper` of a broker whose journals have their own volume, until the broker stops.
-struct JournalPulse {
-    /// A copy of either folder is out of date after at most three steps.
-    private static let stepMilliseconds: Int64 = 500
+///
+/// A beat writes both stamps, which outdates every earlier snapshot of the volume. The shard that owns the data folder
+/// beats, and every shard asks for a beat when its journal has been written.
+final class JournalPulse {
+    /// Beats go on without records, so that a volume that hangs is noticed.
+    private static let idleMilliseconds: Int64 = 1_000
+    /// The pause after a beat, which keeps the stamps below 2 % of the operations of a volume with 3,000 IOPS.
+    private static let pauseMilliseconds: Int64 = 20
 
-    unowned let shard: BrokerShard
+    private unowned let shard: BrokerShard
+    private var stamper: JournalStamper?
+    private var isBeating = false
+    private var isBeatDue = false
+    private var isAsking = false
+
+    init(shard: BrokerShard) { self.shard = shard }
 
     func start() throws(DiskFault) {
-        if let stamper = try JournalStamper(on: shard.disk) { step(stamper) }
+        stamper = try JournalStamper(on: shard.disk)
+        if stamper != nil { beatRegularly() }
     }
 
-    private func step(_ stamper: JournalStamper) {
-        guard !shard.isDraining else { return }
+    func journalWritten() {
+        guard !isAsking else { return }
+        isAsking = true
+        shard.schedule(afterMilliseconds: Self.pauseMilliseconds) { [self] in
+            isAsking = false
+            shard.ask(BrokerShard.controllerShard, { $1($0.synchronizer.pulse.beat()) }, then: { (_: Void) in })
+        }
+    }
+
+    private func beatRegularly() {
+        beat()
+        shard.schedule(afterMilliseconds: Self.idleMilliseconds) { [self] in beatRegularly() }
+    }
+
+    private func beat() {
+        isBeatDue = isBeating
+        if !isBeating { writeStamp() }
+    }
+
+    private func writeStamp() {
+        guard !shard.isDraining, let stamper else { return }
+        isBeating = true
         let ticket = shard.nextTicket()
-        do throws(DiskFault) {
-            try stamper.submit(ticket: ticket, on: shard.disk)
-        } catch { return finish(stamper, error) }
+        do throws(DiskFault) { try stamper.submit(ticket: ticket, on: shard.disk) } catch { return finish(error) }
         // A volume that hangs thus counts as stalled even after the broker has handed over its partitions.
-        shard.synchronizer.awaitDisk(ticket, isMeasured: false) { finish(stamper, $0) }
+        shard.synchronizer.awaitDisk(ticket, isMeasured: false) { [self] in finish($0) }
     }
 
-    private func finish(_ stamper: JournalStamper, _ fault: DiskFault?) {
-        var next = stamper
+    private func finish(_ fault: DiskFault?) {
         if let fault {
             shard.logger.warning(
                 "the journal's stamp \(fault.target) cannot be written (error \(fault.errno))", limitedBy: "stamp")
         } else {
-            next.advance()
+            stamper?.advance()
+            if stamper?.isVolumeAhead == true { return writeStamp() }
         }
-        shard.schedule(afterMilliseconds: Self.stepMilliseconds) { [next] in step(next) }
+        shard.schedule(afterMilliseconds: Self.pauseMilliseconds) { [self] in
+            isBeating = false
+            if isBeatDue { beat() }
+        }
     }
 }

@@ -16,6 +16,8 @@ struct ScheduledWork {
     var isQueuedForJournal = false
     /// A synchronize of the file that frees the journal.
     var isCatchingUp = false
+    /// A turn for that in the `JournalBacklog`.
+    var isListedForCatchUp = false
     /// The deletion of removed segments.
     var isPurgeDue = false
     var retention = Retention.idle

@@ -17,9 +17,6 @@ final class Synchronizer {
     /// How long the journal is not used after one of its writes has failed.
     private static let pauseMilliseconds: Int64 = 60_000
 
-    /// How many idle files catch up with the journal at once. All of them together would hold up its own writes.
-    private static let catchUpCountMax = 8
-
     /// How often, and how long, `renewJournal` looks whether the files have become durable.
     private static let renewalCheckMilliseconds: Int64 = 5
     private static let renewalCheckCountMax = 6_000
@@ -34,10 +31,14 @@ final class Synchronizer {
     private var isJournalEnding = false
     /// The partitions that wait for the next write of the journal.
     private var queued = Deque<Partition>()
-    /// The partitions that rely on the journal, oldest position first. An entry is stale once its log has moved on.
-    private var dependents = Deque<(partition: Partition, position: Int64)>()
+    private let backlog: JournalBacklog
+    /// Whether the end of the round has to look for files that should catch up.
+    private var isBacklogDue = false
+    private var load: JournalLoad
+    /// Whether the next write of the journal has had to wait for a catch-up.
+    private var isHeldBack = false
+    let pulse: JournalPulse
 
-    private var catchUpCount = 0
     /// The partitions that requests wait for in this round, and those whose files or entries are being synchronized.
     private var waitingCount: Int { considered.count + queued.count + busyCount }
     private var busyCount = 0
@@ -53,10 +54,15 @@ final class Synchronizer {
 
     init(shard: BrokerShard, secrets: Entropy) {
         (self.shard, tails) = (shard, TailBudget(shard: shard))
-        let byteCount = Int64(shard.node.settings[.journalBytes])
-        guard byteCount > 0 else { return }
+        var limits = shard.limits.journal
+        limits.shardCount = shard.node.shardCount
+        limits.burstByteCount = max(limits.byteCount, limits.burstByteCount / Int64(limits.shardCount))
+        backlog = JournalBacklog(limits)
+        load = JournalLoad(limits, at: shard.now)
+        pulse = JournalPulse(shard: shard)
+        guard limits.byteCount > 0 else { return }
         let isOnVolume = shard.node.settings[.journalDirectory] != nil
-        journal = Journal(shard: shard.index, byteCount: byteCount, isOnVolume: isOnVolume, entropy: secrets)
+        journal = Journal(shard: shard.index, limits: limits, isOnVolume: isOnVolume, entropy: secrets)
     }
 
     private var isJournalOpen: Bool { !isJournalPaused && !isJournalEnding }
@@ -84,7 +90,12 @@ final class Synchronizer {
             }
             considered.removeAll(keepingCapacity: true)
         }
-        if !queued.isEmpty, !isJournalBusy { writeJournal() }
+        if isBacklogDue { beginCatchUps() }
+        guard !queued.isEmpty, !isJournalBusy else { return }
+        let mustWait = backlog.isCatchingUp && isJournalOpen && journal?.ring.isHeldBack == true
+        if mustWait, !isHeldBack { shard.metrics.journalWaitCount += 1 }
+        isHeldBack = mustWait
+        if !mustWait { writeJournal() }
     }
 
     /// Deletes the journal, after all logs were closed without a fault.
@@ -92,7 +103,8 @@ final class Synchronizer {
 
     /// Lets go of the partitions after the loop has ended.
     func abandon() {
-        (queued, dependents, due, sweeps) = ([], [], [], [:])
+        (queued, due, sweeps) = ([], [], [:])
+        backlog.abandon()
         tails.abandon()
     }
 
@@ -139,6 +151,8 @@ final class Synchronizer {
         awaitDisk(ticket) { [self] fault in
             finish(partition, ticket, fault)
             fileSynchronized(of: partition, fault)
+            // A file has one synchronize at a time. Its backlog goes next, and after that its new records do.
+            if fault == nil { beginCatchUps() }
         }
     }
 
@@ -147,21 +161,20 @@ final class Synchronizer {
         guard !partition.scheduled.isCatchingUp else { return }
         let ticket = shard.nextTicket()
         guard partition.withLog({ $0.beginCatchUp(on: shard.disk, ticket: ticket) }) else { return }
-        catchUpCount += 1
-        partition.scheduled.isCatchingUp = true
+        backlog.began(ticket, of: partition)
         awaitDisk(ticket) { [self] fault in
-            catchUpCount -= 1
-            partition.scheduled.isCatchingUp = false
+            backlog.ended(ticket, of: partition)
             partition.withLog { $0.synchronizeCompleted(ticket, fault: fault) }
             reconsider(partition, after: fault)
             fileSynchronized(of: partition, fault)
+            if let ring = journal?.ring { journal?.ring.noteCatchUp(remainingCount: backlog.behindCount(in: ring)) }
         }
     }
 
     private func fileSynchronized(of partition: Partition, _ fault: DiskFault?) {
         if let fault { note(fault, of: partition) }
         releaseJournal()
-        if fault == nil { catchUpOldest() }
+        if fault == nil { review(partition) }
     }
 
     private func note(_ fault: DiskFault, of partition: Partition) {
@@ -232,6 +245,7 @@ final class Synchronizer {
         }
         // The file is still to be created only if `createJournal` has failed.
         let disk = journal?.hasFile == true ? shard.disk : shard.blockingDisk
+        let byteCount = Int64(journal?.recordByteCount ?? 0)
         do throws(DiskFault) {
             if let memory = try journal?.submit(ticket: ticket, on: disk) { tails.keep(memory, of: members) }
         } catch {
@@ -239,58 +253,88 @@ final class Synchronizer {
         }
         guard !members.isEmpty else { return }
         isJournalBusy = true
-        awaitDisk(ticket) { [self] fault in journalWritten(members, ticket, fault) }
+        awaitDisk(ticket) { [self, start = shard.now] fault in
+            if load.noteWrite(of: byteCount, from: start, to: shard.roundTime.now) { followLoad() }
+            journalWritten(members, ticket, fault)
+        }
     }
 
     private func add(_ partition: Partition, _ ticket: DiskTicket) -> Bool {
         guard isJournalOpen else { return false }
-        let (disk, before, count) = (shard.disk, partition.journalPosition, waitingCount + 1)
+        let (disk, count) = (shard.disk, waitingCount + 1)
         let isAdded = start(partition) { log throws(LogFault) in
             try journal?.add(&log, among: count, ticket: ticket, on: disk) == true
         }
         guard isAdded else { return false }
-        // After a catch-up, the log relies on the first entry that was added meanwhile.
-        if before == nil || partition.scheduled.isCatchingUp, let position = journal?.position {
-            dependents.append((partition, position))
+        if let step = partition.inspectLog({ $0.lastJournalStep }), step == journal?.ring.position {
+            backlog.noteStep(of: partition, at: step)
         }
         return true
     }
 
     private func journalWritten(_ members: [Partition], _ ticket: DiskTicket, _ fault: DiskFault?) {
         isJournalBusy = false
-        if let fault { pauseJournal(after: fault) } else { shard.metrics.journalWriteCount += 1 }
+        if let fault { journalFailed(fault) } else { shard.metrics.journalWriteCount += 1 }
+        if journal?.isOnVolume == true { pulse.journalWritten() }
         for partition in members { finish(partition, ticket, fault) }
-        for partition in members where partition.inspectLog({ journal?.isBehind($0) }) == true { catchUp(partition) }
+        for partition in members { review(partition) }
         releaseJournal()
-        catchUpOldest()
-    }
-
-    /// Synchronizes the files that keep the oldest part of the ring in use.
-    private func catchUpOldest() {
-        // A volume that refuses writes may be about to lose what it has.
-        let isFailing = isJournalPaused && journal?.isOnVolume == true
-        for (partition, position) in dependents {
-            guard catchUpCount < Self.catchUpCountMax, isFailing || journal?.isBehind(position) == true else { break }
-            if partition.journalPosition == position { catchUp(partition) }
-        }
-    }
-
-    private func releaseJournal() {
-        while let first = dependents.first, first.partition.journalPosition != first.position {
-            dependents.removeFirst()
-        }
-        if let start = dependents.first?.position ?? journal?.position { journal?.release(before: start) }
     }
 
     /// The records of the failed write are still in the page cache of their files, which are synchronized instead.
-    private func pauseJournal(after fault: DiskFault) {
+    private func journalFailed(_ fault: DiskFault) {
+        // A submission that fails at once does so at the end of a round, so the files need another one.
+        shard.schedule(afterMilliseconds: 0) {}
+        guard journal?.maybeWrap(after: fault) != true else {
+            return shard.logger.warning("the journal has no space to grow, and keeps its size", limitedBy: "ring")
+        }
         shard.logger.warning(
             "the journal cannot be written (error \(fault.errno)): partitions synchronize their own files for a minute",
             limitedBy: "journal")
         isJournalPaused = true
         shard.schedule(afterMilliseconds: Self.pauseMilliseconds) { [self] in isJournalPaused = false }
-        // A submission that fails at once does so at the end of a round, so the files need another one.
-        shard.schedule(afterMilliseconds: 0) {}
+    }
+
+    // MARK: Freeing the journal
+
+    /// Passes the load on to the ring, window after window, until the journal is calm.
+    private func followLoad() {
+        if journal?.ring.load != load.level {
+            journal?.ring.load = load.level
+            journal?.measureSpace(on: shard.disk)
+            for partition in backlog.partitions { review(partition) }
+        }
+        guard load.level != .calm else { return }
+        let waitCount = shard.metrics.journalWaitCount
+        shard.schedule(afterMilliseconds: JournalLoad.windowMilliseconds) { [self] in
+            load.endWindow(at: shard.now, isHeldBack: isHeldBack || shard.metrics.journalWaitCount > waitCount)
+            followLoad()
+        }
+    }
+
+    private func review(_ partition: Partition) {
+        isBacklogDue = true
+        if partition.inspectLog({ journal?.isBehind($0) }) == true { backlog.list(partition) }
+    }
+
+    private func beginCatchUps() {
+        isBacklogDue = false
+        guard let ring = journal?.ring else { return }
+        // A volume that refuses writes may be about to lose what it has.
+        let isAllDue = isJournalEnding || isJournalPaused && journal?.isOnVolume == true
+        backlog.offer(where: { isAllDue || ring.isBehind($0) }, to: catchUp)
+    }
+
+    private func releaseJournal() {
+        if let start = backlog.oldestPosition() ?? journal?.position { journal?.ring.release(before: start) }
+    }
+
+    /// Replaces a journal that has grown, because the logs are short of space.
+    func releaseSpace() {
+        guard !isJournalEnding, journal?.hasSpareSpace == true else { return }
+        renewJournal { [self] obstacle in
+            if let obstacle { shard.logger.notice("no space was given back: \(obstacle)") }
+        }
     }
 
     /// Has every partition that relies on the journal synchronize its own file, and then begins an empty journal.
@@ -298,17 +342,16 @@ final class Synchronizer {
     /// - Parameter reply: Gets nil, or why the journal is still the old one.
     func renewJournal(checksLeft: Int = renewalCheckCountMax, reply: @escaping (String?) -> Void) {
         releaseJournal()
-        isJournalEnding = (isJournalBusy || !dependents.isEmpty) && checksLeft > 0 && !shard.isDraining
+        let isInUse = isJournalBusy || backlog.oldestPosition() != nil
+        isJournalEnding = isInUse && checksLeft > 0 && !shard.isDraining
         guard !isJournalEnding else {
-            for (partition, position) in dependents where partition.journalPosition == position {
-                catchUp(partition)
-            }
+            beginCatchUps()
             shard.schedule(afterMilliseconds: Self.renewalCheckMilliseconds) { [self] in
                 renewJournal(checksLeft: checksLeft - 1, reply: reply)
             }
             return
         }
-        guard !isJournalBusy, dependents.isEmpty else {
+        guard !isInUse else {
             return reply("the journal of shard \(shard.index) has records that their partitions cannot make durable")
         }
         do throws(DiskFault) { try journal?.renew(on: shard.blockingDisk) } catch {

@@ -28,7 +28,10 @@ let logSettings: [SettingDefinition] = [
         meaning: "Interval of the check for segments that are past their retention."),
     SettingDefinition(
         "myelin.journal.bytes", .int, default: "268435456", .between(0, 268_435_456), .bytes,
-        meaning: "Most that a shard's journal grows to. Through it, small appends share one write. 0 turns it off."),
+        meaning: "Usual limit of a shard's journal. Through it, small appends share one write. 0 turns it off."),
+    SettingDefinition(
+        "myelin.journal.burst.bytes", .long, default: "1610612736", .between(0, 17_179_869_184), .bytes,
+        meaning: "Size that all journals together may grow to under load, unless myelin.journal.bytes is lowered."),
     SettingDefinition(
         "myelin.journal.dir", .string, default: nil, .beginning(["/"]),
         meaning: "Folder for this node's journals, on a volume of their own. Without it, they are in the data folder."),

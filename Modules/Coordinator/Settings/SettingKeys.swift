@@ -59,6 +59,7 @@ extension BrokerKey where Value == Int {
     public static var firstRequestMilliseconds: Self { Self("myelin.connection.first.request.ms") }
     public static var requestReceiveMilliseconds: Self { Self("myelin.request.receive.timeout.ms") }
     public static var requestReceiveRateMin: Self { Self("myelin.request.receive.bytes.per.second.min") }
+    public static var journalBurstBytes: Self { Self("myelin.journal.burst.bytes") }
     public static var journalBytes: Self { Self("myelin.journal.bytes") }
     public static var connectionRequestBytesMax: Self { Self("myelin.connection.request.bytes.max") }
     public static var quotaWindowCount: Self { Self("quota.window.num") }

@@ -40,7 +40,7 @@ struct InvariantTests {
     func releasedTooEarly() async {
         let result = await #expect(processExitsWith: .failure, observing: [\.standardErrorContent]) {
             var fixture = try InvariantTests.journaled()
-            fixture.journal.release(before: fixture.journal.position)
+            fixture.journal.ring.release(before: fixture.journal.position)
             fixture.journal.checkInvariants(of: fixture.logs[0])
         }
         expect(result, says: "orders-0 needs 0 of")

@@ -144,6 +144,9 @@ public enum MetricCatalogue {
     public static let syncDuration = Metric(
         "myelin_disk_sync_duration_seconds", .histogram, .seconds,
         help: "Time of one fdatasync or journal write, and with _count how many.")
+    public static let journalWaits = Metric(
+        "myelin_journal_waits_total", .counter,
+        help: "Writes of the journals that waited for segments to catch up. The disk then limits the producers.")
     public static let journalWrites = Metric(
         "myelin_journal_writes_total", .counter,
         help: "Durable writes of the journals. Each stands in for the syncs of one or more partitions.")
@@ -394,7 +397,8 @@ public enum MetricCatalogue {
             deferredMaskedReads, maskingBytes, fetchedBytes,
             fetchSessions, waitingFetches, topics, partitions, logSize, logStartOffset, logEndOffset, logDirectoryState,
             logDirectoryFreeBytes, logDirectoryStrayBytes, producerStates, producerEvictions,
-            syncDuration, journalWrites, failedSyncs, failedReads, appendedBytes, appendedRecords, readBytes,
+            syncDuration, journalWrites, journalWaits, failedSyncs, failedReads, appendedBytes, appendedRecords,
+            readBytes,
             recoveryDuration,
             recoveryScannedBytes, recoveryCutBytes, damagedRanges, damagesFound, damagesMended, mendedBytes,
             failedRepairs, scrubbedBytes, scrubPendingBytes, scrubAge, scrubFaults, retentionBytes, retentionSegments,

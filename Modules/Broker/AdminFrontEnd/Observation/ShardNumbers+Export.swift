@@ -117,6 +117,7 @@ extension ShardNumbers {
         set.add(
             bucketCounts: latency.counts, sumNanoseconds: latency.sumNanoseconds, to: MetricCatalogue.syncDuration)
         set.add(Int64(metrics.journalWriteCount), to: MetricCatalogue.journalWrites)
+        set.add(Int64(metrics.journalWaitCount), to: MetricCatalogue.journalWaits)
         set.add(Int64(metrics.failedSynchronizeCount), to: MetricCatalogue.failedSyncs)
         set.add(Int64(metrics.failedReadCount), to: MetricCatalogue.failedReads)
         let read = [

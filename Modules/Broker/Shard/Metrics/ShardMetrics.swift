@@ -19,6 +19,7 @@ package struct ShardMetrics: Sendable {
     package private(set) var recentSyncs = RecentSyncs()
     package internal(set) var failedSynchronizeCount: UInt64 = 0
     package internal(set) var journalWriteCount: UInt64 = 0
+    package internal(set) var journalWaitCount: UInt64 = 0
     package private(set) var retentionByteCount: UInt64 = 0
     package private(set) var retentionSegmentCount: UInt64 = 0
     package internal(set) var recoveryNanoseconds: Int64 = 0

@@ -67,6 +67,7 @@ final class Preallocation {
         // A fault is reported from the middle of a log's work, so the logs are changed in a later turn.
         shard.schedule(afterMilliseconds: 0) { [self] in
             setPaused(true)
+            shard.synchronizer.releaseSpace()
             let holders = shard.partitions.values.filter { $0.inspectLog { $0.spareByteCount > 0 } }
             releaseNext(holders.map(\.id).sorted()[...], freed: 0, reply: reply)
         }

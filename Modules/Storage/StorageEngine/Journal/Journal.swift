@@ -7,10 +7,8 @@ package import Primitives
 /// The journal is a ring in one file. It holds copies of bytes that are already in the page cache of their segments,
 /// and only `replay` reads it, after a crash. One round of work is `add` for each log and one `submit`; when the
 /// disk reports the ticket, the owner tells each log. The owner must also begin a catch-up of each log that
-/// `isBehind`, and report through `release` which part of the ring is free again.
-///
-/// A position counts all bytes ever written, so it keeps growing when the ring wraps.
-/// - SeeAlso: docs/decisions/0031-journal.md
+/// `isBehind`, and tell the `ring` which part of it is free again.
+/// - SeeAlso: docs/decisions/0031-journal.md; docs/decisions/0069-journal-first.md
 package struct Journal {
     /// The journal writes every byte a second time. That pays while an entry is no larger than this for each log that
     /// would otherwise have a synchronize of its own in flight.
@@ -20,52 +18,40 @@ package struct Journal {
     /// The limit with `write.caching`, where no request waits and the journal only saves operations of the device. On a
     /// volume with 125 MiB/s and 3,000 operations a second, one operation is worth about this many bytes.
     private static let cachedEntryByteCountMax: Int64 = 40 << 10
-    /// A log's file catches up once this much of it is durable only in the journal. More would hold up the disk.
-    static let backlogByteCountMax: Int64 = 4 << 20
     static let recordByteCountMax = 1 << 20
     /// The file grows by this much at a time, and the write that makes it grow fills the new part with zeros. The first
     /// write of a block also changes the file system's metadata, which doubles its time. A record of this size or more
     /// gets no zeros, because the next one like it would have to grow the file anyway.
     private static let growthByteCount: Int64 = 256 << 10
+    /// A busy journal has no bandwidth to spare for zeros. It only reserves space, this much at a time.
+    private static let busyGrowthByteCount: Int64 = 8 << 20
 
     /// Whether the file is on a `JournalVolume`, which then creates and deletes it.
     package let isOnVolume: Bool
+    package var ring: JournalRing
     private let path: String
-    private var capacity: Int64
-    private let capacityMax: Int64
-    /// The size limit of one record, and the room that must be free before one is begun.
-    private let recordLimit: Int64
     private var entropy: Entropy
     private var file: FileID?
+    /// The size of the file, and how much of it has been written at least once.
     private var fileByteCount: Int64 = 0
+    private var filledByteCount: Int64 = 0
+    /// The position of the latest record, if it went beyond what was filled.
+    private var growingRecord: Int64?
     private var record = JournalRecord()
-    /// The position that lies at the start of the file.
-    private var lapStart: Int64 = 0
-    /// How often in this lap a log has begun to rely on the journal. Each time costs a synchronize of its file later.
-    private var joinCount: Int64 = 0
-    /// Where the next record goes.
-    package private(set) var position: Int64 = 0
-    /// No log relies on anything before this position.
-    private var tail: Int64 = 0
 
     /// The file is created by `createFile`, or else by the first `submit`.
     ///
-    /// - Parameters:
-    ///   - byteCount: The most that the ring grows to. Raised to four blocks if it is less.
-    ///   - firstByteCount: The size of a new ring. It doubles if it is too short for the number of logs.
-    ///   - entropy: The source of the keys. Clients must not be able to predict it.
-    package init(
-        shard: Int, byteCount: Int64, startingWith firstByteCount: Int64 = 32 << 20, isOnVolume: Bool = false,
-        entropy: Entropy
-    ) {
-        let block = Int64(DiskBlock.byteCount)
+    /// - Parameter entropy: The source of the keys. Clients must not be able to predict it.
+    package init(shard: Int, limits: JournalLimits, isOnVolume: Bool = false, entropy: Entropy) {
         self.isOnVolume = isOnVolume
+        ring = JournalRing(limits)
         path = Self.path(ofShard: shard, isOnVolume: isOnVolume)
-        capacityMax = max(4, byteCount / block) * block
-        capacity = min(capacityMax, firstByteCount)
-        recordLimit = min(Int64(Self.recordByteCountMax), capacity / 4 / block * block)
         self.entropy = entropy
     }
+
+    package var position: Int64 { ring.position }
+    package var recordByteCount: Int { record.byteCount }
+    private var recordLimit: Int64 { ring.recordLimit }
 
     // MARK: Writing
 
@@ -78,7 +64,7 @@ package struct Journal {
     /// `waitingCount` is the number of logs that wait for the disk, this one included. A log that `isCached` has
     /// acknowledged its records from memory.
     package func suits(_ log: borrowing PartitionLog, among waitingCount: Int = 1, isCached: Bool = false) -> Bool {
-        guard position + recordLimit - tail <= capacity, let range = log.unjournaledRange else { return false }
+        guard !ring.isFull, let range = log.unjournaledRange else { return false }
         let byteCount = range.upperBound - range.lowerBound
         return byteCount <= entryLimit(among: waitingCount) && (!isCached || byteCount <= Self.cachedEntryByteCountMax)
     }
@@ -100,8 +86,8 @@ package struct Journal {
         guard hasRoom, suits(log, among: waitingCount) else { return false }
         if log.journalKey == nil { try log.joinJournal(key: entropy.next(), on: disk) }
         let isJoining = log.journalPosition == nil
-        guard let entry = log.beginJournaling(at: position, ticket: ticket, on: disk) else { return false }
-        if isJoining { joinCount += 1 }
+        guard let entry = log.beginJournaling(in: ring, ticket: ticket, on: disk) else { return false }
+        if isJoining { ring.joinCount += 1 }
         record.add(entry)
         return true
     }
@@ -114,37 +100,56 @@ package struct Journal {
     package mutating func submit(ticket: DiskTicket, on disk: any Disk) throws(DiskFault) -> JournalMemory? {
         defer { record.removeAll() }
         guard !record.isEmpty else { return nil }
+        growingRecord = nil
         let file = try openedFile(on: disk)
-        let start = position - lapStart
+        let start = ring.filePosition
         let end = start + Int64(record.byteCount.roundedUp(to: DiskBlock.byteCount))
-        precondition(end <= capacity, "a record ends at \(end) in a ring of \(capacity) bytes")
-        precondition(position + end - start - tail <= capacity, "the record at \(position) overwrites \(tail)")
-        var paddedEnd = end
-        if end > fileByteCount {
-            if end - start < Self.growthByteCount { paddedEnd = min(end.roundedUp(to: Self.growthByteCount), capacity) }
-            try disk.allocate(file, size: paddedEnd)
-            fileByteCount = paddedEnd
-        }
+        let paddedEnd = end > filledByteCount ? try grow(file, for: start..<end, on: disk) : end
         let bytes = record.encoded(paddedTo: Int(paddedEnd - start))
-        position += end - start
-        // A record never wraps, so the lap ends as soon as the largest one would not fit.
-        if end + recordLimit > capacity { endLap() }
+        ring.advance(by: end - start)
+        if ring.isAtEndOfLap {
+            measureSpace(on: disk)
+            ring.endLap()
+        }
         try disk.submitDurableWrite([bytes], to: file, at: start, ticket: ticket)
         return JournalMemory(bytes: bytes, entries: record.places)
     }
 
-    /// Goes back to the start of the file. If the logs had to synchronize their files for every few entries, and none
-    /// needs the previous lap, the ring doubles instead.
-    private mutating func endLap() {
-        let isTooShort = joinCount * Self.crowdedEntryByteCountMax > capacity
-        let longer = min(capacity * 2, capacityMax)
-        if isTooShort, tail >= lapStart, longer >= capacity + recordLimit {
-            capacity = longer
-        } else {
-            lapStart += capacity
-            (position, joinCount) = (lapStart, 0)
+    // MARK: The file
+
+    /// Reserves space for a record, and returns up to where its write has to add zeros.
+    private mutating func grow(_ file: FileID, for place: Range<Int64>, on disk: any Disk) throws(DiskFault) -> Int64 {
+        growingRecord = position
+        let isCalm = ring.load == .calm
+        let step = isCalm ? Self.growthByteCount : Self.busyGrowthByteCount
+        let stepEnd = min(place.upperBound.roundedUp(to: step), ring.capacity)
+        let paddedEnd = isCalm && place.count < step ? stepEnd : place.upperBound
+        if paddedEnd > fileByteCount {
+            let size = isCalm ? paddedEnd : stepEnd
+            try disk.allocate(file, size: size)
+            fileByteCount = size
         }
+        filledByteCount = paddedEnd
+        return paddedEnd
     }
+
+    /// Tells the ring how far it may grow. If the free space is unknown, it does not grow.
+    package mutating func measureSpace(on disk: any Disk) {
+        guard ring.mayGrow, let file else { return }
+        let share = ((try? disk.freeByteCount(beside: file)) ?? 0) / Int64(ring.limits.shardCount)
+        ring.noteSpace(fileByteCount.clampedPlus(share), isSharedWithLogs: !isOnVolume)
+    }
+
+    /// Makes do with the space that the file has, if the latest write failed because the file could not grow.
+    package mutating func maybeWrap(after fault: DiskFault) -> Bool {
+        guard fault.isOutOfSpace, let start = growingRecord.take(), ring.maybeWrap(before: start) else { return false }
+        fileByteCount = min(fileByteCount, ring.capacity)
+        filledByteCount = min(filledByteCount, ring.capacity)
+        return true
+    }
+
+    /// Whether `renew` would give space back to the logs.
+    package var hasSpareSpace: Bool { !isOnVolume && fileByteCount > ring.limits.firstByteCount }
 
     package var hasFile: Bool { file != nil }
 
@@ -167,20 +172,11 @@ package struct Journal {
 
     // MARK: Reusing the ring
 
-    /// Whether a log that relies on the record at `start` must synchronize its file, so that the ring does not fill up.
-    package func isBehind(_ start: Int64) -> Bool { position - start > capacity / 2 }
-
     /// Whether the file of `log` should catch up now, because the log relies on many bytes or on an old record.
     package func isBehind(_ log: borrowing PartitionLog) -> Bool {
         guard let start = log.journalPosition else { return false }
-        return isBehind(start) || log.unsynchronizedByteCount >= Self.backlogByteCountMax
-    }
-
-    /// Allows everything before `start` to be overwritten.
-    package mutating func release(before start: Int64) {
-        precondition(start >= tail, "\(start) is needed again after everything before \(tail) was released")
-        precondition(start <= position, "everything before \(start) is released, and \(position) bytes are written")
-        tail = start
+        if ring.isBehind(start) { return true }
+        return log.unsynchronizedByteCount >= ring.limits.stepByteCount && (ring.load != .burst || !log.mayLag)
     }
 
     /// Deletes the file. Call this only after all logs were closed without a fault.
@@ -193,7 +189,9 @@ package struct Journal {
     /// Durably deletes the file, and begins an empty ring. No log may rely on the journal, and no write be in flight.
     package mutating func renew(on disk: any Disk) throws(DiskFault) {
         if let opened = file.take() { disk.close(opened) }
-        (fileByteCount, position, tail, lapStart, joinCount) = (0, 0, 0, 0, 0)
+        ring = JournalRing(ring.limits)
+        fileByteCount = 0
+        filledByteCount = 0
         guard !isOnVolume else { return try JournalVolume.empty(path, on: disk) }
         if disk.exists(path) { try disk.remove(path) }
         try disk.synchronizeDirectory("")
@@ -203,11 +201,8 @@ package struct Journal {
 
     /// Traps if the ring contradicts itself. The simulator and tests call this after each round.
     package func checkInvariants() {
-        precondition(tail <= position, "\(path): the tail \(tail) is ahead of \(position)")
-        precondition(position - tail <= capacity, "\(path): \(tail)..<\(position) is in use of \(capacity) bytes")
-        precondition(position.isMultiple(of: Int64(DiskBlock.byteCount)), "\(path): \(position) begins no block")
-        precondition(position - lapStart + recordLimit <= capacity, "\(path): a record at \(position) could wrap")
-        precondition(fileByteCount <= capacity, "\(path) has \(fileByteCount) bytes for a ring of \(capacity)")
+        ring.checkInvariants()
+        precondition(fileByteCount <= ring.capacity, "\(path) has \(fileByteCount) bytes of \(ring.capacity)")
         precondition(record.isEmpty, "\(path): a record of \(record.byteCount) bytes was not submitted")
     }
 
@@ -215,7 +210,7 @@ package struct Journal {
     package func checkInvariants(of log: borrowing PartitionLog) {
         guard let start = log.journalPosition else { return }
         let folder = log.folder
-        precondition(start >= tail, "\(folder) needs \(start) of \(path), which is free before \(tail)")
-        precondition(start < position, "\(folder) needs \(start) of \(path), which ends at \(position)")
+        precondition(start >= ring.tail, "\(folder) needs \(start) of \(path), which is free before \(ring.tail)")
+        precondition(start <= position, "\(folder) needs \(start) of \(path), which ends at \(position)")
     }
 }

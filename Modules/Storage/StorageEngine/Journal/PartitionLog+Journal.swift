@@ -8,7 +8,16 @@ extension PartitionLog {
         guard journalKey != nil, state != .closed else { return nil }
         let segment = firstUnsettled
         let relies = segments[segment].journaledByteCount > segments[segment].durableByteCount
-        return relies || synchronizing?.isJournaled == true ? journalStart : nil
+        return relies || synchronizing?.isJournaled == true ? journalSteps.firstJournalPosition : nil
+    }
+
+    /// The latest position that `journalPosition` can take as the file catches up.
+    package var lastJournalStep: Int64? { journalSteps.lastJournalPosition }
+
+    /// Whether the file may stay behind during a burst. A roll and a compaction both have to wait for all of it.
+    var mayLag: Bool {
+        let room = configuration.segmentByteCountMax - segments[segments.count - 1].byteCount
+        return configuration.compaction == nil && unsynchronizedByteCount < room
     }
 
     /// The bytes of the active segment that are durable neither in its file nor in the journal. Nil if the log needs
@@ -28,19 +37,18 @@ extension PartitionLog {
         (journalKey, journalKeyIsDurable) = (key, false)
     }
 
-    /// Takes the unjournaled bytes from memory, or else from the page cache, for the record at `position`.
+    /// Takes the unjournaled bytes from memory, or else from the page cache, for the next record of `ring`.
     ///
     /// - Returns: Nil, and nothing has begun, if the bytes are not at hand or a name is not durable yet.
-    mutating func beginJournaling(at position: Int64, ticket: DiskTicket, on disk: any Disk) -> JournalEntry? {
+    mutating func beginJournaling(in ring: JournalRing, ticket: DiskTicket, on disk: any Disk) -> JournalEntry? {
         let (active, segment) = (segments.count - 1, segments[segments.count - 1].baseOffset)
         defer { unjournaled.removeAll() }
         guard let key = journalKey, let range = unjournaledRange, let file = segments[active].file,
             journalKeyIsDurable, segments[active].nameIsDurable,
             let pieces = unjournaled.pieces(at: range, of: segment) ?? cached(range, of: file, on: disk)
         else { return nil }
-        let older = journalPosition
-        journalStart = older ?? position
-        if older == nil || catchingUp?.journalStart == nil { catchingUp?.journalStart = position }
+        if journalPosition == nil { journalSteps.removeAll() }
+        journalSteps.note(range.lowerBound, at: ring.position, stepByteCount: ring.limits.stepByteCount)
         synchronizing = Synchronizing(
             ticket: ticket, segment: segment, byteCount: range.upperBound, offset: writtenOffset, isJournaled: true)
         return JournalEntry(folder: folder, key: key, segment: segment, position: range.lowerBound, pieces: pieces)

@@ -21,7 +21,7 @@ extension PartitionLog {
     ///   roll the closed file goes first, so call again after each completion.
     public mutating func beginSynchronize(on disk: any Disk, ticket: DiskTicket) -> Bool {
         guard synchronizing == nil, catchingUp == nil else { return false }
-        synchronizing = submitSynchronize(on: disk, ticket: ticket)
+        synchronizing = submitNewBytes(on: disk, ticket: ticket) ?? submitSynchronize(on: disk, ticket: ticket)
         guard let synchronizing else { return false }
         if synchronizing.segment == segments[segments.count - 1].baseOffset { unjournaled.removeAll() }
         return true
@@ -34,12 +34,36 @@ extension PartitionLog {
         return catchingUp != nil
     }
 
+    /// Where the next step ends of a file that is far behind the journal; nil for any other file.
+    private var backlogStepEnd: Int64? {
+        guard case .open = state, journalPosition != nil, let end = journalSteps.endOfFirstOfMany else { return nil }
+        return end > segments[firstUnsettled].durableByteCount ? end : nil
+    }
+
+    /// Synchronizes only what the journal lacks, so that a large append does not wait for a long backlog.
+    private mutating func submitNewBytes(on disk: any Disk, ticket: DiskTicket) -> Synchronizing? {
+        let active = segments.count - 1
+        guard backlogStepEnd != nil, let range = unjournaledRange, let file = segments[active].file else { return nil }
+        do throws(DiskFault) { try flushBuffer(on: disk) } catch { return nil }
+        let marked = range.lowerBound..<range.upperBound + DurabilityMark.reachByteCount
+        disk.submitSynchronize(file, range: marked, ticket: ticket)
+        return Synchronizing(
+            ticket: ticket, segment: segments[active].baseOffset, byteCount: range.upperBound, offset: writtenOffset,
+            skipsBacklog: true)
+    }
+
     private mutating func submitSynchronize(on disk: any Disk, ticket: DiskTicket) -> Synchronizing? {
         let number = firstUnsettled
         guard case .open = state, !segments[number].isDurable else { return nil }
         guard let file = segments[number].file else { preconditionFailure("a segment with unsynced bytes has no file") }
         // The owner of the buffer reports the fault, when it tries again.
         do throws(DiskFault) { try flushBuffer(on: disk) } catch { return nil }
+        if let end = backlogStepEnd {
+            disk.submitSynchronize(file, range: segments[number].durableByteCount..<end, ticket: ticket)
+            return Synchronizing(
+                ticket: ticket, segment: segments[number].baseOffset, byteCount: end, offset: durableOffset)
+        }
+        journalSteps.closeLast()
         let hasNewNames = !segments[number].nameIsDurable || journalKey != nil && !journalKeyIsDurable
         if hasNewNames {
             disk.submitSynchronize(paths: pathsOfNames, then: file, ticket: ticket)
@@ -72,11 +96,11 @@ extension PartitionLog {
         }
         // Compaction may have made the segment smaller meanwhile.
         let covered = min(done.byteCount, segments[number].byteCount)
-        if done.isJournaled {
+        if done.isJournaled || done.skipsBacklog {
             segments[number].journaledByteCount = covered
         } else {
             segments[number].durableByteCount = max(segments[number].durableByteCount, covered)
-            journalStart = done.journalStart ?? journalStart
+            if number == firstUnsettled { journalSteps.drop(durableByteCount: segments[number].durableByteCount) }
         }
         durableOffset = max(durableOffset, done.offset)
     }

@@ -70,7 +70,7 @@ public struct PartitionLog: Sendable {
     /// Whether the key file's name is on stable storage. The log uses the journal only from then on.
     var journalKeyIsDurable = false
     /// See `journalPosition`.
-    var journalStart: Int64 = 0
+    var journalSteps = JournalSteps()
     var unjournaled = UnjournaledBytes()
     var tail = LogTail()
     /// Whether the folder's name and its topic id are on stable storage. No record is durable before they are.
@@ -129,8 +129,8 @@ public struct PartitionLog: Sendable {
         /// Whether the names in the folder are synchronized first, and the key that is among them.
         var coversNames = false
         var journalKey: UInt64?
-        /// Of a catch-up: the position of the first entry of the journal that it may not cover.
-        var journalStart: Int64?
+        /// Whether it leaves out earlier bytes of the file, which are in the journal.
+        var skipsBacklog = false
     }
 
     /// Opens the folder, creating it if absent, and recovers from a crash if necessary.

@@ -25,7 +25,7 @@ struct JournalFixture {
     init(logCount: Int, journalByteCount: Int64, _ configuration: LogConfiguration = .init(), on disk: SimulatedDisk) {
         self.disk = disk
         self.configuration = configuration
-        journal = Journal(shard: 0, byteCount: journalByteCount, entropy: Entropy(seed: 7))
+        journal = Journal(shard: 0, limits: .init(byteCount: journalByteCount), entropy: Entropy(seed: 7))
         written = Array(repeating: [], count: logCount)
         (dropped, promisedCounts) = (written, written.map(\.count))
     }
@@ -86,7 +86,7 @@ struct JournalFixture {
             for number in logs.indices { logs[number].synchronizeCompleted(completion.ticket, fault: fault) }
         }
         promisedCounts = logs.map { Int($0.durableOffset.rawValue) }
-        journal.release(before: logs.compactMap(\.journalPosition).min() ?? journal.position)
+        journal.ring.release(before: logs.compactMap(\.journalPosition).min() ?? journal.position)
         journal.checkInvariants()
         for log in logs {
             log.checkInvariants()

@@ -161,7 +161,9 @@ struct JournalTests {
     func doubling(logCount: Int) throws {
         let disk = SimulatedDisk(seed: 1)
         var fixture = JournalFixture(logCount: logCount, journalByteCount: 4 << 20, on: disk)
-        fixture.journal = Journal(shard: 0, byteCount: 4 << 20, startingWith: 2 << 20, entropy: Entropy(seed: 7))
+        var limits = JournalLimits(byteCount: 4 << 20)
+        limits.firstByteCount = 2 << 20
+        fixture.journal = Journal(shard: 0, limits: limits, entropy: Entropy(seed: 7))
         try fixture.open()
         for round in 0..<1_100 {
             try fixture.write("\(round)", to: round % logCount)
@@ -197,7 +199,7 @@ struct JournalTests {
     @Test("does not write into a compacted segment")
     func compaction() throws {
         var fixture = try CompactionFixture()
-        var journal = Journal(shard: 0, byteCount: 64 << 10, entropy: Entropy(seed: 1))
+        var journal = Journal(shard: 0, limits: .init(byteCount: 64 << 10), entropy: Entropy(seed: 1))
         try fixture.put([("a", "old")])
         try #require(try !journal.add(&fixture.base.log, ticket: DiskTicket(98), on: fixture.disk))
         fixture.base.synchronize()
@@ -299,7 +301,7 @@ struct JournalTests {
             writeCount += 1
             try #require(writeCount < 100)
         }
-        #expect(writeCount > 40 && fixture.journal.isBehind(pinned))
+        #expect(writeCount > 40 && fixture.journal.ring.isBehind(pinned))
         var next = try afterWorstPowerCut(fixture)
         try next.open()
         #expect(try next.values(of: 0) == ["key", "first"])

@@ -16,7 +16,8 @@ struct JournalVolumeTests {
         let disk = SimulatedDisk(seed: 1, records: true)
         try disk.createDirectory(JournalVolume.folder)
         var fixture = JournalFixture(logCount: 1, journalByteCount: 64 << 10, on: disk)
-        fixture.journal = Journal(shard: 0, byteCount: 64 << 10, isOnVolume: true, entropy: Entropy(seed: 7))
+        fixture.journal = Journal(
+            shard: 0, limits: .init(byteCount: 64 << 10), isOnVolume: true, entropy: Entropy(seed: 7))
         try fixture.open()
         try JournalVolume.claim(at: "/j", run: run, shardCount: 2, on: disk)
         for value in ["key", "first"] {
@@ -57,7 +58,8 @@ struct JournalVolumeTests {
             #expect(restoredByteCount > 0)
             try JournalVolume.claim(at: "/j", run: 2, shardCount: 3, on: disk)
             try pulse(5, on: disk)
-            var journal = Journal(shard: 0, byteCount: 64 << 10, isOnVolume: true, entropy: Entropy(seed: 7))
+            var journal = Journal(
+                shard: 0, limits: .init(byteCount: 64 << 10), isOnVolume: true, entropy: Entropy(seed: 7))
             try journal.renew(on: disk)
             try JournalVolume.release(on: disk)
         }
