@@ -108,6 +108,7 @@ package final class BrokersScene: Scene, BrokerHost {
         // Small journals, so that they wrap and fill up.
         let journalByteCount = world.streams.workload.pick([0, 16 << 10, 64 << 10, isFocused ? 0 : 64 << 10, 2 << 20])
         hasJournal = journalByteCount > 0
+        let volumeFlags = hasJournal && world.streams.disk.chance(1, in: 3) ? ["myelin.journal.dir": "/journal"] : [:]
         quorum = ControllerQuorum(
             world: world, network: network, voterCount: min(3, world.options.voterCount), spareCount: isFocused ? 0 : 1,
             flags: [
@@ -129,7 +130,7 @@ package final class BrokersScene: Scene, BrokerHost {
                 "log.segment.delete.delay.ms": "2000",
             ].merging(tiers ? TierWorkload.flags : scene == .groups ? MixedGroupWorkload.drawFlags(in: world) : [:]) {
                 $1
-            },
+            }.merging(volumeFlags) { $1 },
             limits: RaftLimits())
         quorum.host = self
         self.victim = victim.map { Victim(id: $0, scene: self) }

@@ -52,7 +52,7 @@ final class SimulatedBroker {
             throw fault
         }
         let previous = try CleanShutdown.proof(on: disk)
-        _ = try StorageEngine.Journal.replay(on: disk)
+        try Self.recoverJournals(on: disk, isStoppedCleanly: previous != nil, in: scene, using: &entropy)
         let settings = scene.settings
         let store = scene.store.map {
             NodeStore(
@@ -77,6 +77,12 @@ final class SimulatedBroker {
         // Every other broker buffers its writes from the start.
         if id.rawValue.isMultiple(of: 2) { limits.busyWriteCount = 0 }
         limits.guardsLoop = true
+        // A scene writes little. Broker 1 keeps the real sizes, and the others have bursts, steps and growing rings.
+        if id.rawValue > 1 {
+            limits.journal.burstByteCount *= 8
+            limits.journal.stepByteCount = 512
+            limits.journal.busyByteCount = 256
+        }
         let kafka = KafkaService.Shared()
         lanes = shared.views.indices.map { ShardLane(self, index: $0) }
         for (index, view) in shared.views.enumerated() {
@@ -98,6 +104,20 @@ final class SimulatedBroker {
         controllerConnection.client = client
         // Shards and their drivers hold each other.
         process.ended = { [weak self] in self?.letGo() }
+    }
+
+    private static func recoverJournals(
+        on disk: SimulatedDisk, isStoppedCleanly: Bool, in scene: any BrokerHost, using entropy: inout Entropy
+    ) throws(DiskFault) {
+        guard let place = scene.settings[.journalDirectory] else {
+            _ = try StorageEngine.Journal.replay(on: disk)
+            return
+        }
+        let volume = try JournalVolume(inspecting: disk, isStoppedCleanly: isStoppedCleanly)
+        precondition(volume.loss == nil, "a broker takes its own journal volume for lost")
+        _ = try volume.recover(on: disk)
+        if !disk.exists(JournalVolume.folder) { try disk.createDirectory(JournalVolume.folder) }
+        try JournalVolume.claim(at: place, run: entropy.next(), shardCount: scene.shardCount, on: disk)
     }
 
     private func letGo() {
@@ -215,7 +235,10 @@ final class SimulatedBroker {
         for index in lanes.indices { round(on: index) { $0.beginDraining() } }
         var isClean = true
         for shard in shards.reversed() { isClean = shard.close() && isClean }
-        if isClean { shards[BrokerShard.controllerShard].leaveProofOfCleanShutdown() }
+        if isClean {
+            shards[BrokerShard.controllerShard].leaveProofOfCleanShutdown()
+            shards[BrokerShard.controllerShard].dataDirectory.releaseJournalVolume()
+        }
         scene.stopped(self)
     }
 
