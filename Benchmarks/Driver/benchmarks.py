@@ -4,9 +4,10 @@
 from collections.abc import Callable
 from contextlib import AbstractContextManager
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
-from Driver import clients, orders, pairs, production
+from Driver import clients, orders, pairs, power_cut, production
 from Driver.programs import Target
 
 KIB, MIB, GIB = 1 << 10, 1 << 20, 1 << 30
@@ -282,6 +283,8 @@ def all_cases():
         *(latency(name, follow, synchronizes)
           for name, follow in (("produce", False), ("tail", True)) for synchronizes in (True, False)),
         start(0), start(1000),
+        *(Case(f"power-cut/{length}/{count} partitions", power_cut.UNITS, partial(power_cut.measure, count, laps), rivals=())
+          for length, laps in (("burst", 1), ("sustained", 4)) for count in (6, 1000)),
         memory(0), memory(1000), memory_after_load(),
         *scale_cases(),
         *validation_cases(),

@@ -21,8 +21,8 @@ LOADS: dict[str, tuple[int, bool, dict[str, int]]] = {
     "small-batches": (PARTITIONS, True, {"writers": WRITERS, "batch": KIB, "request": 64 * KIB}),
 }
 LENGTHS = ("burst", "sustained")
-# The default of myelin.journal.bytes.
-JOURNAL_BYTES = 256 * MIB
+# The defaults of myelin.journal.bytes, for each shard, and of myelin.journal.burst.bytes, for all together.
+JOURNAL_BYTES, BURST_BYTES = 256 * MIB, 1536 * MIB
 # Kafka is slow when it syncs each batch, but then it defers no work, so a shorter run is fair to it.
 FLUSHING_DIVISOR = 8
 # What a sustained run writes; Benchmarks/run sets it.
@@ -33,7 +33,7 @@ def four_journals(settings: Sequence[str], processor_count: int) -> int:
     """Four times what the journals of all shards hold. Smaller journals than the default do not shorten the run."""
     given = dict(setting.split("=", 1) for setting in settings)
     shard_count = int(given.get("num.network.threads", 0)) or processor_count
-    return 4 * shard_count * max(JOURNAL_BYTES, int(given.get("myelin.journal.bytes", 0)))
+    return 4 * max(shard_count * JOURNAL_BYTES, BURST_BYTES, int(given.get("myelin.journal.burst.bytes", 0)))
 
 
 def measure(pair: str, length: str, load: str, site: sites.Site) -> dict[str, float]:

@@ -11,8 +11,8 @@ from Driver.sites import Site
 KIB, MIB, GIB = 1 << 10, 1 << 20, 1 << 30
 PARTITIONS, JAVA_PARTITIONS, QUIET_PARTITIONS = 1000, 6, 8
 WRITERS, READERS = 4, 3
-# What a run writes, all replicas together; --mebibytes changes it. It is twice what the journals of two shards hold, so
-# that the work which they defer is counted.
+# What a run writes, all replicas together; --mebibytes changes it. The journals can hold that much, so only the
+# machine's time and the device's counts include the work which they defer.
 run_bytes = GIB
 SESSION_SIZES, SESSION_RECORDS = (10, 10_000), 5000
 # Batches of about 110 KiB, one to a request, and a TLS record for each KiB.

@@ -58,8 +58,9 @@ def test_each_server_gets_its_side_of_a_pair(pair: str, server: str, settings: d
 
 
 def test_a_sustained_run_fills_every_journal_four_times() -> None:
-    assert pairs.four_journals([], 2) == pairs.four_journals(["myelin.journal.bytes=0"], 2) == 2 * GIB
-    assert pairs.four_journals(["num.network.threads=3"], 64) == 3 * GIB
+    assert pairs.four_journals([], 2) == pairs.four_journals(["myelin.journal.bytes=0"], 2) == 6 * GIB
+    assert pairs.four_journals(["num.network.threads=8"], 64) == 8 * GIB
+    assert pairs.four_journals([f"myelin.journal.burst.bytes={3 * GIB}"], 2) == 12 * GIB
 
 
 def test_the_work_of_the_device_is_divided_by_the_bytes_produced() -> None:
