@@ -128,10 +128,13 @@ def test_a_full_volume_stops_no_producer(mounts: Callable[..., Path], own_node: 
     volume = mounts("volume", "-t", "tmpfs", "-o", "size=4m", "tmpfs")
     node = own_node(settings={FOLDER: volume / "journal"})
     create(node, topic)
+    write(node, topic, 2)
     fill(volume)
-    write(node, topic, 100)
-    node.says("the journal cannot be written (error 28)")
-    assert len(read_all(node.restart(kill=True), topic)) == 100
+    write(node, topic, 198)
+    node.says("the journal has no space to grow")
+    write(node, topic, value=b"after the wrap")
+    assert holders(volume / "journal", b"after the wrap")
+    assert len(read_all(node.restart(kill=True), topic)) == 210
 
 
 @pytest.mark.long

@@ -93,7 +93,8 @@ package struct JournalRing: Sendable {
 
     /// How far beyond `start` the journal can write, if the ring grows as far as it may.
     private func reach(from start: Int64) -> Int64 {
-        (start >= lapStart ? max(capacity, burstCapacityMax) : capacity) - recordLimit
+        let size = start >= lapStart ? max(capacity, burstCapacityMax) : capacity
+        return size - Self.recordLimit(in: size)
     }
 
     /// Whether a log that relies on the record at `start` should catch up now.
@@ -114,7 +115,7 @@ package struct JournalRing: Sendable {
     package mutating func noteCatchUp(remainingCount: Int) {
         // Shares are not saved up, or the journal could later use all the room at once.
         let start = min(position + limits.stepByteCount, allowedPosition)
-        let room = max(0, tail + reach(from: tail) - recordLimit - start)
+        let room = max(0, tail + reach(from: tail) - start)
         grantedPosition = start + room / Int64(remainingCount + 2)
     }
 

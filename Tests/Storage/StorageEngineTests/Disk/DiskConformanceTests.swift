@@ -35,6 +35,20 @@ struct DiskConformanceTests {
         }
     }
 
+    @Test("synchronizes a range, and finds data behind reserved space", arguments: DiskKind.allCases)
+    func ranges(kind: DiskKind) throws {
+        try kind.withDisk { disk in
+            let file = try disk.open("f", .createNew)
+            try disk.allocate(file, size: 1 << 20)
+            for position: Int64 in [5_000, 900_000] { try disk.writeText("data", to: file, at: position) }
+            for range: Range<Int64> in [5_000..<5_004, 900_000..<2_000_000] {
+                #expect(disk.endOfData(in: file, from: 0) >= 900_004)
+                disk.submitSynchronize(file, range: range, ticket: DiskTicket(1))
+                #expect(disk.completions(1)[1]?.isSynchronized == true)
+            }
+        }
+    }
+
     @Test("opens by mode", arguments: DiskKind.allCases)
     func opensByMode(kind: DiskKind) throws {
         try kind.withDisk { disk in

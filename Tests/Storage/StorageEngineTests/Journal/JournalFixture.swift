@@ -75,7 +75,7 @@ struct JournalFixture {
             ticketCount += 1
             _ = logs[number].beginCatchUp(on: disk, ticket: DiskTicket(ticketCount))
         }
-        if let memory = try journal.submit(ticket: shared, on: disk) {
+        if let memory = try submit(shared) {
             for (entry, number) in members.enumerated() { logs[number].keepTail(entry, of: memory, as: journaledCount) }
         }
         disk.flushSubmissions()
@@ -91,6 +91,14 @@ struct JournalFixture {
         for log in logs {
             log.checkInvariants()
             journal.checkInvariants(of: log)
+        }
+    }
+
+    private mutating func submit(_ ticket: DiskTicket) throws -> JournalMemory? {
+        do { return try journal.submit(ticket: ticket, on: disk) } catch {
+            guard journal.maybeWrap(after: error) else { throw error }
+            for number in logs.indices { logs[number].synchronizeCompleted(ticket, fault: error) }
+            return nil
         }
     }
 

@@ -322,7 +322,7 @@ struct JournalTests {
         record.writeInt32(Int32(body.count))
         record.writeInteger(CRC32C.checksum(of: body.bytes))
         record.writeBytes(body.bytes)
-        record.writeZeros(4096 - record.count)
+        record.writeZeros(4096 - record.count % 4096)
         return record.bytes
     }
 
@@ -345,6 +345,30 @@ struct JournalTests {
             withJournal: record(SharedBytes("two"), at: 4) + torn + strays + record(SharedBytes("one ")) + [0x4d])
         #expect(try Journal.replay(on: disk) == 7)
         #expect(try disk.durableBytes(of: "orders-0/00000000000000000000.log") == Array("one two".utf8))
+    }
+
+    @Test("reads a record that crosses the end of a window, and those after it", arguments: [DiskKind.threads])
+    func windows(kind: DiskKind) throws {
+        try kind.withDisk { disk in
+            try disk.createDirectory("orders-0")
+            disk.close(try disk.open("orders-0/journal.ab.key", .createNew))
+            let segment = try disk.open("orders-0/00000000000000000000.log", .createNew)
+            let long = String(repeating: "x", count: 10_000)
+            let records = record(SharedBytes(long)) + record(SharedBytes("end"), at: 10_000)
+            try disk.write([SharedBytes(records)], to: try disk.open(Self.name, .createNew), at: (16 << 20) - 4_096)
+            #expect(try Journal.replay(on: disk) == 10_003)
+            #expect(try disk.text(of: segment) == long + "end")
+        }
+    }
+
+    @Test("finishes the files so far when a replay runs out of descriptors")
+    func fewDescriptors() throws {
+        var next = try afterWorstPowerCut(started())
+        next.disk.plan(.failure(errno: 24), at: 3, of: .open)
+        _ = try Journal.replay(on: next.disk)
+        #expect(next.disk.unsynchronizedOrdinals.isEmpty)
+        try next.open()
+        for number in 0..<3 { #expect(try next.values(of: number) == ["key", "first"]) }
     }
 
     @Test("refuses a newer format, and keeps it")

@@ -106,6 +106,20 @@ struct JournalVolumeTests {
         #expect(try inspect(disk).loss?.cause == (isVolume ? .older : .newer))
     }
 
+    @Test("takes a copy of the files for a loss, although its count is right", arguments: [DiskKind.threads])
+    func copied(kind: DiskKind) throws {
+        try kind.withDisk { disk in
+            try disk.createDirectory(JournalVolume.folder)
+            try JournalVolume.claim(at: "/j", run: 1, shardCount: 1, on: disk)
+            #expect(try JournalVolume(inspecting: disk, isStoppedCleanly: false).loss == nil)
+            let original = try disk.open(Self.stamp, .read)
+            try disk.write([disk.read(original, at: 0, count: 8_192)], to: disk.open("copy", .createNew), at: 0)
+            try disk.rename("copy", to: Self.stamp)
+            let cause = try JournalVolume(inspecting: disk, isStoppedCleanly: false).loss?.cause
+            #expect(try cause == (disk.identity(of: original) == nil ? nil : .copied))
+        }
+    }
+
     @Test("never deletes the journals of another run")
     func exchanged() throws {
         let disk = try running().disk
@@ -130,7 +144,7 @@ struct JournalVolumeTests {
         let bytes = try running().disk.durableBytes(of: Self.stamp)
         let fields: [[UInt8]] = [
             Array("MYJS".utf8), [0, 1], [0, 0, 0, 0, 0, 0, 0, 0xab], [0, 0, 0, 0, 0, 0, 0, 0], [0, 2], [0, 2],
-            Array("/j".utf8),
+            Array("/j".utf8), [0, 0, 0, 0, 0, 0, 0, 0],
         ]
         #expect(bytes.count == 8_192 && bytes.starts(with: fields.joined()))
     }

@@ -63,6 +63,19 @@ struct SubmittedCheckpointTests {
         #expect(fixture.logs[0].logStartOffset == Offset(13))
     }
 
+    @Test("makes the index of a large segment durable, so that recovery need not read the segment")
+    func indexes() throws {
+        var fixture = JournalFixture(logCount: 1, journalByteCount: 0, on: SimulatedDisk(seed: 1))
+        try fixture.open()
+        for _ in 0..<3 { try fixture.write(String(repeating: "x", count: 700 << 10), to: 0) }
+        try fixture.endRound()
+        try fixture.logs[0].writeCheckpoint(on: fixture.disk)
+        #expect(try fixture.disk.durableBytes(of: "orders-0/00000000000000000000.index").count == 16)
+        fixture.disk.crash()
+        try fixture.open()
+        #expect(fixture.logs[0].recovery.rebuiltIndexCount == 0)
+    }
+
     @Test("is abandoned by a truncation", arguments: 0...1)
     func truncated(afterStepCount count: Int) throws {
         var fixture = try filled(on: SimulatedDisk(seed: 1))
