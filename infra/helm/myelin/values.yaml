@@ -20,7 +20,7 @@ brokers:
   replicas: 3
   # An empty storageClass is the cluster's default.
   storage: {size: 100Gi, storageClass: ""}
-  # A size gives the journals a volume of their own, which needs 256Mi for each core. Choose this at the first install.
+  # A size gives the journals a volume of their own: 350Mi for each core, at least 2Gi. Choose this at the first install.
   journal: {size: "", storageClass: ""}
   # Shards and buffers follow the limits, not the requests.
   resources:
