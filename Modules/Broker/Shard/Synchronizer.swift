@@ -24,7 +24,6 @@ final class Synchronizer {
     private unowned let shard: BrokerShard
     /// Nil if `myelin.journal.bytes` is 0.
     private var journal: Journal?
-    private let tails: TailBudget
     private var isJournalPaused = false
     private var isJournalBusy = false
     /// Whether the journal takes no more entries, because it is about to be replaced.
@@ -53,7 +52,7 @@ final class Synchronizer {
     private var starts: [DiskTicket: Instant] = [:]
 
     init(shard: BrokerShard, secrets: Entropy) {
-        (self.shard, tails) = (shard, TailBudget(shard: shard))
+        self.shard = shard
         var limits = shard.limits.journal
         limits.shardCount = shard.node.shardCount
         limits.burstByteCount = max(limits.byteCount, limits.burstByteCount / Int64(limits.shardCount))
@@ -105,7 +104,6 @@ final class Synchronizer {
     func abandon() {
         (queued, due, sweeps) = ([], [], [:])
         backlog.abandon()
-        tails.abandon()
     }
 
     private func begin(_ partition: Partition) {
@@ -247,7 +245,9 @@ final class Synchronizer {
         let disk = journal?.hasFile == true ? shard.disk : shard.blockingDisk
         let byteCount = Int64(journal?.recordByteCount ?? 0)
         do throws(DiskFault) {
-            if let memory = try journal?.submit(ticket: ticket, on: disk) { tails.keep(memory, of: members) }
+            if let memory = try journal?.submit(ticket: ticket, on: disk) {
+                shard.resources.tails.keep(memory, of: members)
+            }
         } catch {
             return journalWritten(members, ticket, error)
         }

@@ -39,7 +39,7 @@ struct InvariantTests {
     @Test("a journal that has released a record which a log needs traps")
     func releasedTooEarly() async {
         let result = await #expect(processExitsWith: .failure, observing: [\.standardErrorContent]) {
-            var fixture = try InvariantTests.journaled()
+            let fixture = try InvariantTests.journaled()
             fixture.journal.ring.release(before: fixture.journal.position)
             fixture.journal.checkInvariants(of: fixture.logs[0])
         }

@@ -9,7 +9,7 @@ package import Primitives
 /// disk reports the ticket, the owner tells each log. The owner must also begin a catch-up of each log that
 /// `isBehind`, and tell the `ring` which part of it is free again.
 /// - SeeAlso: docs/decisions/0031-journal.md; docs/decisions/0069-journal-first.md
-package struct Journal {
+package final class Journal {
     /// The journal writes every byte a second time. That pays while an entry is no larger than this for each log that
     /// would otherwise have a synchronize of its own in flight.
     package static let entryByteCountMax: Int64 = 96 << 10
@@ -80,7 +80,7 @@ package struct Journal {
     ///
     /// - Returns: False if the log must synchronize its own file instead.
     /// - Throws: `.disk` if nothing was added; `.failed` if the log is out of service.
-    package mutating func add(
+    package func add(
         _ log: inout PartitionLog, among waitingCount: Int = 1, ticket: DiskTicket, on disk: any Disk
     ) throws(LogFault) -> Bool {
         guard hasRoom, suits(log, among: waitingCount) else { return false }
@@ -97,7 +97,7 @@ package struct Journal {
     /// - Throws: If the write was not submitted. Like a write that fails later, this damages no earlier record.
     /// - Returns: The record's memory, or nil if it is empty.
     @discardableResult
-    package mutating func submit(ticket: DiskTicket, on disk: any Disk) throws(DiskFault) -> JournalMemory? {
+    package func submit(ticket: DiskTicket, on disk: any Disk) throws(DiskFault) -> JournalMemory? {
         defer { record.removeAll() }
         guard !record.isEmpty else { return nil }
         growingRecord = nil
@@ -118,7 +118,7 @@ package struct Journal {
     // MARK: The file
 
     /// Reserves space for a record, and returns up to where its write has to add zeros.
-    private mutating func grow(_ file: FileID, for place: Range<Int64>, on disk: any Disk) throws(DiskFault) -> Int64 {
+    private func grow(_ file: FileID, for place: Range<Int64>, on disk: any Disk) throws(DiskFault) -> Int64 {
         growingRecord = position
         let isCalm = ring.load == .calm
         let step = isCalm ? Self.growthByteCount : Self.busyGrowthByteCount
@@ -134,14 +134,14 @@ package struct Journal {
     }
 
     /// Tells the ring how far it may grow. If the free space is unknown, it does not grow.
-    package mutating func measureSpace(on disk: any Disk) {
+    package func measureSpace(on disk: any Disk) {
         guard ring.mayGrow, let file else { return }
         let share = ((try? disk.freeByteCount(beside: file)) ?? 0) / Int64(ring.limits.shardCount)
         ring.noteSpace(fileByteCount.clampedPlus(share), isSharedWithLogs: !isOnVolume)
     }
 
     /// Makes do with the space that the file has, if the latest write failed because the file could not grow.
-    package mutating func maybeWrap(after fault: DiskFault) -> Bool {
+    package func maybeWrap(after fault: DiskFault) -> Bool {
         guard fault.isOutOfSpace, let start = growingRecord.take(), ring.maybeWrap(before: start) else { return false }
         fileByteCount = min(fileByteCount, ring.capacity)
         filledByteCount = min(filledByteCount, ring.capacity)
@@ -154,9 +154,9 @@ package struct Journal {
     package var hasFile: Bool { file != nil }
 
     /// Durably creates the file, unless it is open. Blocks on the disk.
-    package mutating func createFile(on disk: any Disk) throws(DiskFault) { _ = try openedFile(on: disk) }
+    package func createFile(on disk: any Disk) throws(DiskFault) { _ = try openedFile(on: disk) }
 
-    private mutating func openedFile(on disk: any Disk) throws(DiskFault) -> FileID {
+    private func openedFile(on disk: any Disk) throws(DiskFault) -> FileID {
         if file == nil, isOnVolume { file = try disk.open(path, .readWrite) }
         if let file { return file }
         let opened = try disk.open(path, .createOrOpen)
@@ -176,18 +176,19 @@ package struct Journal {
     package func isBehind(_ log: borrowing PartitionLog) -> Bool {
         guard let start = log.journalPosition else { return false }
         if ring.isBehind(start) { return true }
-        return log.unsynchronizedByteCount >= ring.limits.stepByteCount && (ring.load != .burst || !log.mayLag)
+        guard log.unsynchronizedByteCount >= ring.limits.stepByteCount else { return false }
+        return !log.mayLag || ring.load != .burst
     }
 
     /// Deletes the file. Call this only after all logs were closed without a fault.
-    package mutating func remove(on disk: any Disk) throws(DiskFault) {
+    package func remove(on disk: any Disk) throws(DiskFault) {
         guard let opened = file.take() else { return }
         disk.close(opened)
         if !isOnVolume { try disk.remove(path) }
     }
 
     /// Durably deletes the file, and begins an empty ring. No log may rely on the journal, and no write be in flight.
-    package mutating func renew(on disk: any Disk) throws(DiskFault) {
+    package func renew(on disk: any Disk) throws(DiskFault) {
         if let opened = file.take() { disk.close(opened) }
         ring = JournalRing(ring.limits)
         fileByteCount = 0

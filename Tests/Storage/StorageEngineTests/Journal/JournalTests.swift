@@ -199,7 +199,7 @@ struct JournalTests {
     @Test("does not write into a compacted segment")
     func compaction() throws {
         var fixture = try CompactionFixture()
-        var journal = Journal(shard: 0, limits: .init(byteCount: 64 << 10), entropy: Entropy(seed: 1))
+        let journal = Journal(shard: 0, limits: .init(byteCount: 64 << 10), entropy: Entropy(seed: 1))
         try fixture.put([("a", "old")])
         try #require(try !journal.add(&fixture.base.log, ticket: DiskTicket(98), on: fixture.disk))
         fixture.base.synchronize()

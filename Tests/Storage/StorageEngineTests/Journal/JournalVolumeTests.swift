@@ -58,7 +58,7 @@ struct JournalVolumeTests {
             #expect(restoredByteCount > 0)
             try JournalVolume.claim(at: "/j", run: 2, shardCount: 3, on: disk)
             try pulse(5, on: disk)
-            var journal = Journal(
+            let journal = Journal(
                 shard: 0, limits: .init(byteCount: 64 << 10), isOnVolume: true, entropy: Entropy(seed: 7))
             try journal.renew(on: disk)
             try JournalVolume.release(on: disk)
