@@ -86,6 +86,8 @@ package final class Journal {
         guard hasRoom, suits(log, among: waitingCount) else { return false }
         if log.journalKey == nil { try log.joinJournal(key: entropy.next(), on: disk) }
         let isJoining = log.journalPosition == nil
+        // By then the entry no longer shares the list of pieces, whose memory the log can therefore keep.
+        defer { log.releaseUnjournaled() }
         guard let entry = log.beginJournaling(in: ring, ticket: ticket, on: disk) else { return false }
         if isJoining { ring.joinCount += 1 }
         record.add(entry)

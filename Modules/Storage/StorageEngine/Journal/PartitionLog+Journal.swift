@@ -5,7 +5,7 @@ internal import Primitives
 extension PartitionLog {
     /// The position of the oldest record of the journal that this log needs after a power cut; nil if it needs none.
     package var journalPosition: Int64? {
-        guard journalKey != nil, state != .closed else { return nil }
+        guard journalKey != nil, !state.isClosed else { return nil }
         let segment = firstUnsettled
         let relies = segments[segment].journaledByteCount > segments[segment].durableByteCount
         return relies || synchronizing?.isJournaled == true ? journalSteps.firstJournalPosition : nil
@@ -42,7 +42,6 @@ extension PartitionLog {
     /// - Returns: Nil, and nothing has begun, if the bytes are not at hand or a name is not durable yet.
     mutating func beginJournaling(in ring: JournalRing, ticket: DiskTicket, on disk: any Disk) -> JournalEntry? {
         let (active, segment) = (segments.count - 1, segments[segments.count - 1].baseOffset)
-        defer { unjournaled.removeAll() }
         guard let key = journalKey, let range = unjournaledRange, let file = segments[active].file,
             journalKeyIsDurable, segments[active].nameIsDurable,
             let pieces = unjournaled.pieces(at: range, of: segment) ?? cached(range, of: file, on: disk)
