@@ -2,18 +2,25 @@
 
 internal import Groups
 package import Settings
+package import StorageEngine
 internal import Transactions
 
 /// The limits of one shard.
 package struct BrokerLimits: Sendable {
     var groups = GroupLimits()
     var transactions = TransactionLimits()
+    /// Its `burstByteCount` is for all shards together.
+    package var journal: JournalLimits
     /// The longest long poll. A fetch that asks to wait longer gets an empty response after this time.
     package var fetchWaitMillisecondsMax: Int64 = 60_000
     /// Most record bytes in one fetch response, a first batch excepted (`fetch.max.bytes`).
     package var fetchByteCountMax = 55 << 20
     /// The journal's memory that all shards together keep for consumers: a quarter of `queued.max.request.bytes`.
     var tailByteCountMax = 32 << 20
+    /// The write buffers of all shards together may take as much again.
+    var bufferedByteCountMax: Int { tailByteCountMax }
+    /// A shard buffers small writes after this many without a pause. Fewer take too little time to be worth the memory.
+    package var busyWriteCount = 2_000
     /// The longest that records produced with acks=0 or 1 stay unsynchronized while no request waits for them.
     var lazySynchronizeMilliseconds: Int64 = 20
     /// The same limit for topics with `write.caching`, where no request ever waits for the disk.
@@ -32,7 +39,14 @@ package struct BrokerLimits: Sendable {
     /// The interval between retention checks.
     var retentionCheckMilliseconds: Int64 = 300_000
 
+    /// The default and maximum of `myelin.journal.bytes`. An operator who has lowered it wants no larger journal.
+    private static let journalByteCountMax = 256 << 20
+
     package init(_ settings: BrokerSettings) {
+        journal = JournalLimits(byteCount: Int64(settings[.journalBytes]))
+        if settings[.journalBytes] == Self.journalByteCountMax {
+            journal.burstByteCount = Int64(settings[.journalBurstBytes])
+        }
         #if DEBUG
             guardsLoop = true
         #endif

@@ -8,12 +8,16 @@ struct ScheduledWork {
 
     /// A check for requests that have timed out.
     var isWatchedForDeadlines = false
+    /// A flush of the log's write buffer.
+    var isFlushDue = false
     /// A lazy synchronize.
     var isSweepDue = false
     /// The next write of the shard's journal. Set exactly while the `Synchronizer` has the partition in its queue.
     var isQueuedForJournal = false
     /// A synchronize of the file that frees the journal.
     var isCatchingUp = false
+    /// A turn for that in the `JournalBacklog`.
+    var isListedForCatchUp = false
     /// The deletion of removed segments.
     var isPurgeDue = false
     var retention = Retention.idle

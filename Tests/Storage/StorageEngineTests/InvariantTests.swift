@@ -39,8 +39,8 @@ struct InvariantTests {
     @Test("a journal that has released a record which a log needs traps")
     func releasedTooEarly() async {
         let result = await #expect(processExitsWith: .failure, observing: [\.standardErrorContent]) {
-            var fixture = try InvariantTests.journaled()
-            fixture.journal.release(before: fixture.journal.position)
+            let fixture = try InvariantTests.journaled()
+            fixture.journal.ring.release(before: fixture.journal.position)
             fixture.journal.checkInvariants(of: fixture.logs[0])
         }
         expect(result, says: "orders-0 needs 0 of")

@@ -4,7 +4,7 @@ import Primitives
 
 /// Memory that the kernel or a worker reads into. It then serves as the owner of the resulting `SharedBytes`.
 @safe final class ReadBuffer: @unchecked Sendable {
-    // Proof of @unchecked: only one operation writes to it at a time, and it is never written after `shared` is called.
+    // Proof of @unchecked: only one operation writes to it at a time, and never to bytes that `shared` has given out.
     let base: UnsafeMutableRawPointer
     let count: Int
     private let allocation: UnsafeMutableRawPointer
@@ -28,6 +28,10 @@ import Primitives
         {
             return pieces[0]
         }
+        return copying(pieces, alignment: alignment)
+    }
+
+    static func copying(_ pieces: [SharedBytes], alignment: Int = 16) -> SharedBytes {
         let buffer = ReadBuffer(count: pieces.reduce(0) { $0 + $1.count }, alignment: alignment)
         var filled = 0
         for piece in pieces {
@@ -42,6 +46,15 @@ import Primitives
             position >= 0 && piece.count <= count - position, "\(piece.count) bytes at \(position) of \(count)")
         let target = unsafe UnsafeMutableRawBufferPointer(start: base + position, count: piece.count)
         unsafe piece.withUnsafeBytes { unsafe target.copyMemory(from: $0) }
+    }
+
+    func copy(_ text: consuming String, to position: Int) {
+        text.withUTF8 { copy(unsafe SharedBytes(base: $0.baseAddress, count: $0.count, owner: nil), to: position) }
+    }
+
+    func storeBigEndian<Integer: FixedWidthInteger & BitwiseCopyable>(_ value: Integer, at position: Int) {
+        precondition(position >= 0 && Integer.bitWidth / 8 <= count - position, "a number at \(position) of \(count)")
+        unsafe base.storeBytes(of: value.bigEndian, toByteOffset: position, as: Integer.self)
     }
 
     /// The first `count` bytes, which must already be written and must not change again.

@@ -12,19 +12,27 @@ struct UnjournaledBytes: Sendable {
     private var pieces: [SharedBytes] = []
 
     /// Notes a write. It keeps no more than one entry of the journal can hold.
-    mutating func note(_ written: ArraySlice<SharedBytes>, at place: Range<Int64>, of segment: Offset) {
+    mutating func note(_ written: some Collection<SharedBytes>, at place: Range<Int64>, of segment: Offset) {
         if pieces.isEmpty || segment != self.segment || place.lowerBound != range.upperBound {
             removeAll()
             (self.segment, range) = (segment, place.lowerBound..<place.lowerBound)
         }
         guard place.upperBound - range.lowerBound <= Journal.crowdedEntryByteCountMax else { return removeAll() }
-        pieces += written
+        for piece in written { pieces.append(piece) }
         range = range.lowerBound..<place.upperBound
     }
 
     /// The bytes at `place`, if exactly those are kept.
     func pieces(at place: Range<Int64>, of segment: Offset) -> [SharedBytes]? {
         !pieces.isEmpty && segment == self.segment && place == range ? pieces : nil
+    }
+
+    /// A copy of all that is kept, if it ends at `end` and has at most `byteCountMax` bytes.
+    func joined(endingAt end: Int64, of segment: Offset, byteCountMax: Int) -> SharedBytes? {
+        guard range.upperBound == end, range.count <= byteCountMax, let pieces = pieces(at: range, of: segment) else {
+            return nil
+        }
+        return ReadBuffer.copying(pieces)
     }
 
     mutating func removeAll() { pieces.removeAll(keepingCapacity: pieces.count <= Self.keptCountMax) }

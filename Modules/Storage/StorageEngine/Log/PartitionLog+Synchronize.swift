@@ -21,7 +21,7 @@ extension PartitionLog {
     ///   roll the closed file goes first, so call again after each completion.
     public mutating func beginSynchronize(on disk: any Disk, ticket: DiskTicket) -> Bool {
         guard synchronizing == nil, catchingUp == nil else { return false }
-        synchronizing = submitSynchronize(on: disk, ticket: ticket)
+        synchronizing = submitNewBytes(on: disk, ticket: ticket) ?? submitSynchronize(on: disk, ticket: ticket)
         guard let synchronizing else { return false }
         if synchronizing.segment == segments[segments.count - 1].baseOffset { unjournaled.removeAll() }
         return true
@@ -34,10 +34,36 @@ extension PartitionLog {
         return catchingUp != nil
     }
 
-    private func submitSynchronize(on disk: any Disk, ticket: DiskTicket) -> Synchronizing? {
+    /// Where the next step ends of a file that is far behind the journal; nil for any other file.
+    private var backlogStepEnd: Int64? {
+        guard case .open = state, journalPosition != nil, let end = journalSteps.endOfFirstOfMany else { return nil }
+        return end > segments[firstUnsettled].durableByteCount ? end : nil
+    }
+
+    /// Synchronizes only what the journal lacks, so that a large append does not wait for a long backlog.
+    private mutating func submitNewBytes(on disk: any Disk, ticket: DiskTicket) -> Synchronizing? {
+        let active = segments.count - 1
+        guard backlogStepEnd != nil, let range = unjournaledRange, let file = segments[active].file else { return nil }
+        do throws(DiskFault) { try flushBuffer(on: disk) } catch { return nil }
+        let marked = range.lowerBound..<range.upperBound + DurabilityMark.reachByteCount
+        disk.submitSynchronize(file, range: marked, ticket: ticket)
+        return Synchronizing(
+            ticket: ticket, segment: segments[active].baseOffset, byteCount: range.upperBound, offset: writtenOffset,
+            skipsBacklog: true)
+    }
+
+    private mutating func submitSynchronize(on disk: any Disk, ticket: DiskTicket) -> Synchronizing? {
         let number = firstUnsettled
         guard case .open = state, !segments[number].isDurable else { return nil }
         guard let file = segments[number].file else { preconditionFailure("a segment with unsynced bytes has no file") }
+        // The owner of the buffer reports the fault, when it tries again.
+        do throws(DiskFault) { try flushBuffer(on: disk) } catch { return nil }
+        if let end = backlogStepEnd {
+            disk.submitSynchronize(file, range: segments[number].durableByteCount..<end, ticket: ticket)
+            return Synchronizing(
+                ticket: ticket, segment: segments[number].baseOffset, byteCount: end, offset: durableOffset)
+        }
+        journalSteps.closeLast()
         let hasNewNames = !segments[number].nameIsDurable || journalKey != nil && !journalKeyIsDurable
         if hasNewNames {
             disk.submitSynchronize(paths: pathsOfNames, then: file, ticket: ticket)
@@ -63,18 +89,18 @@ extension PartitionLog {
             if !done.isJournaled, !fault.isOutOfDescriptors { state = .failed(fault) }
             return
         }
-        guard let number = segments.firstIndex(where: { $0.baseOffset == done.segment }) else { return }
+        guard let number = segments.indices.last(where: { segments[$0].baseOffset == done.segment }) else { return }
         if done.coversNames {
             (folderIsDurable, segments[number].nameIsDurable) = (true, true)
             if journalKey != nil, journalKey == done.journalKey { journalKeyIsDurable = true }
         }
         // Compaction may have made the segment smaller meanwhile.
         let covered = min(done.byteCount, segments[number].byteCount)
-        if done.isJournaled {
+        if done.isJournaled || done.skipsBacklog {
             segments[number].journaledByteCount = covered
         } else {
             segments[number].durableByteCount = max(segments[number].durableByteCount, covered)
-            journalStart = done.journalStart ?? journalStart
+            if number == firstUnsettled { journalSteps.drop(durableByteCount: segments[number].durableByteCount) }
         }
         durableOffset = max(durableOffset, done.offset)
     }
@@ -137,6 +163,7 @@ extension PartitionLog {
 
     /// Waits until all written records are durable in their files.
     mutating func synchronizeWritten(on disk: any Disk) throws(LogFault) {
+        do throws(DiskFault) { try flushBuffer(on: disk) } catch { throw .disk(error) }
         unjournaled.removeAll()
         if segments.contains(where: { !$0.nameIsDurable }) { try makeNamesDurable(on: disk) }
         do throws(DiskFault) {

@@ -15,6 +15,7 @@ public struct PartitionLog: Sendable {
     public var configuration: LogConfiguration
     public internal(set) var state: LogState = .open {
         didSet {
+            if state.isClosed { buffer = nil }
             // A failed synchronize drops from the page cache what the file lacks. Readers may ask for those bytes,
             // which were durable in the journal, and must not get the device's zeros instead.
             guard case .failed = state else { return }
@@ -36,7 +37,7 @@ public struct PartitionLog: Sendable {
     public internal(set) var damages: [LogDamage] = []
     public internal(set) var recovery = RecoveryReport()
 
-    /// All records below this offset are in the files; those from here to `logEndOffset` are staged.
+    /// All records below this offset are in the files or in `buffer`; those from here to `logEndOffset` are staged.
     public private(set) var writtenOffset: Offset = .zero
 
     /// Sorted by base offset and never empty. The last segment is active: it takes appends and has its file and index
@@ -57,6 +58,8 @@ public struct PartitionLog: Sendable {
     var doubts: [Range<Offset>] = []
     var epochs = LeaderEpochs()
     var staging = Staging()
+    /// Ends where the active segment does.
+    var buffer: WriteBuffer?
     var recent = RecentPositions()
     /// The synchronize or write of the journal that makes new records durable.
     var synchronizing: Synchronizing?
@@ -67,7 +70,7 @@ public struct PartitionLog: Sendable {
     /// Whether the key file's name is on stable storage. The log uses the journal only from then on.
     var journalKeyIsDurable = false
     /// See `journalPosition`.
-    var journalStart: Int64 = 0
+    var journalSteps = JournalSteps()
     var unjournaled = UnjournaledBytes()
     var tail = LogTail()
     /// Whether the folder's name and its topic id are on stable storage. No record is durable before they are.
@@ -107,6 +110,7 @@ public struct PartitionLog: Sendable {
     var snapshotStart: Offset = .zero
     /// The files renamed to `.deleted`, with the time of the rename.
     var removedFiles: [RemovedFile] = []
+    private let passing = PassedByAddress()
 
     struct RemovedFile: Sendable {
         let path: String
@@ -125,8 +129,8 @@ public struct PartitionLog: Sendable {
         /// Whether the names in the folder are synchronized first, and the key that is among them.
         var coversNames = false
         var journalKey: UInt64?
-        /// Of a catch-up: the position of the first entry of the journal that it may not cover.
-        var journalStart: Int64?
+        /// Whether it leaves out earlier bytes of the file, which are in the journal.
+        var skipsBacklog = false
     }
 
     /// Opens the folder, creating it if absent, and recovers from a crash if necessary.
@@ -147,7 +151,7 @@ public struct PartitionLog: Sendable {
     }
 
     /// Bytes of all segments, reserved space not counted.
-    public var byteCount: Int64 { segments.reduce(0) { $0 + $1.byteCount } }
+    public var byteCount: Int64 { segments.indices.reduce(0) { $0 + segments[$1].byteCount } }
     /// Leader epoch of the last record, `.none` in an empty log.
     public var latestEpoch: LeaderEpoch { epochs.latest }
     /// Base offset and size of each segment, in order.

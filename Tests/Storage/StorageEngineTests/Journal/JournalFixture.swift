@@ -25,7 +25,7 @@ struct JournalFixture {
     init(logCount: Int, journalByteCount: Int64, _ configuration: LogConfiguration = .init(), on disk: SimulatedDisk) {
         self.disk = disk
         self.configuration = configuration
-        journal = Journal(shard: 0, byteCount: journalByteCount, entropy: Entropy(seed: 7))
+        journal = Journal(shard: 0, limits: .init(byteCount: journalByteCount), entropy: Entropy(seed: 7))
         written = Array(repeating: [], count: logCount)
         (dropped, promisedCounts) = (written, written.map(\.count))
     }
@@ -75,7 +75,7 @@ struct JournalFixture {
             ticketCount += 1
             _ = logs[number].beginCatchUp(on: disk, ticket: DiskTicket(ticketCount))
         }
-        if let memory = try journal.submit(ticket: shared, on: disk) {
+        if let memory = try submit(shared) {
             for (entry, number) in members.enumerated() { logs[number].keepTail(entry, of: memory, as: journaledCount) }
         }
         disk.flushSubmissions()
@@ -86,11 +86,19 @@ struct JournalFixture {
             for number in logs.indices { logs[number].synchronizeCompleted(completion.ticket, fault: fault) }
         }
         promisedCounts = logs.map { Int($0.durableOffset.rawValue) }
-        journal.release(before: logs.compactMap(\.journalPosition).min() ?? journal.position)
+        journal.ring.release(before: logs.compactMap(\.journalPosition).min() ?? journal.position)
         journal.checkInvariants()
         for log in logs {
             log.checkInvariants()
             journal.checkInvariants(of: log)
+        }
+    }
+
+    private mutating func submit(_ ticket: DiskTicket) throws -> JournalMemory? {
+        do { return try journal.submit(ticket: ticket, on: disk) } catch {
+            guard journal.maybeWrap(after: error) else { throw error }
+            for number in logs.indices { logs[number].synchronizeCompleted(ticket, fault: error) }
+            return nil
         }
     }
 

@@ -161,7 +161,9 @@ struct JournalTests {
     func doubling(logCount: Int) throws {
         let disk = SimulatedDisk(seed: 1)
         var fixture = JournalFixture(logCount: logCount, journalByteCount: 4 << 20, on: disk)
-        fixture.journal = Journal(shard: 0, byteCount: 4 << 20, startingWith: 2 << 20, entropy: Entropy(seed: 7))
+        var limits = JournalLimits(byteCount: 4 << 20)
+        limits.firstByteCount = 2 << 20
+        fixture.journal = Journal(shard: 0, limits: limits, entropy: Entropy(seed: 7))
         try fixture.open()
         for round in 0..<1_100 {
             try fixture.write("\(round)", to: round % logCount)
@@ -197,7 +199,7 @@ struct JournalTests {
     @Test("does not write into a compacted segment")
     func compaction() throws {
         var fixture = try CompactionFixture()
-        var journal = Journal(shard: 0, byteCount: 64 << 10, entropy: Entropy(seed: 1))
+        let journal = Journal(shard: 0, limits: .init(byteCount: 64 << 10), entropy: Entropy(seed: 1))
         try fixture.put([("a", "old")])
         try #require(try !journal.add(&fixture.base.log, ticket: DiskTicket(98), on: fixture.disk))
         fixture.base.synchronize()
@@ -299,7 +301,7 @@ struct JournalTests {
             writeCount += 1
             try #require(writeCount < 100)
         }
-        #expect(writeCount > 40 && fixture.journal.isBehind(pinned))
+        #expect(writeCount > 40 && fixture.journal.ring.isBehind(pinned))
         var next = try afterWorstPowerCut(fixture)
         try next.open()
         #expect(try next.values(of: 0) == ["key", "first"])
@@ -320,7 +322,7 @@ struct JournalTests {
         record.writeInt32(Int32(body.count))
         record.writeInteger(CRC32C.checksum(of: body.bytes))
         record.writeBytes(body.bytes)
-        record.writeZeros(4096 - record.count)
+        record.writeZeros(4096 - record.count % 4096)
         return record.bytes
     }
 
@@ -343,6 +345,30 @@ struct JournalTests {
             withJournal: record(SharedBytes("two"), at: 4) + torn + strays + record(SharedBytes("one ")) + [0x4d])
         #expect(try Journal.replay(on: disk) == 7)
         #expect(try disk.durableBytes(of: "orders-0/00000000000000000000.log") == Array("one two".utf8))
+    }
+
+    @Test("reads a record that crosses the end of a window, and those after it", arguments: [DiskKind.threads])
+    func windows(kind: DiskKind) throws {
+        try kind.withDisk { disk in
+            try disk.createDirectory("orders-0")
+            disk.close(try disk.open("orders-0/journal.ab.key", .createNew))
+            let segment = try disk.open("orders-0/00000000000000000000.log", .createNew)
+            let long = String(repeating: "x", count: 10_000)
+            let records = record(SharedBytes(long)) + record(SharedBytes("end"), at: 10_000)
+            try disk.write([SharedBytes(records)], to: try disk.open(Self.name, .createNew), at: (16 << 20) - 4_096)
+            #expect(try Journal.replay(on: disk) == 10_003)
+            #expect(try disk.text(of: segment) == long + "end")
+        }
+    }
+
+    @Test("finishes the files so far when a replay runs out of descriptors")
+    func fewDescriptors() throws {
+        var next = try afterWorstPowerCut(started())
+        next.disk.plan(.failure(errno: 24), at: 3, of: .open)
+        _ = try Journal.replay(on: next.disk)
+        #expect(next.disk.unsynchronizedOrdinals.isEmpty)
+        try next.open()
+        for number in 0..<3 { #expect(try next.values(of: number) == ["key", "first"]) }
     }
 
     @Test("refuses a newer format, and keeps it")
