@@ -17,6 +17,7 @@ package final class SelfService: Sendable {
     package let completeness: CompletenessService
     package let connectors: ConnectorService
     package let contracts: ContractService
+    package let derivedProtection: DerivedProtectionService
     package let erasure: ErasureService
     package let grants: GrantService
     package let groups: GroupService
@@ -74,7 +75,8 @@ package final class SelfService: Sendable {
             state: .init(signInRules: signInRules, registration: registration, passwords: passwords))
         erasure = ErasureService(context: context, memory: ErasureMemory())
         grants = GrantService(context: context)
-        protection = ProtectionService(context: context)
+        derivedProtection = DerivedProtectionService(context: context)
+        protection = ProtectionService(context: context, derivedProtection: derivedProtection)
         residency = ResidencyService(context: context)
         retirement = RetirementService(context: context)
         search = SearchService(context: context)

@@ -24,6 +24,7 @@ package struct AwaitsApproval: Error, CustomStringConvertible {
 /// Checks edits against a topic's protection, and keeps the catalogue and the clusters in agreement on it.
 package struct ProtectionService: SubjectService {
     let context: ServiceContext
+    @Given var derivedProtection: DerivedProtectionService
 
     /// Brings a topic's row up to date with its cluster, and has both the portal and the cluster validate an edit.
     ///
@@ -82,11 +83,13 @@ package struct ProtectionService: SubjectService {
         guard let environment = try? self.environment(topic.environment) else { return }
         try? await environment.within(.topicNews) {
             var names = [topic.name, topic.settings[OwnedTopic.deadLetterSetting] ?? ""].filter { !$0.isEmpty }
-            if !topic.protection.binding.isEmpty, try await environment.protection.isAllowed() {
+            let isPassedOn = !topic.protection.binding.isEmpty || topic.protection.isAboutPeople
+            if isPassedOn, try await environment.protection.isAllowed() {
                 names += try await environment.admin.copyGraph(of: topic.name).nodes
                     .filter { $0.kind == "topic" && !$0.isRemote && !$0.isOrigin }.map(\.name)
             }
             try await provisioner.refresh(names, in: environment)
+            for name in names { try await derivedProtection.protect(name, in: environment) }
         }
     }
 

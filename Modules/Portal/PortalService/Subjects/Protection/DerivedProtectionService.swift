@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+internal import DerivedProtection
+internal import DuckDBProcess
+internal import MaskedReading
+internal import Primitives
+internal import SchemaRegistry
+internal import Settings
+internal import Tenancy
+internal import WireProtocol
+
+/// Gives the output and the dead letters of derived topics the protection of their sources.
+///
+/// - SeeAlso: docs/lake/derived-protection.md
+package struct DerivedProtectionService: SubjectService {
+    /// What saving a query would mean for its output.
+    struct Plan: Sendable {
+        let lineage: QueryLineage
+        /// The columns that are masked, as a whole or in part.
+        let maskedColumns: Set<String>
+        let warnings: [String]
+    }
+
+    /// From this level on, every erasure waits for a lake worker.
+    private static let metadataLevel = 13
+
+    let context: ServiceContext
+
+    func plan(
+        _ definition: DerivedDefinition, _ analysis: DerivedAnalysis, for topic: String,
+        in environment: ClusterEnvironment
+    ) async throws -> Plan {
+        let info = try await environment.admin.clusterInfo()
+        guard info.features.contains(where: { $0.name == "myelin.metadata" && $0.finalizedLevel >= Self.metadataLevel })
+        else {
+            throw TenancyRefusal.conflict(
+                .notConfigured,
+                "derived topics need metadata level \(Self.metadataLevel): run 'myelin cluster upgrade --finalize'")
+        }
+        let topics = try await facts(of: definition.sources.map(\.topic), in: environment)
+        var query = try QueryLineage(analysis, of: definition, under: topics.mapValues(\.protection))
+        query.life = info.lifeName
+        let lineage = DerivedLineage(of: topic, in: environment.name, query)
+        let protection = try OutputProtection(
+            of: lineage, given: topics, await environment.registryCopy.latest(), isRunning: true)
+        let inherited = FieldMask(protection.sources.values.flatMap(\.maskedFields))
+        let masked = query.columns.map(\.name).filter { name in
+            inherited.hides(field: [name]) || protection.masks.contains { $0 == name || $0.hasPrefix("\(name).") }
+        }
+        let subject = lineage.bestSubject(given: protection.sources) ?? .unnamed
+        return Plan(
+            lineage: query, maskedColumns: Set(masked),
+            warnings: lineage.warnings(given: protection.sources, subject: subject))
+    }
+
+    /// Throws if the cluster refuses, for example because the output cannot obey a source's residency.
+    func protect(_ derived: DerivedTopic, in environment: ClusterEnvironment) async throws {
+        try await protect(derived.topic, in: environment)
+    }
+
+    func protect(_ topic: String, in environment: ClusterEnvironment) async throws {
+        let id = OwnedTopic.id(environment.name, topic)
+        let (lineage, isRunning) = try await store.read {
+            (try $0.find(DerivedLineage.self, id), try $0.find(DerivedTopic.self, id) != nil)
+        }
+        guard let lineage else { return }
+        let topics = try await facts(of: OutputProtection.topicNames(of: lineage), in: environment)
+        let protection = try OutputProtection(
+            of: lineage, given: topics, await environment.registryCopy.latest(), isRunning: isRunning)
+        // The row goes first, or the new subject would pass for the team's own choice.
+        if let subject = protection.subject, "\(subject)" != lineage.subjects.last {
+            try await provisioner.store.change { try $0.derivedLineage.note(subject, of: id) }
+        }
+        let additions = protection.additions
+        guard !additions.isEmpty else { return }
+        let refusals = try await environment.protection.add(additions)
+        try await provisioner.refresh(additions.map(\.topic), in: environment)
+        guard let (name, reason) = refusals.min(by: <) else { return }
+        throw TenancyRefusal.conflict(.protected, "topic '\(name)' cannot get the protection of its sources: \(reason)")
+    }
+
+    private func facts(of names: [String], in environment: ClusterEnvironment) async throws -> [String: ProtectedTopic]
+    {
+        try await environment.topics.sightings(of: Set(names).sorted()).mapValues {
+            ProtectedTopic(settings: $0.settings)
+        }
+    }
+}
