@@ -34,6 +34,15 @@ extension DerivedTopics {
         ]
     }
 
+    /// Whether the application belongs to a derived topic that does not do this with the topic.
+    public func bars(_ application: ClientApplication, from operation: TopicAccess.Operation, _ topic: String) throws
+        -> Bool
+    {
+        guard application.isDerived else { return false }
+        guard let derived = try find(DerivedTopic.self, application.id) else { return true }
+        return !(operation == .read ? derived.definition.sources.map(\.topic) : derived.writtenTopics).contains(topic)
+    }
+
     /// The scopes of the derived topics that may read by a grant of this scope's application.
     public func scopes(following scope: AccessScope) throws -> [AccessScope] {
         guard let user = scope.user, let topic = scope.topic else { return [] }

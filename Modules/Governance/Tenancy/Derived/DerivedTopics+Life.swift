@@ -91,6 +91,7 @@ extension DerivedTopics<Draft> {
         for reading in derived.readings { delete(reading) }
         if let key = try find(DerivedKey.self, derived.id) { delete(key) }
         try draft.notices.end(derived.noticeKey)
+        try forgetStatuses(of: derived)
         guard var application = try find(ClientApplication.self, derived.id) else { return nil }
         application.ask(for: .removing)
         put(application)

@@ -7,8 +7,10 @@ public struct NamedSource: Sendable {
     public let topic: OwnedTopic
     /// Whether the name is that of the topic's current state.
     public let isLookup: Bool
-    /// Whether the team reads the topic only without its masked fields.
-    public let isMasked: Bool
+    /// The team's; nil if it may not read the topic.
+    public let right: TopicAccess.Right?
+
+    public var isMasked: Bool { right != .read }
 }
 
 extension DerivedTopics {
@@ -16,7 +18,6 @@ extension DerivedTopics {
     /// would get.
     ///
     /// - Parameter table: `namespace.name`, in lower case.
-    /// - Throws: A refusal unless the tenant may read it.
     public func source(named table: String, for tenant: String, in environment: String, at now: Timestamp) throws
         -> NamedSource
     {
@@ -24,9 +25,10 @@ extension DerivedTopics {
         let topic =
             try entry?.topic ?? find(OwnedTopic.self, OwnedTopic.id(environment, table))
             ?? topic(withTableName: table, for: tenant, in: environment)
+        try rows.workers.requireNoStorage(topic)
         return NamedSource(
             topic: topic, isLookup: entry?.isCurrentState ?? false,
-            isMasked: try requireRight(of: tenant, to: topic, at: now) == .readMasked)
+            right: try right(of: tenant, to: topic, at: now))
     }
 
     /// Refuses sources that the team may not read, or that are made from the derived topic's own records.
@@ -35,20 +37,15 @@ extension DerivedTopics {
             guard let topic = try topic(source.topic, withID: source.topicID, in: derived.environment) else {
                 throw TenancyRefusal.conflict(.outdated, "topic '\(source.topic)' was deleted meanwhile")
             }
-            try requireRight(of: derived.tenant, to: topic, at: now)
+            guard try right(of: derived.tenant, to: topic, at: now) != nil else {
+                throw TenancyRefusal.forbidden(needs: "a grant of team \(derived.tenant) to read '\(topic.name)'")
+            }
         }
         guard let cycle = try cycle(through: derived) else { return }
         throw Self.refusal("would read its own output, in the cycle \(cycle.joined(separator: " → "))")
     }
 
     static func refusal(_ message: String) -> TenancyRefusal { .invalid(field: "query", message, validValue: "") }
-
-    @discardableResult
-    private func requireRight(of tenant: String, to topic: OwnedTopic, at now: Timestamp) throws -> TopicAccess.Right {
-        try rows.workers.requireNoStorage(topic)
-        if let right = try right(of: tenant, to: topic, at: now) { return right }
-        throw TenancyRefusal.forbidden(needs: "access to topic '\(topic.name)' for an application of team \(tenant)")
-    }
 
     /// The topics through which records would come back, in the direction of their flow.
     private func cycle(through derived: DerivedTopic) throws -> [String]? {

@@ -167,6 +167,7 @@ extension ProductTerms {
         let own = try all(ClientApplication.self, where: "tenant", is: tenant)
             .filter { environments.contains($0.environment) && $0.state != .removing }
             .filter { !$0.isBarred(from: .write, topic.name) }
+            .filter { each in try [.read, .write].contains { try !rows.derived.bars(each, from: $0, topic.name) } }
         return try dependants(Dictionary(grouping: own, by: \.environment).mapValues { Set($0.map(\.user)) })
     }
 
