@@ -88,17 +88,8 @@ package struct SQLService: SubjectService {
         _ new: NewQuery, in cluster: ClusterEnvironment, _ byteCountMax: Int, for account: Account,
         noting resources: inout [String]
     ) async throws -> QueryAnswer {
-        let (settings, start) = (try lakeService.requireAccess().settings, clock.uptime)
-        guard let state, settings[.sqlConcurrency] > 0 else {
-            throw TenancyRefusal.conflict(
-                .notConfigured, "this portal answers no SQL, because myelin.sql.concurrency is 0")
-        }
-        if settings.requiresSQLSandbox, let gap = SQLSandbox.gap {
-            throw TenancyRefusal.conflict(
-                .notConfigured,
-                "this portal answers no SQL, because its sandbox lacks \(gap) and myelin.sql.sandbox is 'required': "
-                    + "ask the platform's operator")
-        }
+        let state = try requireState()
+        let start = clock.uptime
         guard new.limit ?? 1 > 0 else {
             throw TenancyRefusal.invalid(field: "limit", "has to be at least 1", validValue: "100")
         }
@@ -118,31 +109,16 @@ package struct SQLService: SubjectService {
                 isCut: shown.count < names.count,
                 tables: [], milliseconds: 0)
         }
-        let duckDB = try DuckDB(setting: settings[.duckDBPath], requiresSandbox: settings.requiresSQLSandbox)
-        let end = start + .milliseconds(timeoutMilliseconds)
-        func limits() -> QueryLimits {
-            QueryLimits(
-                timeoutMilliseconds: Int((end - clock.uptime) / .milliseconds(1)),
-                memoryBytes: settings[.sqlMemoryBytes],
-                threadCount: max(1, min(state.processorCount, settings[.sqlMemoryBytes] >> 27)),
-                rowCountMax: rowCountMax, byteCountMax: byteCountMax)
-        }
-        // A query that has waited keeps most of its time.
-        let patience = min(clock.duration(of: .queryTurn), (end - start) / 3)
-        guard
-            let turn = try await state.turns.take(of: settings[.sqlConcurrency], for: account, within: patience, clock)
-        else {
-            let cause = "the portal runs \(settings[.sqlConcurrency]) queries already (myelin.sql.concurrency)"
-            throw ClusterTrouble.unable(environment: cluster.name, because: cause)
-        }
-        defer { state.turns.end(turn) }
+        let slot = try await slot(in: cluster, for: account)
+        defer { slot.release() }
+        func limits() -> QueryLimits { slot.limits(rowCountMax: rowCountMax, byteCountMax: byteCountMax) }
 
         var folders: [String] = []
         for name in Self.likelyTables(in: text) {
             guard let entry = try? await lakeService.served(name, in: cluster.name, to: account) else { continue }
             if let folder = state.cache.folder(of: entry) { folders.append(folder) }
         }
-        let query = try await Query(checking: text, by: duckDB, limits: limits(), expecting: folders)
+        let query = try await Query(checking: text, by: slot.duckDB, limits: limits(), expecting: folders)
         guard query.tables.count <= Self.tableCountMax else {
             throw DuckDBFault.refused("a query reads at most \(Self.tableCountMax) tables")
         }
@@ -156,16 +132,10 @@ package struct SQLService: SubjectService {
         // The check after the query sees what this finds.
         if !entries.isEmpty { try await recordService.confirm(entries.map(\.topic.name), in: cluster) }
         let (selections, outcome) = try await execute(
-            query, on: entries, from: state.cache, until: end, in: cluster, limits)
+            query, on: entries, from: state.cache, until: slot.end, in: cluster, limits)
         await meter(selections, for: outcome, by: account)
         // An error can quote a row too, so neither leaves the portal after an erasure, a mask or a revocation.
-        for entry in entries {
-            let now = try await served(entry.table.fullName, in: cluster.name, to: account)
-            guard TableCache.Edition(now) == TableCache.Edition(entry) else {
-                throw TenancyRefusal.conflict(
-                    .busy, "table '\(entry.table.fullName)' was rewritten meanwhile: ask again")
-            }
-        }
+        try await requireUnchanged(entries, for: account)
         let result = try outcome.get()
         return QueryAnswer(
             columns: result.columns, types: result.types, rows: result.rows, isCut: result.isCutOff,
@@ -175,6 +145,70 @@ package struct SQLService: SubjectService {
                     records: $0.head.recordCount, sizeBytes: $0.head.byteCount, scannedBytes: $1.byteCount)
             }, milliseconds: Int64((clock.uptime - start) / .milliseconds(1)),
             warnings: entries.flatMap { entry in entry.queryWarnings.map { "\(entry.table.fullName): \($0)" } })
+    }
+
+    private func requireState() throws -> State {
+        let settings = try lakeService.requireAccess().settings
+        guard let state, settings[.sqlConcurrency] > 0 else {
+            throw TenancyRefusal.conflict(
+                .notConfigured, "this portal answers no SQL, because myelin.sql.concurrency is 0")
+        }
+        if settings.requiresSQLSandbox, let gap = SQLSandbox.gap {
+            throw TenancyRefusal.conflict(
+                .notConfigured,
+                "this portal answers no SQL, because its sandbox lacks \(gap) and myelin.sql.sandbox is 'required': "
+                    + "ask the platform's operator")
+        }
+        return state
+    }
+
+    /// Waits for a turn to run DuckDB. The caller has to release it.
+    func slot(in cluster: ClusterEnvironment, for account: Account) async throws -> QuerySlot {
+        let state = try requireState()
+        let settings = try lakeService.requireAccess().settings
+        let duckDB = try DuckDB(setting: settings[.duckDBPath], requiresSandbox: settings.requiresSQLSandbox)
+        let timeout = Duration.milliseconds(timeoutMilliseconds)
+        let end = clock.uptime + timeout
+        // A query that has waited keeps most of its time.
+        let patience = min(clock.duration(of: .queryTurn), timeout / 3)
+        guard
+            let turn = try await state.turns.take(of: settings[.sqlConcurrency], for: account, within: patience, clock)
+        else {
+            let cause = "the portal runs \(settings[.sqlConcurrency]) queries already (myelin.sql.concurrency)"
+            throw ClusterTrouble.unable(environment: cluster.name, because: cause)
+        }
+        return QuerySlot(
+            duckDB: duckDB, end: end, memoryBytes: settings[.sqlMemoryBytes], processorCount: state.processorCount,
+            clock: clock, release: { state.turns.end(turn) })
+    }
+
+    /// All files of tables that are served, until the loan ends. The account pays for them as for a query.
+    func lend(
+        _ entries: [TableName: LakeEntry], for loan: TableCache.Loan, during slot: QuerySlot,
+        in cluster: ClusterEnvironment, to account: Account
+    ) async throws -> [TableName: LocalTable] {
+        let cache = try requireState().cache
+        return try await fetching(until: slot.end, in: cluster) {
+            var selections: [TableCache.Selection] = []
+            for (name, entry) in entries {
+                let table = try await cache.table(of: entry, at: clock.uptime)
+                selections.append(TableCache.Selection(from: table, of: entry, named: name, by: QueryPlan()))
+            }
+            let local = try await cache.lend(selections, for: loan, at: clock.uptime)
+            await lakeService.meter(selections.map { ($0.entry, $0.byteCount) }, by: account)
+            return Dictionary(uniqueKeysWithValues: zip(entries.keys, local))
+        }
+    }
+
+    /// Refuses if a table has had an erasure, a mask or a revocation since it was served.
+    func requireUnchanged(_ entries: some Sequence<LakeEntry>, for account: Account) async throws {
+        for entry in entries {
+            let now = try await served(entry.table.fullName, in: entry.table.environment, to: account)
+            guard TableCache.Edition(now) == TableCache.Edition(entry) else {
+                throw TenancyRefusal.conflict(
+                    .busy, "table '\(entry.table.fullName)' was rewritten meanwhile: ask again")
+            }
+        }
     }
 
     /// Runs a query on the files that it needs.
@@ -253,7 +287,7 @@ package struct SQLService: SubjectService {
         await Task { await lakeService.meter(selections.map { ($0.entry, $0.byteCount) }, by: account) }.value
     }
 
-    private func refusal(for fault: DuckDBFault, in cluster: ClusterEnvironment) -> any Error {
+    func refusal(for fault: DuckDBFault, in cluster: ClusterEnvironment) -> any Error {
         let invalid = { (rule: String) in TenancyRefusal.invalid(field: "query", rule, validValue: "") }
         let advice = "Read fewer rows or columns, or use Trino or Spark"
         switch fault {
