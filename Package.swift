@@ -428,7 +428,7 @@ let portal: [Target] = [
             "DataContracts", "RecordSearch", "TextFiles", "Transport", "HTTPCalls", "TokenCheck",
             "Markdown", "RecordPrivacy", "ObjectStorage", "DuckDBProcess", "Iceberg", "LakeFiles",
             "Telemetry", "AdminClient", "MyelinClient", "MaskedReading", "RegistryClient", "RowStore", "UsageStore",
-            "PortalAPI", "LakeRows",
+            "PortalAPI", "LakeRows", "Derivation",
             "Logging", "OrderedCollections", "Yams",
         ]),
     module(

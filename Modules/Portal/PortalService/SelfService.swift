@@ -18,6 +18,7 @@ package final class SelfService: Sendable {
     package let connectors: ConnectorService
     package let contracts: ContractService
     package let derivedProtection: DerivedProtectionService
+    package let derived: DerivedService
     package let erasure: ErasureService
     package let grants: GrantService
     package let groups: GroupService
@@ -132,6 +133,12 @@ package final class SelfService: Sendable {
         sql = SQLService(
             context: context, lakeService: lake, recordService: records,
             state: lakeAccess.map { SQLService.State($0, logger: logger) })
+        derived = DerivedService(
+            context: context,
+            planner: DerivedPlanner(
+                context: context, derivedProtection: derivedProtection, lakeService: lake, recordService: records,
+                sqlService: sql),
+            schemaService: schemas, tenantService: tenants, usageService: usage)
         termsChanges = TermsChangeService(
             context: context, completenessService: completeness, grantService: grants, lakeService: lake,
             productService: products, requestService: requests, schemaService: schemas, termsService: terms,

@@ -27,10 +27,11 @@ extension Provisioner {
     /// Gives the cluster the rules that follow from the rows, within a scope.
     ///
     /// It compares again after each change. A right that was revoked while this portal added it is thus removed again.
+    /// - Parameter settlesFollowers: Whether derived topics that read by a grant of the scope get their rules too.
     /// - Returns: What was changed, and why a rule for reads has to wait, if one does.
     @discardableResult
     func settleAccess(
-        _ scope: AccessScope, in environment: ClusterEnvironment
+        _ scope: AccessScope, in environment: ClusterEnvironment, settlesFollowers: Bool = true
     ) async throws -> (added: Set<AccessRule>, removed: Set<AccessRule>, delay: String?) {
         if let topic = scope.topic { try await refresh([topic], in: environment) }
         var (added, removed): (Set<AccessRule>, Set<AccessRule>) = ([], [])
@@ -53,6 +54,8 @@ extension Provisioner {
                 try await refresh(missing.filter { $0.topicID != nil }.map(\.entry.pattern.name), in: environment)
             }
         }
+        let followers = settlesFollowers ? try await store.read { try $0.derived.scopes(following: scope) } : []
+        for follower in followers { try await settleAccess(follower, in: environment, settlesFollowers: false) }
         return (added, removed, delay)
     }
 

@@ -50,6 +50,7 @@ extension ApplicationService {
         async throws -> ReadySettings
     {
         let environment = try self.environment(application.environment)
+        try application.requireNotDerived()
         try await store.read { try $0.connectors.requireRights(overKeysOf: application, account) }
         try await provisioner.settleStorage(of: application)
         var settings = try await readySettings(of: application, in: environment)
@@ -75,6 +76,7 @@ extension ApplicationService {
         return try await store.read {
             let application = try $0.applications.application(user, in: environment.name, for: account, as: .developer)
             try $0.connectors.requireRights(overKeysOf: application, account)
+            try application.requireNotDerived()
             if toIssue { try $0.connectors.requireNoConnector(application) }
             return application
         }

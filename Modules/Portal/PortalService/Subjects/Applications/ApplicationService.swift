@@ -138,7 +138,7 @@ package struct ApplicationService: SubjectService {
             guard try !rows.workers.isStorage(topic) else { return nil }
             for member in try rows.memberships(of: account) {
                 let applications = try rows.all(ClientApplication.self, where: "tenant", is: member.tenant)
-                    .filter { $0.environment == topic.environment && $0.state == .ready && $0.sender == nil }
+                    .filter { $0.environment == topic.environment && $0.state == .ready && $0.hasTeamRights }
                 if member.tenant == topic.tenant, let first = applications.first {
                     return (first.user, [.write, .read])
                 }

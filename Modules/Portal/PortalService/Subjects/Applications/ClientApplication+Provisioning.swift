@@ -15,6 +15,8 @@ extension ClientApplication: Provisionable {
             try await environment.applications.removeKeys(of: self)
             try await admin.alterAccess(removing: [.with { $0.principal = principal }])
             if sender != nil { try await admin.alterRole(SecurityImage.sendersRole, removing: [user]) }
+            // The group stays if somebody's consumer has joined it. A later run ignores its offsets.
+            if isDerived { _ = try await admin.deleteGroups([user + DerivedTopic.groupSuffix]) }
             try await admin.alterQuotas(
                 of: [.with { ($0.type, $0.name) = ("user", user) }],
                 QuotaKey.ofClients.map { key in .with { $0.key = key.rawValue } })

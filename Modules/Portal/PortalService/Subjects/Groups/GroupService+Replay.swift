@@ -96,6 +96,11 @@ extension GroupService {
             let owner = group.tenant.map { "the role 'developer' in tenant '\($0)'" }
             throw TenancyRefusal.forbidden(needs: owner ?? "a platform administrator, since nobody owns the group")
         }
+        let place = group.status.environment
+        if let derived = try await store.read({ try $0.derived.owner(ofGroup: name, in: place) }) {
+            throw TenancyRefusal.conflict(
+                .inUse, "the group '\(name)' belongs to the derived topic '\(derived.name)': replay or delete that")
+        }
         return group.status
     }
 }

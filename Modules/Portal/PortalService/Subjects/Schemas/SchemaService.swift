@@ -293,7 +293,9 @@ extension StoredRows {
         let own = try all(ClientApplication.self, where: "tenant", is: topic.tenant).filter {
             $0.environment == topic.environment && !granted.contains($0) && !$0.isBarred(from: operation, topic.name)
         }
-        return try (granted + own).filter { $0.state != .removing }.map {
+        return try (granted + own).filter {
+            try $0.state != .removing && !derived.bars($0, from: operation, topic.name)
+        }.map {
             TopicUser(application: $0.user, tenant: $0.tenant, contact: try find(Tenant.self, $0.tenant)?.contact ?? "")
         }
     }

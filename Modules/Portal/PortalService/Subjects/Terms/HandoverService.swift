@@ -107,7 +107,8 @@ package struct HandoverService: SubjectService {
             try rows.tenant(tenant, for: account, as: .admin)
             return (
                 try rows.all(Product.self, where: "tenant", is: tenant).filter { $0.state != .retired },
-                try rows.all(ClientApplication.self, where: "tenant", is: tenant).filter { $0.state != .removing },
+                try rows.all(ClientApplication.self, where: "tenant", is: tenant)
+                    .filter { $0.state != .removing && !$0.isDerived },
                 try rows.all(UseCase.self, where: "tenant", is: tenant)
             )
         }

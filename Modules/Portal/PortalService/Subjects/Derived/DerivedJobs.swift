@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+internal import Tenancy
+
+package enum DerivedJobs {
+    package static let all = [preparing, notices]
+
+    /// How long a change is left to the portal that has stored it.
+    private static let graceMilliseconds: Int64 = 10_000
+    /// Long enough for the restart of a worker, or for a mask to reach a lookup table.
+    private static let patience = Duration.seconds(300)
+    private static let phase = DerivedTopic.Phase.preparing.rawValue
+
+    /// Finishes what a crashed portal, an unreachable cluster or a takeover has left.
+    static let preparing = Job.inEachEnvironment("derived topics", seconds: 1) { portal, cluster in
+        let due = try await portal.store.read { rows in
+            try rows.all(DerivedTopic.self, where: "phase", is: phase).filter {
+                let time = $0.trouble?.nextAttemptAt ?? $0.changedAt.advanced(byMilliseconds: graceMilliseconds)
+                return $0.environment == cluster.name && time <= rows.now
+            }
+        }
+        let preparation = portal.service.derived.preparation(in: cluster)
+        for derived in due { try await preparation.finish(derived.id) }
+    }
+    .woken(by: [.having(DerivedTopic.self, "phase", among: [phase])])
+
+    /// Tells teams of derived topics that have stopped, or have been waiting for long.
+    static let notices = Job("derived notices", seconds: 5) { portal, _ in
+        var waitingSince: [String: Duration] = [:]
+        return { _ in
+            let found = try await portal.store.read { rows in
+                try rows.page(DerivedTopic.self, atMost: .max).map {
+                    ($0, try rows.derived.condition(of: $0, at: rows.now))
+                }
+            }
+            let now = portal.clock.uptime
+            let earlier = waitingSince
+            waitingSince = [:]
+            for (derived, condition) in found {
+                guard ![.running, .paused].contains(condition.state) else {
+                    try await portal.store.changeIfNeeded { try $0.notices.end(derived.noticeKey) }
+                    continue
+                }
+                let since = earlier[derived.id] ?? now
+                waitingSince[derived.id] = since
+                guard condition.state == .stopped || now - since >= patience else { continue }
+                let cause = condition.cause ?? "No lake worker has taken it up."
+                try await portal.store.changeIfNeeded { try $0.derived.tell(of: derived, haltedBy: cause) }
+            }
+            // Each derived topic takes a few dozen rows to judge.
+            return Job.rest(afterHandling: 50 * found.count)
+        }
+    }
+    .woken(by: [.any(DerivedTopic.self)])
+}

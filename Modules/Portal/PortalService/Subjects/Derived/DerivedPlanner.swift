@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Derivation
+internal import DuckDBProcess
+internal import Iceberg
+internal import LakeRows
+internal import Primitives
+internal import RecordPrivacy
+internal import SchemaRegistry
+internal import Settings
+internal import Tenancy
+internal import Text
+
+/// A query that is bound to the columns which its team may read.
+struct BoundQuery: Sendable {
+    let definition: DerivedDefinition
+    let analysis: DerivedAnalysis
+    let protection: DerivedProtectionService.Plan
+    let plan: DerivationPlan
+    let input: BoundInput
+    let lookups: [TableName: LakeEntry]
+}
+
+struct BoundInput: Sendable {
+    let named: NamedSource
+    let live: LiveTopic
+    let sample: InputSample
+    let source: StreamSource
+}
+
+/// Finds out what a query reads and gives, for a preview, a new derived topic or an edit.
+struct DerivedPlanner: SubjectService {
+    struct Request: Sendable {
+        let query: String
+        let key: String?
+        let tenant: String
+        /// The topic after which the schema is named.
+        let output: String
+        let cluster: ClusterEnvironment
+        let account: Account
+    }
+
+    private static let lookupCountMax = 8
+
+    let context: ServiceContext
+    @Given var derivedProtection: DerivedProtectionService
+    @Given var lakeService: LakeService
+    @Given var recordService: RecordService
+    @Given var sqlService: SQLService
+
+    func bind(_ request: Request) async throws -> BoundQuery { try await binding(request) { bound, _ in bound } }
+
+    /// Runs `use` within the turn that binding has taken, and words DuckDB's faults for the caller.
+    func binding<Value>(_ request: Request, _ use: (BoundQuery, QuerySlot) async throws -> Value) async throws -> Value
+    {
+        _ = try await store.read { try $0.tenant(request.tenant, for: request.account, as: .developer) }
+        do {
+            let slot = try await sqlService.slot(in: request.cluster, for: request.account)
+            defer { slot.release() }
+            return try await use(bind(request, during: slot), slot)
+        } catch {
+            throw refusal(for: error, in: request.cluster)
+        }
+    }
+
+    /// What the names stand for, once the cluster has confirmed the topics' protection.
+    func sources(_ tables: [TableName], for request: Request) async throws -> [TableName: NamedSource] {
+        let look: @Sendable (StoredRows) throws -> [NamedSource] = { rows in
+            try tables.map {
+                let source = try rows.derived.source(
+                    named: $0.description, for: request.tenant, in: request.cluster.name, at: rows.now)
+                guard source.right != nil else { throw TableDenied(topic: source.topic) }
+                return source
+            }
+        }
+        try await recordService.confirm(store.read(look).map(\.topic.name), in: request.cluster)
+        return Dictionary(uniqueKeysWithValues: zip(tables, try await store.read(look)))
+    }
+
+    private func bind(_ request: Request, during slot: QuerySlot) async throws -> BoundQuery {
+        let text = String(request.query.trimmingPrefix("\u{feff}"))
+        let limits = slot.limits(rowCountMax: sqlService.rowCountMax, byteCountMax: SQLService.answerByteCountMax)
+        let query = try await DerivedQuery(parsing: text, by: slot.duckDB, limits: limits)
+        guard query.tables.count <= Self.lookupCountMax + 1 else {
+            throw DerivedRefusal.invalid("a derived topic reads one topic and at most \(Self.lookupCountMax) tables")
+        }
+        for table in query.tables { try await provisioner.catalog(table.description, in: request.cluster) }
+        let named = try await sources(query.tables, for: request)
+        let stream = try query.stream { named[$0]?.isLookup == true }
+        guard let streamed = named[stream] else { preconditionFailure("\(stream) is no table of its query") }
+        let input = try await input(streamed, in: request.cluster)
+        var schemas = [stream: try await input.source.columns(sampling: input.sample.parts)]
+        var lookups: [TableName: LakeEntry] = [:]
+        for table in query.tables where table != stream {
+            let entry = try await lakeService.served(table.description, in: request.cluster.name, to: request.account)
+            lookups[table] = entry
+            schemas[table] = try await lakeService.metadata(of: entry).schema
+        }
+        let analysis = try await query.analyze(stream: stream, schemas: schemas)
+        let key = request.key?.isEmpty == true ? nil : request.key
+        let plan = try DerivationPlan(analysis, schemas: schemas, key: key)
+        func source(_ table: TableName) throws -> DerivedSource {
+            guard let topic = named[table]?.topic, let id = topic.topicID, let schema = schemas[table] else {
+                throw TenancyRefusal.conflict(.busy, "the topic of '\(table)' is still being created")
+            }
+            return DerivedSource(table: table.description, topic: topic.name, topicID: id, schema: schema.json.text)
+        }
+        let definition = DerivedDefinition(
+            query: text, key: key, input: try source(stream), lookups: try analysis.lookups.map(source),
+            columns: analysis.columns.map { .init(name: $0.name, type: $0.typeName) },
+            schema: plan.avroSchema(forTopic: request.output).text)
+        let protection = try await derivedProtection.plan(
+            definition, analysis, for: request.output, in: request.cluster)
+        return BoundQuery(
+            definition: definition, analysis: analysis, protection: protection, plan: plan, input: input,
+            lookups: lookups)
+    }
+
+    private func input(_ named: NamedSource, in cluster: ClusterEnvironment) async throws -> BoundInput {
+        let topic = named.topic
+        let (live, sample) = try await ScanWorker.searching.admitting(in: cluster) {
+            try await cluster.within(.trial) {
+                try await (cluster.topics.describe(topic.name, readers: false), InputSample(of: topic, in: cluster))
+            }
+        }
+        var source = StreamSource(topic: topic.name, masking: sample.masking)
+        source.maskedFields = named.isMasked ? topic.maskedFields : nil
+        source.home.context = live.settings[TopicKey<String>.schemaContext.name].map {
+            SchemaScope(topic: topic.name, contextSetting: $0).context
+        }
+        source.home.holdsCopies = try await store.read { try !topic.origins.isEmpty || $0.regions.mirror(topic) != nil }
+        return BoundInput(named: named, live: live, sample: sample, source: source)
+    }
+
+    private func refusal(for error: any Error, in cluster: ClusterEnvironment) -> any Error {
+        switch error {
+        case let fault as DuckDBFault, DerivedRefusal.unavailable(let fault), DerivationFault.duckDB(let fault):
+            sqlService.refusal(for: fault, in: cluster)
+        // A pipeline may have switched a lookup table on a moment ago, and clients repeat a request after a 503.
+        case TenancyRefusal.conflict(.busy, let cause): ClusterTrouble.unable(environment: cluster.name, because: cause)
+        case DerivedRefusal.needsState: TenancyRefusal.conflict(.needsState, "\(error)")
+        case let fault as DerivationFault where fault.mayPass:
+            ClusterTrouble.unable(environment: cluster.name, because: "\(fault)")
+        case is DerivedRefusal, is DerivationFault:
+            TenancyRefusal.invalid(field: "query", "cannot be run: \(error)", validValue: "")
+        default: error
+        }
+    }
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Derivation
+internal import DuckDBProcess
+package import PortalAPI
+internal import Primitives
+internal import RecordBatch
+package import Tenancy
+internal import Text
+
+extension DerivedService {
+    private static let previewRowCounts = 1...1_000
+    private static let failureCountMax = 20
+    private static let previewByteCountMax = 2 << 20
+
+    /// Runs a query on the latest records of its input with the workers' engine, and writes that to the audit log.
+    ///
+    /// - Parameter host: The address of the client, for the audit log.
+    package func preview(
+        _ trial: DerivedTrial, of tenant: String, in environment: String?, by account: Account, from host: String
+    ) async throws -> DerivedPreview {
+        RequestTrail.note { $0.isDryRun = true }
+        let limit = trial.limit ?? 100
+        guard Self.previewRowCounts.contains(limit) else {
+            throw TenancyRefusal.invalid(field: "limit", "has to be from 1 to 1000", validValue: "100")
+        }
+        let request = DerivedPlanner.Request(
+            query: trial.query, key: trial.key, tenant: tenant, output: "\(tenant).preview",
+            cluster: try self.environment(environment), account: account)
+        return try await planner.binding(request) { bound, slot in
+            await context.auditLog.write(PortalAction(previewOf: bound.definition, request, from: host))
+            let slice = try await run(bound, for: request, during: slot)
+            // The bill for the lookups is no change that the audit log has to name.
+            RequestTrail.note { $0.rows = [] }
+            try await requireUnchanged(bound, for: request)
+            let records = slice.records.suffix(limit)
+            return DerivedPreview(
+                DerivedCheck(bound), records: slice.inputCount,
+                rows: records.map(bound.cells),
+                isCut: records.count < slice.records.count,
+                failures: slice.failures.prefix(Self.failureCountMax).map {
+                    .init(partition: $0.origin.partition, offset: $0.origin.record.offset.rawValue, error: $0.reason)
+                }, warnings: warnings(about: slice, of: bound.input) + bound.protection.warnings)
+        }
+    }
+
+    private func run(_ bound: BoundQuery, for request: DerivedPlanner.Request, during slot: QuerySlot) async throws
+        -> DerivedSlice
+    {
+        let loan = TableCache.Loan()
+        defer { loan.end() }
+        var limits = DerivationLimits()
+        limits.memoryBytes = slot.memoryBytes
+        limits.outputByteCountMax = Self.previewByteCountMax
+        limits.turn = min(clock.duration(of: .trial), (slot.end - clock.uptime) / 2)
+        let engine = DerivationEngine(
+            bound.plan, source: bound.input.source, schemaID: 0, duckDB: slot.duckDB,
+            folder: try planner.lakeService.requireAccess().dataDirectory, limits: limits)
+        await engine.setLookups(
+            try await planner.sqlService.lend(
+                bound.lookups, for: loan, during: slot, in: request.cluster, to: request.account))
+        return try await firstToEnd {
+            try await engine.run(bound.input.sample.parts)
+        } _: {
+            try await clock.sleep(for: slot.end - clock.uptime)
+            throw DuckDBFault.timedOut
+        }
+    }
+
+    /// No row leaves the portal after a mask or a revocation that came while the query ran.
+    private func requireUnchanged(_ bound: BoundQuery, for request: DerivedPlanner.Request) async throws {
+        let before = bound.input.named.topic
+        let now = try await planner.sources([bound.analysis.stream] + bound.analysis.lookups, for: request)[
+            bound.analysis.stream]?.topic
+        guard now?.topicID == before.topicID, now?.maskedFields == before.maskedFields else {
+            throw TenancyRefusal.conflict(.busy, "topic '\(before.name)' was changed meanwhile: ask again")
+        }
+        try await planner.sqlService.requireUnchanged(bound.lookups.values, for: request.account)
+    }
+
+    private func warnings(about slice: DerivedSlice, of input: BoundInput) -> [String] {
+        var warnings: [String] = []
+        if !input.named.isMasked, !input.named.topic.maskedFields.isEmpty {
+            warnings.append("The preview reads masked fields as blanks. The derived topic reads their values.")
+        }
+        if input.sample.hasGaps { warnings.append("The preview leaves out records that could not be masked.") }
+        if slice.isCut { warnings.append("The preview has reached its limits before it had tried all recent records.") }
+        if slice.failures.count > Self.failureCountMax {
+            warnings.append("\(slice.failures.count) of \(slice.inputCount) records would become dead letters.")
+        }
+        return warnings
+    }
+}
+
+extension BoundQuery {
+    /// A masked column was computed from blanks, which must not pass for its values.
+    fileprivate func cells(of record: DerivedRecord) -> [JSONValue] {
+        let row = plan.row(of: record)
+        return definition.columns.map { protection.maskedColumns.contains($0.name) ? "•••" : row[$0.name] ?? .null }
+    }
+}
+
+extension PortalAction {
+    fileprivate init(previewOf definition: DerivedDefinition, _ request: DerivedPlanner.Request, from host: String) {
+        self.init(host: host, action: "Query", outcome: .done)
+        person = request.account.email
+        personID = "\(request.account.email)/\(request.account.createdAt.rawValue)"
+        resources = definition.sources.map { "topic:\($0.topic)" }
+        detail = "environment=\(request.cluster.name), preview, query=\(SQLService.withoutValues(definition.query))"
+    }
+}

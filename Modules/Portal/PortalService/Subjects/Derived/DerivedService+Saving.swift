@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import PortalAPI
+internal import Primitives
+internal import SchemaRegistry
+package import Tenancy
+
+extension DerivedService {
+    /// Output records have the timestamps of their input records, so a shorter retention would delete old ones at once.
+    private static let inheritedSettings = ["retention.ms", "local.retention.ms", "remote.storage.enable"]
+    private static let sizeSetting = "max.message.bytes"
+
+    package func create(_ new: NewDerivedTopic, of tenant: String, in environment: String?, by account: Account)
+        async throws -> DerivedTopicView
+    {
+        if let earlier = try await RequestReceipts(store: store).earlierDecision(DerivedTopic.self) {
+            return try await prepared(earlier)
+        }
+        let request = try request(for: new, of: tenant, in: environment, by: account)
+        let bound = try await planner.bind(request)
+        try await tenantService.claimName(of: tenant, in: request.cluster, by: account)
+        return try await prepared(store.change(creation(of: bound, request)))
+    }
+
+    package func edit(
+        _ name: String, _ edit: DerivedEdit, of tenant: String, in environment: String?, by account: Account
+    ) async throws -> DerivedTopicView {
+        let new = NewDerivedTopic(name: name, query: edit.query, key: edit.key)
+        let request = try request(for: new, of: tenant, in: environment, by: account)
+        let present = try await store.read {
+            try $0.derived.named(name, of: tenant, in: request.cluster.name, for: account, as: .developer)
+        }
+        let bound = try await planner.bind(request)
+        let decision = try await change(of: present, to: bound, request)
+        // This comes first, so that the present query keeps running if the readers of a product are owed notice.
+        _ = try await ChangeTerms.suspended {
+            try await schemaService.register(
+                bound.definition.avro, as: .value, of: present.topic, in: present.environment, by: account)
+        }
+        return try await prepared(store.change(decision))
+    }
+
+    /// Makes the checks of `create`, or those of `edit` if the name exists.
+    package func check(_ new: NewDerivedTopic, of tenant: String, in environment: String?, by account: Account)
+        async throws -> DerivedCheck
+    {
+        RequestTrail.note { $0.isDryRun = true }
+        let request = try request(for: new, of: tenant, in: environment, by: account)
+        let bound = try await planner.bind(request)
+        if let present = try await store.read({ try $0.derived.named(new.name, of: tenant, in: request.cluster.name) })
+        {
+            _ = try await change(of: present, to: bound, request)
+        } else {
+            _ = try await creation(of: bound, request)
+        }
+        return DerivedCheck(bound)
+    }
+
+    func preparation(in cluster: ClusterEnvironment) -> DerivedPreparation {
+        DerivedPreparation(provisioner: provisioner, protection: planner.derivedProtection, cluster: cluster)
+    }
+
+    private func request(for new: NewDerivedTopic, of tenant: String, in environment: String?, by account: Account)
+        throws -> DerivedPlanner.Request
+    {
+        DerivedPlanner.Request(
+            query: new.query, key: new.key, tenant: tenant,
+            output: "\(tenant).\(new.name.trimmingPrefix("\(tenant)."))",
+            cluster: try self.environment(environment), account: account)
+    }
+
+    private func prepared(_ derived: DerivedTopic) async throws -> DerivedTopicView {
+        try await preparation(in: environment(derived.environment)).finish(derived.id)
+        return try await view(of: derived)
+    }
+
+    /// The decision that creates a derived topic, once the rows and the cluster have allowed it in a trial.
+    private func creation(of bound: BoundQuery, _ request: DerivedPlanner.Request) async throws
+        -> ChangeTerms.Decision<DerivedTopic>
+    {
+        let cluster = request.cluster
+        let derived = DerivedTopic(
+            String(request.output.trimmingPrefix("\(request.tenant).")), of: request.tenant, in: cluster.name,
+            bound.definition, by: request.account.email, at: clock.now)
+        let password = Secret.random(count: 32)
+        func decision(with topics: [TopicPlan]) -> ChangeTerms.Decision<DerivedTopic> {
+            { draft in
+                let created = try draft.derived.create(derived, topics: topics, password: password, by: request.account)
+                try draft.derivedLineage.record(bound.protection.lineage, of: created)
+                return created
+            }
+        }
+        for name in derived.writtenTopics { try await provisioner.lookAgain(at: name, in: cluster) }
+        var plans = Self.topics(of: derived, reading: bound.input.live)
+        var topics = try await rehearse(decision(with: plans))
+        for (index, asked) in topics.enumerated() {
+            topics[index] = try await cluster.fitted(asked).topic
+            plans[index].partitionCount = topics[index].partitionCount
+            plans[index].settings.merge(topics[index].settings.filter { asked.settings[$0.key] != $0.value }) { $1 }
+        }
+        try await cluster.requireRoom(for: topics)
+        return decision(with: plans)
+    }
+
+    /// The same for an edit, whose schema the output's subject has to allow too.
+    private func change(of present: DerivedTopic, to bound: BoundQuery, _ request: DerivedPlanner.Request) async throws
+        -> ChangeTerms.Decision<DerivedTopic>
+    {
+        let decision: ChangeTerms.Decision<DerivedTopic> = { draft in
+            let edited = try draft.derived.edit(present, to: bound.definition, by: request.account)
+            try draft.derivedLineage.record(bound.protection.lineage, of: edited)
+            return edited
+        }
+        _ = try await rehearse(decision)
+        let check = try await schemaService.check(
+            bound.definition.avro, as: .value, of: present.topic, in: present.environment, by: request.account)
+        if let exposure = check.exposure { throw TenancyRefusal.conflict(.protected, exposure) }
+        guard let objection = check.objection else { return decision }
+        throw TenancyRefusal.conflict(
+            .incompatibleSchema,
+            "the new columns are not \(check.level.rawValue) compatible with the schema of '\(present.topic)': "
+                + objection.reasons.prefix(3).map(\.message.asSentence).joined(separator: " ")
+                + " Cast a column to its former type, or give it a new name")
+    }
+
+    /// - Returns: The output and the dead letter topic as the decision would store them.
+    private func rehearse(_ decision: @escaping ChangeTerms.Decision<DerivedTopic>) async throws -> [OwnedTopic] {
+        try await store.read { rows in
+            var draft = Draft(rows, at: rows.now)
+            let derived = try decision(&draft)
+            return try derived.writtenTopics.compactMap {
+                try draft.find(OwnedTopic.self, OwnedTopic.id(derived.environment, $0))
+            }
+        }
+    }
+
+    private static func topics(of derived: DerivedTopic, reading input: LiveTopic) -> [TopicPlan] {
+        var output = TopicPlan(name: derived.topic)
+        output.description = "Derived from \(derived.definition.input.topic) by a query."
+        output.partitionCount = Int32(clamping: input.partitionCount)
+        output.settings = input.overrides.filter { inheritedSettings.contains($0.key) }
+        var letters = TopicPlan(name: derived.deadLetterTopic)
+        letters.description = "Records on which the query of \(derived.topic) has failed."
+        letters.partitionCount = 1
+        letters.settings[sizeSetting] = input.overrides[sizeSetting]
+        return [output, letters]
+    }
+}
+
+extension DerivedDefinition {
+    var avro: SchemaDefinition { SchemaDefinition(.avro, schema) }
+}

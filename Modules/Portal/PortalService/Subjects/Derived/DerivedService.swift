@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Ledger
+package import PortalAPI
+internal import Primitives
+package import Tenancy
+internal import Usage
+
+/// The queries that keep running. The portal stores and prepares them, and the lake workers run them.
+///
+/// - SeeAlso: docs/lake/derived-topics.md
+package struct DerivedService: SubjectService {
+    let context: ServiceContext
+    @Given var planner: DerivedPlanner
+    @Given var schemaService: SchemaService
+    @Given var tenantService: TenantService
+    @Given var usageService: UsageService
+
+    package func list(of tenant: String, in environment: String?, for account: Account) async throws
+        -> [DerivedTopicView]
+    {
+        let environment = try await context.environmentName(environment)
+        return try await views { rows in
+            try rows.tenant(tenant, for: account, as: .viewer)
+            return try rows.derived.list(of: tenant, in: environment)
+        }
+    }
+
+    /// Those of all tenants that the account belongs to.
+    package func list(in environment: String?, for account: Account) async throws -> [DerivedTopicView] {
+        let environment = try await context.environmentName(environment)
+        return try await views { rows in
+            try rows.memberships(of: account).flatMap { try rows.derived.list(of: $0.tenant, in: environment) }
+        }
+    }
+
+    package func show(_ name: String, of tenant: String, in environment: String?, for account: Account) async throws
+        -> DerivedTopicView
+    {
+        let environment = try await context.environmentName(environment)
+        return try await view(
+            of: store.read { try $0.derived.named(name, of: tenant, in: environment, for: account, as: .viewer) })
+    }
+
+    /// The derived topic that writes a topic; nil if there is none, or the account is not in its team.
+    package func writer(of topic: OwnedTopic, for account: Account) async throws -> DerivedTopicView? {
+        try await views { rows in
+            guard let derived = try rows.derived.writer(of: topic.name, in: topic.environment),
+                try rows.role(of: account, in: derived.tenant) != nil
+            else { return [] }
+            return [derived]
+        }.first
+    }
+
+    package func setPaused(
+        _ isPaused: Bool, _ name: String, of tenant: String, in environment: String?, by account: Account
+    ) async throws -> DerivedTopicView {
+        let environment = try self.environment(environment).name
+        return try await view(
+            of: store.change { try $0.derived.setPaused(isPaused, name, of: tenant, in: environment, by: account) })
+    }
+
+    package func replay(
+        _ name: String, _ replay: DerivedReplay, of tenant: String, in environment: String?, by account: Account
+    ) async throws -> DerivedTopicView {
+        let environment = try self.environment(environment).name
+        let start = try start(of: replay)
+        return try await view(
+            of: store.change { try $0.derived.replay(name, from: start, of: tenant, in: environment, by: account) })
+    }
+
+    package func delete(_ name: String, of tenant: String, in environment: String?, by account: Account) async throws {
+        let environment = try await context.environmentName(environment)
+        let application = try await store.change {
+            try $0.derived.delete(name, of: tenant, in: environment, by: account)
+        }
+        if let application { try await provisioner.settle(application) }
+    }
+
+    /// As it is stored now, with the lag that the cluster tells.
+    func view(of derived: DerivedTopic) async throws -> DerivedTopicView {
+        // Without an answer, the view has no lag.
+        _ = try? await environment(derived.environment).groups.describe(derived.group)
+        return try await views { [try $0.find(DerivedTopic.self, derived.id) ?? derived] }[0]
+    }
+
+    /// Lag and cost come from memory.
+    private func views(_ select: @escaping @Sendable (StoredRows) throws -> [DerivedTopic]) async throws
+        -> [DerivedTopicView]
+    {
+        var views: [DerivedTopicView] = []
+        for var view in try await store.read({ rows in try select(rows).map { try DerivedTopicView($0, in: rows) } }) {
+            let cluster = environments.first { $0.name == view.environment }
+            if let group = await cluster?.groups.memory.group(view.group), !group.isStale,
+                let input = group.topics.first(where: { $0.name == view.input })
+            {
+                view.lag = input.lag
+                view.lagMilliseconds = input.lagMilliseconds
+            }
+            if let usage = usageService.recentUsage {
+                let storage = [view.topic, view.deadLetterTopic].map {
+                    usage.baseCost(ofTopic: $0, in: view.environment)
+                }
+                view.cost = (storage + [usage.cost(ofApplication: view.application)]).clampedSum()
+                view.currency = usage.currency.description
+            }
+            views.append(view)
+        }
+        return views
+    }
+
+    private func start(of replay: DerivedReplay) throws -> Timestamp? {
+        guard let text = replay.from, !["", "earliest"].contains(text.lowercased()) else { return nil }
+        // A shorter number than epoch milliseconds could be meant as an offset.
+        guard Int64(text) == nil || text.count == 13, let time = try? TypedTime(text, at: clock.now).start,
+            time.rawValue >= 0
+        else {
+            throw TenancyRefusal.invalid(
+                field: "from", "has to be earliest, yesterday, an age such as 2h, or a time such as 2027-12-31T18:00",
+                validValue: "earliest")
+        }
+        return time
+    }
+}

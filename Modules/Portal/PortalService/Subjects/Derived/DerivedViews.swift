@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalAPI
+internal import Tenancy
+
+extension DerivedTopicView {
+    /// Without lag and cost.
+    init(_ derived: DerivedTopic, in rows: StoredRows) throws {
+        let condition = try rows.derived.condition(of: derived, at: rows.now)
+        let columns = try derived.definition.columnViews(
+            rows.derivedLineage.current(of: derived), masked: rows.derivedLineage.maskedColumns(of: derived))
+        self.init(derived, columns: columns, state: condition.state, cause: condition.cause)
+        warnings = try condition.warnings + rows.derivedLineage.warnings(of: derived)
+    }
+}
+
+extension DerivedCheck {
+    init(_ bound: BoundQuery) {
+        let definition = bound.definition
+        self.init(
+            input: definition.input.topic, lookups: definition.lookups.map(\.table),
+            columns: definition.columnViews(bound.protection.lineage, masked: bound.protection.maskedColumns),
+            schema: definition.schema)
+    }
+}
+
+extension DerivedDefinition {
+    fileprivate func columnViews(_ lineage: QueryLineage?, masked: Set<String>) -> [DerivedColumnView] {
+        let sources = Dictionary((lineage?.columns ?? []).map { ($0.name, $0.sources) }) { $1 }
+        return columns.map { column in
+            DerivedColumnView(
+                name: column.name, type: column.type,
+                sources: sources[column.name, default: []].map { "\($0.topic):\($0.name)" },
+                isMasked: masked.contains(column.name))
+        }
+    }
+}
