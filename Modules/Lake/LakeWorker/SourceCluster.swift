@@ -70,6 +70,18 @@ final class SourceCluster: Sendable {
         return Set((status.copies + status.formerCopies.map(\.copy)).map(\.link))
     }
 
+    /// When the links that bring a topic's schemas had last copied all of them; nil if there is no such link.
+    func timeOfCopiedSchemas(for topic: Admin.TopicDescription) async throws -> Timestamp? {
+        // A topic that is no mirror itself holds copies of one, such as dead letters.
+        var request = Admin.LinkStatusRequest()
+        request.names = topic.mirror.map { [$0.link] } ?? []
+        request.topics = [topic.name]
+        return try await brokers.linkStatus(request).links
+            .filter { $0.state != .idle && $0.parts.contains("schemas") }
+            .map { link in link.duties.first { $0.duty == "schemas" }?.successTime ?? Timestamp.none }
+            .min()
+    }
+
     /// The `outline` of each of these topics.
     func outlines(of topics: [String]) async throws -> [String: Int] {
         guard !topics.isEmpty else { return [:] }

@@ -20,7 +20,7 @@ extension TableRound {
     /// After this time, a pass lets the worker's other tables have their rounds.
     static let sliceDuration = Duration.seconds(5)
 
-    func setting(_ name: String) -> String? { topic.configs.first { $0.name == name }?.value }
+    func setting(_ name: String) -> String? { topic.setting(name) }
 
     /// Visits every data file once, in as many rounds as that takes.
     ///

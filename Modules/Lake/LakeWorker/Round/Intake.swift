@@ -125,12 +125,10 @@ struct Intake {
         }
         guard let writer = memory.cache.writer?.value else { preconditionFailure("a table without a writer") }
         writer.keepsMaskedColumns = round.head.custody[owes: .masks]
-        let context = round.setting(TopicKey<String>.schemaContext.name)
         writer.identity = identity
         writer.knownColumns = round.setting(Protection.knownColumnsName) ?? ""
         writer.showsKeys = round.head.custody.masking.visibleKeys == .allowed
-        writer.home.context = context.map { SchemaScope(topic: round.topic.name, contextSetting: $0).context }
-        writer.home.holdsCopies = round.topic.mirror != nil || round.setting(CopyOrigin.settingName)?.isEmpty == false
+        writer.home = round.topic.schemaHome
         while true {
             let view = round.masking.view
             try writer.prepare(in: view.scope, view.registry)

@@ -201,14 +201,8 @@ struct Slice {
         let logEnd = max(end, round.topic.partitions[index].highWatermark)
         let isDue = round.memory.reading.schemaGraces[index, default: SchemaGrace()]
             .miss(at: positions[index].offset, logEnd: logEnd, at: round.wallClock)
-        guard isDue else { return }
-        // A topic that is no mirror itself holds copies of one, such as dead letters.
-        var request = Admin.LinkStatusRequest()
-        (request.names, request.topics) = (round.topic.mirror.map { [$0.link] } ?? [], [round.topic.name])
-        let times = try await round.source.brokers.linkStatus(request).links
-            .filter { $0.state != .idle && $0.parts.contains("schemas") }
-            .map { link in link.duties.first { $0.duty == "schemas" }?.successTime ?? Timestamp.none }
-        if let time = times.min() { round.memory.reading.schemaGraces[index]?.linkCopiedAll(at: time) }
+        guard isDue, let time = try await round.source.timeOfCopiedSchemas(for: round.topic) else { return }
+        round.memory.reading.schemaGraces[index]?.linkCopiedAll(at: time)
     }
 
     /// Notes where each epoch begins, so that an unclean election marks no more rows than the log has lost.

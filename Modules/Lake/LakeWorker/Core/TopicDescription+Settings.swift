@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import LakeRows
+internal import RecordPrivacy
+internal import Settings
+
+extension Admin.TopicDescription {
+    func setting(_ name: String) -> String? { configs.first { $0.name == name }?.value }
+
+    /// Where the schemas of its records are.
+    var schemaHome: RowWriter.Home {
+        var home = RowWriter.Home()
+        home.context = setting(TopicKey<String>.schemaContext.name).map {
+            SchemaScope(topic: name, contextSetting: $0).context
+        }
+        home.holdsCopies = mirror != nil || setting(CopyOrigin.settingName)?.isEmpty == false
+        return home
+    }
+}
