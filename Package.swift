@@ -377,7 +377,7 @@ let lake: [Target] = [
             "Primitives", "RecordBatch", "WireProtocol", "AdminProtocol", "Tenancy", "Settings", "SchemaRegistry",
             "Transport", "HTTPCalls", "ObjectStorage", "Telemetry", "NodeRuntime", "AdminClient", "MyelinClient",
             "MaskedReading", "Iceberg", "LakeRows", "DuckDBProcess", "LakeFiles", "RowStore", "OrderedCollections",
-            "Text", "RecordPrivacy", "Tiering",
+            "Text", "RecordPrivacy", "Tiering", "KafkaProtocol", "ClusterSecurity", "Derivation",
         ]),
 
     tests("Iceberg", ["Primitives", "Text", "Iceberg"]),
@@ -640,7 +640,8 @@ let testSupport: [Target] = [
         [
             "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "Settings", "SchemaRegistry",
             "ObjectStorage", "NodeRuntime", "Shard", "MyelinClient", "MaskedReading", "Tenancy", "Iceberg",
-            "DuckDBProcess", "LakeWorker", "OrderedCollections", "SimulatedCluster",
+            "DuckDBProcess", "LakeWorker", "OrderedCollections", "SimulatedCluster", "KafkaProtocol", "Metadata",
+            "Groups", "Transactions",
         ]),
     library(
         "FakePorts", in: "Tests/Support", .off,

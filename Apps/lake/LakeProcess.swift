@@ -19,6 +19,7 @@ import Transport
 /// A lake worker in a process of its own.
 struct LakeProcess: Server {
     private let worker: TableWorker
+    private let derived: DerivedWorker
     /// The cluster that has the rows.
     private let home: ConnectedCluster
     private let rows: TopicRows
@@ -43,7 +44,8 @@ struct LakeProcess: Server {
                 log.logger.warning("\($0)")
             }
             var running = LakeProcess(
-                worker: TableWorker(tools, rows: rows, clusters: clusters), home: home, rows: rows,
+                worker: TableWorker(tools, rows: rows, clusters: clusters),
+                derived: DerivedWorker(tools, rows: rows, clusters: clusters), home: home, rows: rows,
                 logins: identity.logins, watch: try identity.watch(),
                 clockWatch: try identity.watchClock(settings, log: log.events), dataDirectory: folder)
             do {
@@ -60,6 +62,7 @@ struct LakeProcess: Server {
             }
             await rows.table.start()
             await running.worker.start()
+            await running.derived.start()
             await running.announcer?.start()
             return running
         }
@@ -92,6 +95,7 @@ struct LakeProcess: Server {
     func stop() async {
         await announcer?.stop()
         await endpoint?.shutDown()
+        await derived.stop()
         await worker.stop()
         await watch?.stop()
         await clockWatch.stop()
@@ -113,7 +117,10 @@ extension LakeProcess: ObservedNode {
 
     func metricsText(isTrusted: Bool) async -> String {
         PrometheusText.export(
-            [await worker.metrics, .ofProcess(diskMechanism: "none", dataDirectory: dataDirectory)],
+            [
+                await worker.metrics, await derived.metrics,
+                .ofProcess(diskMechanism: "none", dataDirectory: dataDirectory),
+            ],
             of: MetricCatalogue.lake + MetricCatalogue.processAndDisk)
     }
 

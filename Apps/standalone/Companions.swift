@@ -12,20 +12,26 @@ import Transport
 struct Companions: Server {
     private let portal: PortalProcess
     private let worker: TableWorker?
+    private let derived: DerivedWorker?
 
     /// - Parameter tools: Nil if the node leaves its tables to separate workers.
     init(_ portal: PortalProcess, workingWith tools: WorkerTools?, clusters: [ConnectedCluster.Address]) async {
         self.portal = portal
         worker = tools.map { TableWorker($0, rows: TopicRows(portal.server.rows), clusters: clusters) }
+        derived = tools.map { DerivedWorker($0, rows: TopicRows(portal.server.rows), clusters: clusters) }
         await worker?.start()
+        await derived?.start()
     }
 
     func metricsText() async -> String {
-        guard let worker, await worker.hasHadTables else { return "" }
-        return PrometheusText.export([await worker.metrics], of: MetricCatalogue.lake)
+        guard let worker, let derived, await [worker.hasHadTables, derived.hasHadTopics].contains(true) else {
+            return ""
+        }
+        return PrometheusText.export([await worker.metrics, await derived.metrics], of: MetricCatalogue.lake)
     }
 
     func stop() async {
+        await derived?.stop()
         await worker?.stop()
         await portal.stop()
     }

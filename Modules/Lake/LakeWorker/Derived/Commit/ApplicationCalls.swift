@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import KafkaProtocol
+internal import MyelinClient
+internal import Primitives
+internal import RecordBatch
+
+/// The Kafka requests of a derived topic. Each is idempotent, and is repeated while its error is retriable.
+///
+/// The versions are those of KIP-890: a write joins its transaction by itself, and each transaction has an epoch of its
+/// own. So a request that arrives late cannot become part of the next transaction.
+package struct ApplicationCalls: Sendable {
+    /// The right to run the next transaction of a transactional id.
+    struct Writer: Sendable {
+        let transactionalID: String
+        let producer: BatchProducer
+
+        fileprivate init(_ transactionalID: String, id: Int64, epoch: Int16) {
+            self.transactionalID = transactionalID
+            producer = BatchProducer(id: ProducerID(id), epoch: ProducerEpoch(epoch), baseSequence: 0)
+        }
+    }
+
+    /// Readers of the output wait this long for a dead worker, unless another one takes its partitions over.
+    private static let transactionMilliseconds: Int32 = 60_000
+    /// Enough for an election.
+    private static let patience = Duration.seconds(5)
+
+    let brokers: any ApplicationBrokers
+    private let runtime: any WorkerRuntime
+
+    package init(_ brokers: any ApplicationBrokers, runtime: any WorkerRuntime) {
+        self.brokers = brokers
+        self.runtime = runtime
+    }
+
+    /// Fences the previous writer, and has the coordinator end its transaction.
+    func takeOver(_ transactionalID: String) async throws -> Writer {
+        var request = InitProducerIdRequest()
+        request.transactionalID = transactionalID
+        request.transactionTimeoutMs = Self.transactionMilliseconds
+        let response = try await call(request, version: 4, at: .transactionCoordinator(transactionalID)) {
+            $0.errorCode
+        }
+        return Writer(transactionalID, id: response.producerID, epoch: response.producerEpoch)
+    }
+
+    /// Call it once for each partition of a transaction, because it numbers the records from 0.
+    func produce(_ batches: [BatchBuilder], to partition: TopicPartition, as writer: Writer) async throws {
+        var producer = writer.producer
+        for var batch in batches {
+            batch.producer = producer
+            producer.baseSequence += batch.recordCount
+            var data = ProduceRequest.PartitionProduceData()
+            data.index = partition.partition.rawValue
+            data.records = batch.build(using: Compressor()).bytes
+            var topic = ProduceRequest.TopicProduceData()
+            topic.name = partition.topic
+            topic.partitionData = [data]
+            var request = ProduceRequest()
+            request.transactionalID = writer.transactionalID
+            request.acks = -1
+            request.timeoutMs = Int32(SourceCluster.callMilliseconds)
+            request.topicData = [topic]
+            try await call(request, version: 12, at: .leader(partition)) {
+                $0.responses.first?.partitionResponses.first?.errorCode
+            }
+        }
+    }
+
+    func add(_ offset: RunOffset, of partition: TopicPartition, in group: String, as writer: Writer) async throws {
+        var place = TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition()
+        place.partitionIndex = partition.partition.rawValue
+        place.committedOffset = offset.position.offset.rawValue
+        place.committedLeaderEpoch = offset.position.epoch.rawValue
+        place.committedMetadata = offset.metadata
+        var topic = TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic()
+        topic.name = partition.topic
+        topic.partitions = [place]
+        var request = TxnOffsetCommitRequest()
+        request.transactionalID = writer.transactionalID
+        request.producerID = writer.producer.id.rawValue
+        request.producerEpoch = writer.producer.epoch.rawValue
+        request.groupID = group
+        request.topics = [topic]
+        try await call(request, version: 5, at: .groupCoordinator(group)) {
+            $0.topics.first?.partitions.first?.errorCode
+        }
+    }
+
+    /// - Returns: The writer of the next transaction.
+    func end(as writer: Writer, committing isCommitted: Bool) async throws -> Writer {
+        let id = writer.transactionalID
+        var request = EndTxnRequest()
+        request.transactionalID = id
+        request.producerID = writer.producer.id.rawValue
+        request.producerEpoch = writer.producer.epoch.rawValue
+        request.committed = isCommitted
+        let response = try await call(request, version: 5, at: .transactionCoordinator(id)) { $0.errorCode }
+        return Writer(id, id: response.producerID, epoch: response.producerEpoch)
+    }
+
+    /// Waits for a transaction that is about to change the offset (KIP-447).
+    func committedOffset(of partition: TopicPartition, in group: String) async throws -> RunOffset? {
+        var topic = OffsetFetchRequest.OffsetFetchRequestTopic()
+        topic.name = partition.topic
+        topic.partitionIndexes = [partition.partition.rawValue]
+        var request = OffsetFetchRequest()
+        request.groupID = group
+        request.requireStable = true
+        request.topics = [topic]
+        let found = try await call(request, version: 7, at: .groupCoordinator(group)) {
+            $0.errorCode != 0 ? $0.errorCode : $0.topics.first?.partitions.first?.errorCode
+        }.topics[0].partitions[0]
+        guard found.committedOffset >= 0 else { return nil }
+        let position = ReadPosition(
+            offset: Offset(found.committedOffset), epoch: LeaderEpoch(found.committedLeaderEpoch))
+        return RunOffset(position, metadata: found.metadata ?? "")
+    }
+
+    /// The offset of a place for a read_committed reader; the end for a time after the last record.
+    func offset(at place: OffsetPlace, of partition: TopicPartition) async throws -> Offset {
+        guard case .at = place else { return try await listOffset(at: place, of: partition) }
+        // The end comes first, or a record that arrives between the two requests would be skipped.
+        let end = try await listOffset(at: .latest, of: partition)
+        let found = try await listOffset(at: place, of: partition)
+        return found >= .zero ? found : end
+    }
+
+    private func listOffset(at place: OffsetPlace, of partition: TopicPartition) async throws -> Offset {
+        var wanted = ListOffsetsRequest.ListOffsetsPartition()
+        wanted.partitionIndex = partition.partition.rawValue
+        wanted.timestamp = place.timestamp
+        var topic = ListOffsetsRequest.ListOffsetsTopic()
+        topic.name = partition.topic
+        topic.partitions = [wanted]
+        var request = ListOffsetsRequest()
+        request.replicaID = -1
+        request.isolationLevel = IsolationLevel.readCommitted.rawValue
+        request.topics = [topic]
+        let response = try await call(request, version: 7, at: .leader(partition)) {
+            $0.topics.first?.partitions.first?.errorCode
+        }
+        return Offset(response.topics[0].partitions[0].offset)
+    }
+
+    /// Its errors lack the broker's message, which may quote a record.
+    ///
+    /// - Parameter errorCode: Gives nil if the response lacks the entry that was asked for.
+    @discardableResult
+    private func call<Request: ProtocolRequest>(
+        _ request: Request, version: Int16, at target: RequestTarget, errorCode: (Request.Response) -> Int16?
+    ) async throws -> Request.Response {
+        let deadline = runtime.now + Self.patience
+        var backoff = Backoff()
+        while true {
+            do throws(ClientError) {
+                let response = try await brokers.send(request, version: version, to: target)
+                guard let code = errorCode(response) else {
+                    throw ClientError(.malformedAnswer, "the answer to \(Request.apiKey.name) is empty")
+                }
+                guard code == 0 else { throw ClientError(code: code, target.subject) }
+                return response
+            } catch {
+                await brokers.forget(target)
+                guard error.isRetriable, runtime.now < deadline else { throw error }
+            }
+            try await runtime.sleep(milliseconds: backoff.nextMilliseconds(chance: runtime.randomFraction()))
+        }
+    }
+}
+
+extension RequestTarget {
+    fileprivate var subject: String {
+        switch self {
+        case .leader(let partition): "\(partition)"
+        case .groupCoordinator(let id): "group \(id)"
+        case .transactionCoordinator(let id): "transactional id \(id)"
+        }
+    }
+}

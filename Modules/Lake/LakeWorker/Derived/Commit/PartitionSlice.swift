@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import MyelinClient
+package import Primitives
+package import RecordBatch
+
+/// The fetched batches of one input partition that are not processed yet.
+package struct PartitionSlice: Sendable {
+    package let index: Int32
+    package private(set) var start: ReadPosition
+    /// The first may begin before `start`. There are none if the log has only markers and aborted records here.
+    package private(set) var batches: [Batch]
+    package let end: ReadPosition
+
+    /// The position of a reader that has processed all records before `offset`.
+    package func position(before offset: Offset) -> ReadPosition {
+        guard let last = batches.last, offset < last.header.nextOffset else { return end }
+        guard offset > start.offset, let header = batches.last(where: { $0.header.baseOffset < offset })?.header else {
+            return start
+        }
+        // The epoch is known only up to the end of that batch.
+        return ReadPosition(offset: min(offset, header.nextOffset), epoch: header.partitionLeaderEpoch)
+    }
+
+    /// Nil if nothing follows the position.
+    func remainder(after position: ReadPosition) -> Self? {
+        guard position != end else { return nil }
+        var rest = self
+        rest.start = position
+        rest.batches.removeAll { $0.header.nextOffset <= position.offset }
+        return rest
+    }
+}
+
+/// What one transaction commits: the results of some records of an input partition, and the position after them.
+package struct PartitionOutput: Sendable {
+    let next: ReadPosition
+    private(set) var batches: [TopicPartition: [BatchBuilder]] = [:]
+
+    package init(next: ReadPosition) { self.next = next }
+
+    package mutating func append(_ record: Record, to partition: TopicPartition, batchByteCountMax: Int) {
+        Self.append(record, to: &batches[partition, default: []], byteCountMax: batchByteCountMax)
+    }
+
+    func recordCount(in topic: String) -> Int64 {
+        batches.filter { $0.key.topic == topic }.values.joined().reduce(0) { $0 + Int64($1.recordCount) }
+    }
+
+    private static func append(_ record: Record, to batches: inout [BatchBuilder], byteCountMax: Int) {
+        if batches.last?.hasRoom(for: record, below: byteCountMax) != true {
+            batches.append(BatchBuilder(codec: .lz4, isTransactional: true))
+        }
+        batches[batches.count - 1].append(record)
+    }
+}

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import NodeRuntime
+internal import Primitives
+internal import Synchronization
+internal import Telemetry
+internal import Tenancy
+
+/// Gives one derived topic its rounds through all its revisions, reports how they end, and says when the next is due.
+/// Calls must not overlap.
+actor DerivedRounds {
+    struct Summary: Sendable {
+        var dueAt: Instant
+        /// If set, a round is due earlier when the input has another `SourceCluster.mark`.
+        var mark: Int?
+        /// Whether it keeps DuckDB running.
+        var isResident = false
+        var state = DerivedState.starting
+        var backlog: Int64 = 0
+    }
+
+    /// A query without records for this long gives up its DuckDB and its connections.
+    private static let residence = Duration.seconds(20)
+    /// Until then it has a round this often, which drops the lookups that an erasure has changed.
+    private static let reviewInterval = Duration.seconds(5)
+    private static let quietInterval = Duration.seconds(300)
+    /// A steady trickle of records makes no more transactions than one in this time.
+    private static let roundTimeMin = Duration.milliseconds(100)
+
+    private let context: DerivedContext
+    private var runner: DerivedRunner?
+    private var retries = RetryTimer()
+    private var state = DerivedState.starting
+
+    private var tools: WorkerTools { context.tools }
+
+    init(in context: DerivedContext) { self.context = context }
+
+    func close() async { await runner.take()?.rest() }
+
+    func run(_ derived: DerivedTopic, among workers: [String], mayStayResident: Bool) async -> Summary {
+        let runner = await runner(of: derived)
+        var summary = Summary(dueAt: tools.now + Self.roundTimeMin)
+        do {
+            let outcome = try await runner.round(among: workers)
+            try await report(derived.isPaused ? .paused : .running, of: derived)
+            retries = RetryTimer()
+            let isActive = await runner.activeAt.map { tools.now < $0 + Self.residence } ?? false
+            switch outcome {
+            case .behind: break
+            case .paused: summary.dueAt = tools.now + Self.quietInterval
+            case .caughtUp(let mark):
+                summary.mark = mark
+                summary.dueAt = tools.now + (isActive ? Self.reviewInterval : Self.quietInterval)
+            }
+            summary.isResident = isActive && mayStayResident
+            if !isActive { await runner.rest() } else if !mayStayResident { await runner.unload() }
+        } catch is RoundEnd {
+            await runner.unload()
+            summary.dueAt = retries.backOff(at: tools.now, atMost: .seconds(1))
+        } catch {
+            await runner.rest()
+            if !Task.isCancelled { summary.dueAt = await note(error, of: derived) }
+        }
+        summary.state = state
+        summary.backlog = await runner.backlog
+        return summary
+    }
+
+    private func runner(of derived: DerivedTopic) async -> DerivedRunner {
+        if let runner, runner.derived == derived { return runner }
+        await close()
+        let new = DerivedRunner(derived, in: context)
+        runner = new
+        retries = RetryTimer()
+        state = .starting
+        return new
+    }
+
+    /// - Returns: The time of the next attempt.
+    private func note(_ error: any Error, of derived: DerivedTopic) async -> Instant {
+        let trouble = DerivedTrouble(error)
+        let since = retries.failingSince ?? tools.now
+        retries.failingSince = since
+        if trouble.kind == .fault {
+            tools.counters.withLock { $0.add(1, to: MetricCatalogue.derivedFaults, derived.environment, derived.topic) }
+            guard tools.now - since >= tools.lease / 3 else {
+                return retries.backOff(at: tools.now, atMost: .seconds(1))
+            }
+            tools.log.warning("derived topic \(derived.id) cannot continue: \(error)", limitedBy: derived.id)
+        }
+        // The next attempt reports it again, and the renewal of the lease logs why the rows cannot be changed.
+        try? await report(trouble.state, because: trouble.cause, of: derived)
+        switch trouble.kind {
+        case .hold: return retries.backOff(at: tools.now, atMost: .seconds(2))
+        case .fault, .obstacle: return retries.backOff(at: tools.now, atMost: .seconds(10))
+        case .query: return tools.now + Self.quietInterval
+        }
+    }
+
+    private func report(_ state: DerivedState, because cause: String? = nil, of derived: DerivedTopic) async throws {
+        self.state = state
+        let report = DerivedStatus.Report(revision: derived.revision, state: state, cause: cause)
+        let worker = tools.id
+        guard try await context.rows.read({ try $0.derived.status(of: derived).reports[worker] }) != report else {
+            return
+        }
+        try await context.rows.changeStatus(of: derived) { $0.reports[worker] = report }
+    }
+}

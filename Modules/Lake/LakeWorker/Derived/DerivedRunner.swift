@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import Derivation
+internal import Primitives
+internal import RecordBatch
+internal import Synchronization
+internal import Telemetry
+internal import Tenancy
+
+/// What the derived topics of one environment share.
+struct DerivedContext: Sendable {
+    let address: ConnectedCluster.Address
+    let source: SourceCluster
+    let rows: WorkerRows
+    let tools: WorkerTools
+    /// Chooses the disk for unnamed files.
+    let folder: String
+}
+
+/// Runs one revision of a derived topic on this worker's partitions, a slice in each round. Calls must not overlap.
+actor DerivedRunner {
+    enum Outcome {
+        /// More records are waiting.
+        case behind
+        /// Nothing is left to do while the input has this `SourceCluster.mark`.
+        case caughtUp(mark: Int)
+        case paused
+    }
+
+    /// Far below `offsets.retention.minutes`, which is a week by default.
+    private static let offsetRenewal = Duration.seconds(3_600)
+    private static let sliceByteCounts = (64 << 10)...(16 << 20)
+    /// A slower fetch or commit, as under a quota, makes slices smaller, so that no transaction times out.
+    private static let transferTimeMax = Duration.seconds(4)
+
+    let derived: DerivedTopic
+    private let context: DerivedContext
+    private let partitions: DerivedPartitions
+    private let query: LoadedQuery
+    private let protection: DerivedGuard
+    private var session: (login: ApplicationLogin, rights: DerivedRights)?
+    /// From before the fetch of all batches that `partitions` has.
+    private var mark: DerivedGuard.Mark?
+    private var renewAt: Instant
+    private var sliceByteCount = 1 << 20
+    /// As of the last round.
+    private(set) var backlog: Int64 = 0
+    /// When it last had records.
+    private(set) var activeAt: Instant?
+
+    private var tools: WorkerTools { context.tools }
+
+    init(_ derived: DerivedTopic, in context: DerivedContext) {
+        self.derived = derived
+        self.context = context
+        partitions = DerivedPartitions(of: derived, rows: context.rows.port, runtime: context.tools.runtime)
+        query = LoadedQuery(derived, in: context)
+        protection = DerivedGuard(derived, source: context.source, rows: context.rows)
+        renewAt = context.tools.now
+    }
+
+    /// - Parameter workers: The ids of all live workers.
+    func round(among workers: [String]) async throws -> Outcome {
+        if let outage = context.source.outage.withLock({ $0 }) { throw outage }
+        _ = await partitions.takeFailure()
+        let rights = try await rights()
+        let ends = try await DerivedEnds(of: derived, in: context.source)
+        let own = ends.input.partitions.filter {
+            keeper(of: "\(derived.id) \($0.partition)", among: workers) == tools.id
+        }
+        // A paused one claims its partitions too, which fences other workers and keeps its offsets from expiring.
+        try await claim(own.map(\.partition.rawValue), with: rights)
+        let due = await measureBacklog(of: own)
+        if !derived.isPaused {
+            await query.review(try lookups())
+            if !due.isEmpty { try await process(due, ends, rights) }
+        }
+        if let failure = await partitions.takeFailure() { throw failure }
+        guard !derived.isPaused else { return .paused }
+        return await measureBacklog(of: own).isEmpty
+            ? .caughtUp(mark: SourceCluster.mark(of: ends.input.partitions)) : .behind
+    }
+
+    /// Frees DuckDB, the lookups and all fetched records. The claims stay.
+    func unload() async {
+        await query.rest()
+        await dropUnread()
+    }
+
+    /// Also closes the connections.
+    func rest() async {
+        await unload()
+        await session.take()?.login.close()
+    }
+
+    private func claim(_ indices: [Int32], with rights: DerivedRights) async throws {
+        if tools.now >= renewAt {
+            renewAt = tools.now + Self.offsetRenewal
+            await partitions.release()
+        }
+        guard await partitions.offsets.keys.sorted() != indices else { return }
+        try await partitions.claim(indices, through: calls(with: rights))
+    }
+
+    /// - Returns: The partitions that are not known to be at their end.
+    private func measureBacklog(of own: [Admin.PartitionInfo]) async -> [Int32] {
+        let offsets = await partitions.offsets
+        backlog = own.reduce(0) { sum, info in
+            sum
+                + max(
+                    0,
+                    info.lastStableOffset.rawValue
+                        - (offsets[info.partition.rawValue] ?? info.lastStableOffset).rawValue)
+        }
+        return own.filter { $0.error != nil || offsets[$0.partition.rawValue] != $0.lastStableOffset }
+            .map(\.partition.rawValue)
+    }
+
+    // MARK: A slice
+
+    private func process(_ indices: [Int32], _ ends: DerivedEnds, _ rights: DerivedRights) async throws {
+        let calls = try await calls(with: rights)
+        let mark = if let mark { mark } else { try await protection.mark() }
+        self.mark = mark
+        let slices = try await pacing {
+            try await partitions.read(indices, byteCountMax: sliceByteCount, through: calls)
+        }
+        guard !slices.isEmpty else { return }
+        activeAt = tools.now
+        if slices.flatMap(\.batches).reduce(0, { $0 + $1.bytes.count }) > sliceByteCount / 4 {
+            resize(to: 2 * sliceByteCount)
+        }
+        guard let stamper = try await protection.clear(since: mark) else { throw RoundEnd.overtaken }
+        let versions = try await lookups()
+        let result = try await query.run(on: slices, joining: versions, ends, rights)
+        count(Int64(result.cpuTime / .nanoseconds(1)), in: MetricCatalogue.derivedCPU)
+        let outputs = try await SliceRouting(ends, isKeyed: derived.definition.key != nil)
+            .outputs(of: result, from: slices, stampedBy: stamper)
+        try await commit(outputs, through: calls) { try await self.confirm(rights, versions, mark) }
+        guard !result.awaitingSchemas.isEmpty else { return }
+        // The other partitions get no new fetch while this one has unread batches.
+        await dropUnread()
+        if outputs.isEmpty { throw DerivedTrouble(.hold, "It waits for a cluster link to copy a schema of its input.") }
+    }
+
+    private func commit(
+        _ outputs: [Int32: PartitionOutput], through calls: ApplicationCalls,
+        if confirm: @Sendable () async throws -> Void
+    ) async throws {
+        guard !outputs.isEmpty else { return }
+        // A read_uncommitted consumer sees even the records of a transaction that is aborted.
+        try await confirm()
+        let committed = try await pacing { try await partitions.commit(outputs, through: calls, if: confirm) }
+        for output in committed.compactMap({ outputs[$0] }) {
+            count(output.recordCount(in: derived.topic), in: MetricCatalogue.derivedRecords)
+            count(output.recordCount(in: derived.deadLetterTopic), in: MetricCatalogue.derivedLetters)
+        }
+    }
+
+    /// Throws if an edit, a grant, a mask or an erasure has come between the reading of a slice and now.
+    private func confirm(_ granted: DerivedRights, _ versions: [LookupVersion], _ mark: DerivedGuard.Mark) async throws
+    {
+        guard try await rights() == granted, try await lookups().map(\.edition) == versions.map(\.edition),
+            try await protection.mark() == mark
+        else { throw RoundEnd.overtaken }
+    }
+
+    private func pacing<Value>(_ transfer: () async throws -> Value) async rethrows -> Value {
+        let began = tools.now
+        defer { if tools.now - began > Self.transferTimeMax { resize(to: sliceByteCount / 8) } }
+        return try await transfer()
+    }
+
+    private func resize(to byteCount: Int) {
+        sliceByteCount = min(max(byteCount, Self.sliceByteCounts.lowerBound), Self.sliceByteCounts.upperBound)
+    }
+
+    private func dropUnread() async {
+        await partitions.dropUnread()
+        mark = nil
+    }
+
+    // MARK: Rows and connections
+
+    private func rights() async throws -> DerivedRights {
+        try await context.rows.read { [derived, tools] in try DerivedRights(of: derived, $0, at: tools.wallClock) }
+    }
+
+    private func lookups() async throws -> [LookupVersion] {
+        guard !derived.definition.lookups.isEmpty else { return [] }
+        return try await context.rows.read { [derived, tools] rows in
+            try derived.definition.lookups.map { try LookupVersion(of: $0, in: derived.environment, rows, tools) }
+        }
+    }
+
+    private func calls(with rights: DerivedRights) async throws -> ApplicationCalls {
+        if let session, session.rights == rights { return ApplicationCalls(session.login, runtime: tools.runtime) }
+        // The brokers have masked the unread batches for other rights.
+        await rest()
+        let brokers = try await context.source.brokers.clusterInfo()
+        let login = try ApplicationLogin(at: context.address, brokers, user: derived.user, password: rights.password)
+        session = (login, rights)
+        return ApplicationCalls(login, runtime: tools.runtime)
+    }
+
+    private func count(_ amount: Int64, in metric: Metric) {
+        tools.counters.withLock { $0.add(amount, to: metric, derived.environment, derived.topic) }
+    }
+}

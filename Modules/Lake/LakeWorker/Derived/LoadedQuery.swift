@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import Derivation
+internal import DuckDBProcess
+internal import Iceberg
+internal import LakeRows
+internal import MaskedReading
+internal import MyelinClient
+internal import Primitives
+internal import RecordBatch
+internal import Settings
+internal import Tenancy
+internal import Text
+
+/// The query of one revision of a derived topic, with its DuckDB and its lookup tables. Calls must not overlap.
+actor LoadedQuery {
+    /// What an engine is made for, and what can change without an edit.
+    private struct Terms: Equatable {
+        let maskedFields: [String]?
+        let home: RowWriter.Home
+        let recordByteCountMax: Int
+    }
+
+    private let derived: DerivedTopic
+    private let source: SourceCluster
+    private let tools: WorkerTools
+    private let folder: String
+    private var prepared: (engine: DerivationEngine, terms: Terms)?
+    private var lookups: LookupFiles?
+    private var schemaGraces: [Int32: SchemaGrace] = [:]
+
+    init(_ derived: DerivedTopic, in context: DerivedContext) {
+        self.derived = derived
+        source = context.source
+        tools = context.tools
+        folder = context.folder
+    }
+
+    func run(
+        on slices: [PartitionSlice], joining versions: [LookupVersion], _ ends: DerivedEnds, _ rights: DerivedRights
+    )
+        async throws -> DerivedSlice
+    {
+        let inputs = slices.filter { !$0.batches.isEmpty }.map(input)
+        guard !inputs.isEmpty else { return DerivedSlice() }
+        let engine = try await engine(
+            on: Terms(
+                maskedFields: rights.maskedFields, home: ends.input.schemaHome,
+                recordByteCountMax: SliceRouting.byteCountMax(in: ends.output)))
+        if lookups?.mayStand(for: versions, at: tools.now) != true {
+            let files = try await LookupFiles(versions, reusing: lookups, in: folder, tools)
+            await engine.setLookups(files.tables)
+            lookups = files
+        }
+        let result = try await engine.run(inputs)
+        for (index, offset) in result.nextOffsets where result.awaitingSchemas.contains(index) {
+            let logEnd = ends.input.partitions[Int(index)].highWatermark
+            guard schemaGraces[index, default: SchemaGrace()].miss(at: offset, logEnd: logEnd, at: tools.wallClock),
+                let time = try await source.timeOfCopiedSchemas(for: ends.input)
+            else { continue }
+            schemaGraces[index]?.linkCopiedAll(at: time)
+        }
+        return result
+    }
+
+    /// Drops the lookups if an erasure or a mask has changed one.
+    func review(_ versions: [LookupVersion]) async { if lookups?.hasEditions(of: versions) == false { await rest() } }
+
+    /// Ends DuckDB, and frees the files of the lookups.
+    func rest() async {
+        lookups = nil
+        await prepared?.engine.setLookups([:])
+    }
+
+    private func input(of slice: PartitionSlice) -> InputBatches {
+        // Records that have had their wait for a schema run apart from those that have not.
+        let waitedEnd = schemaGraces[slice.index]?.waitedEnd ?? .zero
+        let waited = Array(slice.batches.prefix { $0.header.baseOffset < waitedEnd })
+        var input = InputBatches(
+            partition: slice.index, batches: waited.isEmpty ? slice.batches : waited, from: slice.start.offset)
+        input.hasWaitedForSchemas = !waited.isEmpty
+        return input
+    }
+
+    private func engine(on terms: Terms) async throws -> DerivationEngine {
+        if let prepared, prepared.terms == terms { return prepared.engine }
+        await rest()
+        if tools.settings.requiresSQLSandbox, let gap = SQLSandbox.gap {
+            throw DerivedTrouble(.obstacle, "The lake worker runs no SQL, because its sandbox lacks \(gap)")
+        }
+        guard let schemaID = derived.schemaID else { throw DerivedTrouble(.hold, "Its schema is not registered yet.") }
+        let topic = derived.definition.input.topic
+        var stream = StreamSource(topic: topic, masking: TopicMasking(of: topic, source.brokers.registry))
+        stream.maskedFields = terms.maskedFields
+        stream.home = terms.home
+        var limits = DerivationLimits()
+        limits.memoryBytes = tools.settings[.derivedMemoryBytes]
+        limits.recordByteCountMax = terms.recordByteCountMax
+        let duckDB = try DuckDB(
+            setting: tools.settings[.duckDBPath], requiresSandbox: tools.settings.requiresSQLSandbox)
+        let engine = DerivationEngine(
+            try await plan(by: duckDB), source: stream, schemaID: schemaID, duckDB: duckDB, folder: folder,
+            limits: limits)
+        prepared = (engine, terms)
+        return engine
+    }
+
+    private func plan(by duckDB: DuckDB) async throws -> DerivationPlan {
+        let definition = derived.definition
+        var schemas: [TableName: IcebergSchema] = [:]
+        for source in definition.sources {
+            schemas[source.tableName] = try IcebergSchema(json: JSONValue(parsing: source.schema, depthMax: 256))
+        }
+        let limits = QueryLimits(
+            timeoutMilliseconds: tools.settings[.sqlTimeoutMilliseconds],
+            memoryBytes: tools.settings[.derivedMemoryBytes],
+            threadCount: 1, rowCountMax: 10_000, byteCountMax: 8 << 20)
+        let analysis = try await DerivedQuery(parsing: definition.query, by: duckDB, limits: limits)
+            .analyze(stream: definition.input.tableName, schemas: schemas)
+        // Records would be written with other types than their schema id says.
+        guard analysis.columns.map({ DerivedDefinition.Column(name: $0.name, type: $0.typeName) }) == definition.columns
+        else {
+            throw DerivedTrouble(
+                .query, "The lake worker's DuckDB gives the query other columns. Save the query again.")
+        }
+        return try DerivationPlan(analysis, schemas: schemas, key: definition.key)
+    }
+}

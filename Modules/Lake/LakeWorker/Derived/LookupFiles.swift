@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import DuckDBProcess
+internal import Iceberg
+internal import LakeFiles
+internal import Primitives
+internal import Settings
+internal import Tenancy
+
+/// The committed version of a lookup table that a query may use.
+struct LookupVersion: Equatable, Sendable {
+    /// A table between two erasures or new masks. Rows of an earlier edition must not reach the output.
+    struct Edition: Equatable {
+        let uuid: String
+        let purgeCount: Int
+        let maskedFields, erasures: [String]
+    }
+
+    let name: TableName
+    let folder, metadataFile: String
+    let edition: Edition
+
+    /// - Throws: `DerivedTrouble` if the table holds the query back.
+    init(of source: DerivedSource, in environment: String, _ rows: IndexedRows, _ tools: WorkerTools) throws {
+        let subject = "The lookup table \(source.table)"
+        guard let entry = try rows.lake.entry(OwnedTopic.id(environment, source.topic))?.currentState else {
+            throw DerivedTrouble(
+                .obstacle, "\(subject) is switched off. Ask the owner of '\(source.topic)' to keep it.")
+        }
+        if let reason = try rows.lake.reasonToWithhold(entry, inRegion: tools.settings.regionOfLake) {
+            throw DerivedTrouble(.hold, "\(subject) is withheld: \(reason).")
+        }
+        let head = entry.head
+        guard let file = head.metadataFile, let completeUntil = entry.completeUntil else {
+            throw DerivedTrouble(.hold, "\(subject) is still being computed.")
+        }
+        let allowed = Int64(entry.table.lagSeconds * 1_000 + tools.settings[.derivedLookupLagMilliseconds])
+        guard tools.wallClock <= completeUntil.advanced(byMilliseconds: allowed) else {
+            throw DerivedTrouble(.hold, "\(subject) is more than \(allowed / 1_000) s behind its topic.")
+        }
+        name = source.tableName
+        folder = head.folder
+        metadataFile = file
+        edition = Edition(
+            uuid: head.id, purgeCount: head.purgeCount, maskedFields: head.maskedFields, erasures: head.erasures)
+    }
+}
+
+/// Local copies of the lookup tables of one query. They have no names, so a worker that is killed leaves none behind.
+struct LookupFiles: Sendable {
+    /// Each new version makes DuckDB load all lookups again.
+    private static let lifeMin = Duration.seconds(5)
+
+    let versions: [LookupVersion]
+    private(set) var tables: [TableName: LocalTable] = [:]
+    /// By the URL of the original.
+    private var copies: [String: UnnamedFile] = [:]
+    private let fetchedAt: Instant
+
+    init(_ versions: [LookupVersion], reusing earlier: LookupFiles?, in folder: String, _ tools: WorkerTools)
+        async throws
+    {
+        let lake = tools.lake
+        var byteCount = 0
+        for version in versions {
+            let table = try await lake.table(at: lake.url(of: version.metadataFile))
+            byteCount += table.files.reduce(0) { $0 + $1.byteCount }
+            guard byteCount <= tools.settings[.sqlCacheBytes], copies.count + table.files.count <= UnnamedFile.countMax
+            else {
+                throw DerivedTrouble(.query, "The lookup tables have too many files, or exceed myelin.sql.cache.bytes.")
+            }
+            for file in table.files {
+                // The team's grant is for the table's folder, whatever a manifest in the bucket says.
+                guard try lake.name(of: file.path).hasPrefix(version.folder) else {
+                    throw DerivedTrouble(.obstacle, "The lookup table \(version.name) lists a file outside its folder.")
+                }
+                copies[file.path] = earlier?.copies[file.path]
+                if copies[file.path] == nil { copies[file.path] = try UnnamedFile(await lake.read(file), in: folder) }
+            }
+            let own = table.files.compactMap { [copies] in copies[$0.path] }
+            tables[version.name] = LocalTable(schema: table.metadata.schema, copies: own)
+        }
+        self.versions = versions
+        fetchedAt = tools.now
+    }
+
+    func hasEditions(of latest: [LookupVersion]) -> Bool { versions.map(\.edition) == latest.map(\.edition) }
+
+    func mayStand(for latest: [LookupVersion], at now: Instant) -> Bool {
+        versions == latest || hasEditions(of: latest) && now < fetchedAt + Self.lifeMin
+    }
+}
+
+extension DerivedSource {
+    var tableName: TableName {
+        let namespace = table.prefix { $0 != "." }
+        return TableName(namespace: String(namespace), name: String(table.dropFirst(namespace.count + 1)))
+    }
+}

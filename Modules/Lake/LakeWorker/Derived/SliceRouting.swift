@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import Derivation
+internal import DerivedProtection
+internal import MyelinClient
+internal import Primitives
+internal import RecordBatch
+internal import Settings
+
+/// Puts the results of a slice into batches for the partitions of the output and of the dead letters.
+struct SliceRouting {
+    private struct Destination {
+        let topic: String
+        let partitionCount: Int32
+        /// Of a batch before compression.
+        let byteCountMax: Int
+
+        init(_ topic: Admin.TopicDescription) {
+            self.topic = topic.name
+            partitionCount = Int32(topic.partitions.count)
+            byteCountMax = SliceRouting.byteCountMax(in: topic)
+        }
+
+        /// The input may have gained partitions that this topic lacks.
+        func partition(_ index: Int32) -> TopicPartition {
+            TopicPartition(topic: topic, partition: PartitionIndex(index % partitionCount))
+        }
+    }
+
+    /// For a batch's header, and what LZ4 adds to data that it cannot compress.
+    private static let margin = 2_048
+
+    private let input: String
+    private let output, letters: Destination
+    private let isKeyed: Bool
+
+    /// - Parameter isKeyed: Whether a column of the query is the key.
+    init(_ ends: DerivedEnds, isKeyed: Bool) {
+        input = ends.input.name
+        output = Destination(ends.output)
+        letters = Destination(ends.letters)
+        self.isKeyed = isKeyed
+    }
+
+    /// The size of the largest record that the topic is sure to take.
+    static func byteCountMax(in topic: Admin.TopicDescription) -> Int {
+        let limit = topic.setting(TopicKey<Int>.batchBytesMax.name).flatMap { Int($0) } ?? 1 << 20
+        return max(limit - margin, limit / 2)
+    }
+
+    /// Leaves out the partitions in which the query has made no progress.
+    func outputs(of result: DerivedSlice, from slices: [PartitionSlice], stampedBy stamper: RecordStamper)
+        async throws -> [Int32: PartitionOutput]
+    {
+        var outputs: [Int32: PartitionOutput] = [:]
+        for slice in slices {
+            let next = slice.position(before: result.nextOffsets[slice.index] ?? slice.start.offset)
+            if next != slice.start || slice.batches.isEmpty { outputs[slice.index] = PartitionOutput(next: next) }
+        }
+        let stamps = try await stamper.headers(for: result.records.map { ($0.origin.record, $0.value) })
+        let rows = zip(result.records, stamps).map { row, headers in
+            (
+                row.origin,
+                Record(timestamp: row.origin.record.timestamp, key: row.key, value: row.value, headers: headers)
+            )
+        }
+        let oversized = failures(ofOversized: rows)
+        var partitioner = Partitioner()
+        for (origin, record) in rows where oversized[origin.partition]?[origin.record.offset] == nil {
+            var index = origin.partition
+            if isKeyed, let key = record.key {
+                index = partitioner.partition(forKey: key, of: output.topic, count: Int(output.partitionCount)).rawValue
+            }
+            outputs[origin.partition]?.append(
+                record, to: output.partition(index), batchByteCountMax: output.byteCountMax)
+        }
+        let failures = (result.failures + oversized.values.flatMap(\.values))
+            .sorted { $0.origin.record.offset < $1.origin.record.offset }
+        for (failure, headers) in zip(
+            failures, try await stamper.headers(for: failures.map { ($0.origin.record, nil) }))
+        {
+            let index = failure.origin.partition
+            outputs[index]?.append(
+                letter(for: failure, adding: headers), to: letters.partition(index),
+                batchByteCountMax: letters.byteCountMax)
+        }
+        return outputs
+    }
+
+    /// By input partition and offset. The engine's limit does not count the headers, which may repeat a long key.
+    private func failures(ofOversized rows: [(InputRecord, Record)]) -> [Int32: [Offset: FailedRecord]] {
+        var failures: [Int32: [Offset: FailedRecord]] = [:]
+        for (origin, record) in rows where record.byteCountMax > output.byteCountMax {
+            failures[origin.partition, default: [:]][origin.record.offset] = FailedRecord(
+                origin: origin, error: "RecordTooLarge",
+                reason: "With its headers, a result of this record has more than \(output.byteCountMax) bytes.")
+        }
+        return failures
+    }
+
+    /// A record that is too large for the dead letters would stop its partition, so its letter only says where it is.
+    private func letter(for failure: FailedRecord, adding headers: [RecordHeader]) -> Record {
+        var whole = failure.letter(from: input)
+        whole.headers += headers
+        guard whole.byteCountMax > letters.byteCountMax else { return whole }
+        let bare = Record(offset: whole.offset, timestamp: whole.timestamp, value: nil)
+        return FailedRecord(
+            origin: InputRecord(partition: failure.origin.partition, record: bare), error: failure.error,
+            reason: "The record is too large for a dead letter. Read it in its topic."
+        ).letter(from: input)
+    }
+}

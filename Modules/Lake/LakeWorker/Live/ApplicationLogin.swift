@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+internal import ClusterSecurity
+internal import KafkaProtocol
+internal import MyelinClient
+internal import Primitives
+internal import Transport
+
+/// Connections that have logged in with the key of a derived topic. They take a thread until they are closed.
+struct ApplicationLogin: ApplicationBrokers {
+    /// Longer than the worker's other calls, because a team's quota can delay an answer.
+    private static let callMilliseconds: Int64 = 20_000
+
+    private let client: MyelinClient
+
+    init(at address: ConnectedCluster.Address, _ cluster: Admin.ClusterInfoResponse, user: String, password: String)
+        throws
+    {
+        var credentials = RPCCredentials(login: (user, password, .scramSHA512))
+        if var tls = address.credentials.tls?.settings {
+            // With the worker's certificate, brokers would give the query the rights of a portal.
+            tls.certificatePath = nil
+            tls.keyPath = nil
+            tls.keyPassword = nil
+            tls.inline.certificate = nil
+            tls.inline.key = nil
+            credentials.tls = try TLSContext(tls)
+        }
+        // The brokers in the worker's settings may have left the cluster since it started.
+        let answering = cluster.rpcAddresses[cluster.answeringNodeID].map { "\($0)," } ?? ""
+        client = try MyelinClient(
+            bootstrap: answering + address.bootstrap, clientID: "myelin-derived", createsTopics: false,
+            credentials: credentials)
+    }
+
+    func close() async { await client.close() }
+
+    func send<Request: ProtocolRequest>(_ request: Request, version: Int16, to target: RequestTarget)
+        async throws(ClientError) -> Request.Response
+    {
+        try await client.send(request, version: version, to: target, withinMilliseconds: Self.callMilliseconds)
+    }
+
+    func forget(_ target: RequestTarget) async { await client.forget(target) }
+
+    func continuations(of positions: [(TopicPartition, ReadPosition)], in topic: TopicID, byteCountMax: Int) async
+        -> [TopicPartition: Continuation]
+    {
+        await client.continuations(
+            of: positions, in: topic, byteCountMax: byteCountMax, withinMilliseconds: Self.callMilliseconds)
+    }
+}
