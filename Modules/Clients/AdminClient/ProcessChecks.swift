@@ -119,8 +119,8 @@ struct ProcessChecks {
         let missing = process.health.missingSandboxLayers
         guard !missing.isEmpty else { return nil }
         let (severity, effect): (Admin.Severity, String) =
-            if process.report.isLakeWorker {
-                (.info, "A lake worker runs no tenant's SQL, and keeps working.")
+            if process.report.isLakeWorker, process.health.requiresSandbox {
+                (.warning, "The lake worker keeps its tables, and stops derived topics.")
             } else if process.health.requiresSandbox {
                 (.error, "The portal refuses SQL.")
             } else {
