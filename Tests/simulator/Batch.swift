@@ -20,6 +20,7 @@ struct RunPlan: Sendable {
         switch scene {
         case .recovery, .erasure: RecoveryScene.init
         case .tables: TablesScene.init
+        case .derived: DerivedScene.init
         default: nil
         }
     }

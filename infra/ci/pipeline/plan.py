@@ -52,6 +52,7 @@ def scenes(run: StageRun) -> None:
     run.check(".build/release/simulator", "--scene", "recovery", "--seeds", "1..4")
     run.check(".build/release/simulator", "--scene", "erasure", "--seeds", "1..2")
     run.check(".build/release/simulator", "--scene", "tables", "--seeds", "1..30")
+    run.check(".build/release/simulator", "--scene", "derived", "--seeds", "1..4")
 
 
 def deployment(run: StageRun) -> None:

@@ -28,9 +28,11 @@ package struct SwarmOptions: Sendable {
         case liveness
         /// Lake workers on a model of their cluster, with an operator who masks, erases and restores.
         case tables
+        /// Workers that commit a derived topic to real brokers, and a team that edits and replays it.
+        case derived
 
         /// Whether an operator's story drives it, in place of a nemesis.
-        package var hasOperator: Bool { self == .recovery || self == .erasure || self == .tables }
+        package var hasOperator: Bool { [.recovery, .erasure, .tables, .derived].contains(self) }
 
         /// Whether it is a short run of `brokers` with one workload, in which a `ReplicaWatcher` checks every log.
         package var isFocused: Bool { self == .replicas || self == .transactions || self == .groups }
@@ -86,6 +88,11 @@ package struct SwarmOptions: Sendable {
         if self.scene == .tables {
             let own: [Fault] = [.kill, .pause, .loss, .storeOutage, .storeLostAnswer, .storeLateWrite]
             faults = Set(own.filter { _ in entropy.chance(1, in: 2) || hasAll }).subtracting(excluded)
+        }
+        if self.scene == .derived {
+            brokerCount = entropy.pick([1, 3])
+            let own: [Fault] = [.kill, .pause, .loss, .clog, .powerCut]
+            faults = Set(own.filter { _ in entropy.chance(2, in: 3) || hasAll }).subtracting(excluded)
         }
         if self.scene == .links {
             // The story takes about half a minute, and needs both clusters to work for seconds at a time.
