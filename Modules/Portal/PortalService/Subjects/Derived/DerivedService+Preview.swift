@@ -28,7 +28,7 @@ extension DerivedService {
             query: trial.query, key: trial.key, tenant: tenant, output: "\(tenant).preview",
             cluster: try self.environment(environment), account: account)
         return try await planner.binding(request) { bound, slot in
-            await context.auditLog.write(PortalAction(previewOf: bound.definition, request, from: host))
+            await audit(bound.definition, request, from: host)
             let slice = try await run(bound, for: request, during: slot)
             // The bill for the lookups is no change that the audit log has to name.
             RequestTrail.note { $0.rows = [] }
@@ -42,6 +42,16 @@ extension DerivedService {
                     .init(partition: $0.origin.partition, offset: $0.origin.record.offset.rawValue, error: $0.reason)
                 }, warnings: warnings(about: slice, of: bound.input) + bound.protection.warnings)
         }
+    }
+
+    private func audit(_ definition: DerivedDefinition, _ request: DerivedPlanner.Request, from host: String) async {
+        var action = PortalAction(host: host, action: "Query", outcome: .done)
+        action.person = request.account.email
+        action.personID = "\(request.account.email)/\(request.account.createdAt.rawValue)"
+        action.resources = definition.sources.map { "topic:\($0.topic)" }
+        action.detail =
+            "environment=\(request.cluster.name), preview, query=\(SQLService.withoutValues(definition.query))"
+        await context.auditLog.write(action)
     }
 
     private func run(_ bound: BoundQuery, for request: DerivedPlanner.Request, during slot: QuerySlot) async throws
@@ -97,15 +107,5 @@ extension BoundQuery {
     fileprivate func cells(of record: DerivedRecord) -> [JSONValue] {
         let row = plan.row(of: record)
         return definition.columns.map { protection.maskedColumns.contains($0.name) ? "•••" : row[$0.name] ?? .null }
-    }
-}
-
-extension PortalAction {
-    fileprivate init(previewOf definition: DerivedDefinition, _ request: DerivedPlanner.Request, from host: String) {
-        self.init(host: host, action: "Query", outcome: .done)
-        person = request.account.email
-        personID = "\(request.account.email)/\(request.account.createdAt.rawValue)"
-        resources = definition.sources.map { "topic:\($0.topic)" }
-        detail = "environment=\(request.cluster.name), preview, query=\(SQLService.withoutValues(definition.query))"
     }
 }
