@@ -81,7 +81,7 @@ class World:
         if role == "anybody" or actor == "platform administrator":
             return True
         if actor == "read-only token":
-            return (method == "GET" and not path.endswith("{privacy}/export")) or path.endswith(("/check", "/sql"))
+            return (method == "GET" and not path.endswith("{privacy}/export")) or path.endswith(("/check", "/sql", "/preview"))
         if role in ("privacy officer", "viewer of erasures"):
             return actor == "privacy officer" or (role != "privacy officer" and actor in self.ROLES)
         if role in ("finance", "viewer of costs"):
@@ -173,6 +173,15 @@ class World:
             assert self.admin.call("DELETE", path).ok
         return f"{self.tenant}.{name}"
 
+    def _derived(self) -> str:
+        """All calls share one until it is deleted, because each takes several runs of DuckDB."""
+        present = self.admin.get(f"tenants/{self.tenant}/derived-topics").json()["items"]
+        return present[0]["name"] if present else self._made("derived-topics", query=self.derived_query)
+
+    @property
+    def derived_query(self) -> str:
+        return f"SELECT _offset AS id FROM {self.lasting_topic}"
+
     def thing(self, name, path, actor):
         """What a path names, with all that it needs."""
         if name == "tenant" and "/connect" in path:
@@ -225,6 +234,7 @@ class World:
             "worker": self._worker,
             "connector": self._connector,
             "sink": self._sink,
+            "derived": self._derived,
             "key": lambda: 1,
             "month": lambda: time.strftime("%Y-%m", time.gmtime()),
             "application": lambda: new_key(self.admin, self.tenant)["name"],
@@ -279,6 +289,8 @@ def body_of(document, operation, world):
         body["topic"] = world.lasting_topic
     if reference.endswith("/NewQuery"):
         body["query"] = "SHOW TABLES"
+    if reference.endswith(("/NewDerivedTopic", "/DerivedEdit", "/DerivedTrial")):
+        body["query"] = world.derived_query
     if reference.endswith("/TableWish"):
         del body["name"]
     if reference.endswith("NewProject"):

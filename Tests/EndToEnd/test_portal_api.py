@@ -122,7 +122,7 @@ def test_every_change_and_refusal_is_in_the_audit_log_with_its_person(portal, wo
         if answer.status_code in (401, 403) and operation["operationId"] != "postTokens":
             refusals.add(action)
         elif answer.ok and method != "GET" and not path.endswith("/check") and operation["x-myelin-role"] != "anybody":
-            changes.add((world.actors[actor].email, "Query" if path == "/sql" else action))
+            changes.add((world.actors[actor].email, "Query" if path.endswith(("/sql", "/preview")) else action))
     done = {(entry["actor"]["user"]["name"], entry["activity_name"]) for entry in portal.audit("--outcome", "done")}
     assert len(changes) > 50 and not changes - done
     # Brokers write refusals shortly after the answer, and leave the names out when there are this many.

@@ -144,7 +144,7 @@ def attempts(portal: Portal, mail: MailServer) -> list[Attempts]:
 def test_every_changing_route_of_an_account_takes_a_key(portal: Portal) -> None:
     for path, operations in portal.administrator.get("openapi.json").json()["paths"].items():
         for method, operation in operations.items():
-            changes = method != "get" and not path.endswith(("/check", "/sql")) and operation["x-myelin-role"] != "anybody"
+            changes = method != "get" and not path.endswith(("/check", "/sql", "/preview")) and operation["x-myelin-role"] != "anybody"
             assert ("Idempotency-Key" in json.dumps(operation)) == changes, (method, path)
             assert (operation["x-myelin-retry"] not in ("safe", "unprotected")) == changes, (method, path)
 

@@ -19,7 +19,8 @@ struct AuditedRequests: RouterMiddleware {
     private static let detailLengthMax = 3_000
     /// Rows that only the portal itself can make sense of.
     private static let unnamedKinds: Set = [
-        "books", "deleted-topic", "former-address", "former-masks", "import", "link", "lost-topic", "mail",
+        "books", "deleted-topic", "derived-key", "derived-reading", "former-address", "former-masks", "import", "link",
+        "lost-topic", "mail",
         "message",
         "milestone",
         "notice", "privacy-subjects", "resending", "schema-bookmark", "tenure", "topic-fields",

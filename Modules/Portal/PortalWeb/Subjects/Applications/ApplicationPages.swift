@@ -64,6 +64,9 @@ struct ApplicationPages: SubjectPages {
     @Sendable private func showApplication(_ visit: Visit) async throws -> PageAnswer {
         let application = try await self.application(visit)
         let (user, team, environment) = (application.user, application.tenant, application.environment)
+        if application.isDerived, application.state != .removing {
+            return .seeOther(href(DerivedPath.page(application.name, of: team), in: environment))
+        }
         let role = try await service.tenants.role(of: visit.account, in: team) ?? .viewer
         let activity = try await service.applications.activity(of: application)
         let isConnector = try await service.connectors.connector(of: application) != nil
