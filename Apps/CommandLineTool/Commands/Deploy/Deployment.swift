@@ -104,7 +104,8 @@ struct Deployment {
             // The default is the address of its name, which on Debian is a loopback address.
             settings["myelin.rpc.host"] = "::"
             settings.merge(list.controllerDefaults) { $1 }
-        case .lake: break
+        case .lake:
+            if identity.hasStrictPortals { settings["myelin.sql.sandbox"] = "required" }
         case .portal:
             settings["myelin.portal.address"] = "https://\(node.portalAddress)"
             settings["myelin.portal.ssl.keystore.location"] = certificate
