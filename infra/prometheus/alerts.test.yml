@@ -533,6 +533,20 @@ tests:
             value: 1
           - labels: ALERTS{alertname="MyelinDrillFailed",alertstate="firing",link="east",severity="warning"}
             value: 1
+  - name: derived topics; one that only waits for a lookup raises no alert
+    interval: 1m
+    input_series:
+      - {series: 'myelin_derived_state{instance="w1",environment="prod",topic="a",state="held"}', values: '1x30'}
+      - {series: 'myelin_derived_failed_rounds_total{instance="w1",environment="prod",topic="a"}', values: '0+6x30'}
+      - {series: 'myelin_derived_state{instance="w1",environment="prod",topic="b",state="held"}', values: '1x30'}
+      - {series: 'myelin_derived_failed_rounds_total{instance="w1",environment="prod",topic="b"}', values: '3x30'}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+      - eval_time: 15m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - labels: ALERTS{alertname="MyelinDerivedTopicFailing",alertstate="firing",environment="prod",topic="a",severity="warning"}
+            value: 1
   - name: tables; one that is stopped raises no other alert, and one with a long lag is not behind
     interval: 1m
     input_series:

@@ -394,6 +394,15 @@ groups:
           summary: >-
             The table of {{ $labels.topic }} is {{ $value | humanizeDuration }} later than its lag allows. Unless it is new, add lake
             workers, or look for a transaction that stays open.
+      - alert: MyelinDerivedTopicFailing
+        expr: >-
+          max by (cluster, environment, topic) (myelin_derived_state{state="held"}) > 0
+          and on (cluster, environment, topic) rate(myelin_derived_failed_rounds_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          runbook_url: file:///usr/share/myelin/manual/operations/alerts.html#myelinderivedtopicfailing
+          summary: The derived topic {{ $labels.topic }} keeps failing. Its page and the lake worker's log say why.
       - alert: MyelinTableGap
         expr: max by (cluster, environment, topic) (myelin_lake_table_missing_records) > 0
         labels: {severity: warning}

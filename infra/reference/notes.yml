@@ -42,6 +42,7 @@ alerts:
   MyelinTableTroubled: a table continues, but for 5 minutes a schema could not be mapped, or its maintenance or the outside catalog has failed
   MyelinTableBehind: a table has been 5 minutes later than its lag allows for 10 minutes
   MyelinTableGap: a table lacks offsets that its topic has lost
+  MyelinDerivedTopicFailing: faults have held a derived topic back for 10 minutes
   MyelinProduceSlow: the 99th percentile of produce requests is above a second for 10 minutes
   MyelinConsumersLag: a [live group](many-groups.md#live-and-idle-groups) has been more than 10 minutes behind for 10 minutes
   MyelinLagUnwatched: for 15 minutes a broker has not known the whole lag of some live groups
