@@ -48,7 +48,7 @@ struct Layout: PageContent {
     {
         let sections: [(String?, [PageView.Place])] = [
             (nil, [.home]), ("Discover", [.products, .topics, .sql, .patterns, .community]),
-            ("Operate", [.applications, .connectors, .groups, .requests, .teams]),
+            ("Operate", [.applications, .connectors, .derived, .groups, .requests, .teams]),
             (
                 "Insights",
                 [.useCases, .costs, .adoption] + (handlesPrivacy ? [.privacy] : []) + (isAdministrator ? [.admin] : [])

@@ -5,7 +5,7 @@ struct PageView: Sendable {
     /// A part of the portal, as the menu has it.
     enum Place: Sendable, CaseIterable {
         case home, topics, groups, applications, requests, teams, costs, admin, account, none
-        case products, useCases, patterns, community, adoption, privacy, sql, connectors
+        case products, useCases, patterns, community, adoption, privacy, sql, connectors, derived
 
         /// Its first page.
         var link: PageLink? {
@@ -16,6 +16,7 @@ struct PageView: Sendable {
             case .groups: PageLink("Consumer groups", GroupPath.list)
             case .applications: PageLink("Applications", ApplicationPath.list)
             case .connectors: PageLink("Connectors", ConnectorPath.teams)
+            case .derived: PageLink("Derived topics", DerivedPath.list)
             case .requests: PageLink("Requests", RequestPath.list)
             case .teams: PageLink("Teams", TenantPath.list)
             case .costs: PageLink("Costs", UsagePath.costs)

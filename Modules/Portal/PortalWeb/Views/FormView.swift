@@ -32,6 +32,8 @@ struct FormView: PageContent {
     var isPart = false
     /// The HTML of what the user is writing, for a form that shows it; empty while there is nothing to show.
     var preview: String?
+    /// For a preview that costs too much to make while the user types.
+    var hasPreviewButton = false
 }
 
 /// One question of a form.

@@ -10,6 +10,9 @@ extension SearchSource {
                 .page, "connectors", title: "Connectors (Kafka Connect: CDC, sources, sinks)",
                 text: "Capture PostgreSQL’s tables with Debezium, or deliver topics to a database."),
             SearchHit(
+                .page, "derived-topics", title: "Derived topics (continuous SQL, stream processing)",
+                text: "Keep a query running that filters, transforms or enriches a topic, as in ksqlDB."),
+            SearchHit(
                 .page, "applications/new-sender", title: "New HTTP sender (webhooks, REST, curl)",
                 text: "Receive JSON, CloudEvents or signed webhooks, such as those of GitHub and Stripe."),
             SearchHit(

@@ -10,7 +10,7 @@ internal import Text
 struct SQLPages: SubjectPages {
     private static let tableCountMax = 500
     /// Keep the page of a wide result small.
-    private static let cellCountMax = 4_000, cellLengthMax = 300
+    static let cellCountMax = 4_000, cellLengthMax = 300
 
     let frame: PageFrame
 
@@ -57,7 +57,7 @@ struct SQLPages: SubjectPages {
         let names = try await service.lake.names(in: environment, for: visit.account)
         let action = href(SQLPath.page, in: environment)
         let editor = QueryEditor(
-            action: action, csrf: visit.session.csrfToken,
+            action: action, keepHref: href(DerivedPath.new, in: environment), csrf: visit.session.csrfToken,
             query: visit.values.filled("query") ?? names.first.map { "SELECT * FROM \($0.sqlName) LIMIT 20" } ?? "",
             problem: problem,
             tables: names.prefix(Self.tableCountMax).map { name in

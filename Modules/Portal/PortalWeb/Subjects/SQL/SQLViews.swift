@@ -14,6 +14,7 @@ struct QueryEditor: PageContent {
 
     let topicsHref = TopicPath.list
     let action: PagePath
+    var keepHref = DerivedPath.new
     let csrf, query: String
     var problem: String?
     var tables: [Table] = []

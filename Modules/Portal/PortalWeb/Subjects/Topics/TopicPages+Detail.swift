@@ -77,6 +77,7 @@ extension TopicPages {
         let parts: [(any PageContent)?] = [
             isLive ? nil : Callout("The cluster does not answer now: settings and records are missing.", .warning),
             topic.tenant.isEmpty && view.role == .admin ? Panel("It has no owner", [transfer(of: topic, visit)]) : nil,
+            try await DerivedPages(self).origin(of: view, for: account),
             Tiles(facts.compactMap(\.self)), columns, try await RegionPages(self).copiesPanel(of: view, for: account),
             await lineage, await places, programs, try await http,
             standsAlone || discussion.posts != nil ? discussion : nil,

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Ledger
+internal import PortalAPI
+internal import PortalService
+internal import Primitives
+internal import Tenancy
+
+// One derived topic: its state, its query, and what a team can do with it.
+extension DerivedPages {
+    var detailPages: [PageRoute] {
+        [
+            .get(DerivedPath.page(":derived", of: ":team"), showDerived),
+            .post(DerivedPath.step("pause")) { try await setPaused(true, $0) },
+            .post(DerivedPath.step("resume")) { try await setPaused(false, $0) },
+            .post(DerivedPath.step("replay"), replay),
+            .post(DerivedPath.step("delete"), delete),
+        ]
+    }
+
+    private func setPaused(_ isPaused: Bool, _ visit: Visit) async throws -> PageAnswer {
+        let derived = try await service.derived.setPaused(
+            isPaused, visit.part("derived"), of: visit.part("team"), in: visit.environment, by: visit.account)
+        return .seeOther(href(of: derived))
+    }
+
+    @Sendable private func replay(_ visit: Visit) async throws -> PageAnswer {
+        try visit.requireConfirmation(of: visit.part("derived"))
+        let derived = try await service.derived.replay(
+            visit.part("derived"), DerivedReplay(from: visit.values.filled("from")), of: visit.part("team"),
+            in: visit.environment, by: visit.account)
+        return .seeOther(href(of: derived), .saved)
+    }
+
+    @Sendable private func delete(_ visit: Visit) async throws -> PageAnswer {
+        try visit.requireConfirmation(of: visit.part("derived"))
+        try await service.derived.delete(
+            visit.part("derived"), of: visit.part("team"), in: visit.environment, by: visit.account)
+        return .seeOther(DerivedPath.list.with("environment", visit.environment), .deleted)
+    }
+
+    @Sendable private func showDerived(_ visit: Visit) async throws -> PageAnswer {
+        let derived = try await derived(visit)
+        let role = try await service.tenants.role(of: visit.account, in: derived.tenant) ?? .viewer
+        let csrf = visit.session.csrfToken
+        var head = PageHead(
+            heading: derived.topic, tags: environmentTags(derived.environment),
+            buttons: [PageLink("Lineage", href(LineagePath.page(of: derived.topic), in: derived.environment))],
+            mainAction: PageLink("Records", href(RecordPath.list(of: derived.topic), in: derived.environment)),
+            intro: "A query derives it from each record of \(derived.input).")
+        if role >= .developer { head.buttons.append(PageLink("Change the query", address("edit", of: derived))) }
+        var live: [(any PageContent)?] = [derived.cause.map { Callout($0, derived.state.tone) }]
+        live += derived.warnings.map { Callout($0, .warning) }
+        live.append(
+            Tiles([state(of: derived), lag(of: derived), await letters(of: derived, visit), cost(of: derived)]))
+        let main = Stack([
+            Panel("Query", [CodeBlock(derived.query)]),
+            DerivedPanels.columns(derived.columns, key: derived.key, lookups: derived.lookups),
+        ])
+        let side = Stack([about(derived), role >= .developer ? actions(on: derived, role: role, csrf: csrf) : nil])
+        var page = PageView(
+            head, at: .derived,
+            [Refreshing(id: "derived", from: href(of: derived), Stack(live)), Stack([main, side], as: .two)])
+        page.ancestors = [listLink(in: derived.environment)]
+        return .page(page)
+    }
+
+    private func state(of derived: DerivedTopicView) -> Fact {
+        let meaning =
+            switch derived.state {
+            case .starting: "waits for a worker"
+            case .running: "processes each record exactly once"
+            case .paused: "continues where it was when you resume it"
+            case .held: "continues by itself once the cause is gone"
+            case .stopped: "somebody has to act"
+            }
+        return Fact(
+            fact: "State", figure: Words.capitalized(derived.state.rawValue), meaning: meaning,
+            isWarning: [.held, .stopped].contains(derived.state))
+    }
+
+    private func lag(of derived: DerivedTopicView) -> Fact {
+        guard let lag = derived.lag else { return Fact(fact: "Lag", figure: "Unknown", meaning: "not measured yet") }
+        let age = derived.lagMilliseconds.map { "the oldest has waited \(Words.duration(milliseconds: $0))" }
+        return Fact(
+            fact: "Lag", figure: Words.count(lag, "record"),
+            meaning: lag == 0 ? "up to date" : age ?? "still to process")
+    }
+
+    private func letters(of derived: DerivedTopicView, _ visit: Visit) async -> Fact {
+        let topic = derived.deadLetterTopic
+        let latest = await unlessSlow {
+            try await service.records.records(of: topic, in: derived.environment, for: visit.account, atMost: 1)
+        }
+        let figure = latest.map { $0.isEmpty ? "None" : "Some" } ?? "Unknown"
+        return Fact(
+            fact: "Dead letters", figure: figure, meaning: "records on which the query has failed",
+            isWarning: latest?.isEmpty == false,
+            detailsHref: href(GroupPath.deadLetters(in: topic), in: derived.environment))
+    }
+
+    private func cost(of derived: DerivedTopicView) -> Fact {
+        let amount = derived.cost.flatMap { derived.currency.flatMap { Currency($0) }?.text($0) }
+        return Fact(
+            fact: "Cost", figure: amount ?? "Unknown", meaning: "in the last 30 days",
+            detailsHref: UsagePath.costs(of: derived.tenant))
+    }
+
+    private func about(_ derived: DerivedTopicView) -> Panel {
+        func link(_ name: String, _ path: (String) -> PagePath) -> TableView.Cell {
+            .init(name, href: href(path(name), in: derived.environment))
+        }
+        var facts = [("Input", link(derived.input, TopicPath.page))]
+        facts += derived.lookups.map { ("Lookup", TableView.Cell($0)) }
+        facts += [
+            ("Output", link(derived.topic, TopicPath.page)),
+            ("Key", .init(derived.key ?? "that of the input record")),
+            ("Application", link(derived.application, ApplicationPath.page)),
+            ("Changed", .init(Words.date(derived.changedAt.timestamp), note: derived.changedBy)),
+        ]
+        return Panel("About", [Properties(facts)])
+    }
+
+    private func actions(on derived: DerivedTopicView, role: TenantRole, csrf: String) -> Panel {
+        let step = derived.state == .paused ? "resume" : "pause"
+        let button = PostButton(csrf: csrf, label: Words.capitalized(step), href: address(step, of: derived))
+        let start = FormField(
+            name: "from", label: "Read from", value: "earliest",
+            help: "“earliest”, “yesterday”, an age such as 2h, or a time such as 2027-12-31 18:00 (UTC).")
+        var confirmation = FormField.confirmation(of: derived.name)
+        confirmation.idPrefix = "replay-"
+        let replay = ActionView(
+            csrf: csrf, does: "Replay the input",
+            consequence: "The query continues from that time and appends to the output, so readers get rows again.",
+            button: "Replay", href: address("replay", of: derived), isDanger: true, fields: [start, confirmation])
+        let deletion = ActionView(
+            csrf: csrf, does: "Delete the query",
+            consequence: "The output gets no more records. It stays as an ordinary topic, and so do the dead letters.",
+            button: "Delete \(derived.name)", href: address("delete", of: derived), isDanger: true,
+            fields: [.confirmation(of: derived.name)])
+        return Panel("Operate", [ButtonRow(buttons: [button]), replay, role == .admin ? deletion : nil])
+    }
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalAPI
+internal import PortalService
+internal import Tenancy
+
+/// The list of derived topics, and what all their pages share.
+struct DerivedPages: SubjectPages {
+    let frame: PageFrame
+
+    var routes: [PageRoute] { [.get(DerivedPath.list, showList)] + editorPages + detailPages }
+
+    /// The derived topic that the address names.
+    func derived(_ visit: Visit) async throws -> DerivedTopicView {
+        try await service.derived.show(
+            visit.part("derived"), of: visit.part("team"), in: visit.environment, for: visit.account)
+    }
+
+    func href(of derived: DerivedTopicView) -> PagePath {
+        href(DerivedPath.page(derived.name, of: derived.tenant), in: derived.environment)
+    }
+
+    func address(_ step: String, of derived: DerivedTopicView) -> PagePath {
+        href(DerivedPath.step(step, of: derived.name, in: derived.tenant), in: derived.environment)
+    }
+
+    func listLink(in environment: String) -> PageLink {
+        PageLink("Derived topics", href(DerivedPath.list, in: environment))
+    }
+
+    /// The part of a topic's page that leads its team to the query which writes it; nil for any other topic.
+    func origin(of view: TopicView, for account: Account) async throws -> Callout? {
+        guard view.role != nil, let derived = try await service.derived.writer(of: view.topic, for: account) else {
+            return nil
+        }
+        let sentence =
+            view.topic.name == derived.topic
+            ? "A query derives this topic from \(derived.input). The query is \(derived.state.rawValue)."
+            : "This topic has the records of \(derived.input) on which the query of \(derived.topic) has failed."
+        let tone = derived.state == .running ? .neutral : derived.state.tone
+        return Callout(sentence, tone, link: PageLink("Open the query", href(of: derived)))
+    }
+
+    @Sendable private func showList(_ visit: Visit) async throws -> PageAnswer {
+        let environment = try service.environment(visit.environment).name
+        let query = ListQuery(visit)
+        let word = visit.values["search"].lowercased()
+        let all = try await service.derived.list(in: environment, for: visit.account)
+        let found = all.filter { word.isEmpty || "\($0.topic) \($0.input)".lowercased().contains(word) }
+        let rows: [[TableView.Cell]] = query.page(of: found).map { derived in
+            [
+                .init(derived.topic, note: derived.cause, href: href(of: derived)),
+                .init(derived.input, href: href(TopicPath.page(derived.input), in: environment)),
+                .init("", tags: [derived.state.tag]), .init(derived.lag.map(Words.grouped) ?? "unknown"),
+            ]
+        }
+        let list = ListView(
+            query, columns: [.text("Derived topic"), .text("Input"), .text("State"), .figure("Lag")], rows: rows,
+            total: found.count, filters: all.isEmpty ? [] : [.text("search", "Name or input", visit.values)],
+            empty: all.isEmpty
+                ? "Your teams have none yet. Write a query under SQL, and choose Keep running."
+                : "None has such a name or input.")
+        let tabs = service.environments.map {
+            PageLink($0.name, href(DerivedPath.list, in: $0.name), isCurrent: $0.name == environment)
+        }
+        let head = PageHead(
+            heading: "Derived topics",
+            mainAction: PageLink("New derived topic", href(DerivedPath.new, in: environment)),
+            intro: "A derived topic has the rows that a SQL query makes from each record of another topic.",
+            tabs: tabs.count > 1 ? tabs : [])
+        return .page(PageView(head, at: .derived, [list]))
+    }
+}
+
+extension DerivedState {
+    var tag: Tag { Tag(rawValue, tone) }
+
+    var tone: Tone {
+        switch self {
+        case .running: .good
+        case .starting: .neutral
+        case .paused, .held: .warning
+        case .stopped: .bad
+        }
+    }
+}
