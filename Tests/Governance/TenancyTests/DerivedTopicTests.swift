@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Foundation
+import Primitives
+import Tenancy
+import Testing
+
+/// Team `web` has a grant for `pay.refunds`, and derives `web.big` from that.
+@Suite("the rows and the rights of a derived topic")
+struct DerivedTopicTests {
+    private var world: TenancyWorld
+    private var lastTopicID: UInt64 = 100
+
+    init() throws {
+        world = try .provisioned()
+        try create("big", reading: "pay.refunds")
+    }
+
+    private func definition(_ topics: [String]) throws -> DerivedDefinition {
+        let sources = try topics.map {
+            DerivedSource(table: $0, topic: $0, topicID: try #require(try world.topic($0)?.topicID), schema: "{}")
+        }
+        return DerivedDefinition(
+            query: "SELECT 1", input: sources[0], lookups: Array(sources.dropFirst()), columns: [], schema: "{}")
+    }
+
+    private mutating func create(_ name: String, reading topic: String) throws {
+        let new = DerivedTopic(name, of: "web", in: "production", try definition([topic]), by: "", at: Timestamp(1))
+        _ = try world.act(as: .stranger) {
+            try $0.derived.create(new, topics: new.writtenTopics.map(TopicPlan.init), password: "secret", by: $1)
+        }
+        for topic in new.writtenTopics {
+            lastTopicID += 1
+            try world.see(topic, id: lastTopicID)
+        }
+        try world.rows.decide { try $0.derived.confirm(new, schemaID: 1) }
+    }
+
+    private mutating func edit(toRead topics: String...) throws {
+        let (seen, wanted) = (try big(), try definition(topics))
+        _ = try world.act(as: .stranger) { try $0.derived.edit(seen, to: wanted, by: $1) }
+    }
+
+    private func big() throws -> DerivedTopic {
+        try #require(try world.rows.derived.named("big", of: "web", in: "production"))
+    }
+
+    private func obstacle() throws -> String? { try world.rows.derived.obstacle(to: big(), at: Timestamp(1)) }
+
+    private func rights(on topic: String? = nil) throws -> [String] {
+        try world.access(to: topic).rules.map(\.description)
+            .filter { $0.hasSuffix(" to web.big") && !$0.contains("describe-configs") }
+            .map { $0.replacing("allow ", with: "").replacing(" to web.big", with: "") }.sorted()
+    }
+
+    @Test("its application may use only its own topics, group and transactional ids")
+    func leastPrivilege() throws {
+        #expect(
+            try rights() == [
+                "read on group web.big.derived", "read on topic pay.refunds", "write on topic web.big",
+                "write on topic web.big-dead-letters", "write on transactional-id web.big.derived.*",
+            ])
+    }
+
+    @Test("its right narrows and ends with its team's grant")
+    mutating func followsGrant() throws {
+        _ = try world.act(as: .admin) { try $0.grants.mask(request: "done", reason: nil, by: $1) }
+        #expect(try rights(on: "pay.refunds") == ["read-masked on topic pay.refunds"])
+        #expect(try obstacle() == nil)
+        _ = try world.act(as: .admin) { try $0.requests.revoke("done", reason: nil, by: $1) }
+        #expect(try rights(on: "pay.refunds").isEmpty)
+        #expect(try obstacle()?.contains("no grant") == true)
+    }
+
+    @Test("neither an open request nor a member's own access lets the team read")
+    mutating func personalAccess() throws {
+        _ = try world.act(as: .stranger) {
+            try $0.requests.requestAccess(
+                id: "own", to: "pay.orders", for: nil, .read, in: "production", purpose: "SQL", expiresAt: nil, by: $1)
+        }
+        _ = try world.act(as: .admin) { try $0.requests.approve("own", reason: nil, by: $1) }
+        #expect(throws: TenancyRefusal.forbidden(needs: "a grant of team web to read 'pay.orders'")) {
+            try create("other", reading: "pay.orders")
+        }
+    }
+
+    @Test("a later topic of the same name is neither read nor written", arguments: ["pay.refunds", "web.big"])
+    mutating func namesake(topic: String) throws {
+        try world.see(topic, id: 999)
+        #expect(try rights(on: topic).isEmpty)
+        #expect(try obstacle()?.contains("'\(topic)' was deleted") == true)
+    }
+
+    @Test("it cannot write or reshape an output that was handed over")
+    mutating func handover() throws {
+        try world.give("web.big", to: "pay")
+        #expect(try rights(on: "web.big").isEmpty)
+        #expect(try obstacle()?.contains("belongs to team pay") == true)
+        #expect(throws: TenancyRefusal.self) { try edit(toRead: "pay.refunds") }
+    }
+
+    @Test("an edit can neither close a cycle nor change the input")
+    mutating func cycle() throws {
+        try create("next", reading: "web.big")
+        let message = "would read its own output, in the cycle web.big → web.next → web.big"
+        #expect(throws: TenancyRefusal.invalid(field: "query", message, validValue: "")) {
+            try edit(toRead: "pay.refunds", "web.next")
+        }
+        #expect(throws: TenancyRefusal.self) { try edit(toRead: "web.clicks") }
+    }
+
+    @Test("a portal that has prepared an earlier query does not confirm a later one")
+    mutating func lateConfirmation() throws {
+        let earlier = try big()
+        try edit(toRead: "pay.refunds", "web.clicks")
+        try world.rows.decide { try $0.derived.confirm(earlier, schemaID: 1) }
+        #expect(try big().phase == .preparing)
+        #expect(try big().run == earlier.run)
+    }
+
+    @Test("its application cannot get the team's rights, and ends with it")
+    mutating func deletion() throws {
+        #expect(throws: TenancyRefusal.self) {
+            try world.act(as: .stranger) {
+                try $0.applications.setProgram(.client, of: "web.big", in: "production", by: $1)
+            }
+        }
+        #expect(throws: TenancyRefusal.self) {
+            try world.act(as: .platformAdmin) {
+                try $0.applications.move("web.big", in: "production", to: "pay", using: [], id: "move", by: $1)
+            }
+        }
+        let derived = try big()
+        _ = try world.act(as: .stranger) { try $0.derived.delete("big", of: "web", in: "production", by: $1) }
+        #expect(try rights().isEmpty)
+        #expect(try world.rows.derived.password(of: derived) == nil)
+        #expect(try world.topic("web.big") != nil)
+    }
+
+    @Test("its first stored form stays readable")
+    func storedForm() throws {
+        let id = String(decoding: try JSONEncoder().encode(TopicID(high: 1, low: 2)), as: UTF8.self)
+        let sample = """
+            {"changedAt":2,"changedBy":"a","createdAt":1,"createdBy":"a","environment":"production","isPaused":false,
+            "name":"big","phase":"ready","revision":3,"run":2,"schemaID":7,"tenant":"web","writtenIDs":{"web.big":\(id)},
+            "definition":{"columns":[{"name":"id","type":"BIGINT"}],"key":"id","lookups":[],"query":"FROM a.b",
+            "schema":"{}","input":{"schema":"{}","table":"a.b","topic":"a.b","topicID":\(id)}}}
+            """
+        let derived = try JSONDecoder().decode(DerivedTopic.self, from: Data(sample.utf8))
+        #expect(derived.isRunnable)
+        #expect(derived.definition.key == "id")
+        #expect(derived.schemaID == 7)
+    }
+
+    @Test("an earlier release refuses to read its application")
+    func earlierRelease() throws {
+        struct Released: Decodable { let declaredProgram: Program? }
+        let stored = try JSONEncoder().encode(world.rows.find(ClientApplication.self, big().id))
+        #expect(try JSONDecoder().decode(ClientApplication.self, from: stored).isDerived)
+        #expect(throws: DecodingError.self) { try JSONDecoder().decode(Released.self, from: stored) }
+    }
+}
