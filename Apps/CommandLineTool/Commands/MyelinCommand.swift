@@ -41,7 +41,7 @@ struct MyelinCommand: ParsableCommand {
         ],
         "Schema registry": [SchemaCommand.self],
         "Kafka Connect": [ConnectorCommand.self, WorkerCommand.self],
-        "Iceberg tables and SQL": [TableCommand.self, SQLCommand.self],
+        "Iceberg tables and SQL": [TableCommand.self, SQLCommand.self, DerivedCommand.self],
         "Tiered storage and disaster recovery": [TierCommand.self, LinkCommand.self],
         "Security and compliance": [
             AccessCommand.self, UserCommand.self, RoleCommand.self, CertsCommand.self, AuditCommand.self,

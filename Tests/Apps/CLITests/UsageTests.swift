@@ -117,6 +117,7 @@ struct UsageTests {
         ["cluster", "wait"], ["cluster", "ok-to-stop"], ["deploy", "init"], ["support-bundle"],
         ["certs", "revoked"], ["cluster", "security"], ["cluster", "security", "show"],
         ["cluster", "security", "lower"], ["connector", "put"], ["connector", "validate"], ["worker", "register"],
+        ["derived", "preview"], ["derived", "create"], ["derived", "edit"], ["derived", "replay"],
     ]
 
     // One after the other: all at once they would keep nodes and portals of other tests from answering in time.

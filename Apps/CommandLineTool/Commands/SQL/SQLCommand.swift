@@ -21,12 +21,7 @@ struct SQLCommand: ParsableCommand, PortalCommand {
               myelin sql --file sales.sql --format csv > sales.csv
             """)
 
-    @Argument(help: "The query.")
-    var query: String?
-
-    @Option(
-        help: ArgumentHelp("Reads the query from a file; - is standard input.", valueName: "file"), completion: .file())
-    var file: String?
+    @OptionGroup var source: QueryArgument
 
     @Option(help: ArgumentHelp("The most rows. Default: the portal's limit.", valueName: "count"))
     var max: Int?
@@ -38,9 +33,6 @@ struct SQLCommand: ParsableCommand, PortalCommand {
     @OptionGroup var common: CommonPortalOptions
 
     func validate() throws {
-        guard (query == nil) != (file == nil) else {
-            throw ValidationError("give either a query, in quotes, or --file")
-        }
         guard max ?? 1 > 0 else { throw ValidationError("--max has to be at least 1") }
         guard format == nil || common.output == .table else {
             throw ValidationError("give --format or --output, not both")
@@ -54,7 +46,7 @@ struct SQLCommand: ParsableCommand, PortalCommand {
         let response = try await portal.success(
             of: PortalCall(
                 SQLEndpoints.run, query: ["environment": environment.environment, "format": format?.rawValue],
-                body: NewQuery(query: try query ?? TextFile(file ?? "-", in: context).text, limit: max)))
+                body: NewQuery(query: try source.text(in: context), limit: max)))
         let isCut: Bool
         let warnings: [String]
         if format == .csv {

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import PortalAPI
+import Text
+
+struct DerivedPause: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "pause", abstract: "Pauses a derived topic, which keeps its position in the input.",
+        discussion: """
+            EXAMPLES:
+              myelin derived pause shop.large-orders
+              myelin derived pause shop.large-orders --environment test
+            """)
+
+    @OptionGroup var derived: DerivedArgument
+    @OptionGroup var common: CommonPortalOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let answer = try await portal.verbatim(derived.call(DerivedEndpoints.pause))
+        try context.show(Sentence("paused derived topic \(derived.name)", answer.document), as: common.output)
+    }
+}
+
+struct DerivedResume: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "resume", abstract: "Resumes a paused derived topic.",
+        discussion: """
+            EXAMPLES:
+              myelin derived resume shop.large-orders
+              myelin derived resume shop.large-orders --environment test
+            """)
+
+    @OptionGroup var derived: DerivedArgument
+    @OptionGroup var common: CommonPortalOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let answer = try await portal.verbatim(derived.call(DerivedEndpoints.resume))
+        try context.show(Sentence("resumed derived topic \(derived.name)", answer.document), as: common.output)
+        if let cause = answer.cause { context.console.tell(cause) }
+    }
+}
+
+struct DerivedReplayCommand: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "replay", abstract: "Processes the input again, and appends the rows to the output.",
+        discussion: """
+            EXAMPLES:
+              myelin derived replay shop.large-orders
+              myelin derived replay shop.large-orders --from 2h --yes
+            """)
+
+    @OptionGroup var derived: DerivedArgument
+
+    @Option(help: ArgumentHelp("earliest, an age such as 2h, or a time in UTC.", valueName: "time"))
+    var from = "earliest"
+
+    @OptionGroup var confirmation: ConfirmationOptions
+    @OptionGroup var common: CommonPortalOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let found = try await portal.call(derived.call(DerivedEndpoints.show))
+        let change = PortalChange(
+            verb: ("start", "started"), object: "a replay of \(found.topic) from \(from)",
+            consequences: ["The records in \(found.topic) stay, so its readers get rows a second time."],
+            call: derived.call(DerivedEndpoints.replay, body: DerivedReplay(from: from)),
+            fields: ["topic": .string(found.topic), "from": .string(from)])
+        try await change.perform(confirmation, at: portal, as: common.output, in: context)
+    }
+}
+
+struct DerivedDelete: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "delete", abstract: "Deletes a derived topic's query and application. Its topics stay.",
+        discussion: """
+            EXAMPLES:
+              myelin derived delete shop.large-orders
+              myelin derived delete shop.large-orders --yes
+            """, aliases: ["remove"])
+
+    @OptionGroup var derived: DerivedArgument
+    @OptionGroup var confirmation: ConfirmationOptions
+    @OptionGroup var common: CommonPortalOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let found = try await portal.call(derived.call(DerivedEndpoints.show))
+        let change = PortalChange(
+            verb: ("delete", "deleted"), object: "the query of \(found.topic)",
+            consequences: ["The topics \(found.topic) and \(found.deadLetterTopic) stay, and get no more records."],
+            call: derived.call(DerivedEndpoints.delete), fields: ["topic": .string(found.topic)])
+        try await change.perform(confirmation, at: portal, as: common.output, in: context)
+    }
+}

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import PortalAPI
+
+struct DerivedCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "derived", abstract: "Manages derived topics, which a SQL query fills continuously.",
+        discussion: """
+            EXAMPLES:
+              myelin derived preview 'SELECT id FROM shop.orders WHERE cents > 10000'
+              myelin derived create shop.large-orders --file large-orders.sql
+            """,
+        subcommands: [
+            DerivedList.self, DerivedShow.self, DerivedPreviewCommand.self, DerivedCreate.self, DerivedEditCommand.self,
+            DerivedPause.self, DerivedResume.self, DerivedReplayCommand.self, DerivedDelete.self,
+        ], defaultSubcommand: DerivedList.self)
+}
+
+/// Which derived topic, and in which cluster.
+struct DerivedArgument: ParsableArguments {
+    @Argument(
+        help: ArgumentHelp("Name of the derived topic, as TENANT.NAME.", valueName: "topic"),
+        transform: { text in
+            guard let name = ApplicationName(text) else {
+                throw ValidationError("write it with its tenant, as shop.large-orders")
+            }
+            return name
+        })
+    var name: ApplicationName
+
+    @OptionGroup var environment: EnvironmentOptions
+
+    func call<Body, Answer>(_ endpoint: Endpoint<Body, Answer>, body: Body? = nil) -> PortalCall<Answer> {
+        PortalCall(endpoint, name.tenant, name.name, query: environment.query, body: body)
+    }
+}
+
+struct DerivedList: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list", abstract: "Lists a tenant's derived topics with their states.",
+        discussion: """
+            EXAMPLES:
+              myelin derived list
+              myelin derived list shop --output json
+            """)
+
+    @OptionGroup var tenant: TenantArgument
+    @OptionGroup var environment: EnvironmentOptions
+    @OptionGroup var common: CommonPortalOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let name = try await portal.tenant(tenant.name)
+        let rows = try await portal.verbatimList(DerivedEndpoints.list, name, query: environment.query)
+        try context.show(
+            Listing(name: "derivedTopics", rows: rows, whenEmpty: "\(name) has no derived topic"), as: common.output)
+    }
+}
+
+struct DerivedShow: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "show", abstract: "Shows a derived topic's state, lag, cost, columns and query.",
+        discussion: """
+            EXAMPLES:
+              myelin derived show shop.large-orders
+              myelin derived show shop.large-orders --output json
+            """, aliases: ["describe"])
+
+    @OptionGroup var derived: DerivedArgument
+    @OptionGroup var common: CommonPortalOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        try context.show(try await portal.verbatim(derived.call(DerivedEndpoints.show)), as: common.output)
+    }
+}

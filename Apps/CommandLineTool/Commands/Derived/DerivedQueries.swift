@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import PortalAPI
+import HTTPCalls
+import Transport
+
+struct DerivedPreviewCommand: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "preview", abstract: "Runs a query on the latest records of its input, and creates nothing.",
+        discussion: """
+            EXAMPLES:
+              myelin derived preview 'SELECT id FROM shop.orders WHERE cents > 10000'
+              myelin derived preview --file large-orders.sql --tenant reports
+            """)
+
+    @OptionGroup var source: QueryArgument
+
+    @Option(help: ArgumentHelp("The column that becomes the key. Default: the input's key.", valueName: "column"))
+    var key: String?
+
+    @Option(help: "The tenant with whose grants it reads. Default: your only one.", completion: .tenants)
+    var tenant: String?
+
+    @Option(help: ArgumentHelp("The most rows, up to 1000.", valueName: "count"))
+    var max = 20
+
+    @OptionGroup var environment: EnvironmentOptions
+    @OptionGroup var common: CommonPortalOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let trial = DerivedTrial(query: try source.text(in: context), key: key, limit: max)
+        let call = PortalCall(
+            DerivedEndpoints.preview, try await portal.tenant(tenant), query: environment.query, body: trial)
+        try context.show(DerivedPreviewReport(try await portal.success(of: call).body), as: common.output)
+    }
+}
+
+struct DerivedCreate: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "create", abstract: "Keeps a query running, and writes its rows to a new Avro topic.",
+        discussion: """
+            The query starts at the earliest record of its input.
+
+            EXAMPLES:
+              myelin derived create shop.refunds 'SELECT id FROM shop.orders WHERE refund'
+              myelin derived create shop.large-orders --file large-orders.sql --key id
+            """)
+
+    @OptionGroup var derived: DerivedArgument
+    @OptionGroup var source: QueryArgument
+
+    @Option(help: ArgumentHelp("The column that becomes the key. Default: the input's key.", valueName: "column"))
+    var key: String?
+
+    @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
+    var validateOnly = false
+
+    @OptionGroup var common: CommonPortalOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let wish = NewDerivedTopic(name: derived.name.name, query: try source.text(in: context), key: key)
+        guard !validateOnly else {
+            // The check would take an existing name for an edit.
+            guard try await portal.find(derived.call(DerivedEndpoints.show)) == nil else {
+                throw Failure("derived topic '\(derived.name)' exists already")
+            }
+            return try context.show(try await portal.verbatim(derived.check(wish)), as: common.output)
+        }
+        let call = PortalCall(
+            DerivedEndpoints.create, derived.name.tenant, query: derived.environment.query, body: wish)
+        try context.show(try await portal.verbatim(call), as: common.output)
+    }
+}
+
+struct DerivedEditCommand: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "edit", abstract: "Replaces the query of a derived topic, from the next record on.",
+        discussion: """
+            EXAMPLES:
+              myelin derived edit shop.large-orders --file large-orders.sql --dry-run
+              myelin derived edit shop.large-orders --file large-orders.sql
+            """, aliases: ["alter"])
+
+    @OptionGroup var derived: DerivedArgument
+    @OptionGroup var source: QueryArgument
+
+    @Option(help: ArgumentHelp("The key column, or '' for the input's key. Default: as before.", valueName: "column"))
+    var key: String?
+
+    @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
+    var validateOnly = false
+
+    @OptionGroup var common: CommonPortalOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let query = try source.text(in: context)
+        let earlier = try await portal.call(derived.call(DerivedEndpoints.show))
+        let key = key == "" ? nil : key ?? earlier.key
+        guard !validateOnly else {
+            let check = derived.check(NewDerivedTopic(name: earlier.name, query: query, key: key))
+            return try context.show(try await portal.verbatim(check), as: common.output)
+        }
+        let call = derived.call(DerivedEndpoints.edit, body: DerivedEdit(query: query, key: key))
+        try context.show(try await portal.verbatim(call), as: common.output)
+    }
+}
+
+extension DerivedArgument {
+    fileprivate func check(_ wish: NewDerivedTopic) -> PortalCall<DerivedCheck> {
+        PortalCall(DerivedEndpoints.check, name.tenant, query: environment.query, body: wish)
+    }
+}

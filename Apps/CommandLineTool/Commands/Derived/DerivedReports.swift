@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Foundation
+import Ledger
+import PortalAPI
+import Tenancy
+import Text
+
+extension DerivedTopicView: TableRow, Tabular {
+    static var columns: [Column] { [.text("TOPIC"), .text("INPUT"), .text("STATE"), .number("LAG"), .text("CAUSE")] }
+    var cells: [Cell] { [Cell(topic), Cell(input), stateCell, Cell(lag.map { "\($0)" } ?? ""), Cell(cause ?? "")] }
+    private var stateCell: Cell { Cell(state.rawValue, state == .running ? .good : .warning) }
+
+    func lines(on terminal: Terminal) -> [String] {
+        var facts = Facts()
+        facts.add("topic", Cell(topic))
+        facts.add("state", stateCell)
+        if let cause { facts.add("cause", Cell(cause)) }
+        if let lag { facts.add("lag", Cell(Units.count(lag, "record"))) }
+        if let cost, let currency = currency.flatMap({ Currency($0) }) {
+            facts.add("cost", Cell("\(currency.text(cost)) in the last 30 days"))
+        }
+        facts.add("input", Cell(input))
+        for lookup in lookups { facts.add("lookup", Cell(lookup)) }
+        if let key { facts.add("key", Cell(key)) }
+        facts.add("dead letters", Cell(deadLetterTopic))
+        let text = query.split(whereSeparator: \.isNewline).map { String($0).printable }
+        return .sections(facts.lines(on: terminal), columns.lines(on: terminal), text, warnings.asWarnings)
+    }
+}
+
+extension DerivedCheck: Tabular {
+    func lines(on terminal: Terminal) -> [String] {
+        .sections(columns.lines(on: terminal), ["the query can keep running; nothing is done yet"])
+    }
+}
+
+extension [DerivedColumnView] {
+    fileprivate func lines(on terminal: Terminal) -> [String] {
+        Table(
+            [.text("COLUMN"), .text("TYPE"), .text("MASKED"), .text("MADE FROM")],
+            map { column in
+                [column.name, column.type, column.isMasked ? "yes" : "no", column.sources.joined(separator: ", ")]
+                    .map { Cell($0) }
+            }
+        ).lines(on: terminal)
+    }
+}
+
+/// Reads the rows from the JSON text, because a decoder would round long integers and decimals.
+struct DerivedPreviewReport: Report {
+    let document: JSONValue
+    private var preview: DerivedPreview
+
+    init(_ body: [UInt8]) throws {
+        document = try JSONValue(parsing: body, depthMax: 128)
+        preview = try JSONDecoder().decode(DerivedPreview.self, from: Data(body))
+        preview.rows = try JSONFields.elements(of: document["rows"] ?? []).map { try JSONFields.elements(of: $0) }
+    }
+
+    func lines(on terminal: Terminal) -> [String] {
+        let rows = Table(
+            preview.columns.map { .text($0.name.printable) },
+            preview.rows.map { $0.map { Cell($0 == .null ? "NULL" : $0.stringValue ?? $0.text) } })
+        let count = (preview.isCut ? "the last " : "") + Units.count(Int64(preview.rows.count), "row")
+        let sum = "\(count) from the latest \(Units.count(Int64(preview.records), "record")) of \(preview.input)"
+        let failures = preview.failures.map {
+            "partition \($0.partition), offset \($0.offset) would become a dead letter: \($0.error)".printable
+        }
+        return .sections(rows.section(on: terminal), [sum] + failures, preview.warnings.asWarnings)
+    }
+}
