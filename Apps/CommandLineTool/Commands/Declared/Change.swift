@@ -33,6 +33,8 @@ struct Change: Sendable {
     var calls: [any PortalRequest]
     /// A call that reports what would prevent the change.
     var check: PortalCall<TopicCheck>?
+    /// A call that is refused if the query of a derived topic would be.
+    var queryCheck: PortalCall<DerivedCheck>?
     /// Takes the place of the last call if that would weaken a topic's protection: the same edit, with a reason.
     var asking: (any PortalRequest)?
     /// The topic that it takes from another tenant.
@@ -43,8 +45,12 @@ struct Change: Sendable {
     var notes: [String] = []
     /// The subjects of earlier changes that must have been made, and not only asked for.
     var prerequisites: [String] = []
+    /// The subjects of other things that it creates, which later changes may need.
+    var byproducts: [String] = []
     /// Neighbours with the same batch do not depend on each other, and may be made at the same time.
     var batch: String?
+
+    var results: [String] { [subject] + byproducts }
 }
 
 extension Change {
@@ -71,6 +77,31 @@ extension Change {
         Failure(
             "\(place): \(subject): '\(violation.field)' \(violation.rule)",
             advice: violation.validValue.isEmpty ? [] : ["A valid value: \(violation.validValue)"])
+    }
+}
+
+extension [Change] {
+    /// Keeps the order, but postpones each change until its prerequisites are made. No fixed order would do: a derived
+    /// topic may read one product, and be part of another.
+    func afterTheirPrerequisites() -> [Change] {
+        var ordered: [Change] = []
+        var rest = self
+        while !rest.isEmpty {
+            var missing = Set(rest.flatMap(\.results))
+            var postponed: [Change] = []
+            for change in rest {
+                if change.prerequisites.contains(where: missing.contains) {
+                    postponed.append(change)
+                } else {
+                    ordered.append(change)
+                    missing.subtract(change.results)
+                }
+            }
+            // The portal refuses the first change of a cycle, and names what it lacks.
+            guard postponed.count < rest.count else { break }
+            rest = postponed
+        }
+        return ordered + rest
     }
 }
 

@@ -47,7 +47,8 @@ extension Comparison {
             else { throw impossible(access.place, "there is no application '\(access.application)'") }
             if let product = access.product { return try request(for: access, toProduct: product) }
             let topic = known.topics[access.topic]
-            guard let owner = owners[access.topic] ?? topic?.tenant, topic?.state != .removing else {
+            let deriver = declared.derived(named: access.topic)?.name.tenant
+            guard let owner = owners[access.topic] ?? topic?.tenant ?? deriver, topic?.state != .removing else {
                 throw impossible(access.place, "there is no topic '\(access.topic)'")
             }
             return try request(for: access, of: owner)

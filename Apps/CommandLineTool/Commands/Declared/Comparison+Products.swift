@@ -65,7 +65,8 @@ extension Comparison {
     /// The full names, sorted.
     private func topics(named names: [String], of product: DeclaredState.Product) throws -> [String] {
         let tenant = product.tenant
-        let own = Set((known.tenants[tenant]?.topics ?? []) + declared.topics.filter { $0.owner == tenant }.map(\.name))
+        var own = Set((known.tenants[tenant]?.topics ?? []) + declared.topics.filter { $0.owner == tenant }.map(\.name))
+        own.formUnion(declared.derivedTopics.filter { $0.name.tenant == tenant }.map(\.topic))
         let found = try names.map { name in
             guard let full = [name, "\(tenant).\(name)"].first(where: own.contains) else {
                 try check(.developer, in: tenant, at: product.place)
@@ -135,17 +136,19 @@ extension Comparison {
         }
         guard found == nil || !fields.isEmpty else { return nil }
         try check(.developer, in: tenant, at: useCase.place)
+        let planned = declared.applications.map(\.name) + declared.derivedTopics.map(\.name)
         let own =
             (known.tenants[tenant]?.applicationNames ?? []) + (found?.applications ?? [])
-            + declared.applications.filter { $0.name.tenant == tenant }.map { "\($0.name)" }
+            + planned.filter { $0.tenant == tenant }.map { "\($0)" }
         if let missing = edit.applications?.first(where: { !own.contains($0) }) {
             throw impossible(useCase.place, "tenant '\(tenant)' has no application '\(missing)'")
         }
-        let change = Change(
+        var change = Change(
             action: found == nil ? .create : .change, subject: "use case \(name)", fields: fields,
             call: found == nil
                 ? PortalCall(UseCaseEndpoints.createUseCase, tenant, body: NewUseCase(name: name, edit))
                 : PortalCall(UseCaseEndpoints.updateUseCase, name, body: UseCaseChange(edit)), place: useCase.place)
+        change.prerequisites = (edit.applications ?? []).map { "application \($0)" }
         return try rehearsed(change) { try $0.createUseCase(name, of: tenant, edit) }
     }
 }

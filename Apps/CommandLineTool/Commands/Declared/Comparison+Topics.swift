@@ -29,7 +29,10 @@ extension Comparison {
     }
 
     func change(of topic: DeclaredState.Topic) throws -> Change? {
-        guard let found = known.topics[topic.name] else { return try creation(of: topic) }
+        guard let found = known.topics[topic.name] else {
+            guard let derived = declared.derived(named: topic.name) else { return try creation(of: topic) }
+            return try firstEdit(of: topic, createdBy: derived)
+        }
         guard found.state != .removing else { throw impossible(topic.place, "topic '\(topic.name)' is being deleted") }
         guard let live = found.live else {
             let cause = found.state == .requested ? "has not made it yet" : "does not answer"
@@ -83,6 +86,16 @@ extension Comparison {
         return PortalCall(
             TopicEndpoints.adoptTopic, topic.name, query: ["environment": known.environment],
             body: Adoption(tenant: topic.owner))
+    }
+
+    private func firstEdit(of topic: DeclaredState.Topic, createdBy derived: DeclaredState.Derived) throws -> Change? {
+        let edit = try Edit(topic, from: nil)
+        guard !edit.fields.isEmpty else { return nil }
+        let call = PortalCall(
+            TopicEndpoints.editTopic, topic.name, query: ["environment": known.environment], body: edit.body)
+        return Change(
+            action: .change, subject: "topic \(topic.name)", fields: edit.fields, calls: [call], place: topic.place,
+            prerequisites: [derived.subject])
     }
 
     private func creation(of topic: DeclaredState.Topic) throws -> Change {

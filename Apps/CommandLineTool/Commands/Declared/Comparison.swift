@@ -29,7 +29,8 @@ struct Comparison {
         for step in [tableChanges, accessChanges, repairs] { all += failures.attempt(step) ?? [] }
         all += failures.each(of: declared.workers, change(of:))
         all += failures.each(of: declared.connectors, change(of:))
-        return all + failures.each(of: declared.tenants, demotions).joined()
+        all += failures.each(of: declared.derivedTopics) { [all] in try change(of: $0, after: all) }
+        return all.afterTheirPrerequisites() + failures.each(of: declared.tenants, demotions).joined()
     }
 
     func impossible(_ place: String, _ message: String, advice: String...) -> Failure {
@@ -76,7 +77,8 @@ struct Comparison {
         named.formUnion(declared.useCases.map { "use case \($0.name)" })
         named.formUnion(declared.workers.map { "worker of \($0.tenant)" })
         named.formUnion(declared.connectors.map { "connector \($0.name)" })
-        let implied = Set(known.tenants.values.flatMap(\.connectorApplications))
+        named.formUnion(declared.derivedTopics.flatMap { [$0.subject, "topic \($0.name)"] })
+        let implied = Set(known.tenants.values.flatMap(\.impliedApplications))
         var present: [String] = []
         for (name, tenant) in known.tenants.sorted(by: { $0.key < $1.key }) {
             present += tenant.members.map { "member \($0.email) of \(name)" }
@@ -84,6 +86,7 @@ struct Comparison {
             present += tenant.declarableTopics.map { "topic \($0)" }
             if tenant.worker != nil { present.append("worker of \(name)") }
             present += tenant.connectors.map { "connector \($0.fullName)" }
+            present += tenant.derivedTopics.map { "derived topic \($0.topic)" }
         }
         let offers = known.tenants.values.flatMap { tenant in
             tenant.products.map { "product \($0.name)" } + tenant.useCases.map { "use case \($0.name)" }

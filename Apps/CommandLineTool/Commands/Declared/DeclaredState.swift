@@ -73,6 +73,7 @@ struct DeclaredState {
     private(set) var useCases: [UseCase] = []
     private(set) var workers: [Worker] = []
     private(set) var connectors: [Connector] = []
+    private(set) var derivedTopics: [Derived] = []
 
     /// - Throws: `Failures` with the file and line of each invalid or duplicate declaration.
     init(_ documents: [FileValue]) throws {
@@ -91,6 +92,7 @@ struct DeclaredState {
         names.append(useCases.map { ("use case '\($0.name)'", $0.place) })
         names.append(workers.map { ("the worker of '\($0.tenant)'", $0.place) })
         names.append(connectors.map { ("connector '\($0.name)'", $0.place) })
+        names.append(derivedTopics.map { ("derived topic '\($0.name)'", $0.place) })
         for list in names { failures.attempt { try Self.checkOnce(list) } }
         try failures.throwIfAny()
     }
@@ -107,7 +109,11 @@ struct DeclaredState {
 
     private mutating func read(_ document: FileValue, noting failures: inout Failures) throws {
         let lists = try document.fields(
-            "a file", ["tenants", "applications", "topics", "access", "products", "useCases", "workers", "connectors"],
+            "a file",
+            [
+                "tenants", "applications", "topics", "access", "products", "useCases", "workers", "connectors",
+                "derivedTopics",
+            ],
             noting: &failures)
         func section<Item>(_ name: String, _ read: (FileValue) throws -> Item) -> [Item] {
             let items = failures.attempt { try lists[name]?.list(name) } ?? []
@@ -121,6 +127,7 @@ struct DeclaredState {
         useCases += section("useCases", UseCase.init)
         workers += section("workers", Worker.init)
         connectors += section("connectors", Connector.init)
+        derivedTopics += section("derivedTopics", Derived.init)
     }
 
     fileprivate static func checkOnce(_ things: [(name: String, place: String)]) throws {

@@ -4,6 +4,7 @@ import ClusterSecurity
 import ArgumentParser
 import PortalAPI
 import SchemaRegistry
+import Settings
 import Tenancy
 import Text
 
@@ -44,11 +45,12 @@ extension PortalSession {
             let topics = try await found(tenant.declarableTopics) { try await topic($0, in: environment) }
             export.topics += topics.values.sorted { $0.name < $1.name }
         }
-        let subjects = export.topics.flatMap { topic in
+        let outputs = export.outputs
+        let subjects = export.topics.filter { !outputs.contains($0.name) }.flatMap { topic in
             RecordPart.allCases.map { SchemaSubject(topic: topic.name, part: $0) }
         }
         export.schemas = try await found(subjects) { try await latestSchema(of: $0, in: environment) }
-        let implied = Set(export.tenants.flatMap(\.connectorApplications))
+        let implied = Set(export.tenants.flatMap(\.impliedApplications))
         export.access = try await requests(of: names, in: environment).filter {
             $0.state == .approved && $0.application.map(implied.contains) == false
         }
@@ -63,14 +65,19 @@ private struct Export: Report {
     var schemas: [DeclaredState.Schema.Subject: VersionBody] = [:]
     var access: [RequestView] = []
 
+    /// The topics that get their schema, their partitions and their origins from a query.
+    var outputs: Set<String> { Set(tenants.flatMap(\.derivedTopics).map(\.topic)) }
+
     var document: JSONValue {
+        let outputs = outputs
         let applications: [JSONValue] = tenants.flatMap { tenant in
-            tenant.applications.filter { !tenant.connectorApplications.contains($0.key) }.sorted { $0.key < $1.key }
+            tenant.applications.filter { !tenant.impliedApplications.contains($0.key) }.sorted { $0.key < $1.key }
                 .map(\.value.declaration)
         }
         let lists: [(name: String, items: [JSONValue])] = [
             ("tenants", tenants.map(\.document)), ("applications", applications),
-            ("topics", topics.map { $0.document(with: schemas) }),
+            ("topics", topics.map { $0.document(with: schemas, isDerived: outputs.contains($0.name)) }),
+            ("derivedTopics", tenants.flatMap(\.derivedTopics).map(\.declaration)),
             ("products", tenants.flatMap(\.products).map(\.declaration)),
             ("useCases", tenants.flatMap(\.useCases).map(\.declaration)), ("access", access.map(\.declaration)),
             ("workers", tenants.compactMap(\.worker).map(\.declaration)),
@@ -130,6 +137,21 @@ extension ConnectorView {
     }
 }
 
+extension DerivedTopicView {
+    fileprivate var declaration: JSONValue {
+        .declaration(["name": .string(topic), "query": .string(query), "key": .optional(key)])
+    }
+}
+
+extension TableWish {
+    fileprivate var declaration: JSONValue {
+        .declaration([
+            "name": .optional(name), "lagSeconds": .integer(lagSeconds ?? 0), "current": current == true ? true : .null,
+            "retentionDays": retentionDays.flatMap { $0 > 0 ? .integer($0) : nil } ?? .null,
+        ])
+    }
+}
+
 extension VersionBody {
     fileprivate var declaration: JSONValue {
         let references: [JSONValue] = references.map {
@@ -143,19 +165,21 @@ extension VersionBody {
 }
 
 extension TopicDetails {
-    fileprivate func document(with schemas: [DeclaredState.Schema.Subject: VersionBody]) -> JSONValue {
+    fileprivate func document(with schemas: [DeclaredState.Schema.Subject: VersionBody], isDerived: Bool) -> JSONValue {
         let schemas = RecordPart.allCases.compactMap { part in
             schemas[.init(topic: name, part: part)].map { JSONMember(part.rawValue, $0.declaration) }
         }
-        let settings = (live?.settings ?? [:]).filter { $0.key != "myelin.owner" }.sorted { $0.key < $1.key }
+        let implied = ["myelin.owner"] + (isDerived ? [CopyOrigin.settingName] : [])
+        let settings = (live?.settings ?? [:]).filter { !implied.contains($0.key) }.sorted { $0.key < $1.key }
         return .declaration([
             "name": .string(name), "owner": name.hasPrefix("\(tenant).") ? .null : .string(tenant),
             "description": .string(description),
             "classification": classification == .internal ? .null : .string(classification.rawValue),
-            "maskedFields": .strings(maskedFields), "partitions": live.map { .integer($0.partitions) } ?? .null,
+            "maskedFields": .strings(maskedFields),
+            "partitions": isDerived ? .null : live.map { .integer($0.partitions) } ?? .null,
             "settings": .object(settings.map { .init($0.key, .string($0.value)) }),
             "schemas": .object(schemas),
-            "table": table.map { ["name": .optional($0.name), "lagSeconds": .integer($0.lagSeconds ?? 0)] } ?? .null,
+            "table": table?.declaration ?? .null,
         ])
     }
 }

@@ -19,9 +19,15 @@ struct KnownState: Sendable {
         var worker: WorkerView?
         /// Those that the portal manages. Each brings its application, its access and its dead letter topic.
         var connectors: [ConnectorView] = []
+        /// Each brings its application, its output and its dead letter topic.
+        var derivedTopics: [DerivedTopicView] = []
 
-        var connectorApplications: [String] { connectors.compactMap(\.application) }
-        var declarableTopics: [String] { topics.filter { name in !connectors.contains { $0.deadLetterTopic == name } } }
+        var impliedApplications: [String] { connectors.compactMap(\.application) + derivedTopics.map(\.application) }
+
+        var declarableTopics: [String] {
+            let implied = Set(connectors.compactMap(\.deadLetterTopic) + derivedTopics.map(\.deadLetterTopic))
+            return topics.filter { !implied.contains($0) }
+        }
     }
 
     var account: Me
@@ -78,7 +84,10 @@ extension PortalSession {
             + declared.access.map(\.application.tenant)
         let offering = declared.products.map(\.tenant) + declared.useCases.map(\.tenant)
         let connecting = declared.workers.map(\.tenant) + declared.connectors.map(\.name.tenant)
-        known.tenants = try await found(names + offering + connecting) { try await tenant($0, in: environment) }
+        let deriving = declared.derivedTopics.map(\.name.tenant)
+        known.tenants = try await found(names + offering + connecting + deriving) {
+            try await tenant($0, in: environment)
+        }
         known.newTenants = try await found(declared.tenants.map(\.name).filter { known.tenants[$0] == nil }) {
             try await callIfServed(PortalCall(TenantEndpoints.checkTenant, body: NewTenant(name: $0)))
                 ?? TenantCheck(violations: [])
@@ -117,7 +126,8 @@ extension PortalSession {
         guard let facts = try await find(PortalCall(TenantEndpoints.tenant, name)) else { return nil }
         let applications = try await list(ApplicationEndpoints.applications, name)
         let topics = try await list(TopicEndpoints.topics, query: ["tenant": name])
-        let products: [ProductView] = try await listIfServed(ProductEndpoints.products, of: name)
+        let products: [ProductView] = try await listIfServed(
+            PortalCall(ProductEndpoints.products, query: ["tenant": name]))
         let query: KeyValuePairs<String, String?> = ["environment": environment]
         let worker = try await callIfServed(PortalCall(ConnectorEndpoints.worker, name, query: query))
         let connectors = worker == nil ? [] : try await list(ConnectorEndpoints.connectors, name, query: query)
@@ -128,16 +138,15 @@ extension PortalSession {
             },
             topics: topics.filter { $0.environment == environment }.map(\.name),
             products: products.filter { $0.environment == environment && $0.state != .retired },
-            useCases: try await listIfServed(UseCaseEndpoints.useCases, of: name),
-            applicationNames: applications.map(\.name), worker: worker, connectors: connectors.filter(\.isManaged))
+            useCases: try await listIfServed(PortalCall(UseCaseEndpoints.useCases, query: ["tenant": name])),
+            applicationNames: applications.map(\.name), worker: worker, connectors: connectors.filter(\.isManaged),
+            derivedTopics: try await listIfServed(PortalCall(DerivedEndpoints.list, name, query: query)))
     }
 
-    /// A tenant's part of a list; empty if the portal is too old to have the route.
-    private func listIfServed<Item>(_ endpoint: Endpoint<NoContent, List<Item>>, of tenant: String) async throws
-        -> [Item]
-    {
-        let first = try await callIfServed(PortalCall(endpoint, query: ["tenant": tenant]))
-        return first?.next == nil ? first?.items ?? [] : try await list(endpoint, query: ["tenant": tenant])
+    /// All items of a list; empty if the portal is too old to have the route.
+    private func listIfServed<Item>(_ call: PortalCall<List<Item>>) async throws -> [Item] {
+        let first = try await callIfServed(call)
+        return first?.next == nil ? first?.items ?? [] : try await items(of: call)
     }
 
     func requests(of tenants: [String], in environment: String) async throws -> [RequestView] {

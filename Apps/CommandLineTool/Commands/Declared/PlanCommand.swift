@@ -134,6 +134,11 @@ extension PortalSession {
                 "outside the guardrails: \(rules); \(isAdministrator ? "you" : "the administrators of the platform") decide"
             )
         }
+        // One at a time, because each takes one of the portal's few turns for SQL.
+        for change in changes {
+            guard let check = change.queryCheck else { continue }
+            do { try await change.explaining { try await perform(check) } } catch { failures.add(error) }
+        }
         try failures.throwIfAny()
         for index in changes.indices {
             guard let topic = changes[index].takenTopic else { continue }
@@ -144,9 +149,12 @@ extension PortalSession {
                 changes[index].notes.append("applications that lose it: \(users.joined(separator: ", "))")
             }
         }
-        let undecided = Set(changes.filter { [.ask, .wait].contains($0.action) && $0.asking == nil }.map(\.subject))
+        let open = changes.filter { [.ask, .wait].contains($0.action) && $0.asking == nil }
+        // For each thing that this run does not make, the subject of the request that it waits for.
+        var awaited = Dictionary(open.map { ($0.subject, $0.subject) }) { first, _ in first }
         return changes.map { change in
-            guard let needed = change.prerequisites.first(where: undecided.contains) else { return change }
+            guard let needed = change.prerequisites.compactMap({ awaited[$0] }).first else { return change }
+            for result in change.results { awaited[result] = needed }
             return Change(
                 action: .wait, subject: change.subject, calls: [], place: change.place,
                 notes: ["waits until \(needed) is approved; then apply again"])
