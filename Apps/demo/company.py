@@ -155,6 +155,10 @@ class Company:
                 self.lead(name).call("PUT", f"products/{name}/table", product["table"])
             if "successor" in product:
                 self.lead(name).call("POST", f"products/{name}/deprecate", {"until": day(90), "successor": product["successor"]})
+        for name, derived in RETAILER["derivedTopics"].items():
+            self.create("derived-topics", name, without(derived, "product"))
+            self.create("products", name, derived["product"] | {"topics": [name]})
+            self.lead(name).call("POST", f"products/{name}/publish")
 
     def write(self, post: dict[str, Any]) -> None:
         author, body = self.people[post["by"]], without(post, "by", "replies", "daysAgo", "isPinned")

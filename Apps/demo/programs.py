@@ -116,6 +116,7 @@ def webshop(client: Client) -> None:
     producer = client.producer()
     for number in client.ticks(5):
         order = {"store": random.choice(STORES), "article": random.choice(list(CENTS)), "quantity": random.randint(1, 20)}
+        order["customer"] = random.randint(1, len(CUSTOMERS))
         client.send(producer, "fulfilment.orders", f"O-{number:06}", order | {"order": f"O-{number:06}"})
 
 

@@ -128,6 +128,18 @@ products:
 tables:
   fulfilment.cdc.public.customers: {lagSeconds: 10, current: true}
 
+# Each is also a product of the same name.
+derivedTopics:
+  tills.refunds:
+    query: |-
+      SELECT receipt, store, article, -cents AS cents, loyaltyCard AS card, soldAt
+      FROM tills.sales
+      WHERE quantity < 0
+    product:
+      description: Each returned article. One SQL query derives it from the sales, and the card stays masked.
+      domain: Stores
+      tags: [refunds, derived]
+
 access:
   - {application: inventory.counter, product: tills.sales, purpose: Count the stock down as it is sold}
   - {application: fraud.detector, product: tills.sales, purpose: Find refunds that look wrong}

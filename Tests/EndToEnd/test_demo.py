@@ -99,6 +99,12 @@ def test_the_join_picks_from_the_stores(administrator):
     until(lambda: answered(administrator.get("topics/fulfilment.picks/records", params={"contains": "Ashford"}))["items"])
 
 
+def test_the_derived_product_has_refunds_and_masks_the_card(administrator: Account) -> None:
+    records = until(lambda: answered(administrator.get("topics/tills.refunds/records"))["items"])
+    topic = answered(administrator.get("topics/tills.refunds"))
+    assert topic["classification"] == "personal" and "card" in topic["maskedFields"] and "card-" not in str(records)
+
+
 def test_the_company_has_grown_in_every_month(administrator: Account) -> None:
     months = until(lambda: administrator.get("adoption").json().get("months"))
     teams = [figure["value"] for month in months for figure in month["figures"] if figure["figure"] == "active-teams"]
@@ -143,7 +149,7 @@ def count_with_the_tour(demo: Demo) -> Iterator[int]:
 
 def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
     tour = (ROOT / "docs/start/tour.md").read_text()
-    assert re.findall(r"^(\d+)\. ", tour, re.MULTILINE) == [str(step) for step in range(1, 12)]
+    assert re.findall(r"^(\d+)\. ", tour, re.MULTILINE) == [str(step) for step in range(1, 13)]
     too_early: set[str] = set()
     with closing(Visitor()) as browser:
         def enter(name: str) -> None:
@@ -226,7 +232,7 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
         browser.click("=Make the request")
         shows("9-privacy", "certified", "records found for 1", "Download the certificate", "tills.sales-rejected")
 
-        (query, customers), sara = re.findall(r"```sql\n(.*?) *```", tour, re.DOTALL), demo.person("sara")
+        (query, customers, large_orders), sara = re.findall(r"```sql\n(.*?) *```", tour, re.DOTALL), demo.person("sara")
         until(lambda: len(sara.post("sql", {"query": query}).json().get("rows", [])) == 6, "the table has yesterday's sales")
         assert "card-" not in str(answered(sara.post("sql", {"query": "FROM tills.sales"}))["rows"])
         enter("sara")
@@ -243,6 +249,17 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
         assert not re.search(r"customer\d+@", browser.run("document.body.textContent"))
         until(lambda: len(sara.post("sql", {"query": customers}).json().get("rows", [])) == 30, "the current state has each customer")
         assert answered(sara.post("sql", {"query": customers}))["columns"] == ["id", "store", "orders"]
+
+        enter("mei")
+        browser.click("=SQL")
+        browser.fill("#query", textwrap.dedent(large_orders).strip())
+        browser.click("=Keep running")
+        shows("12-preview", r"rows? from the latest [\d,]+ records of fulfilment.orders", "homeStore", reloading=False)
+        browser.fill("#name", "large-orders")
+        browser.click("=Create the topic")
+        shows("12-derived", "State Running", "Dead letters None")
+        browser.click("=Records")
+        shows("12-records", "homeStore", "Ashford|Bexley|Carlow|Dunmore|Elgin|Frome")
     # No month has a forecast on its first day.
     assert too_early <= ({"1-home", "2-home", "8-costs"} if 1 in (demo.first_day.day, datetime.now(UTC).day) else set())
 
@@ -270,7 +287,7 @@ def addresses(demo: Demo) -> dict[str, str]:
         "tenant": "tills", "team": "tills", "topic": "tills.sales", "product": "tills.sales", "name": "tills.takings",
         "application": "tills.checkout", "group": "inventory.counter", "account": "tom@fernhill.example", "month": month,
         "key": 1, "part": "value", "version": 1, "partition": record["partition"], "offset": record["offset"], "figure": "links",
-        "check": "owned-topics", "policy": "partitions", "pattern": pattern, "post": post,
+        "derived": "refunds", "check": "owned-topics", "policy": "partitions", "pattern": pattern, "post": post,
         "reply": answered(ann.post(f"posts/{post}/replies", {"body": "Welcome"}), 201)["id"],
         "request": answered(diego.get("requests"))["items"][0]["id"],
         "project": answered(ann.post(f"tenants/tills/patterns/{pattern}", {"name": "tour"}), 201)["name"],
