@@ -35,6 +35,7 @@ package final class SelfService: Sendable {
     package let promotions: PromotionService
     package let protection: ProtectionService
     package let records: RecordService
+    package let flink: FlinkService
     package let regions: RegionService
     package let requests: RequestService
     package let residency: ResidencyService
@@ -118,6 +119,7 @@ package final class SelfService: Sendable {
         contracts = ContractService(
             context: context, completenessService: completeness, productService: products, schemaService: schemas,
             termsService: terms, topicService: topics)
+        flink = FlinkService(context: context, applicationService: applications, recordService: records)
         groups = GroupService(context: context, recordService: records, topicService: topics)
         handovers = HandoverService(
             context: context, applicationService: applications, productService: products, tenantService: tenants,
