@@ -9,7 +9,7 @@ enum TopicsSubject {
         api: TopicAPI.self, pages: TopicPages.self,
         contents: [TopicIntro.self, TopicGlimpse.self, TopicPrograms.self, ArrivalView.self],
         styles: [PackageResources.topics_css],
-        jobs: [.reconciliation, .columnWatch, .storageTopics, .topicActivity, .topicFields],
+        jobs: [.reconciliation, .columnWatch, .storageTopics, .topicActivity, .topicFields, DerivedWatch.job],
         provisionedRows: [OwnedTopic.self],
         indexedMembers: ["classification", "state", "takenFrom", "tenant"],
         searchedMembers: [
