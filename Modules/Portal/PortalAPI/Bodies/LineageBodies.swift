@@ -10,18 +10,21 @@ package struct LineageBody: APIBody {
     package var from, to: String
     package var producers, consumers: [LineageUser]
     package var graph: LineageGraphBody
+    /// Absent unless the topic is derived, or a derived topic reads it.
+    package var columns: [ColumnEdge]?
 
     package init(
         topic: String, tenant: String, environment: String, from: String, to: String, producers: [LineageUser],
-        consumers: [LineageUser], graph: LineageGraphBody
+        consumers: [LineageUser], graph: LineageGraphBody, columns: [ColumnEdge]? = nil
     ) {
+        self.columns = columns
         (self.topic, self.tenant, self.environment, self.from) = (topic, tenant, environment, from)
         (self.to, self.producers, self.consumers, self.graph) = (to, producers, consumers, graph)
     }
 
     package static let example = LineageBody(
         topic: "payments.orders", tenant: "payments", environment: "production", from: "2027-12-02", to: "2027-12-31",
-        producers: [.example], consumers: [.example], graph: .example)
+        producers: [.example], consumers: [.example], graph: .example, columns: [.example])
     package static let schemaName = "Lineage"
 }
 

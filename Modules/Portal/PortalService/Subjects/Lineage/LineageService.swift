@@ -39,6 +39,7 @@ package struct TopicLineage: Sendable {
     package let origin: TopicMirror?
     package let mirrors: [MirrorLineage]
     package let table: LakeEntry?
+    package let columns: [ColumnEdge]
 
     package var producers: [SeenLink] { links.filter { $0.link.distance == -1 } }
     package var consumers: [SeenLink] { links.filter { $0.link.distance == 1 } }
@@ -92,7 +93,8 @@ package struct LineageService: SubjectService {
             isTruncated: graph.isTruncated, origin: view.mirror,
             mirrors: try await lineage(
                 of: view.mirrors, over: days, for: account, showsConsumer: showsConsumer),
-            table: try await store.read { try $0.lake.entry(view.topic.id) })
+            table: try await store.read { try $0.lake.entry(view.topic.id) },
+            columns: try await columns(around: view.topic, for: account))
     }
 
     /// For the members of the topic's owner.

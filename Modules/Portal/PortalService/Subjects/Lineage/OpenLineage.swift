@@ -47,9 +47,10 @@ extension LineageService {
                 }
             }
             return try jobs.sorted { $0.key < $1.key }.map { name, edges in
-                OpenLineageJob(
+                let derived = try rows.find(DerivedTopic.self, DerivedTopic.id(environment.name, name))
+                return OpenLineageJob(
                     name: name, tenant: try rows.tenures.tenant(prefixing: name), environment: environment.name,
-                    edges: edges, connector: flows[name]
+                    edges: edges, connector: flows[name], query: try derived.flatMap(rows.derivedLineage.current)
                 ).event(datasetNamespace: namespace)
             }
         }
@@ -76,6 +77,8 @@ private struct OpenLineageJob {
     let environment: String
     let edges: [LineageEdge]
     let connector: ConnectorFlow?
+    /// Set for a derived topic, whose output has the name of its application.
+    let query: QueryLineage?
 
     func event(datasetNamespace: String) -> JSONValue {
         func datasets(_ direction: LineageEdge.Direction) -> JSONValue {
@@ -83,7 +86,12 @@ private struct OpenLineageJob {
             if let connector, connector.isSink == (direction == .write) {
                 all += connector.datasets(behind: edges.filter { $0.direction != direction }.map(\.topic))
             }
-            return .array(all.map { ["namespace": .string($0.namespace), "name": .string($0.name)] })
+            return .array(
+                all.map {
+                    let dataset: JSONValue = ["namespace": .string($0.namespace), "name": .string($0.name)]
+                    guard let query, $0.name == name else { return dataset }
+                    return dataset.adding(["facets": ["columnLineage": columnFacet(of: query, in: datasetNamespace)]])
+                })
         }
         return [
             "eventTime": .string(Moment(edges.map(\.lastSeen).max() ?? .none).text), "producer": Self.producer,
@@ -91,6 +99,16 @@ private struct OpenLineageJob {
             "job": ["namespace": .string("myelin-\(environment)"), "name": .string(name), "facets": facets],
             "inputs": datasets(.read), "outputs": datasets(.write),
         ]
+    }
+
+    private func columnFacet(of query: QueryLineage, in namespace: String) -> JSONValue {
+        let fields = query.columns.map { column in
+            let inputs = column.sources.map { field -> JSONValue in
+                ["namespace": .string(namespace), "name": .string(field.topic), "field": .string(field.name)]
+            }
+            return JSONMember(column.name, ["inputFields": .array(inputs)])
+        }
+        return facet("ColumnLineageDatasetFacet", version: "1-2-0", ["fields": .object(fields)])
     }
 
     private var facets: JSONValue {

@@ -89,6 +89,7 @@ extension LineageBody {
             graph: LineageGraphBody(
                 nodes: [middle] + lineage.firstLinks.map(LineageNode.init), edges: lineage.links.map(LineageArrow.init),
                 isTruncated: lineage.isTruncated))
+        if !lineage.columns.isEmpty { columns = lineage.columns }
         let systems = lineage.links.flatMap(\.systems)
         if !systems.isEmpty { graph.systems = systems }
         for copy in lineage.mirrors { graph.add(copy, of: middle) }
