@@ -65,6 +65,7 @@ extension CheckBody {
             guard let names = breakage?.applications.map(\.name), !names.isEmpty else { return nil }
             return "may break \(kind): \(names.joined(separator: ", "))"
         }
-        return diff.split(separator: "\n").map(String.init) + broken + (warnings ?? [])
+        let queries = (breaksDerivedTopics ?? []).map { "breaks \($0.summary)" }
+        return diff.split(separator: "\n").map(String.init) + broken + queries + (warnings ?? [])
     }
 }

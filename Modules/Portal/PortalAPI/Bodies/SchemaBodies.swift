@@ -165,14 +165,17 @@ package struct CheckBody: APIBody {
     package var diff: String
     /// Absent if the change breaks no reader, or no writer.
     package var breaksReaders, breaksWriters: BreakageBody?
+    /// Absent if it leaves all fields that derived topics read as they are.
+    package var breaksDerivedTopics: [BrokenQuery]?
     /// What the schema asks for, and validation does not or cannot check; absent if there is nothing.
     package var warnings: [String]?
 
     package init(
         isAllowed: Bool, level: CompatibilityLevel, objections: [ReasonBody], conflictingVersion: Int32? = nil,
         existingVersion: Int32? = nil, diff: String, breaksReaders: BreakageBody? = nil,
-        breaksWriters: BreakageBody? = nil, warnings: [String]? = nil
+        breaksWriters: BreakageBody? = nil, breaksDerivedTopics: [BrokenQuery]? = nil, warnings: [String]? = nil
     ) {
+        self.breaksDerivedTopics = breaksDerivedTopics
         (self.isAllowed, self.level, self.objections) = (isAllowed, level, objections)
         (self.conflictingVersion, self.existingVersion, self.diff) = (conflictingVersion, existingVersion, diff)
         (self.breaksReaders, self.breaksWriters, self.warnings) = (breaksReaders, breaksWriters, warnings)
@@ -180,7 +183,7 @@ package struct CheckBody: APIBody {
 
     package static let example = CheckBody(
         isAllowed: false, level: .full, objections: [.example], conflictingVersion: 1, existingVersion: 1,
-        diff: exampleDiff, breaksReaders: .example, breaksWriters: .example,
+        diff: exampleDiff, breaksReaders: .example, breaksWriters: .example, breaksDerivedTopics: [.example],
         warnings: ["/properties/email: 'format' describes a value, and is not checked."])
     package static let schemaName = "SchemaCheck"
 }

@@ -91,6 +91,7 @@ extension ContractPlanner {
                 throw TenancyRefusal.conflict(
                     .incompatibleSchema, "it is not \(check.level.rawValue) compatible with the present one\(reason)")
             }
+            plan.warnings += check.queries.map { "The new \(what) breaks \($0.summary)" }
             for (breakage, role) in [(check.readers, "readers"), (check.writers, "writers")] {
                 guard let reason = breakage?.reasons.first else { continue }
                 plan.warnings.append("The new \(what) breaks \(role) that are not updated: \(reason.message)")

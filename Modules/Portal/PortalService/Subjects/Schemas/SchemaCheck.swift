@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import PortalAPI
 package import SchemaRegistry
 internal import Text
 internal import Transport
@@ -34,6 +35,8 @@ package struct SchemaCheck: Sendable {
     package var readers: Breakage?
     /// Set if programs that use the proposal could not read data written with the latest version.
     package var writers: Breakage?
+    /// The derived topics that read a field which the proposal removes or changes.
+    package var queries: [BrokenQuery] = []
     /// Whether it has rules that the latest version lacks. Only records can show whom those would break.
     package var addsRules = false
     /// What the schema asks for, and validation does not or cannot check.

@@ -105,6 +105,9 @@ extension SchemaService {
             if let latest, check.existingNumber == nil {
                 check.readers = try await breakage(.read, of: topic, latest.reasons(againstReading: schema))
                 check.writers = try await breakage(.write, of: topic, schema.reasons(againstReading: latest))
+                if part == .value {
+                    check.queries = try await brokenQueries(of: topic, from: latest, to: schema, proposal)
+                }
             }
             return check
         }

@@ -47,7 +47,9 @@ extension CheckBody {
             objections: ((check.objection?.reasons ?? []) + check.exposures).map(ReasonBody.init),
             conflictingVersion: check.objection?.version, existingVersion: check.existingNumber,
             diff: check.diff.hunkText, breaksReaders: check.readers.map(BreakageBody.init),
-            breaksWriters: check.writers.map(BreakageBody.init), warnings: check.remarks.isEmpty ? nil : check.remarks
+            breaksWriters: check.writers.map(BreakageBody.init),
+            breaksDerivedTopics: check.queries.isEmpty ? nil : check.queries,
+            warnings: check.remarks.isEmpty ? nil : check.remarks
         )
     }
 }

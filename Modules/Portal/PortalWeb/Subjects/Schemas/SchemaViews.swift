@@ -139,6 +139,14 @@ extension SchemaCheckView {
             breakages.append(Breakage(breaks: "What the brokers would not check", advice: "", reasons: reasons))
         }
         guard let latest else { return }
+        for query in check.queries {
+            breakages.append(
+                Breakage(
+                    breaks: "It would break the derived topic \(query.topic)",
+                    advice: "Its query reads these fields. Ask its team to edit the query.",
+                    reasons: query.reasons.map { Incompatibility(kind: "", path: "", message: $0) },
+                    users: [TopicUser(application: query.topic, tenant: query.tenant, contact: query.contact)]))
+        }
         if let readers = check.readers {
             breakages.append(
                 Breakage(
@@ -162,6 +170,7 @@ extension SchemaCheckView {
         if check.exposure != nil { return ("problem", "Not allowed. A protected field would get out of reach.") }
         if check.latestNumber == nil { return ("notice", "Allowed. This becomes the first version.") }
         return switch (check.readers, check.writers) {
+        case (nil, nil) where !check.queries.isEmpty: ("warning", "Allowed, but it breaks derived topics.")
         case (nil, nil) where check.addsRules:
             ("warning", "Allowed, but writers have to meet its new conditions. A trial shows whether they do.")
         case (nil, nil): ("notice", "Allowed, and it breaks nobody.")
