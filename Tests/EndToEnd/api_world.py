@@ -276,6 +276,8 @@ def body_of(document, operation, world):
         return body | {"host": "127.0.0.1"}
     if reference.endswith("/ConnectorRequest"):
         return {"config": SOURCE}
+    if reference.endswith("/FlinkJob"):
+        return {"topics": [world.lasting_topic]}
     if "url" in body:
         body["url"] = world.hook
     if "application" in body:

@@ -31,6 +31,8 @@ struct ApplicationAPI: SubjectAPI {
                 .offered(
                     on: ApplicationPath.page(":application"), ApplicationPath.program(of: ":application"),
                     by: "app settings"),
+            Route(ApplicationEndpoints.flinkScript, use: flinkScript)
+                .offered(on: FlinkPath.script(of: ":team"), by: "flink script"),
             Route(ApplicationEndpoints.deleteApplication, use: deleteApplication)
                 .offered(on: ApplicationPath.delete(":application"), by: "app delete"),
             Route(ApplicationEndpoints.rotateKey, use: rotateKey)
@@ -100,6 +102,10 @@ struct ApplicationAPI: SubjectAPI {
     private func applicationSettings(_ call: Call) async throws -> OK<ApplicationKey> {
         let application = try await namedApplication(call)
         return OK(try await key(with: service.applications.settings(of: application)))
+    }
+
+    private func flinkScript(_ call: Call, _ job: FlinkJob) async throws -> OK<FlinkFile> {
+        OK(try await service.flink.script(for: job, of: namedApplication(call), by: call.account))
     }
 
     private func application(_ call: Call) async throws -> OK<ApplicationView> {

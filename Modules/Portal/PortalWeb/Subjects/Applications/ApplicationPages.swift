@@ -6,7 +6,9 @@ internal import Tenancy
 struct ApplicationPages: SubjectPages {
     let frame: PageFrame
 
-    var routes: [PageRoute] { applicationsPages + SenderPages(self).routes + applicationPages }
+    var routes: [PageRoute] {
+        applicationsPages + SenderPages(self).routes + FlinkPages(self).routes + applicationPages
+    }
 
     private var applicationPages: [PageRoute] {
         [
@@ -71,10 +73,12 @@ struct ApplicationPages: SubjectPages {
         let activity = try await service.applications.activity(of: application)
         let isConnector = try await service.connectors.connector(of: application) != nil
         let settings = PageLink("Its settings", href(ApplicationPath.program(of: user), in: environment))
+        let script = href(FlinkPath.script(of: team), in: environment).with("application", user)
         let head = PageHead(
             heading: user, tags: environmentTags(environment),
             buttons: [PageLink("Its team", TenantPath.page(team))]
                 + (application.program == .client || isConnector ? [] : [settings]),
+            mainAction: application.program == .flink ? PageLink("Write a script", script) : nil,
             intro:
                 "\(application.title). Made by \(application.createdBy) on \(Words.date(application.createdAt))."
         )
