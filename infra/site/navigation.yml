@@ -83,6 +83,7 @@
   - lake/current.md
   - lake/retention.md
   - lake/protection.md
+  - lake/derived-protection.md
   - lake/deployment.md
   - lake/operations.md
   - lake/ownership.md
