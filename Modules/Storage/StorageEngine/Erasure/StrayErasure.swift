@@ -21,8 +21,9 @@ package struct StrayErasure: Sendable {
     package private(set) var byteCount: Int64 = 0
 
     private let partition: PartitionID
-    private let rule: ErasureRule
-    private let now: Timestamp
+    // These never change. Swift takes the reading of a constant for an access to the whole value, `log` included.
+    private var rule: ErasureRule
+    private var now: Timestamp
     private var log: PartitionLog?
     private var erasure: LogErasure?
     private var pass: SegmentErasure?
