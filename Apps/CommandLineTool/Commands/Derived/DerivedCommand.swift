@@ -51,7 +51,8 @@ struct DerivedList: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let name = try await portal.tenant(tenant.name)
-        let rows = try await portal.verbatimList(DerivedEndpoints.list, name, query: environment.query)
+        let call = PortalCall(DerivedEndpoints.list, name, query: environment.query)
+        let rows: [Verbatim<DerivedRow>] = try await portal.items(of: call)
         try context.show(
             Listing(name: "derivedTopics", rows: rows, whenEmpty: "\(name) has no derived topic"), as: common.output)
     }

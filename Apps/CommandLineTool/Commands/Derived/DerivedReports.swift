@@ -6,15 +6,27 @@ import PortalAPI
 import Tenancy
 import Text
 
-extension DerivedTopicView: TableRow, Tabular {
+/// A type of its own, because the `columns` of a `TableRow` would hide those of a `DerivedTopicView`.
+struct DerivedRow: TableRow {
     static var columns: [Column] { [.text("TOPIC"), .text("INPUT"), .text("STATE"), .number("LAG"), .text("CAUSE")] }
-    var cells: [Cell] { [Cell(topic), Cell(input), stateCell, Cell(lag.map { "\($0)" } ?? ""), Cell(cause ?? "")] }
-    private var stateCell: Cell { Cell(state.rawValue, state == .running ? .good : .warning) }
 
+    let topic, input: String
+    let state: DerivedState
+    let lag: Int64?
+    let cause: String?
+
+    var cells: [Cell] { [Cell(topic), Cell(input), state.cell, Cell(lag.map { "\($0)" } ?? ""), Cell(cause ?? "")] }
+}
+
+extension DerivedState {
+    fileprivate var cell: Cell { Cell(rawValue, self == .running ? .good : .warning) }
+}
+
+extension DerivedTopicView: Tabular {
     func lines(on terminal: Terminal) -> [String] {
         var facts = Facts()
         facts.add("topic", Cell(topic))
-        facts.add("state", stateCell)
+        facts.add("state", state.cell)
         if let cause { facts.add("cause", Cell(cause)) }
         if let lag { facts.add("lag", Cell(Units.count(lag, "record"))) }
         if let cost, let currency = currency.flatMap({ Currency($0) }) {
