@@ -48,7 +48,8 @@ struct MyelinCommand: ParsableCommand {
             EraseCommand.self, PrivacyCommand.self, SinkCommand.self,
         ],
         "Multi-tenancy and self-service": [
-            PortalGroup.self, TenantCommand.self, ApplicationCommand.self, RequestCommand.self, QuotaCommand.self,
+            PortalGroup.self, TenantCommand.self, ApplicationCommand.self, FlinkCommand.self, RequestCommand.self,
+            QuotaCommand.self,
             RecordCommand.self, NoticeCommand.self, WebhookCommand.self,
         ],
         "GitOps": [PlanCommand.self, ApplyCommand.self, ExportCommand.self],
