@@ -42,7 +42,7 @@ class Site:
     @contextmanager
     def started(cls, packages: Path, lakes: int = 0, settings: dict[str, Any] | None = None) -> Iterator[Any]:
         """Keeps and names the folder if the block fails."""
-        install(packages.resolve())
+        cls.install(packages.resolve())
         folder = Path(tempfile.mkdtemp(prefix="myelin-programs-"))
         cluster = Cluster(controllers=1, secure=True, portals=1, lakes=lakes, settings={"myelin.portal.password.cost": 4} | (settings or {}))
         try:
@@ -52,6 +52,14 @@ class Site:
             print(f"the programs' logs are in {folder}", file=sys.stderr)
             raise
         shutil.rmtree(folder)
+
+    @staticmethod
+    def install(packages: Path) -> None:
+        if any(packages.glob("lib/*/site-packages/pydbzengine")):
+            return
+        subprocess.run([sys.executable, "-m", "venv", packages], check=True)
+        subprocess.run([packages / "bin" / "pip", "install", "-q", "quixstreams==3.28.1"], check=True)
+        subprocess.run([packages / "bin" / "pip", "install", "-q", "--no-deps", "pydbzengine==3.6.3.0"], check=True)
 
     def tenant(self, name: str) -> Account:
         """Makes a tenant, and returns its administrator."""
@@ -87,14 +95,6 @@ class Site:
                         "-storepass", "changeit"], cwd=self.folder, check=True, capture_output=True)
         return ["java", "-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dlog4j2.level=INFO", "-cp", path,
                 "-Djavax.net.ssl.trustStore=trust.p12", "-Djavax.net.ssl.trustStorePassword=changeit"]
-
-
-def install(packages: Path) -> None:
-    if any(packages.glob("lib/*/site-packages/pydbzengine")):
-        return
-    subprocess.run([sys.executable, "-m", "venv", packages], check=True)
-    subprocess.run([packages / "bin" / "pip", "install", "-q", "quixstreams==3.28.1"], check=True)
-    subprocess.run([packages / "bin" / "pip", "install", "-q", "--no-deps", "pydbzengine==3.6.3.0"], check=True)
 
 
 def wait(process: subprocess.Popen, look: Callable[[], Any]) -> Any:

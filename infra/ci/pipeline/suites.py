@@ -226,6 +226,7 @@ GROUPS: Groups = {
         part("librdkafka", librdkafka, 90, AS_ROOT, tools="librdkafka"),
         part("common-programs", one_size(checking(PYTHON, "Tests/Torture/common-programs")), 40, JAVA, POSTGRESQL),
         part("change-streams", one_size(checking(PYTHON, "Tests/Torture/change-streams")), 30, JAVA, POSTGRESQL),
+        part("flink", one_size(checking(PYTHON, "Tests/Torture/flink")), 20, JAVA),
         part("client-examples", one_size(checking(PYTHON, "Tests/Torture/client-examples")), 20, JAVA, MICROMAMBA,
              tools="examples"),
         part("oracles", oracles, 90, builds=[]),
