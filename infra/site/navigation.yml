@@ -33,6 +33,7 @@
   - registry/validation.md
   - registry/rules.md
   - applications/stream-processing.md
+  - applications/flink.md
   - applications/testing.md
   - applications/replace-kafka-image.md
   - applications/errors.md
