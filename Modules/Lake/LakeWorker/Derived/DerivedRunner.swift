@@ -46,7 +46,7 @@ actor DerivedRunner {
     private var sliceByteCount = 1 << 20
     /// As of the last round.
     private(set) var backlog: Int64 = 0
-    /// When it last had records.
+    /// When it last read its input.
     private(set) var activeAt: Instant?
 
     private var tools: WorkerTools { context.tools }
@@ -74,7 +74,13 @@ actor DerivedRunner {
         let due = await measureBacklog(of: own)
         if !derived.isPaused {
             await query.review(try lookups())
-            if !due.isEmpty { try await process(due, ends, rights) }
+            do {
+                if !due.isEmpty { try await process(due, ends, rights) }
+            } catch {
+                // Each attempt fetches again, and the team pays for those bytes.
+                resize(to: Self.sliceByteCounts.lowerBound)
+                throw error
+            }
         }
         if let failure = await partitions.takeFailure() { throw failure }
         guard !derived.isPaused else { return .paused }
@@ -126,8 +132,8 @@ actor DerivedRunner {
         let slices = try await pacing {
             try await partitions.read(indices, byteCountMax: sliceByteCount, through: calls)
         }
-        guard !slices.isEmpty else { return }
         activeAt = tools.now
+        guard !slices.isEmpty else { return }
         if slices.flatMap(\.batches).reduce(0, { $0 + $1.bytes.count }) > sliceByteCount / 4 {
             resize(to: 2 * sliceByteCount)
         }

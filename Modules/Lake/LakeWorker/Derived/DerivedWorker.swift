@@ -37,7 +37,7 @@ package actor DerivedWorker {
     private let folder: String
     private var contexts: [String: DerivedContext] = [:]
     private var view = View()
-    /// The live ones. This worker is among them unless its cluster is a standby, or its lease has run out.
+    /// The live ones and this one, which a late renewal does not interrupt. There are none in a standby.
     private var workers: [String] = []
     private var slots: [String: Slot] = [:]
     private var running, resident: TeamShares
@@ -85,7 +85,7 @@ package actor DerivedWorker {
         // The table reports why its rows cannot be read.
         guard let latest = try? await rows.read({ [view] in try Self.update(view, from: $0) }) else { return }
         let before = exchange(&view, with: latest)
-        let live = hasLease ? view.workers.live(at: tools.wallClock) : []
+        let live = hasLease ? Set(view.workers.live(at: tools.wallClock) + [tools.id]).sorted() : []
         let hasOtherWorkers = exchange(&workers, with: live) != live
         if hasOtherWorkers || before.positions[DerivedTopic.kind] != view.positions[DerivedTopic.kind] {
             for derived in view.wishes.values where hasOtherWorkers || before.wishes[derived.id] != derived {
