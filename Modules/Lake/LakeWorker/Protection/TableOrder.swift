@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminProtocol
+internal import DerivedProtection
 internal import FoundationEssentials
 package import LakeRows
 package import Primitives
