@@ -115,6 +115,19 @@ struct DerivedQueryTests {
         #expect(names(analysis.columns[0].revealed) == "buyer+cid")
     }
 
+    @Test(
+        "an element of a list names a lookup's row only if the query has no other element",
+        arguments: [
+            ("SELECT i.n FROM s.o, unnest(items) a(i), s.c_current WHERE cid = i.n", 1),
+            ("SELECT j.n FROM s.o, unnest(items) a(i), unnest(items) b(j), s.c_current WHERE cid = i.n", 0),
+            ("SELECT items[2].n FROM s.o, s.c_current WHERE cid = items[1].n", 0),
+        ])
+    func elements(text: String, equalityCount: Int) async throws {
+        let analysis = try await analyze(text)
+        #expect(analysis.equalities.count == equalityCount)
+        #expect(names(analysis.columns[0].sources) == "items.n")
+    }
+
     @Test("each row of the rewritten query ends with its record")
     func traced() async throws {
         let analysis = try await analyze(

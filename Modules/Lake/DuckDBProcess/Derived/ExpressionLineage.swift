@@ -42,7 +42,8 @@ struct ExpressionLineage {
         let children = call.list("children")
         let name = children.last?["value"]?["value"]?.stringValue
         switch SyntaxTree.function(of: call) {
-        case "struct_extract", "array_extract", "list_extract": return whole.element ?? name.flatMap(whole.member)
+        case "struct_extract", "array_extract", "list_extract":
+            return whole.element.map(Origin.indexed) ?? name.flatMap(whole.member)
         case "json_extract": return name.flatMap { whole.extracting($0, asText: false) }
         case "->>", "json_extract_string": return name.flatMap { whole.extracting($0, asText: true) }
         case "__cast" where call["function_data"]?["try_cast"] != true:

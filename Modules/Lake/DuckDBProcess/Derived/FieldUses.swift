@@ -13,6 +13,8 @@ struct FieldUses {
     private var choosers: [SourceField: Set<SourceField>] = [:]
     /// For each field, those on the other side of an `=`.
     private var equated: [SourceField: Set<SourceField>] = [:]
+    /// Each list as often as the query unnests it.
+    private var unnested: [SourceField] = []
 
     mutating func makeStandIn() -> SourceField {
         let standIn = SourceField(table: Self.listed, id: choosers.count, path: ["\(choosers.count)"])
@@ -21,6 +23,18 @@ struct FieldUses {
     }
 
     mutating func touch(_ origins: [Origin]) { touched.formUnion(Origin(from: origins).sources) }
+
+    mutating func unnest(_ elements: [Origin]) {
+        touch(elements)
+        // The calls of one SELECT advance together.
+        unnested += Set(elements.compactMap(\.copied))
+    }
+
+    /// Whether one row can have several values of the field, because its list is unnested twice.
+    func isAmbiguous(_ field: SourceField) -> Bool {
+        let lists = unnested.filter { $0.contains(field) }
+        return Set(lists).count < lists.count
+    }
 
     mutating func addCondition(on fields: Set<SourceField>) {
         conditions.formUnion(Self.real(fields))

@@ -7,6 +7,8 @@ enum Origin: Equatable {
     case copy(SourceField, IcebergType)
     /// The JSON of a part of a field's text. Unlike a copy, a string still has its quotes.
     case json(SourceField)
+    /// A value within a list, chosen by its position. It is not a copy, since `items[1].id` is not `items[2].id`.
+    indirect case indexed(Origin)
     case computed(Set<SourceField>)
 
     init(from parts: some Sequence<Origin>) { self = .computed(Set(parts.flatMap(\.sources))) }
@@ -14,6 +16,7 @@ enum Origin: Equatable {
     var sources: Set<SourceField> {
         switch self {
         case .copy(let field, _), .json(let field): [field]
+        case .indexed(let element): element.sources
         case .computed(let fields): fields
         }
     }
@@ -29,6 +32,7 @@ enum Origin: Equatable {
 
     /// The origin of a member, if this is a struct of a table.
     func member(_ name: String) -> Origin? {
+        if case .indexed(let element) = self { return element.member(name).map(Origin.indexed) }
         guard case .copy(var field, .structure(let members)) = self else { return nil }
         let matches = members.filter { $0.name.lowercased() == name.lowercased() }
         guard matches.count == 1 else { return nil }

@@ -38,6 +38,7 @@ struct PlanLineage {
             throw .invalid("the query has no plan: \((answer["error_message"]?.stringValue ?? "").prefix(1_000))")
         }
         result = try rows(of: plan)
+        result.equalities = result.equalities.filter { !uses.isAmbiguous($0.left) && !uses.isAmbiguous($0.right) }
         guard !uses.all(with: result.columns).contains(where: { $0.id == Self.rowID }) else {
             throw .invalid("there is no column rowid; _partition and _offset identify a record")
         }
@@ -72,7 +73,7 @@ struct PlanLineage {
         case "FILTER": for condition in expressions { try filter(&rows, by: condition) }
         case "UNNEST":
             let elements = try origins(of: expressions, on: rows)
-            uses.touch(elements)
+            uses.unnest(elements)
             rows.columns += elements
         case "WINDOW": rows.columns += combining(try origins(of: expressions, on: rows), over: rows)
         case "AGGREGATE_AND_GROUP_BY": rows.columns = try aggregate(node, over: rows)
@@ -121,7 +122,7 @@ struct PlanLineage {
         guard QuerySyntax.tableFunctions.contains(function) else { throw Self.notUnderstood(function) }
         let arguments = Array(input.columns.prefix(node.list("input_table_types").count))
         let element = function == "unnest" && arguments.count == 1 ? arguments[0].element : nil
-        uses.touch(arguments)
+        if let element { uses.unnest([element]) } else { uses.touch(arguments) }
         var rows = input
         rows.columns = node.list("column_indexes").map { column in
             (column.integer("index") == 0 ? element : nil) ?? Origin(from: arguments)
