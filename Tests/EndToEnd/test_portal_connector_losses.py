@@ -31,6 +31,7 @@ def test_added_tables_and_a_reset_need_their_losses_by_name(team: Team) -> None:
     running.offsets = OFFSETS
     assert running.config["errors.max.retries"] == "6" and running.config["plugin.name"] == "pgoutput"
     assert loss(team.call("PUT", "crm", {"config": SOURCE | {"database.hostname": "127.0.0.2"}})).startswith("existing-rows:")
+    assert "existing-rows" not in team.call("POST", "crm/check", {"config": SOURCE | {"database.port": "5432"}}).text
     name = loss(team.call("PUT", "crm", {"config": WIDER}))
     assert name in team.call("POST", "crm/check", {"config": WIDER}).text and "orders" not in running.config["table.include.list"]
     assert team.put("crm", WIDER, name)["warnings"] and until(lambda: notices(team.admin, "connector.gap"))

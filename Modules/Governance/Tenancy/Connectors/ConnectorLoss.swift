@@ -55,6 +55,9 @@ extension Connector {
     private static let streamSettings = [
         "database.hostname", "database.port", "database.dbname", "slot.name", "publication.name",
     ]
+    private static let postgresDefaults = [
+        "database.port": "5432", "slot.name": "debezium", "publication.name": "dbz_publication",
+    ]
     private static let modesWithRows = ["initial", "initial_only", "always", "when_needed"]
 
     /// Takes over what a save does not replace.
@@ -118,6 +121,10 @@ extension Connector {
             if name.hasSuffix(".include.list") { return after.isEmpty || !after.isSubset(of: before) }
             return name.hasSuffix(".exclude.list") && !before.isSubset(of: after)
         }
-        return lists.keys.sorted() + Self.streamSettings.filter { config[$0] != earlier.config[$0] }
+        return lists.keys.sorted() + Self.streamSettings.filter { value(of: $0) != earlier.value(of: $0) }
+    }
+
+    private func value(of setting: String) -> String? {
+        config[setting] ?? (className == PostgresSource.className ? Self.postgresDefaults[setting] : nil)
     }
 }

@@ -61,6 +61,9 @@ package struct CaptureService: SubjectService {
         } catch TenancyRefusal.invalid(ConnectorPolicy.classSetting, _, _) {
             throw TenancyRefusal.conflict(
                 .notConfigured, "the worker lacks Debezium's plug-in for PostgreSQL: ask the platform's administrators")
+        } catch TenancyRefusal.invalid(ConnectorLoss.field, let reason, _) {
+            throw TenancyRefusal.conflict(
+                .wrongState, "make this change in the connector's full settings, where 'accept' \(reason)")
         } catch TenancyRefusal.invalid(let setting, let reason, _) where PostgresSource.fields[setting] != nil {
             throw source.refusal(ofLogin: reason)
                 ?? .invalid(field: PostgresSource.fields[setting] ?? setting, reason, validValue: "")
