@@ -58,6 +58,7 @@ struct PlanLineage {
         let expressions = node.list("expressions")
         switch type {
         case "DUMMY_SCAN": rows.columns = [.computed([])]
+        case "EMPTY_RESULT": rows.columns = node.list("return_types").map { _ in .computed([]) }
         case "GET": rows = SyntaxTree.function(of: node) == "seq_scan" ? try scan(node) : try call(node, on: rows)
         case "CTE_REF":
             guard let common = commonTables[node.integer("cte_index") ?? 0] else { throw Self.notUnderstood("WITH") }
