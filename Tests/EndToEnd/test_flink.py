@@ -41,7 +41,7 @@ def test_the_tool_adds_the_password_and_warns_of_types_that_flink_lacks(portal: 
              {"type": "record", "name": "Link", "fields": [{"name": "next", "type": ["null", "Link"]}]})
     myelin("app", "create", f"{team.name}.sums", "--program", "flink", "--file", "flink.sql")
     password = re.search(r'password="([^"]+)"', (tmp_path / "flink.sql").read_text())[1]
-    done = myelin("flink", "script", f"{team.name}.sums", "--login", "flink.sql", "--shaded", "--file", "job.sql")
+    done = myelin("flink", "script", f"{team.name}.sums", "--password-from", "flink.sql", "--shaded", "--file", "job.sql")
     assert "chains has its values only as _value_bytes" in done.stderr
     script = (tmp_path / "job.sql").read_text()
     assert "PASSWORD" not in script and (tmp_path / "job.sql").stat().st_mode & 0o077 == 0

@@ -22,7 +22,7 @@ struct FlinkScriptCommand: ParsableCommand, PortalCommand {
 
             EXAMPLES:
               myelin flink script shop.totals --topic shop.orders
-              myelin flink script shop.totals --login flink.sql --file job.sql
+              myelin flink script shop.totals --password-from flink.sql --file job.sql
             """)
 
     @OptionGroup var application: ApplicationOptions
@@ -48,7 +48,7 @@ struct FlinkScriptCommand: ParsableCommand, PortalCommand {
     @Option(
         help: ArgumentHelp("Takes the password from the file that came with the key.", valueName: "file"),
         completion: .file())
-    var login: String?
+    var passwordFrom: String?
 
     @Option(
         name: [.customShort("f"), .long],
@@ -63,12 +63,12 @@ struct FlinkScriptCommand: ParsableCommand, PortalCommand {
         let script = try await portal.call(
             PortalCall(
                 ApplicationEndpoints.flinkScript, application.name, query: application.environment.query, body: job))
-        let text = try login.map { try addingPassword(from: $0, to: script.text, in: context) } ?? script.text
+        let text = try passwordFrom.map { try addingPassword(from: $0, to: script.text, in: context) } ?? script.text
         for line in script.warnings.asWarnings { context.console.tell(line) }
         let warnings = JSONValue.array(script.warnings.map(JSONValue.string))
         if let file {
             try WholeFile.write(text, to: file)
-            let advice = login == nil ? "replace PASSWORD, and run" : "run"
+            let advice = passwordFrom == nil ? "replace PASSWORD, and run" : "run"
             let sentence = "wrote the script; \(advice): sql-client.sh -f \(file)"
             try context.show(Sentence(sentence, ["file": .string(file), "warnings": warnings]), as: common.output)
         } else if common.output == .table {
