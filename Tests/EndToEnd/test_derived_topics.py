@@ -94,7 +94,7 @@ def test_it_reads_by_its_teams_grant_and_stops_without_it(portal: Portal, shop: 
     assert copy.rows(1) == numbered(1)
 
     def may_read() -> bool:
-        return orders.topic in portal.node.myelin("acl", "list", "--principal", f"User:{copy.topic}").stdout
+        return orders.topic in portal.node.myelin("acl", "list", "--user", copy.topic).stdout
 
     assert may_read()
     answered(shop.account.post(f"requests/{request}/revoke"))
