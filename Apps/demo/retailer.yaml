@@ -132,6 +132,7 @@ tables:
 derivedTopics:
   tills.refunds:
     query: |-
+      -- cents: What the customer got back
       SELECT receipt, store, article, -cents AS cents, loyaltyCard AS card, soldAt
       FROM tills.sales
       WHERE quantity < 0

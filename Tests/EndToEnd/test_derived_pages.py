@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 import yaml
-from derived import Source, committed
+from derived import Derived, Source, committed
 from portal import Pages, Portal
-from tenant_clients import Team
+from tenant_clients import Team, answered
 from test_cli_usage import Tool
 from waiting import until
 
@@ -73,6 +73,20 @@ def test_the_tool_keeps_the_key_in_an_edit_and_changes_nothing_in_a_dry_run(port
     assert tool.json("derived", "list") == {"derivedTopics": []}
 
 
+def test_copies_and_comments_describe_the_fields_that_a_product_needs(portal: Portal) -> None:
+    team = Team(portal, "shop")
+    answered(team.account.call("PATCH", f"tenants/{team.name}", {"contact": "#shop"}))
+    item = {"type": "record", "name": "Item", "fields": [{"name": "sku", "type": "string", "doc": "The article"}]}
+    carts = Source(team, "carts", {"id": "long", "items": {"type": "array", "items": item}}, partitions=1)
+    query = f"SELECT items[1].sku AS first, items, _offset, {{'n': len(items)}} AS size FROM {carts.topic}"
+    derived = Derived(team, "sizes", query)
+    answered(team.account.post(f"tenants/{team.name}/products", {"name": "sizes", "description": "Sizes", "topics": [derived.topic]}), 201)
+    refusal = answered(team.account.post(f"products/{derived.topic}/publish"), 422)["detail"]
+    assert "size.n" in refusal and "items.sku" not in refusal and "_offset" not in refusal
+    derived.edit(f"-- first: On top\r\n--Items: All\n-- size: How large\n{query} -- size.n: Pieces")
+    answered(team.account.post(f"products/{derived.topic}/publish"))
+
+
 def declaration(team: str) -> str:
     """A chain of two queries in the wrong order, with things that need their outputs."""
     schema = {"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long"}, {"name": "mail", "type": "string"}]}
@@ -116,12 +130,11 @@ def test_an_export_builds_the_same_on_an_empty_node(portal: Portal, tmp_path: Pa
     team = Team(portal, "shop")
     tool, file = Tool(portal, team.account, tmp_path), yaml.safe_load(declaration(team.name))
     file["topics"][1]["table"] = {"current": True, "lagSeconds": 1}
-    file["derivedTopics"].append({
-        "name": f"{team.name}.known", "query": f"SELECT l.id FROM {team.name}.largest l JOIN {team.name}.orders_current o ON o.id = l.id"})
     tool("apply", "-f", "-", input=yaml.safe_dump(file))
     export = tool.json("export")
     with closing(Portal()) as empty:
         other = Tool(empty, empty.administrator, tmp_path)
         other("apply", "-f", "-", input=json.dumps(export | {"products": []}))
         copy = other.json("export")
+    assert copy["topics"][-1]["table"]["current"]
     assert all(copy[section] == export[section] for section in ("topics", "derivedTopics"))

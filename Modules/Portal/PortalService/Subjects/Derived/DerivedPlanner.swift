@@ -105,10 +105,11 @@ struct DerivedPlanner: SubjectService {
             }
             return DerivedSource(table: table.description, topic: topic.name, topicID: id, schema: schema.json.text)
         }
+        let documentation = FieldDocumentation(query: text, analysis, schemas: schemas)
         let definition = DerivedDefinition(
             query: text, key: key, input: try source(stream), lookups: try analysis.lookups.map(source),
             columns: analysis.columns.map { .init(name: $0.name, type: $0.typeName) },
-            schema: plan.avroSchema(forTopic: request.output).text)
+            schema: documentation.added(to: plan.avroSchema(forTopic: request.output)).text)
         let protection = try await derivedProtection.plan(
             definition, analysis, for: request.output, in: request.cluster)
         return BoundQuery(

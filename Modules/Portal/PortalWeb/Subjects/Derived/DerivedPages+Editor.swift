@@ -100,7 +100,8 @@ extension DerivedPages {
         let fields = [
             FormField(
                 name: "query", label: "Query", value: values.exactly("query") ?? earlier?.query ?? "",
-                help: "One SELECT over one topic. It may filter, reshape, unnest, and join _current tables.",
+                help: "One SELECT over one topic. It may filter, reshape, unnest, and join _current tables. "
+                    + "A comment such as “-- total: The price with tax” describes a column in the schema.",
                 input: nil, isLong: true, rowCount: 6, isCode: true),
             FormField(
                 name: "key", label: "Key column", value: values.exactly("key") ?? earlier?.key ?? "",

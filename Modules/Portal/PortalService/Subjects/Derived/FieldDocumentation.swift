@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import DuckDBProcess
+internal import Iceberg
+internal import LakeRows
+internal import Text
+
+/// Describes the fields of a derived topic's schema, without which it could not be published as a product.
+///
+/// A comment such as `-- address.city: Where it goes` describes that field. Without one, an unchanged copy of a field
+/// keeps that field's description.
+struct FieldDocumentation {
+    /// By the dotted path of the output's field, in lower case.
+    private var texts: [String: String] = [:]
+
+    init(query: String, _ analysis: DerivedAnalysis, schemas: [TableName: IcebergSchema]) {
+        let fields = schemas.mapValues { Dictionary($0.allFields.map { ($0.id, $0) }) { first, _ in first } }
+        for column in analysis.columns {
+            guard let source = column.copyOf, source.jsonPath.isEmpty, let field = fields[source.table]?[source.id]
+            else { continue }
+            let path = column.name.lowercased()
+            inherit(from: field.type, at: path)
+            // The comments of a table's own columns are notes for its writer.
+            texts[path] = OwnColumn(field) == nil ? field.doc : "The \(field.name) of the record in \(source.table)"
+        }
+        for line in query.split(whereSeparator: \.isNewline) {
+            guard let comment = line.firstMatch(of: #/--\s*+([\w.]++):\s*+(.+)/#) else { continue }
+            texts[comment.1.lowercased()] = String(comment.2)
+        }
+    }
+
+    /// The Avro schema with a `doc` on each field that has a description.
+    func added(to schema: JSONValue, below path: [String] = []) -> JSONValue {
+        switch schema {
+        case .array(let parts): return .array(parts.map { added(to: $0, below: path) })
+        case .object(let members):
+            let field = schema["type"] == "record" ? nil : schema["name"]?.stringValue
+            let path = field.map { path + [$0.lowercased()] } ?? path
+            let described = JSONValue.object(members.map { JSONMember($0.name, added(to: $0.value, below: path)) })
+            guard field != nil, let text = texts[path.joined(separator: ".")] else { return described }
+            return described.adding(["doc": .string(text)])
+        default: return schema
+        }
+    }
+
+    private mutating func inherit(from type: IcebergType, at path: String) {
+        switch type {
+        case .structure(let fields):
+            for field in fields {
+                let inner = "\(path).\(field.name.lowercased())"
+                texts[inner] = field.doc
+                inherit(from: field.type, at: inner)
+            }
+        case .list(let element), .map(_, let element): inherit(from: element.type, at: path)
+        default: break
+        }
+    }
+}
