@@ -8,7 +8,7 @@ package struct DerivationLimits: Sendable {
     package var cpuTimeMax = Duration.seconds(5)
     /// A call that has taken this long does not run the query again, so that other queries get their turn.
     package var turn = Duration.seconds(1)
-    /// Of a call's uncompressed records, and also of their rows. The last record may exceed it.
+    /// Of a call's uncompressed records. The last record may exceed it.
     package var inputByteCountMax = 16 << 20
     package var inputCountMax = 50_000
     /// Of one run of the query. A call ends once it has half of either.

@@ -15,6 +15,7 @@ import Text
             "18446744073709551615::UBIGINT": "18446744073709551615", "0.1::FLOAT": "0.1", "-2.5::DOUBLE": "-2.5",
             "'nan'::DOUBLE": #""NaN""#, "'-inf'::FLOAT": #""-Infinity""#, "1.28": "1.28", "-1.29": "-1.29",
             "-0.05::DECIMAL(2,2)": "-0.05", "repeat('9',38)::HUGEINT": String(repeating: "9", count: 38),
+            "repeat('a',17) || '\"' || repeat('b',20)": #""aaaaaaaaaaaaaaaaa\"bbbbbbbbbbbbbbbbbbbb""#,
             "note": #""é\"\\\n\u0000😀""#, "'ab'::BLOB": #""ab""#, "to_json({a:1})": #""{\"a\":1}""#,
             "DATE '1969-12-31'": #""1969-12-31""#, "TIME '01:02:03.5'": #""01:02:03.500000""#,
             "_timestamp": #""1970-01-01T00:00:01.000000Z""#,

@@ -25,7 +25,8 @@ struct SliceInput {
     init(_ inputs: [InputBatches], by writer: StreamWriter, _ masking: TopicMasking, _ limits: DerivationLimits)
         throws(DerivationFault)
     {
-        lines = StreamLines(capacity: limits.inputByteCountMax)
+        // Rows are longer than their records, and a second run for the rest would scan the lookups again.
+        lines = StreamLines(capacity: limits.inputByteCountMax / 4 * 5)
         let decompressor = Decompressor()
         let view = masking.view
         var room = limits.inputByteCountMax

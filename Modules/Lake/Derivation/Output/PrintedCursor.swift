@@ -54,13 +54,28 @@ struct PrintedCursor {
     mutating func readString(into text: inout [UInt8]) throws(Malformed) {
         try skip("\"")
         text.removeAll(keepingCapacity: true)
-        while let end = bytes[position...].firstIndex(where: { $0 == UInt8(ascii: "\"") || $0 == UInt8(ascii: "\\") }) {
+        while let end = nextQuoteOrBackslash {
             text += bytes[position..<end]
             position = end + 1
             if bytes[end] == UInt8(ascii: "\"") { return }
             text.append(try readEscaped())
         }
         throw Malformed()
+    }
+
+    private var nextQuoteOrBackslash: Int? {
+        let quote = UInt8(ascii: "\"")
+        let backslash = UInt8(ascii: "\\")
+        var start = position
+        while start + 16 <= bytes.count {
+            // Proof: the condition of the loop keeps the load within the bytes.
+            let block = unsafe bytes.withUnsafeBytes {
+                unsafe $0.loadUnaligned(fromByteOffset: start, as: SIMD16<UInt8>.self)
+            }
+            if any(block .== quote) || any(block .== backslash) { break }
+            start += 16
+        }
+        return bytes[start...].firstIndex { $0 == quote || $0 == backslash }
     }
 
     private mutating func readEscaped() throws(Malformed) -> UInt8 {

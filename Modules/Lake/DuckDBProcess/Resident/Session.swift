@@ -64,6 +64,7 @@ final class Session: Sendable {
         let cpuDeadline = cpuTime + cpuTimeMax
         var input = input
         var output: [UInt8] = []
+        output.reserveCapacity(outputBytesMax)
         var errors: [UInt8] = []
         var isOverflowing = false
         var buffer = [UInt8](repeating: 0, count: 1 << 16)

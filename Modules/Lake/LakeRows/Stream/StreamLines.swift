@@ -16,7 +16,8 @@ package final class StreamLines {
 
     /// - Parameter capacity: In bytes. The last line may exceed it.
     package init(capacity: Int) {
-        buffer = LineBuffer()
+        // Growing would copy the lines and touch twice the memory. Pages that stay untouched cost nothing.
+        buffer = LineBuffer(capacity: capacity + 64 << 10)
         room = capacity
     }
 
