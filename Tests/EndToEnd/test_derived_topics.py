@@ -3,6 +3,7 @@
 
 import json
 import time
+from contextlib import closing
 
 import pytest
 import requests
@@ -10,6 +11,7 @@ from api_world import problem
 from derived import Derived, Row, Source, committed
 from portal import Portal
 from tenant_clients import Team, answered
+from today import this_month
 from waiting import until
 
 PORTAL_SETTINGS = {"myelin.sql.timeout.ms": 120_000}
@@ -140,7 +142,9 @@ def test_a_replay_can_begin_at_a_time(shop: Team) -> None:
     orders.write(numbered(2))
     copy = Derived(shop, "copy", f"SELECT id FROM {orders.topic}")
     assert copy.rows(2) == numbered(1, 2)
-    copy.post("replay", {"from": "1h"})
+    copy.post("pause")
+    assert "lag" not in copy.post("replay", {"from": "1h"})
+    copy.post("resume")
     assert copy.rows(3) == numbered(1, 2, 2)
 
 
@@ -185,3 +189,13 @@ def test_a_creation_that_fails_halfway_is_finished_later(portal: Portal, shop: T
     assert "cannot prepare it yet" in shop.get(f"{path}/copy")["cause"]
     answered(requests.delete(mode))
     assert len(until(lambda: committed(orders.writer, f"{shop.name}.copy"))) == 1
+
+
+@pytest.mark.long
+def test_its_reads_are_on_its_page_as_its_cost() -> None:
+    with closing(Portal(**PORTAL_SETTINGS, **{"myelin.usage.interval.ms": 200})) as portal:
+        plan = {"name": "basic", "rates": [{"meter": "bytesOut", "tiers": [{"from": 0, "price": "90000"}]}]}
+        assert portal.administrator.call("PUT", f"prices/{this_month()}", {"plans": [plan]}).ok
+        shop = Team(portal, "shop")
+        copy = Derived(shop, "copy", f"SELECT id FROM {counter(shop, *range(1000)).topic}")
+        until(lambda: copy.show().get("cost", 0) > 0, facts=copy.show)

@@ -88,10 +88,15 @@ package struct DerivedService: SubjectService {
     private func views(_ select: @escaping @Sendable (StoredRows) throws -> [DerivedTopic]) async throws
         -> [DerivedTopicView]
     {
+        let stored = try await store.read { rows in
+            try select(rows).map { try (DerivedTopicView($0, in: rows), rows.derived.status(of: $0)) }
+        }
         var views: [DerivedTopicView] = []
-        for var view in try await store.read({ rows in try select(rows).map { try DerivedTopicView($0, in: rows) } }) {
+        for (var view, status) in stored {
             let cluster = environments.first { $0.name == view.environment }
-            if let group = await cluster?.groups.memory.group(view.group), !group.isStale,
+            // After a replay, the group has the offsets of the former run until a worker begins.
+            if !status.begunPartitions.isEmpty, let group = await cluster?.groups.memory.group(view.group),
+                !group.isStale,
                 let input = group.topics.first(where: { $0.name == view.input })
             {
                 view.lag = input.lag
