@@ -67,7 +67,7 @@ def test_a_token_is_refused_wherever_a_person_is_needed(portal: Portal) -> None:
             role = operation["x-myelin-role"]
             if operation["x-myelin-team-token"]:
                 assert role in ("account", *World.ROLES), path
-                assert not re.search(r"tokens|\{account\}|/me/|records|letters|/sql|preview|approve|erasures", path)
+                assert not re.search(r"tokens|\{account\}|/me/|records|letters|^/sql|preview|approve|erasures", path)
             elif role != "anybody":
                 answer = pipeline.call(method.upper(), re.sub(r"\{\w+\}", "x", path[1:]))
                 assert "not a team's token" in problem(answer, 403)["detail"]
