@@ -37,6 +37,7 @@ package actor TableWorker {
         var wishes: [String: LakeTable] = [:]
         /// The environment of each head, also of the dropped ones.
         var heads: [String: String] = [:]
+        var hasDerivedTopics = false
         var leases: [LakeLease] = []
         var topicDigests: [String: Int] = [:]
     }
@@ -135,7 +136,9 @@ package actor TableWorker {
         else {
             return
         }
-        if surveying == nil { surveying = tools.runtime.spawn { await self.keepSurveying() } }
+        // A standalone node's own lake needs no search, so its erasures wait for a worker only for derived topics.
+        let isAwaited = tools.settings[.lakeURL] != nil || latest.hasDerivedTopics
+        if surveying == nil, isAwaited { surveying = tools.runtime.spawn { await self.keepSurveying() } }
         let live = latest.leases.filter { $0.leaseMilliseconds > 0 && $0.isLive(at: tools.wallClock) }.map(\.id)
         let before = (exchange(&view, with: latest), exchange(&workers, with: Set(live + [tools.id]).sorted()))
         let kinds = [LakeTable.kind, OwnedTopic.kind]
@@ -166,6 +169,7 @@ package actor TableWorker {
             let position = try rows.index.position(of: kind)
             return view.positions.updateValue(position, forKey: kind) != position
         }
+        view.hasDerivedTopics = try known.hasDerivedTopics || rows.index.count(of: DerivedLineage.kind) > 0
         let hasOtherWishes = try hasChanged(LakeTable.kind)
         if hasOtherWishes { view.wishes = Dictionary(try rows.all(LakeTable.self).map { ($0.uuid, $0) }) { $1 } }
         if try hasChanged(LakeHead.kind) && rows.index.count(of: LakeHead.kind) != view.heads.count || hasOtherWishes {
@@ -222,8 +226,6 @@ package actor TableWorker {
     }
 
     private func keepSurveying() async {
-        // A standalone node's own lake is in the backup of its data folder.
-        guard tools.settings[.lakeURL] != nil else { return }
         await withDiscardingTaskGroup { group in
             // One environment's outage does not delay the others.
             for environment in environments { group.addTask { await self.keepSurveying(environment) } }

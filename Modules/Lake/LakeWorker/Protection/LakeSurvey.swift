@@ -5,6 +5,7 @@ internal import LakeFiles
 internal import NodeRuntime
 internal import ObjectStorage
 internal import Primitives
+internal import Settings
 internal import Tenancy
 internal import WireProtocol
 
@@ -64,6 +65,8 @@ actor LakeSurvey {
     private func surveyIfDue() async throws {
         let answer = try await source.brokers.erasureOrders(.lakeSearch)
         let orders = answer.awaitingIDs.isEmpty ? [] : try await source.brokers.erasures(answer.awaitingIDs)
+        // A standalone node's own lake is in the backup of its data folder.
+        guard tools.settings[.lakeURL] != nil else { return try await confirm(orders) }
         guard !orders.isEmpty || lookAt <= tools.now else { return }
         lookAt = tools.now + tools.lease / 3
         let cluster = try await HomeCluster(asking: home)
@@ -75,6 +78,10 @@ actor LakeSurvey {
         surveyed = nil
         findings = try await survey(on: occasion, erasing: Set(orders.flatMap(\.topics)))
         surveyed = occasion
+        try await confirm(orders)
+    }
+
+    private func confirm(_ orders: [Admin.ErasureDescription]) async throws {
         for order in orders {
             let derived = try await DerivedFindings(of: order, in: source, rows)
             try await source.brokers.confirm(findings.confirmation(of: order, derived))
