@@ -35,6 +35,7 @@ extension QueryLineage {
         }
         self.init(sources: sources, columns: columns, keepsKey: definition.key == nil)
         usedFields = used
+        conditionFields = analysis.conditionFields.sorted().map(field)
         equalities = analysis.equalities.map { [field($0.left), field($0.right)] }
         traceSubjects(under: protections)
     }

@@ -121,6 +121,26 @@ struct OutputProtectionTests {
         }
     }
 
+    @Test("the author is warned of a person in a header, of ids that may clash, and of a masked condition")
+    func warnings() {
+        let both = [
+            "orders": Protection(maskedFields: ["email"], subject: .field("id")),
+            "people": Protection(subject: .field("id")),
+        ]
+        func beginnings(_ query: QueryLineage) -> [String] {
+            lineage(query).warnings(given: both, subject: DerivedLineage.headerSubject).map {
+                $0.split(separator: " ").prefix(2).joined(separator: " ")
+            }
+        }
+        let note = copy(field("note", of: 1))
+        var same = query(note, copy(field("id"), as: "id"), joining: [field("id"), field("id", of: 1)], under: both)
+        #expect(beginnings(same) == [])
+        same.conditionFields = [field("email")]
+        #expect(beginnings(same) == ["A condition"])
+        let others = query(note, joining: [field("note"), field("id", of: 1)], under: both)
+        #expect(beginnings(others) == ["The output", "An erasure"])
+    }
+
     @Test("a later subject is read from a column only if all queries have it there")
     func laterSubject() {
         let later = ["orders": Protection(subject: .field("id"))]

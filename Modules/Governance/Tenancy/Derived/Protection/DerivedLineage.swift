@@ -53,12 +53,13 @@ public struct DerivedLineage: Row, Hashable {
         own != .unnamed && !subjects.contains("\(own)")
     }
 
-    /// What the team has to know about the reach of erasures, as sentences.
+    /// What the team has to know about the reach of masks and erasures, as sentences.
     public func warnings(given sources: [String: Protection], subject own: ErasureSubject) -> [String] {
-        untracedSources(among: sources, by: own).map {
+        let gaps = untracedSources(among: sources, by: own).map {
             "Erasures in \($0) cannot tell whom each record of \(topic) is about, so their certificates have a gap. "
                 + "Create the derived topic with the erasure subject of \($0) as an unchanged column, or join on it."
         }
+        return gaps + current.warnings(given: sources)
     }
 
     private func sourcesWithoutHeader(among sources: [String: Protection]) -> [String] {

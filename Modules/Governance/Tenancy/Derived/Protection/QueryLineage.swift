@@ -65,6 +65,7 @@ public struct QueryLineage: Codable, Hashable, Sendable {
     public var columns: [Column]
     /// All that the result depends on, with the fields of conditions.
     public var usedFields: [LineageField] = []
+    public var conditionFields: [LineageField] = []
     /// Pairs of fields that are equal in joined rows.
     public var equalities: [[LineageField]] = []
     /// Whether an output record has the key of its input record, and therefore `keyHeader`.
@@ -85,7 +86,9 @@ public struct QueryLineage: Codable, Hashable, Sendable {
     var byteCount: Int {
         let fields = columns.flatMap { $0.sources + $0.equated + [$0.copyOf].compactMap(\.self) } + usedFields
         return sources.reduce(0) { $0 + $1.schema.utf8.count }
-            + (fields + equalities.joined()).reduce(0) { $0 + 64 + $1.topic.utf8.count + $1.name.utf8.count }
+            + (fields + conditionFields + equalities.joined()).reduce(0) {
+                $0 + 64 + $1.topic.utf8.count + $1.name.utf8.count
+            }
     }
 }
 
