@@ -42,7 +42,7 @@ package final class DerivedScene: Scene {
     package var whatIsMissing: String { "the cluster does not answer, or a worker does not stop" }
 
     package func begin() {
-        for machine in site.machines { machine.boot() }
+        keepBooting()
         tasks.start { [self] in
             let client = ClientProcess(in: self, hasFaults: false)
             await createTopics(as: client)
@@ -70,6 +70,13 @@ package final class DerivedScene: Scene {
     }
 
     // MARK: The story
+
+    /// A broker can also lose its power while it starts.
+    private func keepBooting() {
+        guard !isChecked else { return }
+        for machine in site.machines { machine.boot() }
+        world.after(.milliseconds(500)) { [self] in keepBooting() }
+    }
 
     private func createTopics(as client: ClientProcess) async {
         var request = Admin.TopicCreateRequest()
@@ -112,10 +119,8 @@ package final class DerivedScene: Scene {
             revise()
             count("edits")
         case 5 where world.has(.powerCut) && site.isHealthy:
-            let machine = world.streams.process.pick(site.brokerMachines)
-            machine.cutPower()
+            world.streams.process.pick(site.brokerMachines).cutPower()
             world.tally[.powerCut] += 1
-            world.after(world.streams.process.span(0, .seconds(1))) { machine.boot() }
         default: await produce(as: client)
         }
         await client.sleep(milliseconds: 200)
