@@ -33,7 +33,7 @@ jobs:
         # Tests/Pipeline checks that each part is here once, and that the deadlines of a line fit into one job.
         parts:
           - long
-          - metering durability lake-kills lake-columns registry-kills masks
+          - metering durability lake-kills derived-kills lake-columns registry-kills masks
           - portal-kills api-fuzz
           - extreme-values ownership-model simulator-erasure
           - torture-kill torture-kill-all torture-pause torture-network torture-clients-cut-off torture-clock torture-canary
@@ -44,6 +44,7 @@ jobs:
           - simulator-recovery
           - simulator-liveness
           - simulator-tables
+          - simulator-derived
           - mutants
           - fuzz
           - sanitizers

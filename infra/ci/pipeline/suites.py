@@ -207,6 +207,7 @@ GROUPS: Groups = {
         scaled("metering", "test_metering.py", "METERING_SECONDS", 120, 20),
         scaled("durability", "test_durability.py", "MYELIN_KILLS", 100, 20),
         scaled("lake-kills", "test_lake_worker.py", "MYELIN_KILLS", 100, 10, only="workers_that_are_killed"),
+        scaled("derived-kills", "test_derived_worker.py", "MYELIN_KILLS", 100, 15, only="after_kills"),
         scaled("lake-columns", "test_lake_columns.py", "LAKE_SEEDS", 150, 35),
         scaled("portal-kills", "test_portal_faults.py", "PORTAL_ROUNDS", 200, 5, only="once_while", minutes=120),
         scaled("registry-kills", "test_registry_cluster.py", "REGISTRY_REGISTRATIONS", 10_000, 600, only="killed"),
