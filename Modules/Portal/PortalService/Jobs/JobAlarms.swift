@@ -15,6 +15,8 @@ final class JobAlarms: Sendable {
     /// The triggered jobs that have work in some rows, at some times.
     private struct Finding {
         let position: Int64
+        /// The renewal of a lease is no activity.
+        let activityPosition: Int64
         let times: ClosedRange<Timestamp>
         let busy: [Sleeper]
     }
@@ -63,7 +65,9 @@ final class JobAlarms: Sendable {
                 let earlier = found.take()
                 defer {
                     let isWell = worker.service.environments.allSatisfy { $0.health.state == .healthy }
-                    if found == nil || found?.position != earlier?.position || !isWell { noteActivity() }
+                    if found == nil || found?.activityPosition != earlier?.activityPosition || !isWell {
+                        noteActivity()
+                    }
                 }
                 found = try await worker.store.read { [self] in try finding(in: $0, after: earlier) }
                 // A job whose work has ended gets one more round, in which it forgets that work.
@@ -86,7 +90,9 @@ final class JobAlarms: Sendable {
             guard case .triggered(let triggers) = sleeper.pace else { return false }
             return try triggers.contains { try $0.isMet(by: stored.rows, until: horizon) }
         }
-        return Finding(position: position, times: stored.now...horizon, busy: busy)
+        return Finding(
+            position: position, activityPosition: try stored.positionBesidesHeartbeats(), times: stored.now...horizon,
+            busy: busy)
     }
 
     private func wakeUsualJobs() {
