@@ -61,7 +61,7 @@ public struct FlinkSettings: Sendable {
     /// The file that comes with a key: two tables to copy with LIKE.
     var starter: String {
         """
-        -- For a whole job with its tables, run: myelin flink script \(user) --login flink.sql
+        -- For a whole job with its tables, run: myelin flink script \(user) --password-from flink.sql
         -- Or start Flink with sql-client.sh -i flink.sql, and declare each topic like this:
         --   CREATE TABLE orders (id BIGINT) WITH ('topic' = 'TOPIC', 'format' = 'json') LIKE myelin_source
         -- With flink-sql-connector-kafka, put org.apache.flink.kafka.shaded. before the name of the login module.
