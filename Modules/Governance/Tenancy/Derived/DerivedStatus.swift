@@ -2,7 +2,7 @@
 
 public import Primitives
 
-/// What the lake workers say about one run of a derived topic. They write it when something changes, not for each slice.
+/// What lake workers say about one run of a derived topic. They write it when something changes, not for each slice.
 public struct DerivedStatus: Row, Hashable {
     public static let kind = "derived-status"
 

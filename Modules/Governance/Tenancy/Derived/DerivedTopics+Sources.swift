@@ -72,7 +72,7 @@ extension DerivedTopics {
         guard let match = matches.first else {
             let advice =
                 table.hasSuffix(LakeCurrent.nameSuffix) ? ": a lookup needs a table with its current state" : ""
-            throw Self.refusal("names '\(table)', which is no topic or table that team \(tenant) may read\(advice)")
+            throw Self.refusal("names '\(table)', which is not a topic or table that team \(tenant) may read\(advice)")
         }
         guard matches.count == 1 else {
             throw Self.refusal(

@@ -4,7 +4,7 @@ import Text
 
 /// Follows each column through the plan that DuckDB has bound, but not optimized.
 ///
-/// In that plan all names, stars and macros are resolved, and subqueries have become joins. Masks rest on the answer, so
+/// In that plan all names, stars and macros are resolved, and subqueries are joins. Masks rest on the answer, so
 /// a plan with an unknown operator is refused.
 struct PlanLineage {
     /// The output of an operator.

@@ -11,7 +11,7 @@ struct DerivedRights: Equatable, Sendable {
     /// The input's masks if the team has a masked grant; nil if it may read everything.
     let maskedFields: [String]?
 
-    /// - Throws: `RoundEnd.overtaken` if `derived` is not the present revision, and `DerivedTrouble` if it must not run.
+    /// - Throws: `RoundEnd.overtaken` if `derived` is not the latest revision, and `DerivedTrouble` if it must not run.
     init(of derived: DerivedTopic, _ rows: IndexedRows, at now: Timestamp) throws {
         guard try rows.find(DerivedTopic.self, derived.id) == derived else { throw RoundEnd.overtaken }
         if let obstacle = try rows.derived.obstacle(to: derived, at: now) { throw DerivedTrouble(.obstacle, obstacle) }
@@ -34,7 +34,7 @@ struct DerivedEnds: Sendable {
         func topic(_ name: String, _ id: TopicID?) throws -> Admin.TopicDescription {
             guard let topic = topics.first(where: { $0.name == name && $0.topicID == id }) else {
                 // A broker may not have heard of a new topic yet.
-                throw DerivedTrouble(.fault, "Topic '\(name)' is missing from its cluster, or was created anew.")
+                throw DerivedTrouble(.fault, "Topic '\(name)' is missing from its cluster, or was created again.")
             }
             return topic
         }

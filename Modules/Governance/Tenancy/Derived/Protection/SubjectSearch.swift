@@ -124,7 +124,7 @@ extension Protection {
 }
 
 extension FieldMask {
-    /// Like `hides(field:)`, for a column that a record may have within the envelope of Connect, Debezium or CloudEvents.
+    /// Like `hides(field:)`, for a column that a record may have in the envelope of Connect, Debezium or CloudEvents.
     package func hides(wrappedField field: [String]) -> Bool {
         let envelopes = [[], ["payload"], ["after"], ["payload", "after"], ["data"]]
         return envelopes.contains { hides(field: $0 + field) && !hides(field: $0) }

@@ -87,7 +87,7 @@ struct DerivedPlanner: SubjectService {
         for table in query.tables { try await provisioner.catalog(table.description, in: request.cluster) }
         let named = try await sources(query.tables, for: request)
         let stream = try query.stream { named[$0]?.isLookup == true }
-        guard let streamed = named[stream] else { preconditionFailure("\(stream) is no table of its query") }
+        guard let streamed = named[stream] else { preconditionFailure("\(stream) is not a table of its query") }
         let input = try await input(streamed, in: request.cluster)
         var schemas = [stream: try await input.source.columns(sampling: input.sample.parts)]
         var lookups: [TableName: LakeEntry] = [:]
