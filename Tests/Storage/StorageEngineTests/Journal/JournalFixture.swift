@@ -42,10 +42,11 @@ struct JournalFixture {
         return restoredByteCount
     }
 
-    mutating func write(_ value: String, to number: Int) throws {
+    mutating func write(_ value: String, to number: Int, mayBuffer: Bool = false) throws {
         _ = try logs[number].append(try clientBatch([value]), epoch: .zero, at: Self.now)
         written[number].append(value)
-        try logs[number].writeStaged(on: disk)
+        var unwanted = WrittenBatches?.none
+        try logs[number].writeStaged(on: disk, keeping: &unwanted, mayBuffer: mayBuffer)
     }
 
     /// The path of the first segment of a log.
