@@ -377,7 +377,7 @@ let lake: [Target] = [
             "Primitives", "RecordBatch", "WireProtocol", "AdminProtocol", "Tenancy", "Settings", "SchemaRegistry",
             "Transport", "HTTPCalls", "ObjectStorage", "Telemetry", "NodeRuntime", "AdminClient", "MyelinClient",
             "MaskedReading", "Iceberg", "LakeRows", "DuckDBProcess", "LakeFiles", "RowStore", "OrderedCollections",
-            "Text", "RecordPrivacy", "Tiering",
+            "Text", "RecordPrivacy", "Tiering", "KafkaProtocol", "ClusterSecurity", "Derivation",
         ]),
 
     tests("Iceberg", ["Primitives", "Text", "Iceberg"]),
@@ -428,7 +428,7 @@ let portal: [Target] = [
             "DataContracts", "RecordSearch", "TextFiles", "Transport", "HTTPCalls", "TokenCheck",
             "Markdown", "RecordPrivacy", "ObjectStorage", "DuckDBProcess", "Iceberg", "LakeFiles",
             "Telemetry", "AdminClient", "MyelinClient", "MaskedReading", "RegistryClient", "RowStore", "UsageStore",
-            "PortalAPI", "LakeRows",
+            "PortalAPI", "LakeRows", "Derivation",
             "Logging", "OrderedCollections", "Yams",
         ]),
     module(
@@ -640,7 +640,8 @@ let testSupport: [Target] = [
         [
             "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "Settings", "SchemaRegistry",
             "ObjectStorage", "NodeRuntime", "Shard", "MyelinClient", "MaskedReading", "Tenancy", "Iceberg",
-            "DuckDBProcess", "LakeWorker", "OrderedCollections", "SimulatedCluster",
+            "DuckDBProcess", "LakeWorker", "OrderedCollections", "SimulatedCluster", "KafkaProtocol", "Metadata",
+            "Groups", "Transactions",
         ]),
     library(
         "FakePorts", in: "Tests/Support", .off,

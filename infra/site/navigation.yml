@@ -33,6 +33,7 @@
   - registry/validation.md
   - registry/rules.md
   - applications/stream-processing.md
+  - applications/flink.md
   - applications/testing.md
   - applications/replace-kafka-image.md
   - applications/errors.md
@@ -83,6 +84,7 @@
   - lake/current.md
   - lake/retention.md
   - lake/protection.md
+  - lake/derived-protection.md
   - lake/deployment.md
   - lake/operations.md
   - lake/ownership.md

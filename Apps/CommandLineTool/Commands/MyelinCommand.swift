@@ -41,14 +41,15 @@ struct MyelinCommand: ParsableCommand {
         ],
         "Schema registry": [SchemaCommand.self],
         "Kafka Connect": [ConnectorCommand.self, WorkerCommand.self],
-        "Iceberg tables and SQL": [TableCommand.self, SQLCommand.self],
+        "Iceberg tables and SQL": [TableCommand.self, SQLCommand.self, DerivedCommand.self],
         "Tiered storage and disaster recovery": [TierCommand.self, LinkCommand.self],
         "Security and compliance": [
             AccessCommand.self, UserCommand.self, RoleCommand.self, CertsCommand.self, AuditCommand.self,
             EraseCommand.self, PrivacyCommand.self, SinkCommand.self,
         ],
         "Multi-tenancy and self-service": [
-            PortalGroup.self, TenantCommand.self, ApplicationCommand.self, RequestCommand.self, QuotaCommand.self,
+            PortalGroup.self, TenantCommand.self, ApplicationCommand.self, FlinkCommand.self, RequestCommand.self,
+            QuotaCommand.self,
             RecordCommand.self, NoticeCommand.self, WebhookCommand.self,
         ],
         "GitOps": [PlanCommand.self, ApplyCommand.self, ExportCommand.self],

@@ -17,6 +17,8 @@ package final class SelfService: Sendable {
     package let completeness: CompletenessService
     package let connectors: ConnectorService
     package let contracts: ContractService
+    package let derivedProtection: DerivedProtectionService
+    package let derived: DerivedService
     package let erasure: ErasureService
     package let grants: GrantService
     package let groups: GroupService
@@ -33,6 +35,7 @@ package final class SelfService: Sendable {
     package let promotions: PromotionService
     package let protection: ProtectionService
     package let records: RecordService
+    package let flink: FlinkService
     package let regions: RegionService
     package let requests: RequestService
     package let residency: ResidencyService
@@ -74,7 +77,8 @@ package final class SelfService: Sendable {
             state: .init(signInRules: signInRules, registration: registration, passwords: passwords))
         erasure = ErasureService(context: context, memory: ErasureMemory())
         grants = GrantService(context: context)
-        protection = ProtectionService(context: context)
+        derivedProtection = DerivedProtectionService(context: context)
+        protection = ProtectionService(context: context, derivedProtection: derivedProtection)
         residency = ResidencyService(context: context)
         retirement = RetirementService(context: context)
         search = SearchService(context: context)
@@ -115,6 +119,7 @@ package final class SelfService: Sendable {
         contracts = ContractService(
             context: context, completenessService: completeness, productService: products, schemaService: schemas,
             termsService: terms, topicService: topics)
+        flink = FlinkService(context: context, applicationService: applications, recordService: records)
         groups = GroupService(context: context, recordService: records, topicService: topics)
         handovers = HandoverService(
             context: context, applicationService: applications, productService: products, tenantService: tenants,
@@ -130,6 +135,12 @@ package final class SelfService: Sendable {
         sql = SQLService(
             context: context, lakeService: lake, recordService: records,
             state: lakeAccess.map { SQLService.State($0, logger: logger) })
+        derived = DerivedService(
+            context: context,
+            planner: DerivedPlanner(
+                context: context, derivedProtection: derivedProtection, lakeService: lake, recordService: records,
+                sqlService: sql),
+            schemaService: schemas, tenantService: tenants, usageService: usage)
         termsChanges = TermsChangeService(
             context: context, completenessService: completeness, grantService: grants, lakeService: lake,
             productService: products, requestService: requests, schemaService: schemas, termsService: terms,
