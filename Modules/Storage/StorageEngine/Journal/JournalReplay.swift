@@ -13,6 +13,8 @@ struct JournalReplay {
 
     private struct OpenSegment {
         let file: FileID
+        /// The file had nothing from here on. A read there would only fill the page cache with zeros.
+        let endOfData: Int64
         /// Where the last restored batch ends, and the offset after it.
         var end: (position: Int64, offset: Offset)?
     }
@@ -89,7 +91,8 @@ struct JournalReplay {
         let path = target.folder + "/" + LogFiles.name(target.segment, LogFiles.log)
         guard disk.exists(path) else { return nil }
         do throws(DiskFault) {
-            segments[target] = OpenSegment(file: try disk.open(path, .readWrite))
+            let file = try disk.open(path, .readWrite)
+            segments[target] = OpenSegment(file: file, endOfData: disk.endOfData(in: file, from: 0))
         } catch {
             guard error.isOutOfDescriptors, !segments.isEmpty else { throw error }
             try finishFiles()
@@ -103,10 +106,10 @@ struct JournalReplay {
     ) throws(DiskFault) {
         let count = pieces.reduce(0) { $0 + $1.count }
         // Writing may mend what cannot be read.
-        let stored = (try? disk.read(segment.file, at: position, count: count)) ?? .empty
+        let stored = position < segment.endOfData ? try? disk.read(segment.file, at: position, count: count) : nil
         var missing = pieces[...]
         var intactCount = 0
-        while let piece = missing.first, piece.count <= stored.count - intactCount,
+        while let stored, let piece = missing.first, piece.count <= stored.count - intactCount,
             piece == stored.slice(from: intactCount, count: piece.count)
         {
             intactCount += missing.removeFirst().count

@@ -166,13 +166,14 @@ struct SegmentScanner {
 
     mutating func read(at position: Int64, count: Int, on disk: any Disk) throws(DiskFault) -> SharedBytes {
         if position < windowStart || position + Int64(count) > windowStart + Int64(window.count) {
-            try move(to: position, on: disk)
+            try move(to: position, needing: count, on: disk)
         }
         return window.slice(from: Int(position - windowStart), count: min(count, window.count))
     }
 
-    private mutating func move(to position: Int64, on disk: any Disk) throws(DiskFault) {
-        let count = Int(min(Int64(Self.windowByteCount), byteCount - position))
+    private mutating func move(to position: Int64, needing neededCount: Int = 0, on disk: any Disk) throws(DiskFault) {
+        let useful = max(endOfData - position, Int64(max(neededCount, DiskBlock.byteCount)))
+        let count = Int(min(Int64(Self.windowByteCount), byteCount - position, useful))
         window = try disk.read(file, at: position, count: count)
         windowStart = position
     }
