@@ -214,6 +214,22 @@ extension BrokerShard {
             ask(target, question) { gathered.set($0, at: target) }
         }
     }
+
+    /// Has every shard do work that blocks its loop. Unlike with `askAll`, the others do not wait for this one's part.
+    func runOnAllAtOnce(_ work: @escaping @Sendable (BrokerShard) -> Void, then done: @escaping () -> Void) {
+        let gathered = Gathering<Void>(count: node.shardCount) { _ in done() }
+        for target in 0..<node.shardCount where target != index {
+            ask(target, { shard, reply in reply(work(shard)) }) { gathered.set((), at: target) }
+        }
+        postOutboxes()
+        gathered.set(work(self), at: index)
+    }
+
+    private func postOutboxes() {
+        for target in outboxes.indices where outboxes[target].isUrgent {
+            driver.post(outboxes[target].take(), to: target)
+        }
+    }
 }
 
 /// The work for another shard, which is handed over once a round.
@@ -274,9 +290,7 @@ extension BrokerShard {
         } while !dirty.isEmpty || !wokenWatches.isEmpty
         if !rolls.isEmpty { driver.wake(at: rolls.pauseEnd) }
         disk.flushSubmissions()
-        for target in outboxes.indices where outboxes[target].isUrgent {
-            driver.post(outboxes[target].take(), to: target)
-        }
+        postOutboxes()
         knownTime = nil
         if let deadline = timers.nextDeadline { driver.wake(at: deadline) }
     }

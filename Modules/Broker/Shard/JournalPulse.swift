@@ -31,7 +31,7 @@ final class JournalPulse {
         isAsking = true
         shard.schedule(afterMilliseconds: Self.pauseMilliseconds) { [self] in
             isAsking = false
-            shard.ask(BrokerShard.controllerShard, { $1($0.synchronizer.pulse.beat()) }, then: { (_: Void) in })
+            shard.tell(BrokerShard.controllerShard) { $0.synchronizer.pulse.beat() }
         }
     }
 

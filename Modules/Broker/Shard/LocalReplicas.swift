@@ -39,15 +39,14 @@ package final class LocalReplicas {
     ///
     /// The request goes through the same mailboxes as the metadata image, so it arrives after the image.
     package func openOnAllShards(then done: @escaping () -> Void) {
-        shard.askAll({ shard, reply in
+        shard.runOnAllAtOnce({ shard in
             shard.replicas.openAssignedPartitions()
             shard.synchronizer.createJournal()
             // Purge the segments that the previous process removed. A full disk also needs retention now.
             for partition in shard.partitions.values { shard.maintenance.purge(partition) }
             if shard.directory == .full { shard.maintenance.maintainSoon(shard.partitions.keys) }
             shard.maintenance.start()
-            reply(())
-        }) { (_: [Void]) in done() }
+        }) { done() }
     }
 
     /// Opens the partitions that belong to this shard.
