@@ -69,6 +69,7 @@ extension BrokerShard {
         }
         // The partition exists, but this broker no longer has a replica of it.
         guard let partition = partitions[id] else { return reply(.failure(.notLeader)) }
+        partition.preload()
         guard let acks = records.terms.acks else { return reply(.failure(.invalidAcks)) }
         guard !partition.settings.isInternal else { return reply(.failure(.internalTopic)) }
         if let state = partition.mirror.readOnlyState { return reply(.failure(.readOnly(state))) }

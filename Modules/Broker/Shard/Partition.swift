@@ -28,6 +28,7 @@ package final class Partition {
     private var isSynchronizing = false
     private var pending = PendingRequests()
     private var watchers: [Watcher] = []
+    private(set) var preloaded = Preload()
 
     package internal(set) var damage = ReplicaDamage()
     var recovery = ReplicaRecovery()
@@ -94,6 +95,23 @@ package final class Partition {
 // MARK: Append
 
 extension Partition {
+    /// Call this before the first look at the partition for an append.
+    @inline(never)
+    func preload() {
+        var reads = inspectLog { $0.preload() }
+        pending.preload(&reads)
+        reads.add(settings.batchBytesMax &+ settings.inSyncReplicasMin)
+        reads.add(Int(truncatingIfNeeded: traffic.appendedByteCount))
+        reads.add(Int(tier.pointer?.start.rawValue ?? 0))
+        reads.add(scheduled.isFlushDue ? 1 : 0)
+        reads.add(schemaChecks == nil ? 0 : 1)
+        if let leadership {
+            reads.add(Int(leadership.replica.highWatermark.rawValue))
+            reads.add(leadership.replica.assignment.inSync.count &+ leadership.replica.assignment.replicas.count)
+        }
+        preloaded = reads
+    }
+
     /// Stages a validated batch. `reply` is called when the batch is as safe as `acks` requires.
     ///
     /// - Parameter header: A header, with a matching checksum, to store instead of the batch's own.
@@ -307,7 +325,7 @@ extension Partition {
         for waiter in pending.takeEndWaiters(where: { [highWatermark] in $0.end <= highWatermark }) {
             waiter.reply(true)
         }
-        wakeWatchers()
+        if isWatched { wakeWatchers() }
         leadership?.replicator?.hasNews(self)
     }
 

@@ -2,6 +2,7 @@
 
 internal import Primitives
 internal import Replication
+internal import StorageEngine
 
 /// The unanswered requests of a partition: a producer's append is staged, then written, and then waits for the high
 /// watermark; a leader's append waits until it is durable.
@@ -50,17 +51,23 @@ struct PendingRequests {
     private var replicated: [Replicated] = []
     /// Whether the log has records from the leader that are staged but not yet written.
     var hasStagedReplicated = false
+    /// Whether a staged append is answered as soon as it is written.
+    private(set) var hasEarlyAnswers = false
 
     var hasStaged: Bool { !staged.isEmpty || hasStagedReplicated }
-    /// Whether a staged append is answered as soon as it is written.
-    var hasEarlyAnswers: Bool { staged.indices.contains { staged[$0].terms.acks != .all } }
     /// Whether a producer or the leader waits for the answer to written records.
     var hasUnacknowledged: Bool { waitingStart < waiting.count || !replicated.isEmpty }
     var hasDeadlines: Bool { waitingStart < waiting.count || !endWaiters.isEmpty }
     /// Whether any request waits for records to become durable or committed.
     var hasWaiters: Bool { hasUnacknowledged || !endWaiters.isEmpty }
 
-    mutating func add(_ append: consuming Staged) { staged.append(append) }
+    func preload(_ reads: inout Preload) { reads.add(staged.count &+ waiting.count) }
+
+    mutating func add(_ append: consuming Staged) {
+        if append.terms.acks != .all { hasEarlyAnswers = true }
+        staged.append(append)
+    }
+
     mutating func add(_ append: consuming Waiting) { waiting.append(append) }
     mutating func add(_ waiter: consuming EndWaiter) { endWaiters.append(waiter) }
     mutating func add(_ append: consuming Replicated) { replicated.append(append) }
@@ -69,6 +76,7 @@ struct PendingRequests {
     mutating func takeStaged() -> [Staged] {
         var round: [Staged] = []
         swap(&round, &staged)
+        hasEarlyAnswers = false
         return round
     }
 
@@ -81,6 +89,7 @@ struct PendingRequests {
     /// Removes the first waiting append, if its records are below the high watermark.
     @inline(__always)
     mutating func takeCommitted(below highWatermark: Offset) -> Waiting? {
+        guard !waiting.isEmpty else { return nil }
         if waitingStart == waiting.count {
             waiting.removeAll(keepingCapacity: true)
             waitingStart = 0

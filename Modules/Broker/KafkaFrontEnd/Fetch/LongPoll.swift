@@ -116,7 +116,7 @@ final class LongPoll {
     private func respond(_ outcomes: [FetchReport.Outcome]) {
         guard context.connection.isOpen else { return session.endFetch(of: news) }
         var answer = FetchAnswer(to: request, context, in: session, byteCountMax: byteCountMax)
-        for (partition, outcome) in zip(news, outcomes) { answer.add(outcome, of: partition) }
+        for place in news.indices { answer.add(outcomes[place], of: news[place]) }
         // The response can let the connection go on to the session's next fetch.
         session.endFetch(of: news)
         answer.send()

@@ -199,7 +199,8 @@ package final class FetchWatch {
         let isFinal =
             byteCount >= terms.byteCountMin || shard.isDraining || outcomes.contains { $0.outcome.endsLongPoll }
             || byteCount > 0 && zip(reading, outcomes).contains { $0.hasBacklog(after: $1.outcome, for: terms.reader) }
-        for (entry, (_, outcome)) in zip(reading, outcomes) {
+        for (place, entry) in reading.enumerated() {
+            let outcome = outcomes[place].outcome
             guard case .success(let read) = outcome, !outcome.endsLongPoll else {
                 markDue(entry)
                 continue

@@ -4,7 +4,7 @@ package import Primitives
 
 /// Makes the small appends of many logs durable with one write.
 ///
-/// The journal is a ring in one file. It holds copies of bytes that are already in the page cache of their segments,
+/// The journal is a ring in one file. It copies bytes that their logs have written but not synchronized,
 /// and only `replay` reads it, after a crash. One round of work is `add` for each log and one `submit`; when the
 /// disk reports the ticket, the owner tells each log. The owner must also begin a catch-up of each log that
 /// `isBehind`, and tell the `ring` which part of it is free again.

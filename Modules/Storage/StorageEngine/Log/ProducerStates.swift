@@ -100,6 +100,8 @@ struct ProducerStates: Sendable {
     }
 
     private static let nowhere = -1
+    /// With more producers, a search costs more than a hash.
+    private static let searchedCountMax = 8
 
     private var slots: [Slot] = []
     private var freeSlots: [Int] = []
@@ -113,15 +115,23 @@ struct ProducerStates: Sendable {
     /// Transactions whose outcome readers may not know yet.
     var transactions = UndecidedTransactions()
 
-    var count: Int { slotOfProducer.count }
+    var count: Int { slots.count - freeSlots.count }
 
     func state(of producer: ProducerID) -> ProducerState? { slot(of: producer).map { slots[$0].state } }
 
-    /// Most batches come from the producer of the previous one, or from producers that take turns, and need no hashing.
+    /// Most batches come from the latest producer, or from one of a few, and need no hashing.
     private func slot(of producer: ProducerID) -> Int? {
-        guard newest != Self.nowhere else { return nil }
-        if slots[newest].state.producerID == producer { return newest }
-        return slots[oldest].state.producerID == producer ? oldest : slotOfProducer[producer]
+        var slot = newest
+        for _ in 0..<Self.searchedCountMax where slot != Self.nowhere {
+            if slots[slot].state.producerID == producer { return slot }
+            slot = slots.count > Self.searchedCountMax ? Self.nowhere : slots[slot].older
+        }
+        return slotOfProducer[producer]
+    }
+
+    func preload(_ reads: inout Preload) {
+        guard slots.count <= Self.searchedCountMax else { return }
+        for slot in slots.indices { reads.add(slots[slot].older &+ Int(slots[slot].state.producerID.rawValue)) }
     }
 
     /// Validates a batch's producer epoch and sequence without changing any state.

@@ -29,6 +29,11 @@ struct RecentPositions: Sendable {
         }
     }
 
+    func preload(_ reads: inout Preload) {
+        guard !appended.isEmpty else { return }
+        reads.add(Int(appended[appended.count < Self.appendedCountMax ? appended.count - 1 : appendedNext].position))
+    }
+
     mutating func noteCursor(_ place: Place) {
         guard !cursors.contains(place) else { return }
         if cursors.count < Self.cursorCountMax {

@@ -21,7 +21,7 @@ package struct WriteBuffer: Sendable {
 
     init(at start: RecentPositions.Place) { self.start = start }
 
-    var room: Int { isRefused ? 0 : Self.capacity - byteCount }
+    var room: Int { isRefused ? 0 : memory.count - byteCount }
     var bytes: SharedBytes { memory.shared(count: byteCount) }
 
     /// Adds a batch whose bytes before `body` come from `header`.
