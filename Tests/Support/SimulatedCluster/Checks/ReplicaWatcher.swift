@@ -254,8 +254,9 @@ final class ReplicaWatcher {
     ) -> [PartitionChecker.Batch] {
         let original = replica.damages[segment.base]?.original ?? []
         let rest = max(position, Int64(original.count))..<max(position, Int64(original.count), segment.byteCount)
-        let stored = try? replica.disk.peek(partition.log.path(ofSegment: segment.base), rest)
-        var batches = Batches(SharedBytes(Array(original.dropFirst(Int(position))) + (stored ?? [])))
+        let buffered = buffered(in: segment, of: partition.log).suffix(rest.count)
+        let stored = try? replica.disk.peek(partition.log.path(ofSegment: segment.base), rest.dropLast(buffered.count))
+        var batches = Batches(SharedBytes(Array(original.dropFirst(Int(position))) + (stored ?? []) + Array(buffered)))
         let needsRecords = replica.checker.isCompacted || partition.settings.isInternal
         var found: [PartitionChecker.Batch] = []
         while let batch = try? batches.next(), batch.header.nextOffset <= partition.log.writtenOffset {
@@ -266,6 +267,17 @@ final class ReplicaWatcher {
             found.append(PartitionChecker.Batch(batch, records: records))
         }
         return found
+    }
+
+    /// The last bytes of a segment, if they are not in its file yet.
+    private func buffered(in segment: Segment, of log: PartitionLog) -> [UInt8] {
+        let start = max(log.flushedOffset, log.logStartOffset)
+        guard
+            let found = log.bufferedBatches(
+                from: start, byteCountMax: 1 << 20, below: log.writtenOffset, minOneBatch: true),
+            segment.base == log.segmentByteCounts.last?.baseOffset
+        else { return [] }
+        return found.bytes.array
     }
 
     // MARK: Damage
