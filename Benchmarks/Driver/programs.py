@@ -32,6 +32,7 @@ ACCOUNT = {"name": "Ann", "email": "ann@example.com", "password": "a password of
 
 PROGRAMS = {
     "bare-broker": ("Baselines/broker.c", ["-lisal"]),
+    "copy_count.so": ("Baselines/copy_count.c", ["-shared", "-fPIC", "-fno-builtin"]),
     "fleet": ("Baselines/fleet.c", ["-lisal", "-lssl", "-lcrypto", "-pthread"]),
     "load": ("Baselines/load.c", ["-lisal"]),
     "malloc_count.so": ("Baselines/malloc_count.c", ["-shared", "-fPIC"]),

@@ -199,6 +199,7 @@ def thresholds(run: StageRun, night: Night) -> None:
     files = (ROOT / "Benchmarks/Thresholds").glob("*.json")
     names = sorted({figure.rpartition("/")[0] for file in files for figure in json.loads(file.read_text())})
     run.check("env", "-u", "KAFKA_HOME", PYTHON, "Benchmarks/run", "--check", *(["--quick"] if night.is_quick else []), *names)
+    run.check(PYTHON, "Benchmarks/batch")
 
 
 GROUPS: Groups = {
