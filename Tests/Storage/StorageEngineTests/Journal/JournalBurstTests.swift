@@ -45,8 +45,10 @@ struct JournalBurstTests {
         try write(70, in: &fixture)
         #expect(fixture.logs[0].journalPosition == 0 && fixture.journal.ring.capacity == 512 << 10)
         try expectAllAfterPowerCut(fixture)
-        try write(200, in: &fixture)
-        #expect(fixture.journaledCount == 270 && fixture.logs[0].unsynchronizedByteCount > 20_000)
+        try write(20, in: &fixture)
+        #expect(fixture.journaledCount == 90 && fixture.logs[0].journalPosition != 0)
+        #expect(fixture.logs[0].unsynchronizedByteCount > 20_000)
+        try write(40, in: &fixture)
         try expectAllAfterPowerCut(fixture)
     }
 
