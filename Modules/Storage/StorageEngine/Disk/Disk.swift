@@ -106,6 +106,8 @@ public protocol Disk: AnyObject {
     func rename(_ path: String, to target: String) throws(DiskFault)
     /// Removes a file or an empty directory.
     func remove(_ path: String) throws(DiskFault)
+    /// Like `remove`, for a file that may be large. Its space may come back later, because freeing it can take seconds.
+    func removeLarge(_ path: String) throws(DiskFault)
     func synchronizeDirectory(_ path: String) throws(DiskFault)
     /// Free bytes of the file system, as an unprivileged writer sees them.
     func freeByteCount() throws(DiskFault) -> Int64
@@ -216,6 +218,7 @@ enum DiskBlock {
 extension Disk {
     public func allowParking(_ file: FileID, at path: String) {}
     public func parkFiles() {}
+    public func removeLarge(_ path: String) throws(DiskFault) { try remove(path) }
     public func freeByteCount(beside file: FileID) throws(DiskFault) -> Int64 { try freeByteCount() }
     public func identity(of file: FileID) throws(DiskFault) -> UInt64? { nil }
     public func endOfData(in file: FileID, from start: Int64) -> Int64 { .max }

@@ -42,6 +42,9 @@ public final class FileDisk: Disk {
     /// A read that would take the bytes in flight above this limit fails with EAGAIN, unless it is the only one.
     public static let readByteCountMax = 256 << 20
 
+    /// Freeing less is not worth a thread.
+    private static let largeByteCount = 64 << 20
+
     init(root: OpenFile, choice: DiskChoice, engine: any SubmissionEngine) {
         self.root = root
         self.choice = choice
@@ -87,6 +90,18 @@ public final class FileDisk: Disk {
         if unsafe unlinkat(root.descriptor, checked(path), 0) == 0 { return }
         guard errno == EISDIR else { throw fault(.remove, path) }
         guard unsafe unlinkat(root.descriptor, checked(path), AT_REMOVEDIR) == 0 else { throw fault(.remove, path) }
+    }
+
+    public func removeLarge(_ path: String) throws(DiskFault) {
+        // The system frees the blocks when the last descriptor is closed.
+        let descriptor = unsafe openat(root.descriptor, checked(path), O_RDONLY | O_CLOEXEC)
+        guard descriptor >= 0 else { return try remove(path) }
+        // On a disk that is nearly full, the caller may need the space at once.
+        var status = statvfs()
+        let free = unsafe fstatvfs(descriptor, &status) == 0 ? Int(clamping: status.f_bavail &* status.f_frsize) : 0
+        let isDeferred = min(free, lseek(descriptor, 0, SEEK_END)) > Self.largeByteCount
+        defer { if isDeferred { SystemCalls.closeOnNewThread(descriptor) } else { _ = Glibc.close(descriptor) } }
+        try remove(path)
     }
 
     public func synchronizeDirectory(_ path: String) throws(DiskFault) {

@@ -15,6 +15,7 @@ extension ForwardingDisk {
     package func exists(_ path: String) -> Bool { disk.exists(path) }
     package func rename(_ path: String, to target: String) throws(DiskFault) { try disk.rename(path, to: target) }
     package func remove(_ path: String) throws(DiskFault) { try disk.remove(path) }
+    package func removeLarge(_ path: String) throws(DiskFault) { try disk.removeLarge(path) }
     package func freeByteCount() throws(DiskFault) -> Int64 { try disk.freeByteCount() }
     package func open(_ path: String, _ mode: OpenMode) throws(DiskFault) -> FileID { try disk.open(path, mode) }
     package func close(_ file: FileID) { disk.close(file) }

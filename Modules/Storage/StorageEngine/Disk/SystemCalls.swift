@@ -170,6 +170,18 @@ enum SystemCalls {
         return DiskFault(.synchronize, target: file.path, errno: errno)
     }
 
+    /// The thread outlives the disk, unlike the work of a pool. If none can be started, this one closes the descriptor.
+    static func closeOnNewThread(_ descriptor: Int32) {
+        var thread = pthread_t()
+        let result = unsafe pthread_create(
+            &thread, nil,
+            { argument in
+                _ = close(Int32(Int(bitPattern: argument)))
+                return nil
+            }, UnsafeMutableRawPointer(bitPattern: Int(descriptor)))
+        _ = result == 0 ? pthread_detach(thread) : close(descriptor)
+    }
+
     /// Removes a file, or a directory with all that is in it.
     static func removeTree(_ path: String, below root: Int32) throws(DiskFault) {
         if unsafe unlinkat(root, path, 0) == 0 { return }

@@ -21,7 +21,7 @@ extension Journal {
         let journals = names.filter { $0.hasSuffix(suffix) }
         guard !journals.isEmpty else { return 0 }
         let restoredByteCount = try restore(names, from: journals, on: disk)
-        for journal in journals { try disk.remove(journal) }
+        for journal in journals { try disk.removeLarge(journal) }
         try disk.synchronizeDirectory("")
         return restoredByteCount
     }

@@ -196,7 +196,7 @@ package final class Journal {
         fileByteCount = 0
         filledByteCount = 0
         guard !isOnVolume else { return try JournalVolume.empty(path, on: disk) }
-        if disk.exists(path) { try disk.remove(path) }
+        if disk.exists(path) { try disk.removeLarge(path) }
         try disk.synchronizeDirectory("")
     }
 

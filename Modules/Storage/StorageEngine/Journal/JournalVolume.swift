@@ -106,7 +106,7 @@ package struct JournalVolume {
         if let run = try JournalStamp.read(stampPath, on: disk)?.run,
             try run == JournalStamp.read(idleClaimPath, on: disk)?.run
         {
-            for path in try journals(on: disk) { try disk.remove(path) }
+            for path in try journals(on: disk) { try disk.removeLarge(path) }
             try disk.synchronizeDirectory(folder)
             try disk.remove(stampPath)
         }

@@ -49,6 +49,17 @@ struct DiskConformanceTests {
         }
     }
 
+    @Test("takes the name of a large file away at once", arguments: DiskKind.allCases)
+    func removesLarge(kind: DiskKind) throws {
+        try kind.withDisk { disk in
+            let file = try disk.open("f", .createNew)
+            try disk.truncate(file, to: 100 << 20)
+            disk.close(file)
+            try disk.removeLarge("f")
+            #expect(throws: DiskFault(.remove, target: "f", errno: ENOENT)) { try disk.removeLarge("f") }
+        }
+    }
+
     @Test("opens by mode", arguments: DiskKind.allCases)
     func opensByMode(kind: DiskKind) throws {
         try kind.withDisk { disk in
