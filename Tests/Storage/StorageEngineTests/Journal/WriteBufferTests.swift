@@ -109,8 +109,9 @@ struct WriteBufferTests {
         #expect(rest?.nextOffset == Offset(4))
 
         fixture.disk.refusal = nil
-        try reader.reopen()
-        #expect(try reader.batches().flatMap(Seen.all).map(\.value) == Self.values)
+        try reader.log.close(on: fixture.disk)
+        fixture.disk.endProcess()
+        #expect(try opened(on: fixture.disk).values(of: 0) == Self.values)
     }
 
     @Test("is not used while the disk is short of space")
