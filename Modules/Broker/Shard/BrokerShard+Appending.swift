@@ -123,6 +123,10 @@ extension BrokerShard {
         _ valid: ValidatedBatch, in partition: Partition, _ terms: AppendTerms, at wall: Timestamp,
         reply: ProduceReply
     ) throws(BatchRefusal) {
+        // Most batches are stored as they came, and need no copy that could be changed.
+        if partition.settings.storedCodec == nil, !partition.settings.stampsAppendTime, valid.statesMaxTimestamp {
+            return stage(valid.batch, in: partition, terms, at: wall, reply: reply)
+        }
         var batch = valid.batch
         if let codec = partition.settings.storedCodec, codec != batch.header.codec, !batch.header.isEmpty {
             let settings = partition.settings

@@ -271,6 +271,7 @@ extension Partition {
 
     /// Fails the requests whose deadline has passed. Their records stay in the log and may be committed later.
     func failOverdue(at now: Instant) {
+        guard hasDeadlines else { return }
         for waiter in pending.takeEndWaiters(where: { $0.deadline <= now }) { waiter.reply(false) }
         for append in pending.takeOverdue(at: now) { append.reply(.failure(.timedOut)) }
     }

@@ -104,8 +104,8 @@ struct PendingRequests {
     }
 
     mutating func takeOverdue(at now: Instant) -> [Waiting] {
+        guard (waitingStart..<waiting.count).contains(where: { waiting[$0].deadline <= now }) else { return [] }
         let overdue = waiting[waitingStart...].filter { $0.deadline <= now }
-        guard !overdue.isEmpty else { return [] }
         waiting = waiting[waitingStart...].filter { $0.deadline > now }
         waitingStart = 0
         return overdue
