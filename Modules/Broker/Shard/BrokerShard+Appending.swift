@@ -69,6 +69,7 @@ extension BrokerShard {
         }
         // The partition exists, but this broker no longer has a replica of it.
         guard let partition = partitions[id] else { return reply(.failure(.notLeader)) }
+        partition.preload()
         guard let acks = records.terms.acks else { return reply(.failure(.invalidAcks)) }
         guard !partition.settings.isInternal else { return reply(.failure(.internalTopic)) }
         if let state = partition.mirror.readOnlyState { return reply(.failure(.readOnly(state))) }
@@ -122,6 +123,10 @@ extension BrokerShard {
         _ valid: ValidatedBatch, in partition: Partition, _ terms: AppendTerms, at wall: Timestamp,
         reply: ProduceReply
     ) throws(BatchRefusal) {
+        // Most batches are stored as they came, and need no copy that could be changed.
+        if partition.settings.storedCodec == nil, !partition.settings.stampsAppendTime, valid.statesMaxTimestamp {
+            return stage(valid.batch, in: partition, terms, at: wall, reply: reply)
+        }
         var batch = valid.batch
         if let codec = partition.settings.storedCodec, codec != batch.header.codec, !batch.header.isEmpty {
             let settings = partition.settings
