@@ -199,3 +199,13 @@ def test_its_reads_are_on_its_page_as_its_cost() -> None:
         shop = Team(portal, "shop")
         copy = Derived(shop, "copy", f"SELECT id FROM {counter(shop, *range(1000)).topic}")
         until(lambda: copy.show().get("cost", 0) > 0, facts=copy.show)
+
+
+def test_the_old_records_of_a_compacted_input_do_not_expire_in_the_output(shop: Team) -> None:
+    source = Source(shop, "stores", {"id": "long"}, settings={"cleanup.policy": "compact"})
+    derived = Derived(shop, "copy", f"SELECT id FROM {source.topic}")
+    for topic in (derived.topic, derived.dead_letter_topic):
+        assert shop.get(f"topics/{topic}")["live"].get("retentionMilliseconds") is None
+    assert not derived.show()["warnings"]
+    answered(shop.account.call("PATCH", f"topics/{derived.topic}", {"settings": {"retention.ms": "3600000"}}))
+    assert "shorter retention" in derived.show()["warnings"][0]

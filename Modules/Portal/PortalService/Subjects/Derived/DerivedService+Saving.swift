@@ -6,8 +6,6 @@ internal import SchemaRegistry
 package import Tenancy
 
 extension DerivedService {
-    /// Output records have the timestamps of their input records, so a shorter retention would delete old ones at once.
-    private static let inheritedSettings = ["retention.ms", "local.retention.ms", "remote.storage.enable"]
     private static let sizeSetting = "max.message.bytes"
 
     package func create(_ new: NewDerivedTopic, of tenant: String, in environment: String?, by account: Account)
@@ -138,10 +136,11 @@ extension DerivedService {
         var output = TopicPlan(name: derived.topic)
         output.description = "Derived from \(derived.definition.input.topic) by a query."
         output.partitionCount = Int32(clamping: input.partitionCount)
-        output.settings = input.overrides.filter { inheritedSettings.contains($0.key) }
+        output.settings = DerivedRetention.settings(reading: input)
         var letters = TopicPlan(name: derived.deadLetterTopic)
         letters.description = "Records on which the query of \(derived.topic) has failed."
         letters.partitionCount = 1
+        letters.settings = output.settings
         letters.settings[sizeSetting] = input.overrides[sizeSetting]
         return [output, letters]
     }
