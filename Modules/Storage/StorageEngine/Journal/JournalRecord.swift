@@ -99,7 +99,7 @@ struct JournalRecord {
         return buffer.shared(count: paddedByteCount)
     }
 
-    /// The entries of the intact records that begin before `limit` in a part of a journal, and where the next may begin.
+    /// The entries of the intact records that begin before `limit` in part of a journal, and where the next may begin.
     ///
     /// A block that begins no intact record is skipped: it is unused, torn by a power cut, or the rest of a record that
     /// the next lap has partly overwritten.

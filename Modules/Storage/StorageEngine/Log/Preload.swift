@@ -3,7 +3,7 @@
 /// Brings scattered memory into the processor's cache, by reading a word from each place.
 ///
 /// With many partitions, an append finds none of its state in the cache. Its own reads would wait for memory one after
-/// the other, because each reference count between them is a barrier. These reads have nothing between them and overlap.
+/// the other, because each reference count between them is a barrier. These reads are adjacent, and so overlap.
 /// - SeeAlso: docs/decisions/0068-small-batches.md
 @usableFromInline
 package struct Preload {
