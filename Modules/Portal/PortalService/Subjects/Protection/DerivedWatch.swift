@@ -58,7 +58,7 @@ package struct DerivedWatch {
             let lineage = output.lineage
             // One output must not hold up the others.
             do {
-                if lineage.life != version.life { try await pause(lineage.id) }
+                if lineage.life != version.life { try await pause(lineage) }
                 if known[lineage.id] != output { try await service.protect(lineage.topic, in: environment) }
                 protected[lineage.id] = output
             } catch { failure = error }
@@ -80,8 +80,10 @@ package struct DerivedWatch {
     }
 
     /// It asks the cluster again, because the portal's last sight of it may be older than the row.
-    private func pause(_ id: String) async throws {
+    private func pause(_ lineage: DerivedLineage) async throws {
+        // A topic that the catalogue moved to its mirror only later would pause a resumed query again.
+        try await service.provisioner.refresh(OutputProtection.topicNames(of: lineage), in: environment)
         let life = try await environment.admin.clusterInfo().lifeName
-        try await service.store.changeIfNeeded { try $0.derivedLineage.pause(id, unlessIn: life) }
+        try await service.store.changeIfNeeded { try $0.derivedLineage.pause(lineage.id, unlessIn: life) }
     }
 }
