@@ -27,6 +27,7 @@ def orders(portal: Portal) -> Source:
     return source
 
 
+@pytest.mark.long
 def test_the_forms_take_a_query_from_its_preview_to_its_deletion(portal: Portal, orders: Source) -> None:
     team = orders.team
     pages, page = Pages(portal.address, team.account), f"/teams/{team.name}/derived-topics/priced"
@@ -106,7 +107,8 @@ def test_one_apply_makes_a_chain_and_its_product(portal: Portal, tmp_path: Path)
     tool, file = Tool(portal, team.account, tmp_path), declaration(team.name)
     assert "checked only after" in tool("plan", "-f", "-", input=file, status=3)
     tool("apply", "-f", "-", input=file)
-    assert team.get(f"topics/{team.name}.largest")["description"] == "The largest orders"
+    output = team.get(f"topics/{team.name}.largest")
+    assert output["description"] == "The largest orders" and "unmatchedMaskedFields" not in output
     assert tool("plan", "-f", "-", input=file) == "nothing to do\n"
     assert tool("plan", "--undeclared", "-f", "-", input=tool("export")) == "nothing to do\n"
     assert "Flink" in tool("plan", "-f", "-", input=file.replace("id > 100", "id > 100 LIMIT 1"), status=1)

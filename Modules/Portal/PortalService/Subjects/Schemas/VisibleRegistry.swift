@@ -81,6 +81,17 @@ package struct VisibleRegistry: Sendable {
         try await client.parse(version.definition, in: version.subject.context)
     }
 
+    /// The masks that a derived topic has whether or not its query selects such a field.
+    private func inheritedMasks(of topic: OwnedTopic) async throws -> [String] {
+        try await store.read { rows in
+            guard let derived = try rows.derived.writer(of: topic.name, in: topic.environment) else { return [] }
+            let sources = try derived.definition.sources.compactMap {
+                try rows.find(OwnedTopic.self, OwnedTopic.id(topic.environment, $0.topic))
+            }
+            return sources.flatMap(\.maskedFields) + [QueryLineage.subjectHeader, QueryLineage.keyHeader]
+        }
+    }
+
     /// The masked fields of a topic that match no field of its latest schemas; none if its values have no schema.
     package func unmatchedMasks(of topic: OwnedTopic) async throws -> [String] {
         guard !topic.maskedFields.isEmpty else { return [] }
@@ -96,10 +107,11 @@ package struct VisibleRegistry: Sendable {
             guard let paths else { return [] }
             fields += paths
         }
+        let inherited = try await inheritedMasks(of: topic)
         let unmatched = try? await WorkLane.run { [fields] budget in
             let byteCount = fields.joined().reduce(0) { $0 + $1.utf8.count }
             try budget.require(steps: byteCount * (4 + topic.maskedFields.count / 4))
-            return FieldMask(topic.maskedFields).unmatched(among: fields)
+            return FieldMask(topic.maskedFields).unmatched(among: fields).filter { !inherited.contains($0) }
         }
         return unmatched ?? []
     }
