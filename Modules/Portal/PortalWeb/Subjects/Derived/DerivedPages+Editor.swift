@@ -6,7 +6,7 @@ internal import Tenancy
 
 // The form of a new or an existing query, with its preview.
 extension DerivedPages {
-    private static let previewRowCount = 20
+    private static let previewRowCount = 10
     /// A longer query would make the address of a link too long for proxies.
     private static let linkedByteCountMax = 2_000
 
@@ -84,8 +84,9 @@ extension DerivedPages {
                 heading: "Change the query", tags: environmentTags(editor.environment),
                 intro: "The change applies from the next record on. The records in the output stay as they are.")
         let columns = editor.preview.map { DerivedPanels.columns($0.columns, key: key, lookups: $0.lookups) }
+        let warnings = editor.preview.map { Stack($0.warnings.map { Callout($0, .warning) }) }
         let parts: [(any PageContent)?] = [
-            editor.advice, Stack([editor.form, columns], as: .columns),
+            editor.advice, warnings, Stack([editor.form, Stack([columns])], as: .columns),
             editor.preview.map(DerivedPanels.rows), editor.preview.flatMap(DerivedPanels.failures),
         ]
         var page = PageView(head, at: .derived, parts)

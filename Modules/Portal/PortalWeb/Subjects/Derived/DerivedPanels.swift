@@ -32,7 +32,7 @@ enum DerivedPanels {
             preview.records == 0
             ? "The query is valid, but \(preview.input) has no record to try it on."
             : "\(count) from the latest \(Words.count(Int64(preview.records), "record")) of \(preview.input)."
-        return Panel("Preview", text: text, preview.warnings.map { Callout($0, .warning) } + [table])
+        return Panel("Preview", text: text, [table])
     }
 
     static func failures(of preview: DerivedPreview) -> Panel? {
