@@ -107,8 +107,9 @@ def test_one_apply_makes_a_chain_and_its_product(portal: Portal, tmp_path: Path)
     tool, file = Tool(portal, team.account, tmp_path), declaration(team.name)
     assert "checked only after" in tool("plan", "-f", "-", input=file, status=3)
     tool("apply", "-f", "-", input=file)
-    output = team.get(f"topics/{team.name}.largest")
-    assert output["description"] == "The largest orders" and "unmatchedMaskedFields" not in output
+    output = f"topics/{team.name}.largest"
+    assert team.get(output)["description"] == "The largest orders"
+    until(lambda: "unmatchedMaskedFields" not in team.get(output))
     assert tool("plan", "-f", "-", input=file) == "nothing to do\n"
     assert tool("plan", "--undeclared", "-f", "-", input=tool("export")) == "nothing to do\n"
     assert "Flink" in tool("plan", "-f", "-", input=file.replace("id > 100", "id > 100 LIMIT 1"), status=1)
