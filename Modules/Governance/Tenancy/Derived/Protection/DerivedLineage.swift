@@ -55,9 +55,13 @@ public struct DerivedLineage: Row, Hashable {
 
     /// What the team has to know about the reach of masks and erasures, as sentences.
     public func warnings(given sources: [String: Protection], subject own: ErasureSubject) -> [String] {
-        let gaps = untracedSources(among: sources, by: own).map {
-            "Erasures in \($0) cannot tell whom each record of \(topic) is about, so their certificates have a gap. "
-                + "Create the derived topic with the erasure subject of \($0) as an unchanged column, or join on it."
+        let gaps = untracedSources(among: sources, by: own).map { source in
+            let remedy =
+                sources[source]?.subject == .key
+                ? "Give \(source) a subject such as field:id, and create the derived topic with a join on that field."
+                : "Create the derived topic with the subject of \(source) as an unchanged column, or join on it."
+            return "Erasures in \(source) cannot tell whom each record of \(topic) is about, "
+                + "so their certificates have a gap. \(remedy)"
         }
         return gaps + current.warnings(given: sources)
     }

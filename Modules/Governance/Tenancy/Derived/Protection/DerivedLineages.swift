@@ -33,7 +33,20 @@ extension DerivedLineages {
             let id = OwnedTopic.id(derived.environment, origin.topic)
             sources[origin.topic] = try find(OwnedTopic.self, id)?.protection
         }
-        return lineage.warnings(given: sources, subject: output.protection.subject)
+        return try maskedSubjectWarnings(of: derived, lineage.current)
+            + lineage.warnings(given: sources, subject: output.protection.subject)
+    }
+
+    private func maskedSubjectWarnings(of derived: DerivedTopic, _ query: QueryLineage) throws -> [String] {
+        guard query.input.trace != nil,
+            let input = try find(OwnedTopic.self, OwnedTopic.id(derived.environment, query.input.topic)),
+            input.protection.mayMaskSubject,
+            try rows.derived.right(of: derived.tenant, to: input, at: nil) == .readMasked
+        else { return [] }
+        return [
+            "The masked grant can hide whom a record of \(input.name) is about. Erasures then leave its derived records "
+                + "in place, and their certificates have a gap. A full grant avoids that."
+        ]
     }
 }
 
