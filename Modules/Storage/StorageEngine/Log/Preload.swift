@@ -12,30 +12,26 @@ package struct Preload {
 
     package init() {}
 
+    /// Reads what an append to `log`, its write and its entry of the journal are going to need.
+    package init(of log: borrowing PartitionLog) {
+        let active = log.segments.count - 1
+        add(log.epochs.entries.count)
+        add(log.staging.entries.count)
+        add(log.unjournaled.pieceCount)
+        add(log.buffer?.room ?? 0)
+        add(log.configuration.indexIntervalByteCount)
+        add(log.configuration.producerCountMax)
+        add(Int(log.checkpointByteCount))
+        add(Int(log.synchronizing?.byteCount ?? 0))
+        add(Int(log.journalSteps.lastJournalPosition ?? 0))
+        log.producers.preload(&self)
+        log.recent.preload(&self)
+        add(log.segments[active].verified.ranges.count)
+        add(Int(log.segments[active].file?.rawValue ?? 0))
+        add(Int(log.segments[active].index?.offsets.last?.position ?? 0))
+        add(Int(log.segments[active].index?.times.last?.lastOffsetDelta ?? 0))
+    }
+
     @inlinable
     package mutating func add(_ word: Int) { sum &+= word }
-}
-
-extension PartitionLog {
-    /// Reads what an append, its write and its entry of the journal are going to need.
-    package func preload() -> Preload {
-        var reads = Preload()
-        let active = segments.count - 1
-        reads.add(epochs.entries.count)
-        reads.add(staging.entries.count)
-        reads.add(unjournaled.pieceCount)
-        reads.add(buffer?.room ?? 0)
-        reads.add(configuration.indexIntervalByteCount)
-        reads.add(configuration.producerCountMax)
-        reads.add(Int(checkpointByteCount))
-        reads.add(Int(synchronizing?.byteCount ?? 0))
-        reads.add(Int(journalSteps.lastJournalPosition ?? 0))
-        producers.preload(&reads)
-        recent.preload(&reads)
-        reads.add(segments[active].verified.ranges.count)
-        reads.add(Int(segments[active].file?.rawValue ?? 0))
-        reads.add(Int(segments[active].index?.offsets.last?.position ?? 0))
-        reads.add(Int(segments[active].index?.times.last?.lastOffsetDelta ?? 0))
-        return reads
-    }
 }
