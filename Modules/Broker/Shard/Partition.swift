@@ -98,7 +98,7 @@ extension Partition {
     /// Call this before the first look at the partition for an append.
     @inline(never)
     func preload() {
-        var reads = inspectLog { $0.preload() }
+        var reads = inspectLog { Preload(of: $0) }
         pending.preload(&reads)
         reads.add(settings.batchBytesMax &+ settings.inSyncReplicasMin)
         reads.add(Int(truncatingIfNeeded: traffic.appendedByteCount))
