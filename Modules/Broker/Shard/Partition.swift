@@ -298,9 +298,9 @@ extension Partition {
         if case .failed(let fault) = log.state { failPending(.storage(.failed(fault))) } else { noteDurable() }
     }
 
-    /// The end of the records that are as safe here as the topic requires: durable, or just written with
+    /// The end of the records that are as safe here as the topic requires: durable, or just in their file with
     /// `write.caching`.
-    var safeOffset: Offset { settings.writeCaching ? log.writtenOffset : log.durableOffset }
+    var safeOffset: Offset { settings.writeCaching ? max(log.flushedOffset, log.durableOffset) : log.durableOffset }
 
     private func noteDurable() {
         if let leadership {
