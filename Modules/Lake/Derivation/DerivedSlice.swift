@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Primitives
+internal import RecordBatch
 
 /// What a query has made of the first records of some partitions. The caller commits all of it or nothing.
 package struct DerivedSlice: Sendable {
@@ -19,6 +20,24 @@ package struct DerivedSlice: Sendable {
     package var cpuTime = Duration.zero
 
     package init() {}
+
+    /// Keeps the input records whose rows are all among the first `count`, and leaves the others for the next slice.
+    /// If not even the first one fits, it fails for `reason`, so the query always makes progress.
+    package mutating func cut(toRowCount count: Int, reason: String) {
+        guard count < records.count else { return }
+        let origin = records[count].origin
+        func isOfOrigin(_ row: DerivedRecord) -> Bool {
+            row.origin.partition == origin.partition && row.origin.record.offset == origin.record.offset
+        }
+        let kept = records.prefix { !isOfOrigin($0) }
+        let postponed = kept.isEmpty ? records.drop(while: isOfOrigin) : records.dropFirst(kept.count)
+        for row in postponed.reversed() { nextOffsets[row.origin.partition] = row.origin.record.offset }
+        if kept.isEmpty { failures.append(FailedRecord(origin: origin, error: "TooMuchOutput", reason: reason)) }
+        failures = failures.filter { $0.origin.record.offset < nextOffsets[$0.origin.partition, default: .zero] }
+            .sorted { $0.origin.record.offset < $1.origin.record.offset }
+        records = Array(kept)
+        isCut = true
+    }
 }
 
 package struct DerivedRecord: Sendable {

@@ -49,14 +49,24 @@ package struct RecordStamper: Sendable {
     }
 
     /// - Parameter records: Each input record with the value that was made from it, which is nil for a dead letter.
-    package func headers(for records: [(input: Record, output: SharedBytes?)]) async throws -> [[RecordHeader]] {
+    /// - Returns: The headers of the first records, as far as their subjects fit into `byteCountMax`.
+    package func headers(for records: [(input: Record, output: SharedBytes?)], byteCountMax: Int = .max) async throws
+        -> [[RecordHeader]]
+    {
         guard query.sources.contains(where: { $0.trace != nil }) else {
             return records.map { $0.output == nil ? [] : keyHeaders(of: $0.input) }
         }
         // Each turn settles at least one of the schema ids that the records name.
         while true {
             let places = inputPlaces()
-            let headers = records.map { self.headers(from: $0.input, to: $0.output, places) }
+            var headers: [[RecordHeader]] = []
+            var room = byteCountMax
+            for record in records {
+                let own = self.headers(from: record.input, to: record.output, places)
+                for header in own { room -= MemoryLayout<RecordHeader>.stride + (header.value?.count ?? 0) }
+                guard room >= 0 else { break }
+                headers.append(own)
+            }
             guard masking.hasQuestions else { return headers }
             try await masking.resolve()
         }

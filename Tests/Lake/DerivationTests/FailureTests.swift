@@ -38,6 +38,24 @@ import Testing
         #expect(slice.failures.map(\.reason) == ["Could not convert string 'own … …' to INT32"])
     }
 
+    @Test("a cut leaves whole records and their letters for the next slice, and fails a first one that does not fit")
+    func cuts() async throws {
+        let shop = try Shop()
+        let plan = try await shop.plan("SELECT unnest(note::INT[]) AS n FROM shop.orders")
+        let notes = ["[1,2]", "bad", "[3,4]", "bad"]
+        let whole = try await shop.engine(plan).run([InputBatches(shop.orders(notes: notes))])
+        var slice = whole
+        slice.cut(toRowCount: 3, reason: "")
+        #expect(slice.origins == [0, 0])
+        #expect(slice.errors == ["1 ConversionError"])
+        #expect(slice.nextOffsets[0] == Offset(2))
+        slice = whole
+        slice.cut(toRowCount: 1, reason: "")
+        #expect(slice.origins.isEmpty)
+        #expect(slice.errors == ["0 TooMuchOutput", "1 ConversionError"])
+        #expect(slice.nextOffsets[0] == Offset(2))
+    }
+
     @Test("a record with too much output fails alone and whole")
     func explosions() async throws {
         let shop = try Shop()

@@ -30,6 +30,8 @@ struct SliceRouting {
 
     /// For a batch's header, and what LZ4 adds to data that it cannot compress.
     private static let margin = 2_048
+    /// Of one slice. Every row repeats the subjects of its input record, which the engine's limits do not count.
+    private static let headerByteCountMax = 64 << 20
 
     private let input: String
     private let output, letters: Destination
@@ -53,12 +55,17 @@ struct SliceRouting {
     func outputs(of result: DerivedSlice, from slices: [PartitionSlice], stampedBy stamper: RecordStamper)
         async throws -> [Int32: PartitionOutput]
     {
+        let stamps = try await stamper.headers(
+            for: result.records.map { ($0.origin.record, $0.value) }, byteCountMax: Self.headerByteCountMax)
+        var result = result
+        result.cut(
+            toRowCount: stamps.count,
+            reason: "The headers of this record's results have more than \(Self.headerByteCountMax >> 20) MiB.")
         var outputs: [Int32: PartitionOutput] = [:]
         for slice in slices {
             let next = slice.position(before: result.nextOffsets[slice.index] ?? slice.start.offset)
             if next != slice.start || slice.batches.isEmpty { outputs[slice.index] = PartitionOutput(next: next) }
         }
-        let stamps = try await stamper.headers(for: result.records.map { ($0.origin.record, $0.value) })
         let rows = zip(result.records, stamps).map { row, headers in
             (
                 row.origin,
