@@ -55,7 +55,7 @@ teams:
         classification: personal
         maskedFields: [name, email]
         partitions: 1
-        settings: {myelin.erasure.subject: key}
+        settings: {myelin.erasure.subject: "field:id"}
   fraud:
     daysAgo: 63
     people: [Diego Ruiz]

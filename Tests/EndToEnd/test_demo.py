@@ -258,6 +258,7 @@ def test_each_step_of_the_tour_shows_what_it_promises(demo: Demo) -> None:
         browser.fill("#name", "large-orders")
         browser.click("=Create the topic")
         shows("12-derived", "State Running", "Dead letters None")
+        assert "have a gap" not in browser.text()
         browser.click("=Records")
         shows("12-records", "homeStore", "Ashford|Bexley|Carlow|Dunmore|Elgin|Frome")
     # No month has a forecast on its first day.
