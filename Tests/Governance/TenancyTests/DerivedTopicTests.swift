@@ -109,6 +109,22 @@ struct DerivedTopicTests {
         #expect(throws: TenancyRefusal.self) { try edit(toRead: "web.clicks") }
     }
 
+    @Test("an edit cannot bring a confidential source to the output's readers")
+    mutating func confidentialLookup() throws {
+        var secret = TopicEdit()
+        secret.classification = .confidential
+        _ = try world.act(as: .stranger) { try $0.topics.update("web.clicks", in: "production", secret, by: $1) }
+        _ = try world.act(as: .admin) {
+            try $0.requests.requestAccess(
+                id: "out", to: "web.big", for: "pay.bill", .read, in: "production", purpose: "Totals", expiresAt: nil,
+                by: $1)
+        }
+        _ = try world.act(as: .stranger) { try $0.requests.approve("out", reason: nil, by: $1) }
+        #expect(throws: TenancyRefusal.self) { try edit(toRead: "pay.refunds", "web.clicks") }
+        _ = try world.act(as: .stranger) { try $0.requests.revoke("out", reason: nil, by: $1) }
+        try edit(toRead: "pay.refunds", "web.clicks")
+    }
+
     @Test("a portal that has prepared an earlier query does not confirm a later one")
     mutating func lateConfirmation() throws {
         let earlier = try big()

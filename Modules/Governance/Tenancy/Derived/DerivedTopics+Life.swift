@@ -56,6 +56,7 @@ extension DerivedTopics<Draft> {
         derived.definition = definition
         derived.prepareAgain()
         try noteSources(of: derived)
+        try requireNoFurtherReaders(of: derived, since: seen.definition)
         return revise(derived, by: account)
     }
 
@@ -119,6 +120,22 @@ extension DerivedTopics<Draft> {
         guard !taken.isEmpty else { return }
         throw TenancyRefusal.conflict(
             .nameTaken, "the name is taken by \(listing(taken)), and a derived topic needs its own: choose another")
+    }
+
+    /// The output's readers were approved for its earlier sources, and not for a confidential or personal new one.
+    private func requireNoFurtherReaders(of derived: DerivedTopic, since earlier: DerivedDefinition) throws {
+        let known = Set(earlier.sources.map(\.topicID))
+        for source in derived.definition.sources where !known.contains(source.topicID) {
+            guard let origin = try topic(source.topic, withID: source.topicID, in: derived.environment),
+                origin.classification.isRestricted,
+                case let readers = try draft.protections.furtherReaders(of: derived.topic, beyond: origin),
+                !readers.isEmpty
+            else { continue }
+            throw TenancyRefusal.conflict(
+                .protected,
+                "'\(derived.topic)' would show data of '\(origin.name)' to \(listing(readers)): "
+                    + "revoke that access, or create another derived topic")
+        }
     }
 
     private mutating func noteSources(of derived: DerivedTopic) throws {
