@@ -99,6 +99,7 @@ struct DerivedPlanner: SubjectService {
         let analysis = try await query.analyze(stream: stream, schemas: schemas)
         let key = request.key?.isEmpty == true ? nil : request.key
         let plan = try DerivationPlan(analysis, schemas: schemas, key: key)
+        try Self.requirePlain(key: key, in: analysis)
         func source(_ table: TableName) throws -> DerivedSource {
             guard let topic = named[table]?.topic, let id = topic.topicID, let schema = schemas[table] else {
                 throw TenancyRefusal.conflict(.busy, "the topic of '\(table)' is still being created")
@@ -115,6 +116,16 @@ struct DerivedPlanner: SubjectService {
         return BoundQuery(
             definition: definition, analysis: analysis, protection: protection, plan: plan, input: input,
             lookups: lookups)
+    }
+
+    /// A nested key would be JSON, in which a broker cannot recognize every value that the record's masks hide.
+    private static func requirePlain(key: String?, in analysis: DerivedAnalysis) throws(DerivedRefusal) {
+        guard let column = analysis.columns.first(where: { $0.name.lowercased() == key?.lowercased() }) else { return }
+        switch column.type {
+        case .list, .map, .structure, .scalar("JSON"):
+            throw .invalid("the key '\(column.name)' has to be a single value; use ->> or concat_ws")
+        case .scalar, .decimal: break
+        }
     }
 
     private func input(_ named: NamedSource, in cluster: ClusterEnvironment) async throws -> BoundInput {
