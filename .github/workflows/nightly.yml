@@ -33,7 +33,7 @@ jobs:
         # Tests/Pipeline checks that each part is here once, and that the deadlines of a line fit into one job.
         parts:
           - long
-          - metering durability lake-kills derived-kills lake-columns registry-kills masks
+          - metering durability lake-kills lake-columns registry-kills masks
           - portal-kills api-fuzz
           - extreme-values ownership-model simulator-erasure
           - torture-kill torture-kill-all torture-pause torture-network torture-clients-cut-off torture-clock torture-canary
@@ -45,12 +45,13 @@ jobs:
           - simulator-liveness
           - simulator-tables
           - simulator-derived
+          - derived-kills flink
           - mutants
           - fuzz
           - sanitizers
           - librdkafka common-programs patterns kafka-differential kafka-tools
           - oracles contracts lakehouse change-streams
-          - current-state client-examples connectors flink
+          - current-state client-examples connectors
           - machines-maintenance machines-upgrade machines-total-loss machines-failover
           - kubernetes-upgrade kubernetes-broker-down kubernetes-total-loss kubernetes-failover
           - kubernetes-maintenance kubernetes-overlays kubernetes-policies manifests
