@@ -37,6 +37,7 @@ package actor DerivationEngine {
         self.limits = limits
         let writer = source.writer(of: plan.writtenColumns)
         writer.writesTombstones = plan.readsTombstones
+        writer.valueForm = plan.valueForm
         self.writer = writer
         process = QueryProcess(plan.query, duckDB: duckDB, folder: folder, limits: limits)
     }

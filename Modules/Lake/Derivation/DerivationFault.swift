@@ -34,7 +34,7 @@ package enum DerivationFault: Error, Equatable, CustomStringConvertible {
         case .maskedColumns(let names):
             "The query reads fields that are now masked for its team: \(names.joined(separator: ", ")). Edit the query."
         case .lookupChanged(let table):
-            "A column of \(table) that the query uses is gone or has another type. Edit the query."
+            "A column of \(table) that the query uses is gone, is masked, or has another type. Edit the query."
         case .lookupsTooLarge: "The lookup tables do not fit into the query's memory. Use fewer of their columns."
         case .queryFails(let cause): "The query fails even without input records: \(cause)"
         case .tooCostly: "The query exceeds its limit of CPU time or memory even for single records. Simplify it."

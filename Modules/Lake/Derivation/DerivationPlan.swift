@@ -54,6 +54,14 @@ package struct DerivationPlan: Sendable {
         query.analysis.usedColumns(of: query.analysis.stream).contains(OwnColumn.tombstone.rawValue)
     }
 
+    var valueForm: ValueForm {
+        let used = query.analysis.usedColumns(of: query.analysis.stream)
+        let readsRaw = [OwnColumn.value, .valueBytes].contains { used.contains($0.rawValue) }
+        let readsColumns = writtenColumns.fields.contains { OwnColumn($0) == nil }
+        guard readsRaw != readsColumns else { return .either }
+        return readsRaw ? .raw : .columns
+    }
+
     /// The columns to write for each record. The writer needs all its own, whose comments have its rules.
     var writtenColumns: IcebergSchema {
         let stream = query.analysis.stream

@@ -19,6 +19,7 @@ package final class StreamWriter {
     private let plans: TablePlans
     /// Whether a record without a value gets a row.
     package var writesTombstones = true
+    package var valueForm = ValueForm.either
 
     /// - Parameters:
     ///   - maskedFields: Nil for a reader that may see everything. Otherwise these fields and those that schemas tag
@@ -47,6 +48,7 @@ package final class StreamWriter {
         _ registry: RegistryImage, isLatest: Bool
     ) throws(MaskedColumns) -> End {
         let composer = RowComposer(plans, partition: partition, isLatest: isLatest)
+        composer.valueForm = valueForm
         var end = End.complete
         try plans.using(registry, in: scope) { () throws(MaskedColumns) in
             for record in records {
