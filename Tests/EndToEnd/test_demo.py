@@ -16,8 +16,10 @@ from urllib.parse import urlencode, urlsplit
 
 import pytest
 import yaml
+from api_world import new_registration
 from demo_tour import API, Guest, archive_usage, queries, registered
 from extremes import EXTREME_TEXTS
+from fake_connect import SOURCE, sink
 from node import BINARIES, DEADLINE_FACTOR, ROOT, clean_environment
 from portal import PASSWORD, Account
 from ports import free_ports, release
@@ -297,6 +299,10 @@ def addresses(demo: Demo) -> dict[str, str]:
     until(lambda: ann.get(f"erasures/{names['erasure']}/certificate").ok)
     until(lambda: demo.administrator.get(f"privacy-requests/{names['privacy']}/report").ok)
     answered(ann.post("tenants/tills/applications", {"name": "connect", "program": "connect"}), 201)
+    assert demo.administrator.call("PUT", "tenants/tills/connect", new_registration()).ok
+    answered(ann.call("PUT", "tenants/tills/connectors/capture", {"config": SOURCE}))
+    answered(ann.call("PUT", "tenants/tills/connectors/archive", {"config": sink("tills.cards"), "format": "json"}))
+    names |= {"connector": "capture", "sink": "tills.archive"}
     answered(diego.post("tenants", {"name": "gone"}), 201)
     assert diego.call("DELETE", "tenants/gone").ok
     pipeline = "/completeness?topics=tills.sales,inventory.stock"
