@@ -215,7 +215,7 @@ def test_the_old_records_of_a_compacted_input_do_not_expire_in_the_output(shop: 
 def test_a_query_of_plain_json_misses_no_record_after_the_topic_gets_a_schema(shop: Team) -> None:
     topic, writer = shop.topic("plain"), shop.application("writer")
     derived = Derived(shop, "copy", f"SELECT (_value->>'id')::BIGINT AS id FROM {topic} WHERE id > 0")
-    schema = {"schemaType": "JSON", "schema": json.dumps({"type": "object", "properties": {"id": {"type": "integer"}}})}
+    schema = {"format": "JSON", "schema": json.dumps({"type": "object", "properties": {"id": {"type": "integer"}}})}
     version = answered(shop.account.post(f"topics/{topic}/schemas/value/versions", schema), 201)
     tagged = version["id"].to_bytes(5, "big") + b'{"id":1}'
     assert not writer.write(topic, [{"key": "a", "value": value} for value in (tagged, b'{"id":2}')])
