@@ -30,14 +30,19 @@ final class SourceCluster: Sendable {
 
     /// The `mark` of each of these topics that can be found.
     func look(at topics: [String]) async -> [String: Int] {
-        var marks: [String: Int] = [:]
         do {
             try await brokers.learnBrokers()
             outage.withLock { $0 = nil }
         } catch {
             outage.withLock { $0 = error }
-            return marks
+            return [:]
         }
+        return await marks(of: topics)
+    }
+
+    /// Like `look`, but it asks the brokers that are known already, and does not update `outage`.
+    func marks(of topics: [String]) async -> [String: Int] {
+        var marks: [String: Int] = [:]
         for first in stride(from: 0, to: topics.count, by: Self.topicCountMax) {
             do {
                 let partitions = try await brokers.partitions(of: Array(topics[first...].prefix(Self.topicCountMax)))

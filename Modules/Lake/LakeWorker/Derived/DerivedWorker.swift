@@ -31,6 +31,9 @@ package actor DerivedWorker {
         var workers = DerivedWorkers()
     }
 
+    /// How often it asks a healthy cluster for its brokers.
+    private static let brokerRefresh = Duration.seconds(5)
+
     private let tools: WorkerTools
     private let rows: WorkerRows
     private let clusters: [ConnectedCluster.Address]
@@ -216,11 +219,15 @@ package actor DerivedWorker {
 
     /// Wakes the queries whose inputs have changed. It asks less often about many, which bounds what quiet ones cost.
     private func keepLooking(at environment: String) async {
+        var learnAt = tools.now
         while await tools.runtime.pause(for: .milliseconds(min(max(200, 10 * slots.count), 1_000))) {
             let own = slots.values.filter { $0.derived.environment == environment }
             guard !own.isEmpty, let source = contexts[environment]?.source else { continue }
             let quiet = own.filter { $0.last.mark != nil && $0.task == nil && $0.wokenAt == nil }
-            let marks = await source.look(at: Set(quiet.map(\.derived.definition.input.topic)).sorted())
+            let inputs = Set(quiet.map(\.derived.definition.input.topic)).sorted()
+            let learns = tools.now >= learnAt || source.outage.withLock { $0 != nil }
+            if learns { learnAt = tools.now + Self.brokerRefresh }
+            let marks = await learns ? source.look(at: inputs) : source.marks(of: inputs)
             for slot in quiet where slot.last.mark != marks[slot.derived.definition.input.topic] {
                 slots[slot.derived.id]?.wokenAt = tools.now
             }
