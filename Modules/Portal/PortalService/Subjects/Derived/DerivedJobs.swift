@@ -6,6 +6,17 @@ internal import Tenancy
 package enum DerivedJobs {
     package static let all = [preparing, notices]
 
+    /// A running derived topic cannot halt while these stay the same. Its worker reports a grant that has expired.
+    private struct Circumstances: Equatable {
+        let position: Int64
+        let workers: Set<String>
+
+        init(_ rows: StoredRows) throws {
+            position = try rows.positionBesidesHeartbeats()
+            workers = Set(try rows.derived.workers().live(at: rows.now))
+        }
+    }
+
     /// How long a change is left to the portal that has stored it.
     private static let graceMilliseconds: Int64 = 10_000
     /// Long enough for the restart of a worker, or for a mask to reach a lookup table.
@@ -28,7 +39,10 @@ package enum DerivedJobs {
     /// Tells teams of derived topics that have stopped, or have been waiting for long.
     static let notices = Job("derived notices", seconds: 5) { portal, _ in
         var waitingSince: [String: Duration] = [:]
+        var judged: Circumstances?
         return { _ in
+            let circumstances = try await portal.store.read { try Circumstances($0) }
+            guard circumstances != judged || !waitingSince.isEmpty else { return .zero }
             let found = try await portal.store.read { rows in
                 try rows.page(DerivedTopic.self, atMost: .max).map {
                     ($0, try rows.derived.condition(of: $0, at: rows.now))
@@ -48,6 +62,7 @@ package enum DerivedJobs {
                 let cause = condition.cause ?? "No lake worker has taken it up."
                 try await portal.store.changeIfNeeded { try $0.derived.tell(of: derived, haltedBy: cause) }
             }
+            judged = circumstances
             // Each derived topic takes a few dozen rows to judge.
             return Job.rest(afterHandling: 50 * found.count)
         }
