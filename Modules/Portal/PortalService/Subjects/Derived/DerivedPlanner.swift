@@ -113,9 +113,18 @@ struct DerivedPlanner: SubjectService {
             schema: documentation.added(to: plan.avroSchema(forTopic: request.output)).text)
         let protection = try await derivedProtection.plan(
             definition, analysis, for: request.output, in: request.cluster)
+        try Self.requireDeclared(protection.lineage.usedFields)
         return BoundQuery(
             definition: definition, analysis: analysis, protection: protection, plan: plan, input: input,
             lookups: lookups)
+    }
+
+    /// A field leaves `_rest` once a schema declares it, and the query would then take it for null.
+    private static func requireDeclared(_ fields: [LineageField]) throws(DerivedRefusal) {
+        guard let name = fields.first(where: { $0.path == ["_rest"] && !$0.jsonPath.isEmpty })?.jsonPath[0] else {
+            return
+        }
+        throw .invalid("'\(name.prefix(200))' cannot be read from _rest; add it to the topic's schema first")
     }
 
     /// A nested key would be JSON, in which a broker cannot recognize every value that the record's masks hide.
