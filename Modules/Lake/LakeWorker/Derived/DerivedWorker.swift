@@ -3,6 +3,7 @@
 internal import NodeRuntime
 internal import Primitives
 internal import Settings
+internal import Synchronization
 package import Telemetry
 internal import Tenancy
 
