@@ -58,15 +58,6 @@ extension AgentTool {
                     + "time. The answer is small: if `isCut` is true it lacks rows, so aggregate. `tables` tells up to "
                     + "when the data is complete. Each query is audited and billed."),
             tool(
-                "list_derived_topics", DerivedEndpoints.list,
-                "Lists a team's derived topics, which a SQL query fills from another topic. Each has its query, the "
-                    + "sources of its columns, its state, and the cause if it does not run."),
-            tool(
-                "check_derived_topic", DerivedEndpoints.check,
-                "Tells whether a SELECT in DuckDB's SQL can keep running as the derived topic `name`, and gives its "
-                    + "columns and Avro schema, or the reason why it cannot. It may filter, reshape and unnest one "
-                    + "topic, and join `_current` tables. This changes nothing: a person creates it, in the portal."),
-            tool(
                 "list_consumer_groups", GroupEndpoints.groups,
                 "Lists the consumer groups of the user's teams, or those that read a topic, with their state and lag. "
                     + "Call it to learn which consumers are behind."),
