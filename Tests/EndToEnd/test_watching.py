@@ -105,7 +105,7 @@ def test_alerts_ask_for_metrics_that_there_are(cluster):
     asked = {name for rule in rules for name in re.findall(r"myelin_\w+", rule["expr"])}
     # No portal or lake worker runs here. A unit test compares this page with the catalogue of their metrics.
     page = (ALERTS.parents[2] / "docs" / "operations" / "metrics.md").read_text()
-    assert {name.removesuffix("_bucket") for name in asked} <= there | set(re.findall(r"`(myelin_(?:portal|lake)_\w+)", page))
+    assert {name.removesuffix("_bucket") for name in asked} <= there | set(re.findall(r"`(myelin_(?:portal|lake|derived)_\w+)", page))
 
 
 def test_the_active_controller_tells_of_the_quorum(cluster):

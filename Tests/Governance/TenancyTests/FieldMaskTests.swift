@@ -8,7 +8,7 @@ struct FieldMaskTests {
     @Test("a field of a schema is hidden with the field around it")
     func schemaFields() {
         let fields = [["customer"], ["customer", "email"], ["email"], ["card", "number"]]
-        #expect(fields.map(FieldMask(["customer.email", "card"]).hides) == [false, true, false, true])
+        #expect(fields.map(FieldMask(["customer.email", "card"]).hides(field:)) == [false, true, false, true])
     }
 
     @Test("names that match no field are found")
