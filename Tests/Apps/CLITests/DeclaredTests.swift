@@ -86,7 +86,7 @@ struct DeclaredTests {
                 "topics:\n- {name: pay.a, settings: {cleanup.policy: []}}\n",
                 ":2: cleanup.policy cannot be set to nothing"
             ),
-            ("applications:\n- {name: pay.ab, program: flink}\n", ":2: 'program' has to be one of client, "),
+            ("applications:\n- {name: pay.ab, program: spark}\n", ":2: 'program' has to be one of client, "),
             ("access:\n- {application: pay.x, topic: shop.y}\n", ":2: an access lacks 'purpose'"),
             ("topics:\n- {name: pay.a, schemas: {values: a.avsc}}\n", "did you mean 'value'?"),
             ("topics:\n- {name: pay.a, schemas: {key: {format: avro}}}\n", "either 'file' or 'text'"),
