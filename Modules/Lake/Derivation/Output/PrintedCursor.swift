@@ -63,17 +63,22 @@ struct PrintedCursor {
         throw Malformed()
     }
 
+    /// Looks at eight bytes at once. The standard library's SIMD comparisons take many times as long here.
     private var nextQuoteOrBackslash: Int? {
         let quote = UInt8(ascii: "\"")
         let backslash = UInt8(ascii: "\\")
+        let ones: UInt64 = 0x0101_0101_0101_0101
         var start = position
-        while start + 16 <= bytes.count {
+        while start + 8 <= bytes.count {
             // Proof: the condition of the loop keeps the load within the bytes.
-            let block = unsafe bytes.withUnsafeBytes {
-                unsafe $0.loadUnaligned(fromByteOffset: start, as: SIMD16<UInt8>.self)
+            let word = unsafe bytes.withUnsafeBytes {
+                unsafe $0.loadUnaligned(fromByteOffset: start, as: UInt64.self).littleEndian
             }
-            if any(block .== quote) || any(block .== backslash) { break }
-            start += 16
+            // A match becomes 0, and then 0xff. Its borrow can mark only later bytes.
+            let marked = ((word ^ (ones * UInt64(quote))) &- ones) | ((word ^ (ones * UInt64(backslash))) &- ones)
+            let matches = marked & ~word & (ones * 0x80)
+            if matches != 0 { return start + matches.trailingZeroBitCount / 8 }
+            start += 8
         }
         return bytes[start...].firstIndex { $0 == quote || $0 == backslash }
     }
