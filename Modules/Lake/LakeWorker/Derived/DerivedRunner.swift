@@ -155,8 +155,6 @@ actor DerivedRunner {
         if confirm: @Sendable () async throws -> Void
     ) async throws {
         guard !outputs.isEmpty else { return }
-        // A read_uncommitted consumer sees even the records of a transaction that is aborted.
-        try await confirm()
         let committed = try await pacing { try await partitions.commit(outputs, through: calls, if: confirm) }
         for output in committed.compactMap({ outputs[$0] }) {
             count(output.recordCount(in: derived.topic), in: MetricCatalogue.derivedRecords)

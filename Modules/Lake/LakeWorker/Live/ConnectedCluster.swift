@@ -79,6 +79,10 @@ package struct ConnectedCluster: SourceBrokers {
         try await admin.partitions(of: topics)
     }
 
+    package func describeTransactions(_ ids: [String]) async throws(RPCError) -> [Admin.TransactionDescription] {
+        try await admin.describeTransactions(ids)
+    }
+
     package func linkStatus(_ request: Admin.LinkStatusRequest) async throws(RPCError) -> Admin.LinkStatusResponse {
         try await admin.linkStatus(request)
     }

@@ -24,6 +24,7 @@ package protocol SourceBrokers: Sendable {
     func describeTopics(_ names: [String]) async throws(RPCError) -> [Admin.TopicDescription]
     /// Throws `.notFound` if one of the topics does not exist.
     func partitions(of topics: [String]) async throws(RPCError) -> [Admin.PartitionInfo]
+    func describeTransactions(_ ids: [String]) async throws(RPCError) -> [Admin.TransactionDescription]
     func linkStatus(_ request: Admin.LinkStatusRequest) async throws(RPCError) -> Admin.LinkStatusResponse
     func announceCopies(_ request: Admin.CopyAnnounceRequest) async throws(RPCError) -> Admin.CopyAnnounceResponse
     func forgetCopies(_ request: Admin.LinkForgetRequest) async throws(RPCError) -> [Admin.TopicCopyInfo]

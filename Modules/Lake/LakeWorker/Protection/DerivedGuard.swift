@@ -20,8 +20,8 @@ struct DerivedHold: Error, CustomStringConvertible {
 
 /// Keeps the slices of one derived topic from getting round a mask or an erasure.
 ///
-/// A slice is committed only if the `mark` after its last write equals the one before its fetch. So whatever has missed
-/// an order is in the output before the brokers finish that order, and their follow-up reaches it.
+/// A slice is written only if the `mark` within its transaction equals the one before its fetch. So whatever has missed
+/// an order is in the output before that order passes the `ErasureBarrier`, and the brokers' follow-up reaches it.
 /// - SeeAlso: docs/lake/derived-protection.md
 actor DerivedGuard {
     /// For each source, its orders and whether the brokers still work on them.

@@ -30,6 +30,7 @@ actor LakeSurvey {
     private let source, home: SourceCluster
     private let rows: WorkerRows
     private let tools: WorkerTools
+    private let barrier: ErasureBarrier
     private var surveyed: Occasion?
     private var findings = SurveyFindings()
     /// When to look for an occasion again.
@@ -40,6 +41,7 @@ actor LakeSurvey {
         self.home = home
         self.rows = rows
         self.tools = tools
+        barrier = ErasureBarrier(in: source, rows: rows)
         lookAt = tools.now
     }
 
@@ -64,7 +66,8 @@ actor LakeSurvey {
 
     private func surveyIfDue() async throws {
         let answer = try await source.brokers.erasureOrders(.lakeSearch)
-        let orders = answer.awaitingIDs.isEmpty ? [] : try await source.brokers.erasures(answer.awaitingIDs)
+        let awaiting = answer.awaitingIDs.isEmpty ? [] : try await source.brokers.erasures(answer.awaitingIDs)
+        let orders = try await barrier.passing(awaiting)
         // A standalone node's own lake is in the backup of its data folder.
         guard tools.settings[.lakeURL] != nil else { return try await confirm(orders) }
         guard !orders.isEmpty || lookAt <= tools.now else { return }

@@ -5,6 +5,7 @@ import MyelinClient
 import Primitives
 import RecordBatch
 import SimulatedCluster
+import Synchronization
 import Tenancy
 
 /// Drives the real `DerivedPartitions` as the worst of workers would: it respects no lease, and learns late of edits.
@@ -71,7 +72,11 @@ struct RivalWorker {
             outputs[slice.index] = output
         }
         guard !outputs.isEmpty else { return }
-        let committed = try await partitions.commit(outputs, through: calls) { if isRefused { throw Refusal() } }
+        // The refusal comes before the records are written, or after.
+        let passes = Atomic(chance(onceIn: 2))
+        let committed = try await partitions.commit(outputs, through: calls) {
+            if isRefused, !passes.exchange(false, ordering: .relaxed) { throw Refusal() }
+        }
         scene.count("commits", committed.count)
     }
 

@@ -92,6 +92,10 @@ struct BrokersPort: SourceBrokers, RegistrySource {
         }
     }
 
+    func describeTransactions(_ ids: [String]) async throws(RPCError) -> [Admin.TransactionDescription] {
+        preconditionFailure("the scene of tables has no derived topics")
+    }
+
     func erasureOrders(_ request: Admin.ErasureOrdersRequest) async throws(RPCError) -> Admin.ErasureOrdersResponse {
         try await call { $0.cluster.answer(request) }
     }

@@ -2,6 +2,7 @@
 
 internal import MyelinClient
 internal import Primitives
+internal import RecordBatch
 package import Tenancy
 
 /// One worker's input partitions of one revision of a derived topic, and their exactly-once commits.
@@ -19,6 +20,8 @@ package actor DerivedPartitions {
         var unread: PartitionSlice?
     }
 
+    private typealias Work = (claim: Claim, output: PartitionOutput)
+
     private let derived: DerivedTopic
     private let rows: WorkerRows
     private var claims: [Int32: Claim] = [:]
@@ -33,6 +36,8 @@ package actor DerivedPartitions {
 
     /// The committed offsets of the claimed partitions.
     var offsets: [Int32: Offset] { claims.mapValues(\.position.offset) }
+
+    var unreadByteCount: Int { claims.values.flatMap { $0.unread?.batches ?? [] }.reduce(0) { $0 + $1.bytes.count } }
 
     /// The first error of a single partition since the last call.
     package func takeFailure() -> (any Error)? { failure.take() }
@@ -55,7 +60,7 @@ package actor DerivedPartitions {
         let begun = Set(try await rows.changeStatus(of: derived) { _ in }.begunPartitions)
         let new = await attempt(on: writers) { index, writer in
             let position = try await self.resumption(of: index, hasBegun: begun.contains(index), through: calls)
-            try await self.write(PartitionOutput(next: position), of: index, as: writer, through: calls)
+            try await self.add(position, of: index, as: writer, through: calls)
             return Claim(writer: try await calls.end(as: writer, committing: true), position: position)
         }
         if !begun.isSuperset(of: new.keys) {
@@ -140,25 +145,27 @@ package actor DerivedPartitions {
 
     /// Commits each partition's output together with its offset.
     ///
-    /// - Parameter confirm: Called when all is written and nothing is committed. If it throws, all is aborted.
+    /// The offset comes first, which opens the transaction. So however long a worker stalls after `confirm`, it can
+    /// write only while that transaction lasts, and an erasure waits for its end (`ErasureBarrier`).
+    /// - Parameter confirm: Called before the first record is written, and after the last. If it throws, all is aborted.
     /// - Returns: The partitions whose commit is certain.
     @discardableResult
     package func commit(
         _ outputs: [Int32: PartitionOutput], through calls: ApplicationCalls,
         if confirm: @Sendable () async throws -> Void
     ) async throws -> [Int32] {
-        var open: [Int32: (claim: Claim, output: PartitionOutput)] = [:]
+        var open: [Int32: Work] = [:]
         for (index, output) in outputs {
             guard let claim = claims.removeValue(forKey: index) else { preconditionFailure("\(index) is not claimed") }
             open[index] = (claim, output)
         }
-        let written = await attempt(on: open) { index, work in
-            try await self.write(work.output, of: index, as: work.claim.writer, through: calls)
-            return work
+        let begun = try await advance(open, through: calls, if: confirm) { index, work in
+            try await self.add(work.output.next, of: index, as: work.claim.writer, through: calls)
         }
-        do { try await confirm() } catch {
-            _ = await attempt(on: written) { try await calls.end(as: $1.claim.writer, committing: false) }
-            throw error
+        let written = try await advance(begun, through: calls, if: confirm) { _, work in
+            let writer = work.claim.writer
+            let produced = await Attempts(on: work.output.batches) { try await calls.produce($1, to: $0, as: writer) }
+            if let error = produced.error { throw error }
         }
         let committed = await attempt(on: written) { _, work in
             let writer = try await calls.end(as: work.claim.writer, committing: true)
@@ -169,19 +176,32 @@ package actor DerivedPartitions {
         return committed.keys.sorted()
     }
 
-    private nonisolated func write(
-        _ output: PartitionOutput, of index: Int32, as writer: ApplicationCalls.Writer, through calls: ApplicationCalls
-    ) async throws {
-        do {
-            let produced = await Attempts(on: output.batches) { try await calls.produce($1, to: $0, as: writer) }
-            if let error = produced.error { throw error }
-            try await calls.add(
-                RunOffset(output.next, run: derived.run), of: input(index), in: derived.group, as: writer)
-        } catch {
-            // This only spares readers a wait. The next claim or the transaction's timeout would abort it too.
-            _ = try? await calls.end(as: writer, committing: false)
+    /// Takes one step in each transaction, and then calls `confirm`.
+    ///
+    /// - Returns: The transactions that are still open.
+    private func advance(
+        _ open: [Int32: Work], through calls: ApplicationCalls, if confirm: @Sendable () async throws -> Void,
+        by step: @escaping @Sendable (Int32, Work) async throws -> Void
+    ) async throws -> [Int32: Work] {
+        let advanced = await attempt(on: open) { index, work in
+            do { try await step(index, work) } catch {
+                // This only spares readers a wait. The next claim or the transaction's timeout would abort it too.
+                _ = try? await calls.end(as: work.claim.writer, committing: false)
+                throw error
+            }
+            return work
+        }
+        do { try await confirm() } catch {
+            _ = await attempt(on: advanced) { try await calls.end(as: $1.claim.writer, committing: false) }
             throw error
         }
+        return advanced
+    }
+
+    private nonisolated func add(
+        _ position: ReadPosition, of index: Int32, as writer: ApplicationCalls.Writer, through calls: ApplicationCalls
+    ) async throws {
+        try await calls.add(RunOffset(position, run: derived.run), of: input(index), in: derived.group, as: writer)
     }
 
     private func attempt<Input: Sendable, Value: Sendable>(
