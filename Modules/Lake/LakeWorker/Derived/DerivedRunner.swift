@@ -141,8 +141,11 @@ actor DerivedRunner {
         let versions = try await lookups()
         let result = try await query.run(on: slices, joining: versions, ends, rights)
         count(Int64(result.cpuTime / .nanoseconds(1)), in: MetricCatalogue.derivedCPU)
-        let outputs = try await SliceRouting(ends, isKeyed: derived.definition.key != nil)
+        var outputs = try await SliceRouting(ends, isKeyed: derived.definition.key != nil)
             .outputs(of: result, from: slices, stampedBy: stamper)
+        if rights.maskedFields != nil {
+            try await WithheldRecords(ends: ends, source: context.source).addLetters(for: slices, to: &outputs)
+        }
         try await commit(outputs, through: calls) { try await self.confirm(rights, versions, mark) }
         guard !result.awaitingSchemas.isEmpty else { return }
         // The other partitions get no new fetch while this one has unread batches.
