@@ -42,6 +42,9 @@ package actor DerivationEngine {
         process = QueryProcess(plan.query, duckDB: duckDB, folder: folder, limits: limits)
     }
 
+    /// The memory that DuckDB keeps between slices.
+    package var residentByteCount: Int { get async { await process.residentByteCount } }
+
     /// Replaces all lookups. It ends DuckDB, so that no memory keeps an earlier row.
     package func setLookups(_ tables: [TableName: LocalTable]) async { await process.setLookups(tables) }
 

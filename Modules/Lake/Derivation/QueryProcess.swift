@@ -21,6 +21,8 @@ actor QueryProcess {
         self.limits = limits
     }
 
+    var residentByteCount: Int { resident?.residentByteCount ?? 0 }
+
     func setLookups(_ tables: [TableName: LocalTable]) {
         lookups = tables
         end()

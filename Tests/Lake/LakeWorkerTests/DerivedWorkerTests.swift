@@ -60,3 +60,34 @@ struct TeamSharesTests {
         #expect(admitted.count == capacity)
     }
 }
+
+struct QueryMemoryTests {
+    /// The chart's limit with the default settings, in MiB.
+    private let chart = QueryMemory(limit: 1_024, tableByteCount: 256, queryByteCountMax: 320)
+
+    @Test("two rounds fit into the chart's limit, and one into any")
+    func rounds() {
+        var memory = chart
+        let admitted = ["a", "b", "c"].filter { memory.maybeReserve(for: $0) }
+        #expect(admitted == ["a", "b"] && memory.roundCountMax == 2)
+        #expect(QueryMemory(limit: 128, tableByteCount: 256, queryByteCountMax: 320).roundCountMax == 1)
+    }
+
+    @Test(
+        "twenty queries all get their rounds, and only large ones displace each other", arguments: [(15, 20), (300, 2)])
+    func turns(size: Int, keptCount: Int) throws {
+        var memory = chart
+        var loaded: Set<String> = []
+        for id in (0..<40).map({ "query \($0 % 20)" }) {
+            while !memory.maybeReserve(for: id) {
+                let largest = try #require(memory.largestIdle(besides: id))
+                memory.release(largest)
+                loaded.remove(largest)
+            }
+            loaded.insert(id)
+            #expect((loaded.count - 1) * size + 320 <= 640)
+            memory.release(id, keeping: size)
+        }
+        #expect(loaded.count == keptCount)
+    }
+}

@@ -60,6 +60,8 @@ package final class ResidentQuery: Sendable {
 
     /// Of the process, since its start.
     package var cpuTime: Duration { session.cpuTime }
+    /// The memory of the process after the last call.
+    package var residentByteCount: Int { session.residentByteCount }
 
     /// Makes a table known under its name. Only the columns that the query uses take memory, and the others are null.
     ///

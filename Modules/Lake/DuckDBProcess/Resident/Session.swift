@@ -19,6 +19,7 @@ final class Session: Sendable {
     /// The settings, until the first call has sent them.
     private let preamble: Mutex<String?>
     private let usedTime = Mutex(Duration.zero)
+    private let keptByteCount = Atomic(0)
 
     init(_ duckDB: DuckDB, readable: [String], memoryBytes: Int) throws(DuckDBFault) {
         let settings = Script(statements: [], readable: readable, memoryBytes: memoryBytes, timeoutMilliseconds: 0)
@@ -30,6 +31,8 @@ final class Session: Sendable {
 
     /// Of the process, since its start.
     var cpuTime: Duration { usedTime.withLock { $0 } }
+    /// The memory of the process after the last call.
+    var residentByteCount: Int { keptByteCount.load(ordering: .relaxed) }
 
     /// Runs the statements up to the first that fails. They may print only lines of JSON.
     ///
@@ -69,7 +72,10 @@ final class Session: Sendable {
         var isOverflowing = false
         var buffer = [UInt8](repeating: 0, count: 1 << 16)
         var nextCheck = ContinuousClock.now
-        defer { noteTime(of: process) }
+        defer {
+            noteTime(of: process)
+            keptByteCount.store(Int(myelin_sandbox_resident_bytes(process.id)), ordering: .relaxed)
+        }
         while process.streams[1].fd >= 0 || process.streams[2].fd >= 0 {
             if case let now = ContinuousClock.now, now >= nextCheck {
                 nextCheck = now + .milliseconds(10)

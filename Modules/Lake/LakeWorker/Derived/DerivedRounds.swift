@@ -15,6 +15,7 @@ actor DerivedRounds {
         var mark: Int?
         /// Whether it keeps DuckDB running.
         var isResident = false
+        var residentByteCount = 0
         var state = DerivedState.starting
         var backlog: Int64 = 0
     }
@@ -35,6 +36,8 @@ actor DerivedRounds {
     private var tools: WorkerTools { context.tools }
 
     init(in context: DerivedContext) { self.context = context }
+
+    func unload() async { await runner?.unload() }
 
     func close() async { await runner.take()?.rest() }
 
@@ -64,6 +67,7 @@ actor DerivedRounds {
         }
         summary.state = state
         summary.backlog = await runner.backlog
+        summary.residentByteCount = await runner.residentByteCount
         return summary
     }
 

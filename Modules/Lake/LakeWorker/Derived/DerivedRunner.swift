@@ -88,6 +88,9 @@ actor DerivedRunner {
             ? .caughtUp(mark: SourceCluster.mark(of: ends.input.partitions)) : .behind
     }
 
+    /// What `unload` would free.
+    var residentByteCount: Int { get async { await query.residentByteCount + partitions.unreadByteCount } }
+
     /// Frees DuckDB, the lookups and all fetched records. The claims stay.
     func unload() async {
         await query.rest()

@@ -6,6 +6,7 @@ internal import Settings
 internal import Synchronization
 package import Telemetry
 internal import Tenancy
+internal import Transport
 
 /// Runs its share of the input partitions of all derived topics.
 ///
@@ -34,6 +35,8 @@ package actor DerivedWorker {
 
     /// How often it asks a healthy cluster for its brokers.
     private static let brokerRefresh = Duration.seconds(5)
+    /// Most rounds end and free their memory sooner than an unloaded query could load its lookups again.
+    private static let memoryPatience = Duration.milliseconds(500)
 
     private let tools: WorkerTools
     private let rows: WorkerRows
@@ -45,6 +48,7 @@ package actor DerivedWorker {
     private var workers: [String] = []
     private var slots: [String: Slot] = [:]
     private var running, resident: TeamShares
+    private var memory: QueryMemory
     /// When each team last began a round.
     private var servedAt: [String: Instant] = [:]
     private var watching, serving: Task<Void, Never>?
@@ -60,7 +64,12 @@ package actor DerivedWorker {
         self.rows = WorkerRows(port: rows, runtime: tools.runtime)
         self.clusters = clusters
         folder = engine.folder
-        running = TeamShares(capacity: tools.settings[.derivedConcurrency])
+        let memory = QueryMemory(
+            limit: ProcessLimits.current().memoryByteCount,
+            tableByteCount: tools.settings[.lakeConcurrency] * tools.settings[.lakeMemoryBytes],
+            queryByteCountMax: tools.settings[.derivedMemoryBytes])
+        self.memory = memory
+        running = TeamShares(capacity: min(tools.settings[.derivedConcurrency], memory.roundCountMax))
         resident = TeamShares(capacity: tools.settings[.derivedResidentCountMax])
     }
 
@@ -157,10 +166,26 @@ package actor DerivedWorker {
         for (_, slot) in due.sorted(by: { $0.rank < $1.rank }) where running.maybeAdmit(slot.derived.id, of: slot.team)
         {
             let id = slot.derived.id
+            guard memory.maybeReserve(for: id) else {
+                running.release(id)
+                if !memory.hasRounds || now >= slot.dueAt + Self.memoryPatience { makeRoom(for: id) }
+                return
+            }
             servedAt[slot.team] = now
             slots[id]?.wokenAt = nil
             slots[id]?.task = tools.runtime.spawn { await self.run(slot) }
         }
+    }
+
+    /// Unloads one idle query at a time.
+    private func makeRoom(for id: String) {
+        guard let largest = memory.largestIdle(besides: id), let slot = slots[largest], slot.task == nil else { return }
+        slots[largest]?.task = tools.runtime.spawn { await self.unload(slot) }
+    }
+
+    private func unload(_ slot: Slot) async {
+        await slot.rounds.unload()
+        finish(slot.derived.id, with: nil)
     }
 
     private func run(_ slot: Slot) async {
@@ -169,12 +194,19 @@ package actor DerivedWorker {
             let mayStay = resident.maybeAdmit(id, of: slot.team)
             let summary = await slot.rounds.run(slot.derived, among: workers, mayStayResident: mayStay)
             slots[id]?.last = summary
+            finish(id, with: summary)
         } else {
             await slot.rounds.close()
             if !isWanted(id) { slots[id] = nil }
+            finish(id, with: nil)
         }
+    }
+
+    /// - Parameter summary: Nil if the query has freed everything.
+    private func finish(_ id: String, with summary: DerivedRounds.Summary?) {
         slots[id]?.task = nil
-        if slots[id]?.last.isResident != true { resident.release(id) }
+        if summary?.isResident != true { resident.release(id) }
+        memory.release(id, keeping: summary?.residentByteCount ?? 0)
         running.release(id)
         dispatch()
     }

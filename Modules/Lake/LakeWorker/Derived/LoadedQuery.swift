@@ -37,6 +37,8 @@ actor LoadedQuery {
         folder = context.folder
     }
 
+    var residentByteCount: Int { get async { await prepared?.engine.residentByteCount ?? 0 } }
+
     func run(
         on slices: [PartitionSlice], joining versions: [LookupVersion], _ ends: DerivedEnds, _ rights: DerivedRights
     )
