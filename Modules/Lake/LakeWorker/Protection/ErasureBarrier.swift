@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminProtocol
+internal import KafkaProtocol
 internal import Primitives
 internal import Tenancy
 internal import WireProtocol
@@ -58,7 +59,7 @@ actor ErasureBarrier {
         for first in stride(from: 0, to: ids.count, by: Self.idCountPerCall) {
             let asked = Array(ids[first...].prefix(Self.idCountPerCall))
             for found in try await source.brokers.describeTransactions(asked) {
-                if let error = found.error, error.reason != "TRANSACTIONAL_ID_NOT_FOUND" { throw error }
+                if let error = found.error, error.reason != ErrorCode.transactionalIDNotFound.name { throw error }
                 if let time = found.startedAt { open.insert(Transaction(id: found.transactionalID, startedAt: time)) }
             }
         }
