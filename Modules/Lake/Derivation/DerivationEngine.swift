@@ -36,8 +36,7 @@ package actor DerivationEngine {
         self.schemaID = schemaID
         self.limits = limits
         let writer = source.writer(of: plan.writtenColumns)
-        writer.writesTombstones = plan.readsTombstones
-        writer.valueForm = plan.valueForm
+        writer.valuePlaces = plan.valuePlaces
         self.writer = writer
         process = QueryProcess(plan.query, duckDB: duckDB, folder: folder, limits: limits)
     }

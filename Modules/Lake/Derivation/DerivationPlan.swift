@@ -10,6 +10,7 @@ package import Text
 /// A query whose result can be written as Avro records.
 package struct DerivationPlan: Sendable {
     let query: ResidentQuery.Definition
+    let valuePlaces: ValuePlaces
     private let schema: ParsedSchema
 
     /// - Parameters:
@@ -31,7 +32,9 @@ package struct DerivationPlan: Sendable {
                 throw .invalid("the key '\(key.prefix(200))' is not a column of the result, which has \(names)")
             }
         }
+        if let key = query.key { try Self.requireMaskable(key) }
         self.query = query
+        valuePlaces = try ValuePlaces(readBy: query)
         do { schema = try ParsedSchema(.avro, SchemaSource(record.avroSchema(in: "derived").text)) } catch {
             throw .invalid("the result has no Avro schema: \(error)")
         }
@@ -49,24 +52,22 @@ package struct DerivationPlan: Sendable {
         return OutputType.record(query.fields).withoutUnions(value)
     }
 
-    /// A query that does not look at `_tombstone` would take a tombstone for a record whose fields are all null.
-    var readsTombstones: Bool {
-        query.analysis.usedColumns(of: query.analysis.stream).contains(OwnColumn.tombstone.rawValue)
-    }
-
-    var valueForm: ValueForm {
-        let used = query.analysis.usedColumns(of: query.analysis.stream)
-        let readsRaw = [OwnColumn.value, .valueBytes].contains { used.contains($0.rawValue) }
-        let readsColumns = writtenColumns.fields.contains { OwnColumn($0) == nil }
-        guard readsRaw != readsColumns else { return .either }
-        return readsRaw ? .raw : .columns
-    }
-
     /// The columns to write for each record. The writer needs all its own, whose comments have its rules.
     var writtenColumns: IcebergSchema {
         let stream = query.analysis.stream
         let used = query.analysis.usedColumns(of: stream)
         return IcebergSchema(
             fields: query.columns(of: stream).filter { used.contains($0.name) || OwnColumn($0) != nil })
+    }
+
+    /// A broker hides a key that repeats a masked value, so it has to recognize the key's text in the Avro field.
+    private static func requireMaskable(_ key: OutputType.Field) throws(DerivedRefusal) {
+        switch key.type {
+        case .list, .map, .record:
+            throw .invalid("the key '\(key.name)' has to be a single value; use ->> or concat_ws")
+        case .boolean, .float, .double, .decimal:
+            throw .invalid("masks cannot hide a key of the type of '\(key.name)'; cast it to VARCHAR")
+        case .int, .long, .string, .uuid, .bytes, .date, .time, .localTimestamp, .timestamp: break
+        }
     }
 }

@@ -86,10 +86,6 @@ package indirect enum OutputType: Sendable {
 
     /// An expression for `value` as a record's key: text, or Base64 for bytes.
     func printed(asKey value: String) -> String {
-        switch self {
-        case .bytes: printed(value)
-        case .list, .map, .record: "to_json(\(value))::VARCHAR"
-        default: "\(value)::VARCHAR"
-        }
+        if case .bytes = self { printed(value) } else { "\(value)::VARCHAR" }
     }
 }

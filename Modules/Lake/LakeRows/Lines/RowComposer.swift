@@ -32,7 +32,7 @@ final class RowComposer {
     }
 
     let row = Row()
-    var valueForm = ValueForm.either
+    var valuePlaces = ValuePlaces.all
     private(set) var refusal: SchemaRefusal?
     private let line: LineBuffer
     private let plans: TablePlans
@@ -245,14 +245,16 @@ final class RowComposer {
             if let (tag, header) = tagged {
                 textKey = nil
                 try writeColumns(of: open(value, tag, header, as: .value))
-                if valueForm == .raw { row.error = "The value has a schema, but the query reads only _value." }
-            } else if plans.columns.rules != .first, !value.isEmpty, valueForm != .raw {
+                if !valuePlaces.contains(.columns) {
+                    row.error = "The value has a schema, but the query reads only _value."
+                }
+            } else if plans.columns.rules != .first, !value.isEmpty, valuePlaces.contains(.columns) {
                 if let framed = plans.frame(untagged: value) {
                     textKey = nil
                     try writeColumns(of: framed)
                 } else if plans.latest != nil {
                     row.error = "The value names no schema, and does not fit the latest version of its subject."
-                } else if valueForm == .columns {
+                } else if !valuePlaces.contains(.raw) {
                     row.error = "The value has no schema, but the query reads its columns."
                 }
             }

@@ -17,9 +17,7 @@ package final class StreamWriter {
     }
 
     private let plans: TablePlans
-    /// Whether a record without a value gets a row.
-    package var writesTombstones = true
-    package var valueForm = ValueForm.either
+    package var valuePlaces = ValuePlaces.all
 
     /// - Parameters:
     ///   - maskedFields: Nil for a reader that may see everything. Otherwise these fields and those that schemas tag
@@ -48,12 +46,12 @@ package final class StreamWriter {
         _ registry: RegistryImage, isLatest: Bool
     ) throws(MaskedColumns) -> End {
         let composer = RowComposer(plans, partition: partition, isLatest: isLatest)
-        composer.valueForm = valueForm
+        composer.valuePlaces = valuePlaces
         var end = End.complete
         try plans.using(registry, in: scope) { () throws(MaskedColumns) in
             for record in records {
                 guard !lines.isFull else { return end = .limit }
-                guard writesTombstones || record.value != nil else {
+                guard record.value != nil || valuePlaces.contains(.tombstone) else {
                     lines.skip()
                     continue
                 }

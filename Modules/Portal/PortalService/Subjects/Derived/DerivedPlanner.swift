@@ -99,7 +99,6 @@ struct DerivedPlanner: SubjectService {
         let analysis = try await query.analyze(stream: stream, schemas: schemas)
         let key = request.key?.isEmpty == true ? nil : request.key
         let plan = try DerivationPlan(analysis, schemas: schemas, key: key)
-        try Self.requirePlain(key: key, in: analysis)
         func source(_ table: TableName) throws -> DerivedSource {
             guard let topic = named[table]?.topic, let id = topic.topicID, let schema = schemas[table] else {
                 throw TenancyRefusal.conflict(.busy, "the topic of '\(table)' is still being created")
@@ -113,28 +112,9 @@ struct DerivedPlanner: SubjectService {
             schema: documentation.added(to: plan.avroSchema(forTopic: request.output)).text)
         let protection = try await derivedProtection.plan(
             definition, analysis, for: request.output, in: request.cluster)
-        try Self.requireDeclared(protection.lineage.usedFields)
         return BoundQuery(
             definition: definition, analysis: analysis, protection: protection, plan: plan, input: input,
             lookups: lookups)
-    }
-
-    /// A field leaves `_rest` once a schema declares it, and the query would then take it for null.
-    private static func requireDeclared(_ fields: [LineageField]) throws(DerivedRefusal) {
-        guard let name = fields.first(where: { $0.path == ["_rest"] && !$0.jsonPath.isEmpty })?.jsonPath[0] else {
-            return
-        }
-        throw .invalid("'\(name.prefix(200))' cannot be read from _rest; add it to the topic's schema first")
-    }
-
-    /// A nested key would be JSON, in which a broker cannot recognize every value that the record's masks hide.
-    private static func requirePlain(key: String?, in analysis: DerivedAnalysis) throws(DerivedRefusal) {
-        guard let column = analysis.columns.first(where: { $0.name.lowercased() == key?.lowercased() }) else { return }
-        switch column.type {
-        case .list, .map, .structure, .scalar("JSON"):
-            throw .invalid("the key '\(column.name)' has to be a single value; use ->> or concat_ws")
-        case .scalar, .decimal: break
-        }
     }
 
     private func input(_ named: NamedSource, in cluster: ClusterEnvironment) async throws -> BoundInput {

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import DuckDBProcess
+internal import Iceberg
+internal import LakeRows
+
+extension ValuePlaces {
+    /// The places that a query reads, according to its lineage.
+    init(readBy query: ResidentQuery.Definition) throws(DerivedRefusal) {
+        self = []
+        for field in query.analysis.usedFields.sorted() {
+            let column = query.columns(of: field.table).first { $0.name == field.path.first }
+            let place: ValuePlaces
+            switch column.flatMap({ OwnColumn($0) }) {
+            case nil: place = .columns
+            case .value?, .valueBytes?: place = .raw
+            case .tombstone?: place = .tombstone
+            case .rest? where !field.jsonPath.isEmpty:
+                // A field leaves this place once a schema declares it.
+                let name = field.jsonPath[0].prefix(200)
+                throw .invalid("'\(name)' cannot be read from _rest; add it to the topic's schema first")
+            default: place = []
+            }
+            if field.table == query.analysis.stream { formUnion(place) }
+        }
+        // A query that reads only keys, headers or offsets misses no value.
+        if isDisjoint(with: [.columns, .raw]) { formUnion([.columns, .raw]) }
+    }
+}
