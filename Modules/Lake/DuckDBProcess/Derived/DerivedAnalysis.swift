@@ -36,6 +36,9 @@ public struct DerivedColumn: Hashable, Sendable {
     public let sources: Set<SourceField>
     /// The `sources`, and the fields that a condition equates with them. A mask on any of these must cover the column.
     public let revealed: Set<SourceField>
+    /// The revealed fields that a function has cut or changed. If one holds a document, any of its members may be in
+    /// the column, without its name.
+    public let rewritten: Set<SourceField>
     /// The field whose value it has, unless an outer join leaves it null. An integer may have become text.
     public let copyOf: SourceField?
 }

@@ -70,7 +70,8 @@ public struct DerivedQuery: Sendable {
             return DerivedColumn(
                 name: column["name"]?.stringValue ?? "", typeName: column["type"]?.stringValue ?? "",
                 type: lineage.types[index], sources: lineage.uses.sources(of: origin),
-                revealed: lineage.uses.revealed(by: origin), copyOf: origin.copied)
+                revealed: lineage.uses.revealed(by: origin), rewritten: lineage.uses.rewritten(in: origin),
+                copyOf: origin.copied)
         }
         return DerivedAnalysis(
             stream: stream, lookups: tables.filter { $0 != stream }, tracedText: tracedText, columns: columns,

@@ -13,6 +13,11 @@ struct ExpressionLineage {
 
     /// A lambda numbers its own parameters. The columns that it captures are further arguments of its function.
     private static let withoutColumns: Set = ["lambda_expr", "function_data", "return_type"]
+    /// These functions and operators pass on or compare whole values.
+    private static let keepingWhole: Set = [
+        "struct_pack", "list_value", "list", "first", "min", "max", "count", "OPERATOR_COALESCE", "OPERATOR_IS_NULL",
+        "OPERATOR_IS_NOT_NULL",
+    ]
 
     func origins(of expressions: [JSONValue]) throws(DerivedRefusal) -> [Origin] { try expressions.map(origin) }
 
@@ -27,14 +32,26 @@ struct ExpressionLineage {
             return list.element ?? .computed(list.sources)
         case "BOUND_FUNCTION":
             let arguments = try origins(of: expression.list("children"))
-            return Self.part(pickedBy: expression, from: arguments) ?? Origin(from: arguments)
-        default: return Origin(from: try origins(of: SyntaxTree.parts(of: expression, except: Self.withoutColumns)))
+            return Self.part(pickedBy: expression, from: arguments) ?? Self.result(of: expression, from: arguments)
+        default:
+            let arguments = try origins(of: expression.list("children"))
+            let others = SyntaxTree.parts(of: expression, except: Self.withoutColumns.union(["children"]))
+            return Origin(from: try origins(of: others) + [Self.result(of: expression, from: arguments)])
         }
     }
 
     static func column(_ index: Int?, of columns: [Origin]) throws(DerivedRefusal) -> Origin {
         guard let index, columns.indices.contains(index) else { throw PlanLineage.notUnderstood("a column") }
         return columns[index]
+    }
+
+    private static func result(of call: JSONValue, from arguments: [Origin]) -> Origin {
+        let function = SyntaxTree.function(of: call)
+        let type = call["type"]?.stringValue ?? ""
+        let keepsWhole = keepingWhole.contains(function) || keepingWhole.contains(type) || type.hasPrefix("COMPARE_")
+        if keepsWhole || function == "__cast" && !SQLType(of: call).mayHoldDocument { return Origin(from: arguments) }
+        return Origin(
+            from: zip(call.list("children"), arguments).map { SQLType(of: $0).mayHoldDocument ? $1.rewritten : $1 })
     }
 
     private static func part(pickedBy call: JSONValue, from arguments: [Origin]) -> Origin? {

@@ -46,15 +46,11 @@ struct FieldUses {
         for field in right.sources { equated[field, default: []].formUnion(left.sources) }
     }
 
-    func sources(of origin: Origin) -> Set<SourceField> {
-        Self.closure(of: origin.sources) { Array(choosers[$0] ?? []) }
-    }
+    func sources(of origin: Origin) -> Set<SourceField> { Self.real(withChoosers(origin)) }
 
-    func revealed(by origin: Origin) -> Set<SourceField> {
-        Self.closure(of: sources(of: origin)) { field in
-            equated.filter { $0.key.contains(field) || field.contains($0.key) }.flatMap(\.value)
-        }
-    }
+    func revealed(by origin: Origin) -> Set<SourceField> { Self.real(withEquated(origin)) }
+
+    func rewritten(in origin: Origin) -> Set<SourceField> { withEquated(origin).filter(\.isRewritten) }
 
     /// All fields that a result with these columns depends on.
     func all(with columns: [Origin]) -> Set<SourceField> {
@@ -62,12 +58,24 @@ struct FieldUses {
         return Self.real(used.union(touched.subtracting(used).filter { !used.contains(where: $0.contains) }))
     }
 
-    private static func real(_ fields: Set<SourceField>) -> Set<SourceField> { fields.filter { $0.table != listed } }
+    private func withChoosers(_ origin: Origin) -> Set<SourceField> {
+        Self.closure(of: origin.sources) { Array(choosers[$0] ?? []) }
+    }
+
+    private func withEquated(_ origin: Origin) -> Set<SourceField> {
+        Self.closure(of: withChoosers(origin)) { field in
+            equated.filter { $0.key.contains(field) || field.contains($0.key) }.flatMap(\.value)
+        }
+    }
+
+    private static func real(_ fields: Set<SourceField>) -> Set<SourceField> {
+        fields.filter { $0.table != listed && !$0.isRewritten }
+    }
 
     private static func closure(of fields: Set<SourceField>, next: (SourceField) -> [SourceField]) -> Set<SourceField> {
         var found = fields
         var pending = Array(fields)
         while let field = pending.popLast() { pending += next(field).filter { found.insert($0).inserted } }
-        return real(found)
+        return found.filter { $0.table != listed }
     }
 }

@@ -23,6 +23,16 @@ enum Origin: Equatable {
 
     var copied: SourceField? { if case .copy(let field, _) = self { field } else { nil } }
 
+    /// The origin of what an unknown function makes of this value.
+    var rewritten: Origin {
+        var fields = sources
+        for var field in sources {
+            field.isRewritten = true
+            fields.insert(field)
+        }
+        return .computed(fields)
+    }
+
     /// The origin of an element, if this is a list of a table.
     var element: Origin? {
         guard case .copy(var field, .list(let element)) = self else { return nil }

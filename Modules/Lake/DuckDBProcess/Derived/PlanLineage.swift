@@ -126,7 +126,7 @@ struct PlanLineage {
         if let element { uses.unnest([element]) } else { uses.touch(arguments) }
         var rows = input
         rows.columns = node.list("column_indexes").map { column in
-            (column.integer("index") == 0 ? element : nil) ?? Origin(from: arguments)
+            (column.integer("index") == 0 ? element : nil) ?? Origin(from: arguments).rewritten
         }
         if !node.list("projected_input").isEmpty {
             rows.columns += try Self.picking(node["projected_input"], of: input.columns)

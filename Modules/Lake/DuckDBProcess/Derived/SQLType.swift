@@ -44,5 +44,15 @@ public indirect enum SQLType: Hashable, Sendable {
         return ["TINYINT", "SMALLINT", "INTEGER", "BIGINT", "HUGEINT"].contains(name.trimmingPrefix("U"))
     }
 
+    /// False for numbers, times and the like, which no document can be cast to.
+    var mayHoldDocument: Bool {
+        switch self {
+        case .decimal: false
+        case .scalar(let name):
+            !isInteger && !["BOOLEAN", "FLOAT", "DOUBLE", "DATE", "TIME", "UUID"].contains { name.hasPrefix($0) }
+        case .list, .map, .structure: true
+        }
+    }
+
     var isText: Bool { self == .scalar("VARCHAR") || self == .scalar("JSON") }
 }

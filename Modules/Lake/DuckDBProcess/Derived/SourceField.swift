@@ -9,6 +9,8 @@ public struct SourceField: Hashable, Sendable, Comparable, CustomStringConvertib
     public var path: [String]
     /// The names within the field's JSON text, such as `a` and `b` for `_value->>'$.a.b'`.
     public var jsonPath: [String]
+    /// Marks a second entry for a field, which says that a function may have cut a part out of its text, or changed it.
+    var isRewritten = false
 
     public init(table: TableName, id: Int, path: [String], jsonPath: [String] = []) {
         self.table = table
