@@ -6,6 +6,19 @@ internal import Text
 extension IcebergSchema {
     init(text: String) throws { try self.init(json: JSONValue(parsing: Array(text.utf8))) }
 
+    /// The fields whose content is named by the record, not by the schema: maps, the values in a list of pairs with
+    /// a `key`, and bytes, which can be a serialized record.
+    var opaqueFields: [IcebergField] {
+        allFields.flatMap { field -> [IcebergField] in
+            switch field.type {
+            case .map, .binary: [field]
+            case .list(let pair) where pair.type.children.contains { $0.name == "key" }:
+                IcebergSchema(fields: pair.type.children.filter { $0.name != "key" }).allFields
+            default: []
+            }
+        }
+    }
+
     /// The fields without named fields within them, at or below a path. A list adds no step, and a map is a leaf.
     func leaves(below path: [String]) -> [(path: [String], field: IcebergField)] {
         func leaves(of field: IcebergField, at place: [String]) -> [(path: [String], field: IcebergField)] {

@@ -21,12 +21,12 @@ package struct OutputProtection: Sendable {
 
     /// - Parameters:
     ///   - topics: Those of `topicNames(of:)` that exist.
+    ///   - bridged: What reaches the sources past deleted topics. Only the portal looks for that.
     ///   - isRunning: False once the derived topic is deleted. Its team can then remove an origin like any other.
     package init(
-        of lineage: DerivedLineage, given topics: [String: ProtectedTopic], _ registry: RegistryImage, isRunning: Bool
-    )
-        throws
-    {
+        of lineage: DerivedLineage, given topics: [String: ProtectedTopic], bridged: BridgedSources? = nil,
+        _ registry: RegistryImage, isRunning: Bool
+    ) throws {
         self.lineage = lineage
         self.topics = topics
         self.isRunning = isRunning
@@ -36,10 +36,9 @@ package struct OutputProtection: Sendable {
         sources = counted.mapValues(\.protection)
         var all: Set<String> = []
         for query in lineage.queries {
-            let hidden = try query.sources.map { source in
-                try counted[source.topic].map { try SourceMasks(of: source, $0, in: registry) }
-            }
-            all.formUnion(query.columns.flatMap { Self.masks(of: $0, hidden) } + Self.headerMasks(of: query, hidden))
+            let hidden = try Self.sourceMasks(of: query, counted, registry)
+            all.formUnion(Self.masks(of: query, hidden))
+            if let bridged { all.formUnion(try Self.masks(of: query, given: bridged.topics, registry)) }
             input = hidden[0]?.protection ?? Protection()
         }
         masks = all.sorted()
@@ -88,15 +87,34 @@ package struct OutputProtection: Sendable {
         ].filter { !$0.value.isEmpty }
     }
 
-    private static func masks(of column: QueryLineage.Column, _ sources: [SourceMasks?]) -> [String] {
-        func parts(of fields: [LineageField], isCautious: Bool) -> [[String]] {
-            fields.flatMap { sources[$0.source]?.hiddenParts(of: $0, isCautious: isCautious) ?? [] }
+    static func masks(of query: QueryLineage, given topics: [String: ProtectedTopic], _ registry: RegistryImage) throws
+        -> [String]
+    {
+        masks(of: query, try sourceMasks(of: query, topics, registry))
+    }
+
+    private static func sourceMasks(
+        of query: QueryLineage, _ topics: [String: ProtectedTopic], _ registry: RegistryImage
+    ) throws -> [SourceMasks?] {
+        try query.sources.map { source in try topics[source.topic].map { try SourceMasks(of: source, $0, in: registry) }
         }
-        let own = parts(of: column.sources, isCautious: true)
-        guard parts(of: column.equated, isCautious: false).isEmpty else { return [column.name] }
+    }
+
+    private static func masks(of query: QueryLineage, _ sources: [SourceMasks?]) -> [String] {
+        query.columns.flatMap { masks(of: $0, sources) } + headerMasks(of: query, sources)
+    }
+
+    private static func masks(of column: QueryLineage.Column, _ sources: [SourceMasks?]) -> [String] {
+        let own = column.sources.flatMap { sources[$0.source]?.hiddenParts(of: $0, isCautious: true) ?? [] }
+        // A lookup's table has already lost the keys and entries that its masks hide.
+        let revealed = column.equated.flatMap {
+            sources[$0.source]?.hiddenParts(of: $0, isCautious: $0.source == 0) ?? []
+        }
         // Only an unchanged struct still has its masked fields in their places.
-        guard let copied = column.copyOf, column.sources == [copied] else { return own.isEmpty ? [] : [column.name] }
+        let isUnchanged = column.copyOf.map { column.sources == [$0] } ?? false
+        guard revealed.isEmpty, own.isEmpty || isUnchanged, own != [[]] else { return [column.name] }
         return own.map { FieldMask.entry(for: [column.name] + $0) }
+            + column.sources.flatMap { sources[$0.source]?.shortenedMasks(for: $0) ?? [] }
     }
 
     private static func headerMasks(of query: QueryLineage, _ sources: [SourceMasks?]) -> [String] {

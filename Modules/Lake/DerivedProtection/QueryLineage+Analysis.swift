@@ -28,10 +28,12 @@ extension QueryLineage {
             let isMixed = analysis.mixedLookups.contains { "\($0)" == source.table }
             return Source(topic: source.topic, schema: schema.json.text, isMixed: isMixed)
         }
-        let columns = analysis.columns.map {
-            Column(
-                name: $0.name, sources: $0.sources.sorted().map(field),
-                equated: $0.revealed.subtracting($0.sources).sorted().map(field), copyOf: $0.copyOf.map(field))
+        let columns = analysis.columns.map { column in
+            let equated = column.revealed.subtracting(column.sources).sorted().map(field)
+            let members = column.rewritten.sorted().map { field($0).anyMember }
+            return Column(
+                name: column.name, sources: column.sources.sorted().map(field), equated: equated + members,
+                copyOf: column.copyOf.map(field))
         }
         self.init(sources: sources, columns: columns, keepsKey: definition.key == nil)
         usedFields = used
@@ -49,6 +51,16 @@ extension QueryLineage {
             let exposes = trace?.inInput.contains { $0 != "key" && own.mayMask($0) } == true
             sources[index].trace = index > 0 && exposes ? nil : trace
         }
+    }
+}
+
+extension LineageField {
+    /// The last step of `anyMember`. The analysis follows only plain names, so no real member has it.
+    static let wildcard = "*"
+
+    /// An unknown member of the document that the field may hold.
+    package var anyMember: LineageField {
+        LineageField(source: source, topic: topic, path: path, jsonPath: jsonPath + [Self.wildcard])
     }
 }
 

@@ -14,12 +14,15 @@ struct SourceMasks {
     private static let harmless: Set<OwnColumn> = [
         .partition, .offset, .timestamp, .tombstone, .type, .error, .keyHash, .subjectHashes, .generation,
     ]
+    /// A record can have these around the fields that are a table's columns.
+    private static let envelopes = ["data", "payload", "after"]
 
     /// With the masks that the schemas add to the topic's.
     let protection: Protection
     let showsKeys: Bool
     private let schema: IcebergSchema
     private let visibleIDs: Set<Int>
+    private let opaqueIDs: Set<Int>
     private let mask: FieldMask
     private let paths: [FieldPath]
 
@@ -31,6 +34,7 @@ struct SourceMasks {
         protection = facts.protection.joined(with: Protection(maskedFields: masker.learnedMasks))
         showsKeys = facts.showsKeys
         visibleIDs = Set(masker.remaining.allFields.map(\.id))
+        opaqueIDs = Set(schema.opaqueFields.map(\.id))
         mask = FieldMask(protection.maskedFields)
         paths = protection.maskedFields.flatMap(FieldPath.readings)
     }
@@ -39,9 +43,10 @@ struct SourceMasks {
 
     /// The paths within a field that may have a masked value. The empty path stands for the whole field.
     ///
-    /// - Parameter isCautious: Whether that includes text and maps, which can hold fields of any name.
+    /// - Parameter isCautious: Whether that includes the parts that can hold fields of any name.
     func hiddenParts(of field: LineageField, isCautious: Bool) -> [[String]] {
         guard !isEmpty else { return [] }
+        if field.jsonPath.last == LineageField.wildcard { return textPaths(in: field).isEmpty ? [] : [[]] }
         guard let column = schema.fields.first(where: { $0.name == field.path.first }) else { return [[]] }
         if let own = OwnColumn(column) {
             guard !Self.harmless.contains(own) else { return [] }
@@ -50,14 +55,36 @@ struct SourceMasks {
         }
         let leaves = schema.leaves(below: field.path)
         let hidden = leaves.filter { path, leaf in
-            let isOpaque = field.jsonPath.isEmpty && leaf.isJSONText || !leaf.type.children.isEmpty
+            let isOpaque = field.jsonPath.isEmpty && leaf.isJSONText || opaqueIDs.contains(leaf.id)
             return !visibleIDs.contains(leaf.id) || hides(path + field.jsonPath) || isCautious && isOpaque
         }
         return hidden.count == leaves.count ? [[]] : hidden.map { Array($0.path.dropFirst(field.path.count)) }
     }
 
+    /// The masks for the documents in a field's text, once it has left its place.
+    ///
+    /// `buyer.phone` hides a `phone` in the JSON of `buyer.note`. The output has no `buyer`, so it needs `phone`.
+    func shortenedMasks(for field: LineageField) -> [String] {
+        let places = textPaths(in: field).map { (Self.envelopes + $0).flatMap(FieldPath.steps(ofMember:)) }
+        return protection.maskedFields.flatMap(FieldPath.list).compactMap { entry in
+            let path = FieldPath(path: entry)
+            guard places.map(path.passing).contains(where: { $0 != path && !$0.isComplete }) else { return nil }
+            return entry.split(whereSeparator: "./[]".contains).last { $0.contains(where: \.isLetter) }.map(String.init)
+        }
+    }
+
+    /// The places within a field where a record may have an embedded document.
+    private func textPaths(in field: LineageField) -> [[String]] {
+        schema.leaves(below: field.path).compactMap { path, leaf in
+            let isHarmless = path.count == 1 && OwnColumn(leaf).map(Self.harmless.contains) == true
+            return leaf.type == .string && !isHarmless ? path + field.jsonPath : nil
+        }
+    }
+
     /// Whether a mask ends at the field, or leads into it, as `note.phone` does into the JSON of the string `note`.
     private func hides(_ path: [String]) -> Bool {
+        // The mask of a CloudEvent's header also hides that attribute in structured JSON.
+        if RowMasker.isStatement(path) || path.count == 1 && mask.hides(field: ["ce_" + path[0]]) { return true }
         let outer = path.dropLast().flatMap(FieldPath.steps(ofMember:))
         let own = path.suffix(1).flatMap(FieldPath.steps(ofMember:))
         return mask.hides(wrappedField: path) || paths.contains { $0.passing(outer + own) != $0.passing(outer) }

@@ -75,6 +75,11 @@ package final class RowMasker {
         cells = CellMasker(maskedFields + learned, hiding: hidden, nested)
     }
 
+    /// Whether a path leads to the SQL statement of a change event. It quotes the row, so any mask hides it.
+    package static func isStatement(_ path: [String]) -> Bool {
+        StoredRow.statementNames.contains { path.suffix(2) == ["source", $0] }
+    }
+
     /// The line that replaces a row's.
     package func mask(_ row: StoredRow) -> JSONValue { Self.line(of: row, with: content(of: row), error: Self.error) }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import PortalAPI
+internal import DerivedProtection
 internal import Primitives
 internal import SchemaRegistry
 package import Tenancy
@@ -84,6 +85,7 @@ extension DerivedService {
         func decision(with topics: [TopicPlan]) -> ChangeTerms.Decision<DerivedTopic> {
             { draft in
                 let created = try draft.derived.create(derived, topics: topics, password: password, by: request.account)
+                try draft.derivedLineage.setAsideLineage(of: created.topic, in: created.environment)
                 try draft.derivedLineage.record(bound.protection.lineage, of: created)
                 return created
             }

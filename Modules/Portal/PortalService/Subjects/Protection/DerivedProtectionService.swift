@@ -67,8 +67,17 @@ package struct DerivedProtectionService: SubjectService {
         }
         guard let lineage else { return }
         let topics = try await facts(of: OutputProtection.topicNames(of: lineage), in: environment)
+        let registry = try await environment.registryCopy.latest()
+        let origins = topics[topic]?.origins.filter { $0 != .anyDeadLetters }.map(\.topic) ?? []
+        let others = try await facts(
+            of: origins.filter { topics[$0] == nil && !CopyOrigin.isAlias($0) }, in: environment)
+        let ancestors = try await store.read {
+            try $0.derivedLineage.lineages(ofAllNamed: origins, in: environment.name)
+        }
+        let bridged = try BridgedSources(
+            of: lineage, origins: origins, existing: topics.merging(others) { $1 }, ancestors: ancestors, registry)
         let protection = try OutputProtection(
-            of: lineage, given: topics, await environment.registryCopy.latest(), isRunning: isRunning)
+            of: lineage, given: topics, bridged: bridged, registry, isRunning: isRunning)
         // The row goes first, or the new subject would pass for the team's own choice.
         if let subject = protection.subject, "\(subject)" != lineage.subjects.last {
             try await provisioner.store.change { try $0.derivedLineage.note(subject, of: id) }
@@ -83,7 +92,8 @@ package struct DerivedProtectionService: SubjectService {
 
     private func facts(of names: [String], in environment: ClusterEnvironment) async throws -> [String: ProtectedTopic]
     {
-        try await environment.topics.sightings(of: Set(names).sorted()).mapValues {
+        guard !names.isEmpty else { return [:] }
+        return try await environment.topics.sightings(of: Set(names).sorted()).mapValues {
             ProtectedTopic(settings: $0.settings)
         }
     }

@@ -7,6 +7,7 @@ internal import MaskedReading
 internal import Primitives
 internal import RowStore
 internal import SchemaRegistry
+internal import Settings
 internal import Tenancy
 
 /// Passes later masks and erasure subjects on to the outputs of derived topics, also of paused and deleted ones, and
@@ -71,7 +72,8 @@ package struct DerivedWatch {
     private func outputs() async throws -> [Output] {
         try await service.store.read { [name = environment.name] rows in
             try rows.all(DerivedLineage.self, where: "environment", is: name).compactMap { lineage in
-                let topics = try OutputProtection.topicNames(of: lineage).map {
+                let origins = try rows.find(OwnedTopic.self, lineage.id)?.origins.map(\.topic) ?? []
+                let topics = try (OutputProtection.topicNames(of: lineage) + origins).map {
                     try rows.find(OwnedTopic.self, OwnedTopic.id(name, $0))
                 }
                 return topics[0]?.topicID == nil ? nil : Output(lineage: lineage, topics: topics)
