@@ -76,6 +76,50 @@ def test_masks_follow_columns_into_output_and_letters_also_later(portal: Portal,
     assert [sales.decode(record) for record in committed(ads, sales.topic)] == [{"contact": None, "town": None, "amount": 5}]
 
 
+def test_masks_follow_protobuf_fields_and_what_is_cut_out_of_their_json(portal: Portal, shop: Team) -> None:
+    topic = shop.topic("orders", maskedFields=["email", "pin"])
+    schema = 'syntax = "proto3"; message Order { int64 id = 1; string email = 2; string note = 3; }'
+    version = answered(shop.account.post(f"topics/{topic}/schemas/value/versions", {"format": "PROTOBUF", "schema": schema}), 201)
+    message = b"\x08\x07" + b"\x12\x06canary" + b'\x1a\x0c{"pin":4711}'
+    assert not shop.application("writer").write(topic, [{"key": "7", "value": version["id"].to_bytes(5, "big") + b"\0" + message}])
+    sales = Derived(shop, "sales", f"SELECT id, email AS contact, note AS remark, note[8:11] AS part FROM {topic}")
+    assert sales.rows(1) == [{"id": 7, "contact": "canary", "remark": '{"pin":4711}', "part": "4711"}]
+    [record] = committed(masked_reader(portal, shop, sales.topic), sales.topic)
+    assert sales.decode(record) == {"id": 7, "contact": None, "remark": '{"pin":null}', "part": None}
+
+
+@pytest.mark.long
+def test_a_key_in_json_gives_no_masked_value_away(portal: Portal, shop: Team) -> None:
+    orders = Source(shop, "orders", {"id": "long", "age": "int"}, maskedFields=["age"])
+    orders.write([{"id": 1, "age": 42}], key='{"a":42}')
+    kept = Derived(shop, "kept", f"SELECT id FROM {orders.topic}")
+    built = Derived(shop, "built", f"""SELECT '{{"a":' || age || '}}' AS label FROM {orders.topic}""", key="label")
+    ads = masked_reader(portal, shop, kept.topic, built.topic)
+    for derived in (kept, built):
+        assert [record.key() for record in derived.records(1)] == [b'{"a":42}']
+        assert [record.key() for record in committed(ads, derived.topic)] == [None]
+
+
+@pytest.mark.long
+def test_a_later_mask_passes_a_deleted_topic_and_its_successor(portal: Portal, shop: Team) -> None:
+    orders = Source(shop, "orders", {"id": "long", "phone": "string", "city": "string"})
+    orders.write([{"id": 1, "phone": "555", "city": "Rome"}])
+    middle = Derived(shop, "middle", f"SELECT id, phone AS mobile, city AS town FROM {orders.topic}")
+    last = Derived(shop, "last", f"SELECT id, mobile AS line, town AS place FROM {middle.topic}")
+    assert last.rows(1)
+    ads = masked_reader(portal, shop, last.topic)
+
+    def mask(fields: str, expected: Row) -> None:
+        portal.node.myelin("topic", "alter", orders.topic, "--set", f"myelin.masked.fields={fields}")
+        until(lambda: [last.decode(record) for record in committed(ads, last.topic)] == [expected])
+
+    for path in (middle.path, f"topics/{middle.topic}", f"topics/{middle.dead_letter_topic}"):
+        assert shop.account.call("DELETE", path).status_code == 204
+    mask("phone", {"id": 1, "line": None, "place": "Rome"})
+    Derived(shop, "middle", f"SELECT id FROM {orders.topic}")
+    mask("phone,city", {"id": 1, "line": None, "place": None})
+
+
 def test_erasures_in_the_input_and_in_a_lookup_reach_the_output(portal: Portal, shop: Team) -> None:
     sellers = Source(shop, "sellers", {"name": "string", "home": "string"}, settings={SUBJECT: "field:name"})
     sellers.write([{"name": "sam", "home": "Rome"}, {"name": "sue", "home": "Oslo"}])

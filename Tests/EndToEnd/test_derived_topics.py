@@ -113,6 +113,7 @@ def test_a_refused_query_leaves_nothing_behind(shop: Team) -> None:
     assert "Flink" in refusal(shop, f"SELECT count(*) AS n FROM {topic}", 409)
     assert "nowhere" in refusal(shop, f"SELECT id FROM {topic}", 422, key="nowhere")
     assert "single value" in refusal(shop, f"SELECT [id] AS ids FROM {topic}", 422, key="ids")
+    assert "VARCHAR" in refusal(shop, f"SELECT id > 1 AS large FROM {topic}", 422, key="large")
     assert "topic's schema" in refusal(shop, f"SELECT id FROM {topic} WHERE (_rest->>'city') = 'Rome'", 422)
     assert "is taken" in refusal(shop, f"SELECT id FROM {topic}", 409, name="orders")
     assert shop.get(f"tenants/{shop.name}/derived-topics")["items"] == []

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import DerivedProtection
+import FoundationEssentials
 import Iceberg
 import SchemaRegistry
 import Settings
@@ -11,10 +12,14 @@ import Text
 @Suite("the protection of a derived topic's output")
 struct OutputProtectionTests {
     private static let topics = ["orders", "people"]
+    private static let pair = IcebergField(
+        id: 11, name: "element", type: .structure([text(12, "key"), text(13, "value")]))
     private static let schema = IcebergSchema(fields: [
         text(1, "id"), text(2, "email"), text(3, "note"),
         IcebergField(id: 4, name: "address", type: .structure([text(5, "street"), text(6, "city")])),
-        text(7, "_key"), text(8, "_value"),
+        text(7, "_key"), text(8, "_value"), IcebergField(id: 9, name: "cents", type: .int),
+        IcebergField(id: 10, name: "tags", type: .list(pair)), IcebergField(id: 14, name: "packed", type: .binary),
+        IcebergField(id: 15, name: "source", type: .structure([text(16, "query")])),
     ])
 
     private static func text(_ id: Int, _ name: String) -> IcebergField {
@@ -66,8 +71,8 @@ struct OutputProtectionTests {
 
     @Test("an unchanged struct loses only its masked fields, and a computed one is masked as a whole")
     func structs() throws {
-        #expect(try masks(of: copy(field("address")), under: "address.street") == ["out.street"])
-        #expect(try masks(of: copy(field("address", "city")), under: "address.street") == [])
+        #expect(try masks(of: copy(field("address")), under: "address.street") == ["out.street", "street"])
+        #expect(try masks(of: copy(field("address", "city")), under: "address.street") == ["street"])
         #expect(try masks(of: .init(name: "out", sources: [field("address")]), under: "street") == ["out"])
     }
 
@@ -77,7 +82,72 @@ struct OutputProtectionTests {
         #expect(try masks(of: copy(field("_value")), under: "email") == ["out"])
         #expect(try masks(of: copy(field("note")), under: "note.phone") == ["out"])
         #expect(try masks(of: copy(field("_value", json: ["buyer", "email"])), under: "email") == ["out"])
-        #expect(try masks(of: copy(field("_value", json: ["buyer", "city"])), under: "buyer.email") == [])
+        #expect(try masks(of: copy(field("_value", json: ["buyer", "city"])), under: "buyer.email") == ["email"])
+    }
+
+    @Test("any mask hides what is cut out of text, and the values that only a record names")
+    func unnamedValues() throws {
+        func cut(_ field: LineageField) -> QueryLineage.Column {
+            QueryLineage.Column(name: "out", sources: [field], equated: [field.anyMember])
+        }
+        let hidden = [
+            cut(field("note")), cut(field("address", of: 1)), cut(field("_value", json: ["buyer"])),
+            copy(field("tags", "value")), copy(field("packed")), copy(field("source", "query")),
+            .init(name: "out", sources: [field("id", of: 1)], equated: [field("_key")]),
+        ]
+        for column in hidden {
+            #expect(try masks(of: column, under: "phone") == ["out"], "\(column)")
+            #expect(try masks(of: column, under: "") == [], "\(column)")
+        }
+        #expect(try masks(of: cut(field("cents")), under: "phone") == [])
+        #expect(try masks(of: copy(field("tags", "key")), under: "phone") == [])
+        #expect(try masks(of: copy(field("_value", json: ["subject"])), under: "ce_subject") == ["out"])
+    }
+
+    @Test("a later mask follows the renamings of deleted topics, also if their name is in use again")
+    func deletedTopics() throws {
+        func renaming(_ old: String, of source: String, to new: String, in topic: String) -> DerivedLineage {
+            var query = query(copy(field(old), as: new))
+            query.sources[0].topic = source
+            return DerivedLineage(of: topic, in: "test", query)
+        }
+        let sales = lineage(query(copy(field("note"))))
+        func masks(under mask: String, _ ancestors: [DerivedLineage]) throws -> [String] {
+            let bridged = try BridgedSources(
+                of: sales, origins: ["orders", "middle", "first"],
+                existing: ["first": ProtectedTopic(settings: [Protection.maskedFieldsName: mask])],
+                ancestors: ancestors, RegistryImage())
+            return try OutputProtection(of: sales, given: [:], bridged: bridged, RegistryImage(), isRunning: false)
+                .masks
+        }
+        let chain = [
+            renaming("id", of: "middle", to: "note", in: "orders"),
+            renaming("email", of: "first", to: "id", in: CopyOrigin.alias(of: "middle")),
+        ]
+        #expect(try masks(under: "email", chain) == ["out"])
+        #expect(try masks(under: "cents", chain) == [])
+        #expect(try masks(under: "note", []) == ["out"])
+    }
+
+    @Test("the first stored form of a lineage stays readable")
+    func storedForm() throws {
+        let note = #"{"jsonPath":[],"path":["note"],"source":0,"topic":"orders"}"#
+        let sample = #"""
+            {"environment":"test","life":"a","subjectSetAt":5,"subjects":["header:myelin.subject"],"topic":"sales",
+            "queries":[{"conditionFields":[\#(note)],"equalities":[[\#(note),\#(note)]],"keepsKey":true,"life":"a",
+            "columns":[{"copyOf":\#(note),"equated":[],"name":"whole","sources":[\#(note)]},
+            {"equated":[{"jsonPath":["*"],"path":["note"],"source":0,"topic":"orders"}],"name":"part",
+            "sources":[\#(note)]}],"usedFields":[\#(note)],
+            "sources":[{"isMixed":false,"schema":\#(JSONValue.string(Self.schema.json.text).text),"topic":"orders",
+            "trace":{"inColumns":[],"inInput":["key"],"subject":"key"}}]}]}
+            """#
+        let stored = try JSONDecoder().decode(DerivedLineage.self, from: Data(sample.utf8))
+        #expect(DerivedLineage.kind == "derived-lineage")
+        #expect(stored.subjectSetAt != nil)
+        #expect(stored.current.columns[0] == copy(field("note"), as: "whole"))
+        let given = ["orders": ProtectedTopic(settings: [Protection.maskedFieldsName: "phone"])]
+        let protection = try OutputProtection(of: stored, given: given, RegistryImage(), isRunning: true)
+        #expect(protection.masks == ["myelin.key", "myelin.subject", "part"])
     }
 
     @Test("a running query needs its edges, and a deleted one leaves a later topic of its name alone")

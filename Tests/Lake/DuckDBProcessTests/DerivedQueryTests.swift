@@ -90,6 +90,24 @@ struct DerivedQueryTests {
         #expect(columns.joined(separator: " ") == expected)
     }
 
+    @Test("text counts as rewritten unless it is passed on, compared or converted as a whole")
+    func rewritten() async throws {
+        let expected: KeyValuePairs = [
+            "split_part(card.kind, ':', 2)": "card.kind", "card.kind[3:9]": "card.kind",
+            "(_value->>'a')[2]": "_value.a", "card.kind->>'$..b'": "card.kind", "j.atom": "_value.list",
+            "card.kind::STRUCT(a INT)": "card.kind", "[left(card.kind, x) FOR x IN [9]]": "card.kind",
+            "(SELECT string_agg(i.sku) FROM unnest(items) t(i))": "items.sku", "region": "_value.b",
+            "card.kind::INT * 2": "", "card.kind = 'a'": "", "card.kind IN ('a', 'b')": "", "card.kind IS NULL": "",
+            "coalesce(card.kind, '')": "", "if(id > 1, card.kind, '')": "", "{a: [card.kind]}": "", "id + 1": "",
+        ]
+        let analysis = try await analyze(
+            "SELECT \(expected.map(\.key).joined(separator: ",")) FROM s.o, json_each(_value->'list') j, s.c_current "
+                + "WHERE region = right(_value->>'b', 5)")
+        for (column, (text, fields)) in zip(analysis.columns, expected) {
+            #expect(names(column.rewritten) == fields, "\(text)")
+        }
+    }
+
     @Test("a join's key reveals the other side, and only the fields that matter are used")
     func join() async throws {
         let analysis = try await analyze(
