@@ -13,6 +13,8 @@ final class Session: Sendable {
     private static let errorByteCountMax = 1 << 16
     /// A statement may wait this many times its CPU time for a busy machine.
     private static let patienceFactor = 12
+    /// About as long as the shell takes to fill its pipe.
+    private static let fillingMicroseconds: UInt32 = 100
 
     private let child: Child
     private let memoryBytes: Int
@@ -96,7 +98,12 @@ final class Session: Sendable {
             }
             guard readyCount > 0 else { continue }
             if process.streams[0].revents != 0, !process.send(&input) { process.close(0) }
-            if process.streams[1].revents != 0 { output += process.receive(from: 1, into: &buffer) }
+            if process.streams[1].revents != 0 {
+                let received = process.receive(from: 1, into: &buffer)
+                output += received
+                // The shell writes 4 KiB at a time. Letting the pipe fill spares two context switches for each write.
+                if output.count > buffer.count, received.count < buffer.count { usleep(Self.fillingMicroseconds) }
+            }
             if process.streams[2].revents != 0 {
                 errors += process.receive(from: 2, into: &buffer).prefix(Self.errorByteCountMax - errors.count)
             }
