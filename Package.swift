@@ -397,7 +397,7 @@ let lake: [Target] = [
         "LakeWorker",
         [
             "Primitives", "Text", "WireProtocol", "AdminProtocol", "Tenancy", "SchemaRegistry", "MyelinClient",
-            "Settings", "Iceberg", "LakeRows", "LakeWorker",
+            "Settings", "Iceberg", "LakeRows", "LakeWorker", "RecordBatch",
         ]),
 ]
 

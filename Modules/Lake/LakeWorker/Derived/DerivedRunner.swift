@@ -132,8 +132,9 @@ actor DerivedRunner {
         let calls = try await calls(with: rights)
         let mark = if let mark { mark } else { try await protection.mark() }
         self.mark = mark
+        let stable = Dictionary(ends.input.partitions.map { ($0.partition.rawValue, $0.lastStableOffset) }) { $1 }
         let slices = try await pacing {
-            try await partitions.read(indices, byteCountMax: sliceByteCount, through: calls)
+            try await partitions.read(indices, until: stable, byteCountMax: sliceByteCount, through: calls)
         }
         activeAt = tools.now
         guard !slices.isEmpty else { return }

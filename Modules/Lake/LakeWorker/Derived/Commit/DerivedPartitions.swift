@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import MyelinClient
-internal import Primitives
+package import Primitives
 internal import RecordBatch
 package import Tenancy
 
@@ -88,17 +88,20 @@ package actor DerivedPartitions {
     // MARK: Reading
 
     /// What the last commit has left of the claimed ones among these partitions, or else a new fetch from them.
-    package func read(_ indices: [Int32], byteCountMax: Int, through calls: ApplicationCalls) async throws
-        -> [PartitionSlice]
-    {
+    ///
+    /// - Parameter ends: As for `SliceFetch`. A partition without one is fetched once.
+    package func read(
+        _ indices: [Int32], until ends: [Int32: Offset] = [:], byteCountMax: Int, through calls: ApplicationCalls
+    ) async throws -> [PartitionSlice] {
         let unread = indices.compactMap { claims[$0]?.unread }
         let positions = indices.compactMap { index in claims[index].map { (input(index), $0.position) } }
         guard unread.isEmpty, !positions.isEmpty else { return unread }
         fetchCount += 1
         let first = fetchCount % positions.count
-        let answers = await calls.brokers.continuations(
-            of: Array(positions[first...] + positions[..<first]), in: derived.definition.input.topicID,
-            byteCountMax: byteCountMax)
+        let topic = derived.definition.input.topicID
+        let answers = await SliceFetch.continuations(
+            of: Array(positions[first...] + positions[..<first]), until: ends, byteCountMax: byteCountMax
+        ) { await calls.brokers.continuations(of: $0, in: topic, byteCountMax: $1) }
         for (partition, position) in positions {
             guard let answer = answers[partition] else { continue }
             let index = partition.partition.rawValue
