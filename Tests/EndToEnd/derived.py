@@ -18,10 +18,14 @@ Row = dict[str, Any]
 
 
 def committed(application: Application, topic: str) -> list[Message]:
-    """All committed records of a topic, sorted by partition and offset."""
+    return read_all(application, topic, "read_committed")
+
+
+def read_all(application: Application, topic: str, isolation: str) -> list[Message]:
+    """The records of a topic, sorted by partition and offset."""
     settings = {"group.id": f"{application.name}.all", "enable.partition.eof": True, "enable.auto.commit": False, "fetch.wait.max.ms": 10}
     records = []
-    with closing(Consumer(application.config | settings)) as consumer:
+    with closing(Consumer(application.config | settings | {"isolation.level": isolation})) as consumer:
         unfinished = set(consumer.list_topics(topic, timeout=PATIENCE).topics[topic].partitions)
         assert unfinished, f"{application.name} does not see {topic}"
         consumer.assign([TopicPartition(topic, index, OFFSET_BEGINNING) for index in unfinished])

@@ -36,6 +36,14 @@ class Worker(nodes.Node):
             return any("/lake-scratch/" in str(file.readlink()) for file in Path(f"/proc/{self.process.pid}/fd").iterdir())
         return False
 
+    def children(self) -> list[str]:
+        """The ids of its DuckDB processes."""
+        found = []
+        for thread in Path(f"/proc/{self.process.pid}/task").iterdir():
+            with suppress(OSError):
+                found += (thread / "children").read_text().split()
+        return found
+
     def leftovers(self):
         return [file for file in (self.data / "lake-scratch").rglob("*") if file.stat().st_size]
 

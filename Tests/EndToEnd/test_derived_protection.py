@@ -9,12 +9,14 @@ from pathlib import Path
 
 import links
 import pytest
-from derived import Derived, Row, Source, committed
+from confluent_kafka import Message
+from derived import Derived, Row, Source, committed, read_all
 from portal import Portal
+from producer import Producer
 from tenant_clients import Application, Team, answered
 from test_cluster_restore import QUICK, TIERED, Platform
 from test_link_portal import SitePortal
-from waiting import until
+from waiting import PATIENCE, until
 
 PORTAL_SETTINGS = {"myelin.sql.timeout.ms": 120_000}
 SUBJECT = "myelin.erasure.subject"
@@ -138,6 +140,47 @@ def test_erasures_in_the_input_and_in_a_lookup_reach_the_output(portal: Portal, 
     assert committed(sales.reader, sales.dead_letter_topic) == []
     orders.write([order("bob", "sue", "4")])
     assert sales.rows(2) == [{"amount": 2, "home": "Rome"}, {"amount": 4, "home": None}]
+
+
+def test_an_erasure_waits_for_a_stalled_transaction_and_reaches_its_aborted_records(portal: Portal, shop: Team) -> None:
+    orders = Source(shop, "orders", {"buyer": "string"}, settings={SUBJECT: "key"}, partitions=2)
+    orders.write([{"buyer": "ann"}, {"buyer": "bob"}], partition=0)
+    copy = Derived(shop, "copy", f"SELECT buyer FROM {orders.topic}")
+    ann, bob = copy.records(2)
+    copy.reaches("running")
+    # It plays the worker of the empty partition, in which the real one has no reason to fence it.
+    stalled = Producer(portal.node.client | {"transactional.id": f"{copy.show()['group']}.1", "transaction.timeout.ms": 900_000})
+    stalled.init_transactions(PATIENCE)
+    stalled.begin_transaction()
+
+    def write(row: Message) -> None:
+        stalled.produce(copy.topic, row.value(), row.key(), partition=1, headers=row.headers(), timestamp=row.timestamp()[1])
+        assert stalled.flush(PATIENCE) == 0
+    write(bob)
+    order = start_erasure(portal, orders.topic, "ann")
+    until(lambda: "A lake worker has yet" in str(status(portal, order)))
+    assert erase(portal, shop.topic("unrelated", settings={SUBJECT: "key"}), "ann") == []
+    assert status(portal, order)["stage"] != "certified"
+    write(ann)
+    stalled.abort_transaction(PATIENCE)
+    assert gaps(portal, order) == []
+    assert [record.key() for record in read_all(copy.reader, copy.topic, "read_uncommitted")] == [b"bob", b"bob"]
+
+
+def test_records_that_cannot_be_masked_leave_letters_without_content_and_erased_ones_none(portal: Portal, shop: Team) -> None:
+    orders = Source(shop, "orders", {"id": "long", "email": "string"}, maskedFields=["email"], settings={SUBJECT: "key"})
+    garbage = {"key": "canary", "value": b"\xffcanary"}
+    orders.write({"id": number, "email": "canary"} for number in range(3))
+    assert erase(portal, orders.topic, "1") == []
+    assert not orders.writer.write(orders.topic, [garbage] * 2)
+    orders.write([{"id": 5, "email": "canary"}])
+    copy = Derived(masked_reader(portal, shop, orders.topic).team, "copy", f"SELECT id FROM {orders.topic}")
+    assert [row["id"] for row in copy.rows(3)] == [0, 2, 5]
+    assert not orders.writer.write(orders.topic, [garbage])
+    several, last = (dict(letter.headers()) for letter in copy.letters(2))
+    assert b"2 records, from offset 3 to 4" in several["myelin.dead.letter.reason"]
+    assert (last["myelin.dead.letter.error"], last["myelin.dead.letter.offset"]) == (b"WithheldRecords", b"6")
+    assert "canary" not in content(copy.reader, copy.dead_letter_topic)
 
 
 def test_the_inputs_owner_sees_the_columns_and_which_schema_breaks_them(portal: Portal, shop: Team) -> None:

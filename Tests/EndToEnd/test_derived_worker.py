@@ -132,6 +132,26 @@ def test_a_lookup_that_is_far_behind_holds_the_query_back() -> None:
 
 
 @pytest.mark.long
+def test_queries_take_turns_in_a_worker_with_memory_for_one() -> None:
+    with (closing(Portal(**WITHOUT_WORKER)) as portal,
+          closing(Worker(portal.node, PORTAL_SETTINGS | {"myelin.lake.memory.bytes": 1 << 44})) as worker):
+        worker.start()
+        shop = Team(portal, "shop")
+        orders = Source(shop, "orders", {"id": "long"})
+        copies = [Derived(shop, f"copy{number}", f"SELECT id FROM {orders.topic}") for number in range(3)]
+        counts = itertools.count(1)
+
+        def processes_after_a_record() -> list[str]:
+            """The record keeps all queries from resting."""
+            count = next(counts)
+            orders.write(numbered(count))
+            assert [len(copy.records(count)) for copy in copies] == [count] * 3
+            return worker.children()
+        for _ in range(2):
+            until(lambda: len(processes_after_a_record()) == 1)
+
+
+@pytest.mark.long
 def test_runaway_queries_leave_room_for_another_team(portal: Portal, shop: Team) -> None:
     orders, copy = copy_of_one_record(shop)
     greedy = Team(portal, "greedy")
