@@ -122,6 +122,8 @@ struct MaskedRecord {
         guard header != nil || !key.isEmpty else { return }
         // Without a value, nothing tells whether a bare key is the content of a masked field.
         inspection.weighsBareValues = record.value.map { !$0.isEmpty || valueHeader != nil } ?? false
+        // The single fields of such a key can be too short to be recognized as parts of that value.
+        let isMaskedValue = !inspection.showsKey && inspection.values.isOnlyHidden(.bytes(key), inspection.budget)
         let masked: SharedBytes?
         do throws(SubjectReader.Gap) {
             if let part = try inspection.walk(tagged: key, header: header, as: .key, from: .bare) {
@@ -136,7 +138,12 @@ struct MaskedRecord {
             (record.key, isChanged) = (nil, true)
             return
         }
-        if let masked { (record.key, isChanged) = (masked, true) }
+        if isMaskedValue {
+            (record.key, isChanged) = (nil, true)
+            keyHeader = nil
+        } else if let masked {
+            (record.key, isChanged) = (masked, true)
+        }
     }
 
     /// Whether a key that cannot be decoded is a plain text, or a binary number or UUID.

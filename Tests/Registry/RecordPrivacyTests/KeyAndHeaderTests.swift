@@ -29,6 +29,13 @@ struct KeyAndHeaderTests {
         #expect(record.key?.string == masked)
     }
 
+    @Test("a key that is a masked text is taken away, even if it is JSON", arguments: [#"{"a":1}"#, "[true]", "true"])
+    func wholeKeys(key: String) throws {
+        let value: JSONValue = ["name": .string(key)]
+        let record = try #require(try topic.mask(Record(key: key, json: value.text), fields))
+        #expect(record.key == nil)
+    }
+
     @Test("the bare key of a tombstone is taken away, and a structured one is masked by its names")
     func tombstones() throws {
         #expect(try topic.mask(Record(key: "41112222", json: nil), fields) == Record(json: nil))

@@ -52,6 +52,11 @@ struct MaskedValues {
         }
     }
 
+    /// Whether a masked field or header has exactly this value, and no visible field has it.
+    func isOnlyHidden(_ scalar: Scalar, _ budget: WorkBudget) -> Bool {
+        hidden.contains(where: scalar.isSame) && !isShown(scalar, budget)
+    }
+
     func isShown(_ scalar: Scalar, _ budget: WorkBudget) -> Bool {
         guard budget.spend(steps: shownOthers.count + (shownPlaces.count + shownIntegers.count) / 16) else {
             return false
