@@ -98,7 +98,7 @@ struct DerivedQueryTests {
             "card.kind::STRUCT(a INT)": "card.kind", "[left(card.kind, x) FOR x IN [9]]": "card.kind",
             "(SELECT string_agg(i.sku) FROM unnest(items) t(i))": "items.sku", "region": "_value.b",
             "card.kind::INT * 2": "", "card.kind = 'a'": "", "card.kind IN ('a', 'b')": "", "card.kind IS NULL": "",
-            "coalesce(card.kind, '')": "", "if(id > 1, card.kind, '')": "", "{a: [card.kind]}": "", "id + 1": "",
+            "coalesce(card.kind, '')": "", "if(o.id > 1, card.kind, '')": "", "{a: [card.kind]}": "", "o.id + 1": "",
         ]
         let analysis = try await analyze(
             "SELECT \(expected.map(\.key).joined(separator: ",")) FROM s.o, json_each(_value->'list') j, s.c_current "
