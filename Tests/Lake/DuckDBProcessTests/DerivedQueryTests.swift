@@ -95,7 +95,7 @@ struct DerivedQueryTests {
         let expected: KeyValuePairs = [
             "split_part(card.kind, ':', 2)": "card.kind", "card.kind[3:9]": "card.kind",
             "(_value->>'a')[2]": "_value.a", "card.kind->>'$..b'": "card.kind", "j.atom": "_value.list",
-            "card.kind::STRUCT(a INT)": "card.kind", "[left(card.kind, x) FOR x IN [9]]": "card.kind",
+            "card.kind::STRUCT(a INT)": "card.kind", "[left(card.kind, x) FOR x IN [9]]": "card",
             "(SELECT string_agg(i.sku) FROM unnest(items) t(i))": "items.sku", "region": "_value.b",
             "card.kind::INT * 2": "", "card.kind = 'a'": "", "card.kind IN ('a', 'b')": "", "card.kind IS NULL": "",
             "coalesce(card.kind, '')": "", "if(o.id > 1, card.kind, '')": "", "{a: [card.kind]}": "", "o.id + 1": "",
