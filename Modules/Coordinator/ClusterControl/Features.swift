@@ -89,6 +89,9 @@ extension MetadataImage {
     /// Whether every node understands the records, messages and files of `Features.fitnessLevel`.
     public var allowsFitness: Bool { featureLevel(Features.metadata.name) >= Features.fitnessLevel }
 
+    /// Whether every broker understands references to records in the object store.
+    public var allowsRelay: Bool { allowsFitness }
+
     /// Whether every broker enforces classifications, masks and masked grants, and records the copies that it makes.
     public var allowsProtection: Bool { allowsRecovery }
 
@@ -106,7 +109,7 @@ extension MetadataImage {
         }
         if !allowsFitness,
             Self.formerlyStaticSettingNames.contains(name) || name == HTTPOrigins.settingName
-                || name == LakeSetting.name
+                || name == LakeSetting.name || name == TopicKey<ReplicationPath>.replicationPath.name
         {
             throw .levelTooLow(name: name, level: level, needed: Features.fitnessLevel)
         }

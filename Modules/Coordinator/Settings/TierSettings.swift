@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// Broker settings of the object store, and of the tier in it.
-let tierSettings: [SettingDefinition] = storeSettings + snapshotSettings + tierWorkSettings + tierDefaultSettings
+let tierSettings: [SettingDefinition] =
+    storeSettings + snapshotSettings + tierWorkSettings + tierDefaultSettings + relaySettings
 
 private let storeSettings: [SettingDefinition] = [
     SettingDefinition(

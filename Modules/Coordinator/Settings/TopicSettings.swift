@@ -3,7 +3,8 @@
 /// Settings of topics. A setting that inherits from a broker setting has no default of its own.
 let topicSettings: [SettingDefinition] =
     topicSizeSettings + topicTimeSettings + topicContentSettings + topicCompactionSettings
-    + topicTierSettings + schemaValidationSettings + personalDataSettings + topicHTTPSettings + topicUnusedSettings
+    + topicTierSettings + schemaValidationSettings + personalDataSettings + topicHTTPSettings + topicRelaySettings
+    + topicUnusedSettings
 
 private let topicSizeSettings: [SettingDefinition] = [
     SettingDefinition(

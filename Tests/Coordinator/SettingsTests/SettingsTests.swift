@@ -52,6 +52,7 @@ struct SettingsTableTests {
             segment.bytes segment.index.bytes segment.jitter.ms segment.ms unclean.leader.election.enable
             """.split(whereSeparator: \.isWhitespace).map(String.init)
         let ours = [
+            "myelin.replication.via",
             "myelin.classification", "myelin.copy.of", "myelin.masked.columns", "myelin.http.origins",
             "myelin.erasure.subject", "myelin.masked.fields", "myelin.owner", "myelin.residency",
             "myelin.masked.keys", "myelin.schema.ids.foreign", "myelin.tier.piece.bytes",

@@ -415,7 +415,7 @@ public enum MetricCatalogue {
             shardBacklog,
             unansweredShards,
             foldedSeries, suppressedLogLines,
-        ] + httpProduce + queues + erasure + tier + links + process
+        ] + httpProduce + queues + erasure + tier + relay + links + process
 
     /// What every node exports about its process.
     public static let process = [

@@ -22,6 +22,8 @@ extension Replicas {
     /// A leader's updates for some of its partitions. The attachment holds their batches, in the order of the list.
     public struct AppendFrame: Message {
         public var partitions: [PartitionAppend] = []  // field 1
+        /// In the order of the list. Only a follower that has answered `loadRelayObject` is sent any.
+        public var splices: [Splice] = []  // field 2
 
         public init() {}
 

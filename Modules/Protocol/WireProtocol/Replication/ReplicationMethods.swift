@@ -28,6 +28,9 @@ public enum Replicas {
     public static let probe = UnaryMethod<ProbeRequest, ProbeResponse>(0x0212, "Probe")
     /// Sends records that came over HTTP to the leader of their partitions.
     public static let appendEvents = UnaryMethod<AppendEventsRequest, AppendEventsResponse>(0x0213, "AppendEvents")
+    /// Has a broker download an object of batches, so that it can be sent references to them.
+    public static let loadRelayObject = UnaryMethod<LoadRelayObjectRequest, LoadRelayObjectResponse>(
+        0x0214, "LoadRelayObject")
 
     /// The most batch bytes in one frame, unless the first batch alone is larger. It is small enough not to delay other
     /// partitions, and large enough to make header overhead negligible.
@@ -37,7 +40,7 @@ public enum Replicas {
     public static let methods: [MethodDescriptor] = [
         push.descriptor, fetchLog.descriptor, keepAudit.descriptor, appendDeadLetters.descriptor,
         appendUsage.descriptor, keepShareState.descriptor, highWatermarks.descriptor, checkCommits.descriptor,
-        heldMetadata.descriptor, probe.descriptor, appendEvents.descriptor,
+        heldMetadata.descriptor, probe.descriptor, appendEvents.descriptor, loadRelayObject.descriptor,
     ]
 }
 
@@ -56,6 +59,7 @@ extension Catalogue {
         catalogue.add(Replicas.heldMetadata)
         catalogue.add(Replicas.probe)
         catalogue.add(Replicas.appendEvents)
+        catalogue.add(Replicas.loadRelayObject)
         return catalogue
     }
 }
