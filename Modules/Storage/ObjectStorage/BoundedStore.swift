@@ -23,27 +23,39 @@ public struct BoundedStore: ObjectStore {
 
     /// A broker sends 12 requests for the owner record in a lease, and each may hang for several leases.
     private static let ownerCountMax = 64
+    /// The longest deadline of a request for a relay object, which is of no use by then.
+    public static let relayMillisecondsMax: Int64 = 10_000
+    /// A broker downloads the relay objects of all other brokers.
+    private static let relayCountMax = 64
 
     private let store: any ObjectStore
-    private let reads, writes, owner: Lane
+    private let reads, writes, owner, relayReads, relayWrites: Lane
 
     public init(_ store: any ObjectStore, limits: Limits) {
         self.store = store
         reads = Lane(countMax: limits.readCountMax, limits)
         writes = Lane(countMax: limits.writeCountMax, limits)
         owner = Lane(countMax: Self.ownerCountMax, limits)
+        var relayLimits = limits
+        relayLimits.milliseconds = min(limits.milliseconds, Self.relayMillisecondsMax)
+        relayReads = Lane(countMax: Self.relayCountMax, relayLimits)
+        relayWrites = Lane(countMax: Self.relayCountMax, relayLimits)
+    }
+
+    private func lane(for name: String, isWrite: Bool) -> Lane {
+        if StoredObject.isOwnerRecord(name) { return owner }
+        if name.hasPrefix(StoredObject.relayPrefix) { return isWrite ? relayWrites : relayReads }
+        return isWrite ? writes : reads
     }
 
     public func put(_ name: String, _ object: ChecksummedBytes) async throws(ObjectStoreFault) {
-        try await (StoredObject.isOwnerRecord(name) ? owner : writes).run("writing \(name)", byteCount: object.count) {
+        try await lane(for: name, isWrite: true).run("writing \(name)", byteCount: object.count) {
             () throws(ObjectStoreFault) in try await store.put(name, object)
         }
     }
 
     public func get(_ name: String, _ range: Range<Int>?) async throws(ObjectStoreFault) -> SharedBytes {
-        try await (StoredObject.isOwnerRecord(name) ? owner : reads).run(
-            "reading \(name)", byteCount: range?.count ?? 0
-        ) {
+        try await lane(for: name, isWrite: false).run("reading \(name)", byteCount: range?.count ?? 0) {
             () throws(ObjectStoreFault) in
             try await store.get(name, range)
         }

@@ -42,6 +42,8 @@ public struct StoredObject: Hashable, Sendable {
     public static let ownerName = "owner"
     /// Several clusters may share a lake, so each has a record of its own there.
     public static let lakeOwnerPrefix = "_owner-"
+    /// The objects that carry batches between brokers. Producers wait for them, so they do not queue behind others.
+    public static let relayPrefix = "relay/"
 
     static func isOwnerRecord(_ name: String) -> Bool { name == ownerName || name.hasPrefix(lakeOwnerPrefix) }
 

@@ -45,4 +45,19 @@ struct BoundedStoreTests {
         await gate.open()
         while (try? await store.put("a", [bytes])) == nil {}
     }
+
+    @Test("a relay object does not wait behind the uploads of the tier")
+    func relay() async throws {
+        var limits = BoundedStore.Limits(milliseconds: 600_000)
+        limits.writeCountMax = 1
+        let gate = Gate()
+        let store = BoundedStore(gate, limits: limits)
+        async let piece: Void = store.put("a", [[1]])
+        while await gate.byteCounts.isEmpty { await Task.yield() }
+        async let relayed: Void? = try? store.put(StoredObject.relayPrefix + "a", [[1, 2]])
+        while await gate.byteCounts.count < 2 { await Task.yield() }
+        #expect(await gate.byteCounts == [1, 2])
+        await gate.open()
+        _ = try await (piece, relayed)
+    }
 }
