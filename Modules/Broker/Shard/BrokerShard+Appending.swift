@@ -70,7 +70,11 @@ extension BrokerShard {
         // The partition exists, but this broker no longer has a replica of it.
         guard let partition = partitions[id] else { return reply(.failure(.notLeader)) }
         partition.preload()
-        guard let acks = records.terms.acks else { return reply(.failure(.invalidAcks)) }
+        guard var acks = records.terms.acks else { return reply(.failure(.invalidAcks)) }
+        // Otherwise even a planned change of leader would lose the acknowledged records that wait for the store.
+        if acks == .leader, partition.settings.replicatesThroughStore, refusal(of: .all, by: partition) == nil {
+            acks = .all
+        }
         guard !partition.settings.isInternal else { return reply(.failure(.internalTopic)) }
         if let state = partition.mirror.readOnlyState { return reply(.failure(.readOnly(state))) }
         if let failure = refusal(of: acks, by: partition) { return reply(.failure(failure)) }

@@ -72,6 +72,7 @@ package final class BrokerShard {
     /// Counts what clients use. Nil while the cluster has no `__usage`.
     package internal(set) var usage: ShardMeter?
     package private(set) lazy var replicator = Replicator(shard: self)
+    package private(set) lazy var relay = ShardRelay(shard: self)
     private(set) lazy var synchronizer = Synchronizer(shard: self, secrets: secrets)
     package private(set) lazy var checkpointer = Checkpointer(shard: self)
     private(set) lazy var lossReports = LossReports(shard: self)
@@ -331,6 +332,7 @@ extension BrokerShard {
         tierWriter.abandon()
         tierReader.abandon()
         mirrors.abandon()
+        relay.abandon()
         (discards, readBack) = ([], nil)
         frontEnd?.abandon()
         (auditing, usage) = (nil, nil)

@@ -21,6 +21,7 @@ package struct PartitionSettings: Sendable {
     var timestampBeforeMillisecondsMax: Int64
     var timestampAfterMillisecondsMax: Int64
     var writeCaching: Bool
+    var replicatesThroughStore: Bool
     /// The replicas whose replication is limited by the brokers' throttle rates (KIP-73).
     var leaderThrottled: ThrottledReplicas
     var followerThrottled: ThrottledReplicas
@@ -49,6 +50,7 @@ package struct PartitionSettings: Sendable {
         compacts = policy.compacts
         deletes = policy.deletes
         isInternal = InternalTopic.isInternal(topic)
+        replicatesThroughStore = !isInternal && configs[.replicationPath, of: topic] == .store
         schemas = SchemaSettings(configs, topic: topic)
         log.segmentByteCountMax = Int64(configs[.segmentBytes, of: topic])
         log.segmentMilliseconds = Int64(configs[.segmentMilliseconds, of: topic])

@@ -34,6 +34,9 @@ extension ShardSet {
                 call.respond(Payload(Replicas.AppendEventsResponse.with { $0.outcomes = outcomes }))
             }
         }
+        register(Replicas.loadRelayObject, in: &service) { shard, request, call in
+            shard.relay.load(request) { call.respond(Payload($0)) }
+        }
         register(Replicas.keepShareState, in: &service) { shard, request, call in
             shard.queues.serve(request) { call.respond(Payload($0)) }
         }

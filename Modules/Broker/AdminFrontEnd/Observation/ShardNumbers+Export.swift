@@ -20,6 +20,7 @@ extension ShardNumbers {
         addThrottles(to: &set)
         addDisk(to: &set, dataDirectory)
         replication.add(to: &set)
+        relay.add(to: &set)
         if let moveRate {
             set.add(Int64(moveRate), to: MetricCatalogue.moveRate)
             set.add(0, to: MetricCatalogue.moveSlowdowns)

@@ -11,7 +11,7 @@ internal import WireProtocol
 struct AppendFrameBuilder {
     private var frame = Replicas.AppendFrame()
     private var runs: [SharedBytes] = []
-    /// Record bytes so far.
+    /// Record bytes so far, including those that the frame only refers to.
     private(set) var byteCount = 0
     /// The number of truncation orders so far.
     private(set) var discardCount = 0
@@ -30,6 +30,24 @@ struct AppendFrameBuilder {
         byteCount += run.byteCount
     }
 
+    /// Adds batches whose objects the follower has loaded from the store.
+    mutating func add(_ header: AppendHeader, of partition: Partition, _ pieces: [RelayBacklog.Piece]) {
+        let place = frame.partitions.count
+        add(header, of: partition)
+        for piece in pieces {
+            var splice = Replicas.Splice()
+            splice.place = Int32(place)
+            splice.attachedByteCount = Int32(piece.stamp.count)
+            splice.object = piece.rest.object
+            splice.position = Int32(piece.rest.position)
+            splice.byteCount = Int32(piece.rest.byteCount)
+            frame.splices.append(splice)
+            frame.partitions[place].byteCount += splice.attachedByteCount
+            if !piece.stamp.isEmpty { runs.append(piece.stamp) }
+            byteCount += piece.byteCount
+        }
+    }
+
     /// Adds a snapshot of producers to the latest order.
     mutating func attach(producers: SharedBytes) {
         frame.partitions[frame.partitions.count - 1].producers = producers
@@ -46,20 +64,31 @@ struct ReceivedAppend: Sendable {
     let producers: SharedBytes?
     let compaction: Replicas.CompactionState?
 
+    /// - Returns: Also the answers for the partitions whose relay objects this broker no longer has.
     /// - Throws: If the message is malformed or its byte counts do not match the attachment.
-    static func decode(_ payload: Payload) throws(DecodeError) -> [ReceivedAppend] {
+    static func decode(
+        _ payload: Payload, on shard: BrokerShard
+    ) throws(DecodeError) -> (appends: [ReceivedAppend], misses: [ReplicaAnswer]) {
         let frame: Replicas.AppendFrame = try payload.decoded()
         let runs = try frame.batches(in: payload.attachment)
         var appends: [ReceivedAppend] = []
         appends.reserveCapacity(frame.partitions.count)
-        for (partition, batches) in zip(frame.partitions, runs) {
+        var misses: [ReplicaAnswer] = []
+        var spliced = SplicedBatches(frame.splices)
+        for (place, partition) in frame.partitions.enumerated() {
+            let id = PartitionID(topic: partition.topicID, index: partition.partitionIndex)
+            guard let batches = try spliced.batches(at: place, attached: runs[place], on: shard) else {
+                misses.append(ReplicaAnswer(partition: id, leaderEpoch: partition.leaderEpoch, answer: .failed))
+                continue
+            }
             appends.append(
                 ReceivedAppend(
-                    partition: PartitionID(topic: partition.topicID, index: partition.partitionIndex),
-                    header: try AppendHeader(partition), batches: batches, producers: partition.producers,
+                    partition: id, header: try AppendHeader(partition), batches: batches,
+                    producers: partition.producers,
                     compaction: partition.compaction))
         }
-        return appends
+        guard spliced.isFinished else { throw DecodeError(.invalidValue(Int64(frame.splices.count)), at: 0) }
+        return (appends, misses)
     }
 }
 

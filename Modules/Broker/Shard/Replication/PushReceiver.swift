@@ -67,8 +67,9 @@ package final class PushReceiver {
     /// Handles a frame from the leader.
     package func received(_ frame: Payload, cost: Int) {
         do throws(DecodeError) {
-            let appends = try ReceivedAppend.decode(frame)
-            shard.follow(appends) { [self] answers in answer(answers, cost: cost) }
+            let (appends, misses) = try ReceivedAppend.decode(frame, on: shard)
+            if !misses.isEmpty { shard.relay.counters.missCount += UInt64(misses.count) }
+            shard.follow(appends) { [self] answers in answer(misses.isEmpty ? answers : answers + misses, cost: cost) }
         } catch {
             stream.fail(RPCError(.invalidRequest, "a frame does not decode: \(error)"))
         }

@@ -41,6 +41,8 @@ final class PartitionLeadership {
     }
     /// The batches written in this round, kept for the followers. Nil exactly when `replicator` is.
     var written: WrittenBatches?
+    /// Present if there are followers and the topic replicates through the object store.
+    var backlog: RelayBacklog?
     /// The followers whose next append waits for the device.
     var coldAppends: [NodeID: ColdAppend] = [:]
     /// The unanswered requests to transaction coordinators about transactions that begin on this partition. They end

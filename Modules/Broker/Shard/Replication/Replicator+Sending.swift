@@ -72,7 +72,10 @@ extension Replicator {
         _ partition: Partition, for broker: FollowingBroker, byteCountMax: Int, to frame: inout AppendFrameBuilder
     ) -> Bool {
         let bound = bound(of: partition, for: broker)
-        let room = min(byteCountMax, allowance(of: partition, for: broker, within: bound))
+        let relayed = RelayedPartition(partition, of: self)
+        let route = relayed?.route(to: broker.id) ?? .network(until: nil)
+        let room =
+            if case .wait = route { 0 } else { min(byteCountMax, allowance(of: partition, for: broker, within: bound)) }
         guard let plan = partition.nextAppend(to: broker.id, byteCountMax: room) else {
             if let header = partition.announcement(to: broker.id) { frame.add(header, of: partition) }
             return false
@@ -84,7 +87,11 @@ extension Replicator {
             }
             return partition.leadership?.hasNext(for: broker.id) == true
         }
-        guard let run = batches(of: partition, for: plan, to: broker) else {
+        guard case .network(let limit) = route else {
+            relayed?.refer(plan, to: broker.id, in: &frame)
+            return partition.leadership?.hasNext(for: broker.id) == true
+        }
+        guard let run = batches(of: partition, for: plan, below: limit ?? Offset(.max), to: broker) else {
             _ = partition.withLeader { $0.notSent(plan, to: broker.id) }
             return false
         }
@@ -96,18 +103,23 @@ extension Replicator {
         if partition.leadership?.awaits(broker.id) == false { broker.copying[partition.id] = partition }
         spend(run.byteCount, for: broker, within: bound)
         metrics.replicatedByteCount += UInt64(run.byteCount)
+        relayed?.countCarried(run.byteCount, to: broker.id)
         return partition.leadership?.hasNext(for: broker.id) == true
     }
 
     /// The batches for a plan, from this round's writes or from the page cache. If they are in neither, this starts a
     /// read and returns nil, and the partition becomes due again when the read completes.
     private func batches(
-        of partition: Partition, for plan: AppendPlan, to broker: FollowingBroker
+        of partition: Partition, for plan: AppendPlan, below limit: Offset, to broker: FollowingBroker
     ) -> WrittenBatches.Run? {
         let start = plan.header.previous.offset
-        if let run = partition.leadership?.written?.run(from: start, byteCountMax: plan.byteCountMax) { return run }
+        if let run = partition.leadership?.written?.run(from: start, byteCountMax: plan.byteCountMax),
+            run.nextOffset <= limit
+        {
+            return run
+        }
         // After a failed synchronize the file may hold more than the leader state knows of.
-        let end = min(partition.log.writtenOffset, partition.leadership?.replica.logEnd ?? .zero)
+        let end = min(partition.log.writtenOffset, partition.leadership?.replica.logEnd ?? .zero, limit)
         let cold = partition.leadership?.coldAppends.removeValue(forKey: broker.id).flatMap {
             $0.continues(plan) ? $0 : nil
         }
@@ -199,6 +211,7 @@ extension Replicator {
         for (broker, partition) in rest.prefix(Self.lookCountMax)
         where brokers[broker.id]?.followed[partition.id] === partition {
             _ = partition.withLeader { $0.timePassed(at: now) }
+            partition.leadership?.backlog?.expire(at: now)
             if partition.leadership?.hasNext(for: broker.id) == true { becomeDue(partition, at: broker) }
             consider(partition)
         }

@@ -167,6 +167,12 @@ package final class Replicator {
         guard let leadership = partition.leadership else { preconditionFailure("\(partition.folder) is not led here") }
         let followers = leadership.replica.views.map(\.node)
         leadership.replicator = followers.isEmpty ? nil : self
+        if followers.isEmpty || !partition.settings.replicatesThroughStore {
+            leadership.backlog = nil
+        } else if leadership.backlog == nil {
+            leadership.backlog = RelayBacklog()
+            shard.relay.prepare()
+        }
         for broker in brokers.values where !followers.contains(broker.id) {
             if broker.followed.removeValue(forKey: partition.id) != nil { disconnectIfIdle(broker) }
         }
@@ -220,6 +226,7 @@ package final class Replicator {
     /// Notes that this round wrote records to `partition`. They stay in memory until the round ends.
     func written(_ partition: Partition) {
         fresh.append(partition)
+        RelayedPartition(partition, of: self)?.shipWritten()
         becomeDue(partition)
     }
 

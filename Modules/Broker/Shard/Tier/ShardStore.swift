@@ -4,6 +4,7 @@ internal import Metadata
 internal import NodeRuntime
 package import ObjectStorage
 package import Primitives
+internal import Replication
 internal import Synchronization
 package import Tiering
 internal import Transport
@@ -15,6 +16,7 @@ package final class NodeStore: Sendable {
     /// Whether the store is inside the data folder, so that the node need not wait for a lease.
     package let isPrivate: Bool
     let worker: any StoreWorker
+    let relayCache = Mutex(RelayCache())
     fileprivate let health = Mutex(StoreHealth())
     fileprivate let access = Mutex(StoreAccess())
 

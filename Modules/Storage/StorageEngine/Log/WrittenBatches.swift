@@ -28,10 +28,27 @@ public struct WrittenBatches: Sendable {
         }
     }
 
+    /// One batch, which the log has as `stamp` followed by `body`.
+    public struct Stamped: Sendable {
+        public let offsets: Range<Offset>
+        public let isControl: Bool
+        /// The leading bytes that the log has rewritten.
+        public let stamp: SharedBytes
+        public let body: SharedBytes
+    }
+
     private var entries: [Staging.Entry] = []
     private var stamps = SharedBytes.empty
 
     public init() {}
+
+    public var batches: [Stamped] {
+        entries.map { entry in
+            Stamped(
+                offsets: entry.header.baseOffset..<entry.header.nextOffset, isControl: entry.header.isControl,
+                stamp: stamps.slice(from: entry.stampStart, count: entry.stamp.byteCount), body: entry.body)
+        }
+    }
 
     /// The batches from `offset` on: at most `byteCountMax` bytes, but one batch at least; nil when none begins there.
     public func run(from offset: Offset, byteCountMax: Int) -> Run? {

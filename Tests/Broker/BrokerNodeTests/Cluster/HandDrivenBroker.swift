@@ -34,17 +34,17 @@ final class HandDrivenBroker: ShardDriver {
     init(_ id: NodeID, in cluster: HandDrivenCluster) {
         self.id = id
         self.cluster = cluster
-        identity = Self.identity(id, of: IncarnationID(high: 1, low: UInt64(id.rawValue)), cluster.settings)
+        identity = Self.identity(id, of: IncarnationID(high: 1, low: UInt64(id.rawValue)), in: cluster)
         start()
     }
 
     private static func identity(
-        _ id: NodeID, of incarnation: IncarnationID, _ settings: BrokerSettings, stoppedInOrder: Bool = true
+        _ id: NodeID, of incarnation: IncarnationID, in cluster: HandDrivenCluster, stoppedInOrder: Bool = true
     ) -> BrokerIdentity {
         BrokerIdentity(
-            id: id, clusterID: "hand-driven", incarnation: incarnation, rack: nil, shardCount: 1,
-            dataDirectory: "simulated", hasAdvertisedListeners: true, settings: settings,
-            stoppedInOrder: stoppedInOrder)
+            id: id, clusterID: "hand-driven", incarnation: incarnation, rack: cluster.store == nil ? nil : "rack\(id)",
+            shardCount: 1, dataDirectory: "simulated", hasAdvertisedListeners: true, settings: cluster.settings,
+            stoppedInOrder: stoppedInOrder, store: cluster.store?.nodeStore(of: id, in: cluster))
     }
 
     private func start() {
@@ -54,6 +54,7 @@ final class HandDrivenBroker: ShardDriver {
         KafkaService.serve(on: shard)
         shard.replicator.links = self
         shard.repairer.reader = self
+        if cluster.store != nil { shard.peerCalls = HandDrivenPeers(of: id, in: cluster) }
     }
 
     /// - Parameters:
@@ -66,7 +67,7 @@ final class HandDrivenBroker: ShardDriver {
         do throws(DiskFault) { _ = try Journal.replay(on: disk) } catch { preconditionFailure("\(error)") }
         let before = identity.incarnation
         let incarnation = isRegistered ? before : IncarnationID(high: before.high + 1, low: before.low)
-        identity = Self.identity(id, of: incarnation, cluster.settings, stoppedInOrder: isProven)
+        identity = Self.identity(id, of: incarnation, in: cluster, stoppedInOrder: isProven)
         start()
     }
 
@@ -74,7 +75,7 @@ final class HandDrivenBroker: ShardDriver {
         .brokerRegistered(
             BrokerRecord(
                 id: id, epoch: BrokerEpoch(Int64(id.rawValue)), incarnation: identity.incarnation, listeners: [],
-                isFenced: false, rpc: RPCEndpoint(host: "broker", port: UInt16(id.rawValue)),
+                rack: identity.rack, isFenced: false, rpc: RPCEndpoint(host: "broker", port: UInt16(id.rawValue)),
                 followsOrderlyStop: followsOrderlyStop))
     }
 

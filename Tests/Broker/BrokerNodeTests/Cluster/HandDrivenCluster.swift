@@ -18,11 +18,15 @@ final class HandDrivenCluster {
     private var records: [MetadataRecord] = []
     private var mail: [(recipient: NodeID, message: () -> Void)] = []
     let settings: BrokerSettings
+    /// With a store, each broker also has a rack of its own and can call the others.
+    let store: HandDrivenStore?
 
-    init(brokerCount: Int32 = 1, settings: BrokerSettings = BrokerSettings()) {
+    init(brokerCount: Int32 = 1, settings: BrokerSettings = BrokerSettings(), store: HandDrivenStore? = nil) {
+        self.store = store
         self.settings = settings
         brokers = (1...brokerCount).map { HandDrivenBroker(NodeID($0), in: self) }
         publish(brokers.map(\.registration))
+        if store != nil { publish(HandDrivenStore.ownership) }
     }
 
     func broker(_ id: NodeID) -> HandDrivenBroker { brokers[Int(id.rawValue) - 1] }
