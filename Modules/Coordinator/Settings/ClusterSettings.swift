@@ -67,7 +67,11 @@ private let replicationSettings: [SettingDefinition] = [
             + "follower.replication.throttled.replicas."),
     SettingDefinition(
         "myelin.fetch.nearest.replica", .boolean, default: "true",
-        meaning: "Whether a consumer that names its rack is sent to an in-sync replica of that rack (KIP-392)."),
+        meaning: "Whether a consumer whose rack is known is sent to an in-sync replica of that rack (KIP-392)."),
+    SettingDefinition(
+        "myelin.rack.subnets", .list, default: "", .rackSubnets,
+        meaning: "The racks of clients that name none, by address, such as a=10.0.1.0/24,b=10.0.2.0/24. Their "
+            + "consumers then read in their own rack, and usage shows which bytes cross racks."),
     SettingDefinition(
         "unclean.leader.election.enable", .boolean, default: "false", .oneOf(["false"]), scope: .clusterWide,
         meaning: uncleanElectionMeaning),

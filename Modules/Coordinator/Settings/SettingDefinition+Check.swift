@@ -84,6 +84,7 @@ extension SettingDefinition {
             case .voters: QuorumVoters(parsing: elements) != nil
             case .clientMatches: ClientMatch(parsing: elements) != nil
             case .addressCounts: AddressCounts(parsing: elements) != nil
+            case .rackSubnets: RackSubnets(parsing: elements) != nil
             case .namedTexts: NamedTexts(parsing: elements) != nil
             case .throttledReplicas: ThrottledReplicas(parsing: elements) != nil
             default: true

@@ -42,6 +42,8 @@ public enum AllowedValues: Hashable, Sendable, Codable {
     case clientMatches
     /// A list of `ADDRESS:COUNT` with distinct addresses.
     case addressCounts
+    /// A list of `RACK=ADDRESS/BITS` with distinct subnets.
+    case rackSubnets
     /// A list of `NAME=TEXT`.
     case namedTexts
     /// `User:name` or `Role:name`, separated by semicolons, because names in certificates have commas.
@@ -202,6 +204,7 @@ extension AllowedValues: CustomStringConvertible {
         case .throttledReplicas: "PARTITION:BROKER, separated by commas, or *"
         case .clientMatches: "KEY=PATTERN, separated by commas, each key once"
         case .addressCounts: "ADDRESS:COUNT, separated by commas, each address once"
+        case .rackSubnets: "RACK=ADDRESS/BITS, separated by commas, each subnet once"
         case .namedTexts: "NAME=VALUE, separated by commas"
         case .principals: "User:NAME or Role:NAME, separated by semicolons"
         case .topicName: "at most \(TopicName.byteCountMax) letters, digits, '.', '_' and '-'"

@@ -1,25 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Settings
 
 /// The proxies in front of a portal, whose word about a client's address counts.
 public struct TrustedProxies: Sendable {
-    private struct Network {
-        let bits: [Bool]
-        let prefixCount: Int
-    }
-
-    private var networks: [Network] = []
+    private var networks: [Subnet] = []
 
     public init() {}
 
     /// Adds an IP address, or a network such as `10.0.0.0/8`; false if `text` is neither.
     package mutating func add(_ text: String) -> Bool {
-        let parts = text.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
-        guard let bits = Self.bits(of: String(parts[0])), let count = parts.count == 1 ? bits.count : Int(parts[1]),
-            (0...bits.count).contains(count)
-        else { return false }
-        networks.append(Network(bits: bits, prefixCount: count))
+        guard let network = Subnet(text) else { return false }
+        networks.append(network)
         return true
     }
 
@@ -55,8 +48,8 @@ public struct TrustedProxies: Sendable {
     }
 
     private func contains(_ address: String) -> Bool {
-        guard !networks.isEmpty, let bits = Self.bits(of: address) else { return false }
-        return networks.contains { $0.bits.count == bits.count && bits.starts(with: $0.bits.prefix($0.prefixCount)) }
+        guard !networks.isEmpty, let host = Subnet(address) else { return false }
+        return networks.contains { $0.contains(host) }
     }
 
     /// Reads `192.0.2.7`, `192.0.2.7:4711`, `2001:db8::7` and `"[2001:db8::7]:4711"`.
@@ -64,21 +57,5 @@ public struct TrustedProxies: Sendable {
         let hop = hop.filter { $0 != "\"" && !$0.isWhitespace }
         let host = hop.hasPrefix("[") ? hop.dropFirst().prefix { $0 != "]" } : hop.prefix { $0 != ":" }
         return NumericAddress.canonical(String(hop)) ?? NumericAddress.canonical(String(host))
-    }
-
-    private static func bits(of address: String) -> [Bool]? {
-        guard let address = NumericAddress.canonical(address) else { return nil }
-        guard address.contains(":") else { return bits(of: address.split(separator: "."), radix: 10, width: 8) }
-        // In the canonical form, `::` stands once at most for a run of zeros.
-        let groups = address.split(separator: ":", omittingEmptySubsequences: false)
-        let head = bits(of: groups.prefix { !$0.isEmpty }, radix: 16, width: 16)
-        let tail = bits(of: groups.drop { !$0.isEmpty }.filter { !$0.isEmpty }, radix: 16, width: 16)
-        return head + Array(repeating: false, count: 128 - head.count - tail.count) + tail
-    }
-
-    private static func bits(of numbers: some Sequence<Substring>, radix: Int, width: Int) -> [Bool] {
-        numbers.compactMap { Int($0, radix: radix) }.flatMap { number in
-            (0..<width).reversed().map { number >> $0 & 1 == 1 }
-        }
     }
 }
