@@ -8,6 +8,7 @@ public struct FactSheet: Sendable {
     static let factCountMax = 1_000
 
     private var topics: [MeteredTopic: TopicFacts] = [:]
+    var transfers: [TransferFact] = []
 
     public init() {}
 
@@ -17,6 +18,7 @@ public struct FactSheet: Sendable {
     }
 
     public mutating func add(_ other: FactSheet) {
+        transfers += other.transfers
         topics.merge(other.topics) { known, more in
             TopicFacts(
                 known.topic, writes: known.writes + more.writes, reads: known.reads + more.reads,
@@ -41,6 +43,15 @@ public struct FactSheet: Sendable {
             }
         }
         return parts
+    }
+
+    /// The transfers, divided in the same way. They get reports of their own, so a portal of an earlier release, which
+    /// skips those, still counts everything else.
+    public var transferParts: [[TransferFact]] {
+        let sorted = transfers.sorted { ($0.topic, $0.principal) < ($1.topic, $1.principal) }
+        return stride(from: 0, to: sorted.count, by: Self.factCountMax).map {
+            Array(sorted[$0...].prefix(Self.factCountMax))
+        }
     }
 }
 

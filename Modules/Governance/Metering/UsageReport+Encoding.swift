@@ -3,11 +3,12 @@
 public import Primitives
 
 extension UsageReport {
-    /// Uses version 2 only for bytes in the object store, which a cluster has only once all its nodes know the tier.
+    /// Uses the lowest version that has the facts: 2 adds the bytes in the object store, and 3 the transfers.
     public func encoded() -> SharedBytes {
         let hasTier = topics.contains { $0.writes.contains { $0.tieredByteCount > 0 } }
+        let version: UInt8 = !transfers.isEmpty ? 3 : hasTier ? 2 : 1
         var writer = ByteWriter()
-        writer.writeUInt8(hasTier ? 2 : 1)
+        writer.writeUInt8(version)
         writer.writeCount(broker.rawValue)
         writer.writeInteger(run)
         writer.writeCount(sequence)
@@ -15,21 +16,22 @@ extension UsageReport {
         writer.writeList(topics) { writer, facts in
             writer.writeText(facts.topic.name)
             writer.writeInteger(facts.topic.generation)
-            writer.writeList(facts.writes) { $0.write($1, hasTier: hasTier) }
+            writer.writeList(facts.writes) { $0.write($1, hasTier: version >= 2) }
             writer.writeList(facts.reads) { $0.write($1) }
             writer.writeList(facts.commits) { writer, commit in
                 writer.writeText(commit.group)
                 writer.writeText(commit.principal)
             }
         }
+        if version >= 3 { writer.writeList(transfers) { $0.write($1) } }
         return writer.shared
     }
 
     public init(decoding bytes: SharedBytes) throws(DecodeError) {
         var reader = ByteReader(bytes)
         let version = try reader.readUInt8()
-        guard version == 1 || version == 2 else { throw DecodeError(.invalidValue(Int64(version)), at: 0) }
-        let hasTier = version == 2
+        guard (1...3).contains(version) else { throw DecodeError(.invalidValue(Int64(version)), at: 0) }
+        let hasTier = version >= 2
         broker = NodeID(try reader.readCount())
         run = try reader.readInteger()
         sequence = try reader.readCount()
@@ -43,6 +45,9 @@ extension UsageReport {
                 commits: try reader.readList { reader throws(DecodeError) in
                     CommitFact(group: try reader.readText(), principal: try reader.readText())
                 })
+        }
+        if version >= 3 {
+            transfers = try reader.readList { reader throws(DecodeError) in try reader.readTransferFact() }
         }
         try reader.finish()
     }
@@ -72,6 +77,13 @@ extension ByteWriter {
         writeCount(fact.crossRackByteCount)
         write(fact.offsets)
     }
+
+    fileprivate mutating func write(_ fact: TransferFact) {
+        writeText(fact.topic.name)
+        writeInteger(fact.topic.generation)
+        writeText(fact.principal)
+        for value in fact.transfers.values { writeCount(value) }
+    }
 }
 
 extension ByteReader {
@@ -99,5 +111,13 @@ extension ByteReader {
         fact.crossRackByteCount = try readCount()
         fact.offsets = try readOffsetSet()
         return fact
+    }
+
+    fileprivate mutating func readTransferFact() throws(DecodeError) -> TransferFact {
+        let topic = MeteredTopic(name: try readText(), generation: try readInteger())
+        let principal = try readText()
+        var values: [Int64] = []
+        for _ in 0..<Transfers.valueCount { values.append(try readCount()) }
+        return TransferFact(topic, principal: principal, Transfers { values[$0] })
     }
 }

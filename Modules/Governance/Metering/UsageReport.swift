@@ -15,6 +15,7 @@ public struct UsageReport: Hashable, Sendable {
     /// When the counted interval ended.
     public var time: Timestamp
     public var topics: [TopicFacts]
+    public var transfers: [TransferFact] = []
 
     public init(broker: NodeID, run: UInt64, sequence: Int64, time: Timestamp, topics: [TopicFacts]) {
         self.broker = broker
@@ -137,7 +138,8 @@ public struct ReadFact: Hashable, Sendable {
     public var principal: String
     /// Its records are the offsets that the fetches covered, since the broker does not open the batches that it sends.
     public var traffic = Traffic()
-    /// The bytes sent to consumers that named another rack than the broker's.
+    /// The bytes sent to consumers that named another rack than the broker's. From metadata level 13 on, a
+    /// `TransferFact` has them instead.
     public var crossRackByteCount: Int64 = 0
     public var offsets = OffsetSet()
 
