@@ -37,13 +37,14 @@ public struct Consumption: Hashable, Sendable {
     public var read = Traffic()
     /// Written bytes, once for each follower.
     public var replicatedByteCount: Int64 = 0
-    /// The replicated and read bytes that went to another rack.
+    /// The written, replicated and read bytes that went to another rack, with those of `transfers`.
     public var crossRackByteCount: Int64 = 0
     /// Summed over all replicas.
     public var storedByteHours: Int64 = 0
     public var partitionSeconds: Int64 = 0
     /// In the object store, which has one copy however many replicas there are.
     public var tieredByteHours: Int64 = 0
+    public var transfers = Transfers()
     /// Of the topic's Iceberg table: its files, what workers have fetched for it, and what the portal's SQL has read of
     /// it. Brokers report none of these, so they are not among the stored `values`.
     public var tableByteHours: Int64 = 0, tableReadByteCount: Int64 = 0, queriedByteCount: Int64 = 0
@@ -58,6 +59,7 @@ public struct Consumption: Hashable, Sendable {
         total.storedByteHours.addClamping(more.storedByteHours)
         total.partitionSeconds.addClamping(more.partitionSeconds)
         total.tieredByteHours.addClamping(more.tieredByteHours)
+        total.transfers += more.transfers
         total.tableByteHours.addClamping(more.tableByteHours)
         total.tableReadByteCount.addClamping(more.tableReadByteCount)
         total.queriedByteCount.addClamping(more.queriedByteCount)
@@ -65,7 +67,9 @@ public struct Consumption: Hashable, Sendable {
 }
 
 extension Consumption {
-    package static let valueCount = 11
+    /// Where the transfers begin among the `values`.
+    package static let transfersIndex = 11
+    package static let valueCount = transfersIndex + Transfers.valueCount
 
     /// The readings in the order in which they are stored.
     package var values: [Int64] {
@@ -73,7 +77,7 @@ extension Consumption {
             written.byteCount, written.recordCount, written.requestCount, read.byteCount, read.recordCount,
             read.requestCount, replicatedByteCount, crossRackByteCount, storedByteHours, partitionSeconds,
             tieredByteHours,
-        ]
+        ] + transfers.values
     }
 
     /// - Parameter value: Gives the reading at an index of `values`.
@@ -83,6 +87,7 @@ extension Consumption {
         read = Traffic(byteCount: value(3), recordCount: value(4), requestCount: value(5))
         (replicatedByteCount, crossRackByteCount) = (value(6), value(7))
         (storedByteHours, partitionSeconds, tieredByteHours) = (value(8), value(9), value(10))
+        transfers = Transfers { value(Self.transfersIndex + $0) }
     }
 }
 

@@ -78,6 +78,13 @@ public struct TopicTally: Sendable {
         for fact in facts.commits { touch(fact.principal, group: fact.group) { $0.readAt.advance(to: time) } }
     }
 
+    mutating func add(_ fact: TransferFact, on occasion: Occasion) {
+        change(fact.principal, on: occasion) { use in
+            use.transfers += fact.transfers
+            use.crossRackByteCount.addClamping(fact.transfers.crossRackByteCount)
+        }
+    }
+
     private mutating func addTraffic(of fact: WriteFact, on occasion: Occasion) {
         let isRecounted = fact.kind.isRecount
         if isRecounted { estimatedDays.insert(Day(occasion.time)) }

@@ -74,6 +74,10 @@ public struct UsageTally: Sendable {
             topics[facts.topic, default: TopicTally(TopicCount(facts.topic, at: time))].add(facts, on: occasion)
             changedTopics.insert(facts.topic)
         }
+        for fact in report.transfers {
+            topics[fact.topic, default: TopicTally(TopicCount(fact.topic, at: time))].add(fact, on: occasion)
+            changedTopics.insert(fact.topic)
+        }
     }
 
     /// Hands over what was added since the last call.

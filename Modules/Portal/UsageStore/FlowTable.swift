@@ -14,7 +14,9 @@ struct FlowTable: Sendable {
     /// In the order of `Consumption.values`.
     static let columns = [
         "bytesIn", "recordsIn", "requestsIn", "bytesOut", "recordsOut", "requestsOut", "replicatedBytes",
-        "crossRackBytes", "storedByteHours", "partitionSeconds", "tieredByteHours",
+        "crossRackBytes", "storedByteHours", "partitionSeconds", "tieredByteHours", "crossRackBytesIn",
+        "crossRackBytesOut", "unknownRackBytesIn", "unknownRackBytesOut", "fallbackBytes", "storeReplicatedBytes",
+        "storeWriteRequests", "storeReadRequests",
     ]
 
     private let key: String

@@ -28,7 +28,7 @@ package final class UsageIndex: Sendable {
     }
 
     /// A file of an unknown layout is built again.
-    private static let layout = 3
+    private static let layout = 4
     /// For how long the counts of a deleted topic and the runs of brokers are kept.
     static let countMilliseconds = 7 * Day.milliseconds
 
@@ -40,7 +40,8 @@ package final class UsageIndex: Sendable {
             switch try Int.fetchOne(database, sql: "PRAGMA user_version") {
             case Self.layout: break
             case 1: try Self.addSince(to: database)
-            case 2: try Self.addTier(to: database)
+            case 2: try Self.addColumns(after: 10, to: database)
+            case 3: try Self.addColumns(after: 11, to: database)
             default: try Self.clear(database)
             }
             try database.execute(sql: MinuteTable.creation)
@@ -49,22 +50,25 @@ package final class UsageIndex: Sendable {
 
     /// Layout 1 has one flow for a whole day. Its file may have the only copy of old days, so it is converted.
     private static func addSince(to database: Database) throws {
+        let values = FlowTable.columns.enumerated().map { $0.offset < 10 ? $0.element : "0" }
         try database.execute(
             sql: """
                 DROP INDEX flows_of_principal;
                 ALTER TABLE flows RENAME TO whole_days;
                 \(FlowTable.byDay.creation)
                 INSERT INTO flows
-                SELECT day, topic, principal, 0, \(FlowTable.columns.prefix(10).joined(separator: ", ")), 0 FROM whole_days;
+                SELECT day, topic, principal, 0, \(values.joined(separator: ", ")) FROM whole_days;
                 DROP TABLE whole_days;
                 PRAGMA user_version = \(layout);
                 """)
     }
 
-    /// Layout 2 has no byte-hours in the object store.
-    private static func addTier(to database: Database) throws {
-        try database.execute(
-            sql: "ALTER TABLE flows ADD COLUMN tieredByteHours DEFAULT 0; PRAGMA user_version = \(layout);")
+    /// Layout 2 has no byte-hours in the object store, and layout 3 no transfers.
+    private static func addColumns(after count: Int, to database: Database) throws {
+        for column in FlowTable.columns.dropFirst(count) {
+            try database.execute(sql: "ALTER TABLE flows ADD COLUMN \(column) DEFAULT 0")
+        }
+        try database.execute(sql: "PRAGMA user_version = \(layout)")
     }
 
     private static func clear(_ database: Database) throws {

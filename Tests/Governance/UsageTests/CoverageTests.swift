@@ -92,7 +92,12 @@ struct CoverageTests {
         (tiered.flows[0].use.tieredByteHours, second[0]) = (9, 2)
         #expect(tiered.encoded().array == second)
         #expect(try StretchPart(decoding: SharedBytes(second)) == tiered)
-        second[0] = 3
-        #expect(throws: DecodeError.self) { try StretchPart(decoding: SharedBytes(second)) }
+        var third = second + [1, 2, 3, 4, 5, 6, 7, 8]
+        third[0] = 3
+        tiered.flows[0].use.transfers = Transfers { Int64($0 + 1) }
+        #expect(tiered.encoded().array == third)
+        #expect(try StretchPart(decoding: SharedBytes(third)) == tiered)
+        third[0] = 4
+        #expect(throws: DecodeError.self) { try StretchPart(decoding: SharedBytes(third)) }
     }
 }

@@ -65,6 +65,19 @@ struct UsageTallyTests {
         #expect(books.partition?.gaps == [] && books.records(of: "sales.shop") == 30)
     }
 
+    @Test("transfers count once for their user, and only those between known racks are cross-rack bytes")
+    func transfers() {
+        var books = Books()
+        let transfers = Transfers { 1 << Int64($0) }
+        var report = UsageReport(broker: NodeID(1), run: 0, sequence: 1, time: noon, topics: [])
+        report.transfers = [TransferFact(orders, principal: "sales.shop", transfers)]
+        books.add(report)
+        books.add(report)
+        #expect(books.flows.map(\.principal) == ["sales.shop"])
+        #expect(books.flows.first?.use.transfers == transfers)
+        #expect(books.flows.first?.use.crossRackByteCount == 0b10011)
+    }
+
     @Test("a day is estimated after a crash, and not after an orderly change of leader", arguments: [true, false])
     func estimate(isCrash: Bool) {
         var books = Books()

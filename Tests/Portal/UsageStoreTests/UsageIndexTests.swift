@@ -147,14 +147,18 @@ struct UsageIndexTests {
         }
     }
 
-    @Test("a file of an earlier layout keeps its days", arguments: [1, 2])
+    @Test("a file of an earlier layout keeps its days", arguments: [1, 2, 3])
     func earlierLayout(layout: Int) async throws {
         try await withFile { path in
             let index = try UsageIndex(path: path)
             try await index.follow(0..<30)
             try index.close()
             try await DatabaseQueue(path: path).write { database in
-                try database.execute(sql: "ALTER TABLE flows DROP COLUMN tieredByteHours; PRAGMA user_version = 2")
+                let firstNew = layout == 3 ? "crossRackBytesIn" : "tieredByteHours"
+                for column in try database.columns(in: "flows").map(\.name).drop(while: { $0 != firstNew }) {
+                    try database.execute(sql: "ALTER TABLE flows DROP COLUMN \(column)")
+                }
+                try database.execute(sql: "PRAGMA user_version = \(layout)")
                 guard layout == 1 else { return }
                 try database.execute(
                     sql: """

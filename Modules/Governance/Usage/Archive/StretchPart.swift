@@ -7,8 +7,8 @@ public import Primitives
 ///
 /// - SeeAlso: docs/formats/usage-archive.md
 public struct StretchPart: Hashable, Sendable {
-    /// How many of `Consumption.values` each version has. Version 2 adds the byte-hours in the object store.
-    private static let valueCounts: [Int64: Int] = [1: 10, 2: 11]
+    /// How many of `Consumption.values` each version has. Version 2 adds the tiered byte-hours, 3 the transfers.
+    private static let valueCounts: [Int64: Int] = [1: 10, 2: 11, 3: 19]
     /// A part ends after about this many bytes, which is well below the size that a topic accepts by default.
     private static let byteCountMax = 256 << 10
     /// The most bytes that the numbers of a flow take, as version 1 has them.
@@ -39,7 +39,7 @@ public struct StretchPart: Hashable, Sendable {
     public func encoded() -> SharedBytes {
         let start = stretch.day.start.rawValue
         // The lowest version that has the flows, which portals of earlier releases can read too.
-        let version: Int64 = flows.contains { $0.use.tieredByteHours > 0 } ? 2 : 1
+        let version = flows.map(\.use.archiveVersion).max() ?? 1
         var writer = ByteWriter()
         writer.writeCount(version)
         writer.writeText(stretch.environment)
@@ -83,6 +83,10 @@ extension StretchPart {
             return Flow(day: day, topic: topic, principal: principal, since: since, use: Consumption { values[$0] })
         }
     }
+}
+
+extension Consumption {
+    fileprivate var archiveVersion: Int64 { !transfers.isEmpty ? 3 : tieredByteHours > 0 ? 2 : 1 }
 }
 
 extension ByteReader {

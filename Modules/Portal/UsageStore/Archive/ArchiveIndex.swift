@@ -11,7 +11,7 @@ package import Usage
 /// many stretches that later records delete.
 package final class ArchiveIndex: Sendable {
     /// A file of another layout is built again.
-    private static let layout = 2
+    private static let layout = 3
 
     private let pool: DatabasePool
 
