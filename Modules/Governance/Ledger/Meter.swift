@@ -6,9 +6,14 @@ internal import Usage
 
 /// Something that is measured and can have a price.
 public enum Meter: String, Codable, CaseIterable, Sendable {
-    case bytesIn, bytesOut, requests, replicatedBytes, crossRackBytes, storage
+    case bytesIn, bytesOut, requests, replicatedBytes, crossRackBytes
+    /// The bytes of clients whose rack is not known, in a cluster with several racks.
+    case unknownRackBytes
+    case storage
     /// What topics hold in the object store, counted once.
     case tieredStorage
+    /// The object store's PUT and LIST requests for a topic, and its GET requests.
+    case storeWriteRequests, storeReadRequests
     case partitions
     /// The bytes that links copy into a tenant's mirrors.
     case linkTraffic
@@ -20,9 +25,10 @@ public enum Meter: String, Codable, CaseIterable, Sendable {
     /// What the meter counts.
     public var unit: String {
         switch self {
-        case .bytesIn, .bytesOut, .replicatedBytes, .crossRackBytes, .linkTraffic, .tableReads, .queries, .reuse:
+        case .bytesIn, .bytesOut, .replicatedBytes, .crossRackBytes, .unknownRackBytes, .linkTraffic, .tableReads,
+            .queries, .reuse:
             "bytes"
-        case .requests: "requests"
+        case .requests, .storeWriteRequests, .storeReadRequests: "requests"
         case .storage, .tieredStorage, .tableStorage: "byte-hours"
         case .partitions: "partition-seconds"
         }
@@ -31,9 +37,10 @@ public enum Meter: String, Codable, CaseIterable, Sendable {
     /// The units that a price can be given for. The first applies if a rate names none.
     public var pricingUnits: [PricingUnit] {
         switch self {
-        case .bytesIn, .bytesOut, .replicatedBytes, .crossRackBytes, .linkTraffic, .tableReads, .queries, .reuse:
+        case .bytesIn, .bytesOut, .replicatedBytes, .crossRackBytes, .unknownRackBytes, .linkTraffic, .tableReads,
+            .queries, .reuse:
             [.gibibyte]
-        case .requests: [.millionRequests]
+        case .requests, .storeWriteRequests, .storeReadRequests: [.millionRequests]
         case .storage, .tieredStorage, .tableStorage: [.gibibyteMonth, .gibibyteHour]
         case .partitions: [.partitionHour]
         }
@@ -47,8 +54,11 @@ public enum Meter: String, Codable, CaseIterable, Sendable {
         case .requests: "Requests"
         case .replicatedBytes: "Data replicated"
         case .crossRackBytes: "Data sent between racks"
+        case .unknownRackBytes: "Data of clients in an unknown rack"
         case .storage: "Storage"
         case .tieredStorage: "Storage in the object store"
+        case .storeWriteRequests: "Write requests to the object store"
+        case .storeReadRequests: "Read requests to the object store"
         case .partitions: "Partitions"
         case .linkTraffic: "Data copied from other clusters"
         case .tableStorage: "Storage of tables"
@@ -115,8 +125,11 @@ extension TenantFlow {
         book(.requests, use.read.requestCount.clampedPlus(flow.isMirrored ? 0 : use.written.requestCount), to: payer)
         book(.replicatedBytes, use.replicatedByteCount, to: payer)
         book(.crossRackBytes, use.crossRackByteCount, to: payer)
+        book(.unknownRackBytes, use.transfers.unknownRackByteCount, to: payer)
         book(.storage, use.storedByteHours, to: payer)
         book(.tieredStorage, use.tieredByteHours, to: payer)
+        book(.storeWriteRequests, use.transfers.storeWriteCount, to: payer)
+        book(.storeReadRequests, use.transfers.storeReadCount, to: payer)
         book(.partitions, use.partitionSeconds, to: payer)
         book(.tableStorage, use.tableByteHours, to: payer)
         book(.tableReads, use.tableReadByteCount, to: payer)

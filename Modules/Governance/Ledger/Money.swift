@@ -57,6 +57,12 @@ public struct UnitPrice: Hashable, Sendable, TextCodable {
         self.billionths = billionths
     }
 
+    /// A multiple of the price, rounded down, and at most `majorUnitsMax`.
+    func scaled(by factor: Int64, over divisor: Int64 = 1) -> UnitPrice {
+        let exact = Int128(billionths) * Int128(factor) / Int128(divisor)
+        return UnitPrice(billionths: Int64(min(exact, Int128(Self.majorUnitsMax) * powerOfTen(Self.digitCount))))
+    }
+
     public var description: String { shortDecimalText(Int128(billionths), digitCount: Self.digitCount) }
 }
 

@@ -19,14 +19,15 @@ public struct Plan: Codable, Hashable, Sendable {
 
     /// A meter without a rate is free, unless a plan may be older than the meter, and would give it away. Then the
     /// object store costs a quarter of the disks' price, link traffic what writing does, and reads for and of tables
-    /// what reading does.
+    /// what reading does. Bytes of an unknown rack cost two thirds of those between racks, which is the share that
+    /// crosses with three racks.
     public var effectiveRates: [Rate] {
         var all = rates
-        func imply(_ meter: Meter, from model: Meter, dividedBy divisor: Int64) {
+        func imply(_ meter: Meter, from model: Meter, times factor: Int64 = 1, dividedBy divisor: Int64) {
             guard !all.contains(where: { $0.meter == meter }), let index = all.firstIndex(where: { $0.meter == model })
             else { return }
             let tiers = all[index].tiers.map {
-                Rate.Tier(from: $0.from, price: UnitPrice(billionths: $0.price.billionths / divisor))
+                Rate.Tier(from: $0.from, price: $0.price.scaled(by: factor, over: divisor))
             }
             all.insert(Rate(meter, per: all[index].unit, tiers: tiers), at: index + 1)
         }
@@ -35,7 +36,21 @@ public struct Plan: Codable, Hashable, Sendable {
         imply(.tableStorage, from: .tieredStorage, dividedBy: 1)
         imply(.queries, from: .bytesOut, dividedBy: 1)
         imply(.tableReads, from: .bytesOut, dividedBy: 1)
-        return all
+        imply(.unknownRackBytes, from: .crossRackBytes, times: 2, dividedBy: 3)
+        let requests = all.first { $0.meter == .tieredStorage }.map(Self.storeRequestRates) ?? []
+        return all + requests.filter { implied in !rates.contains { $0.meter == implied.meter } }
+    }
+
+    /// A million writes cost as much as 250 GiB-months in the store, and a million reads as much as 20. Amazon S3 has
+    /// about these ratios, and they hold in any currency.
+    private static func storeRequestRates(following space: Rate) -> [Rate] {
+        // The first tier may be a free allowance.
+        guard let price = space.tiers.last?.price else { return [] }
+        let monthly = price.scaled(by: space.unit == .gibibyteHour ? 730 : 1)
+        return [
+            Rate(.storeWriteRequests, billionths: monthly.scaled(by: 250).billionths),
+            Rate(.storeReadRequests, billionths: monthly.scaled(by: 20).billionths),
+        ]
     }
 
     /// Nil if the meter is free.

@@ -130,6 +130,7 @@ extension LedgerWorld {
             ($0.replicatedByteCount, $0.crossRackByteCount) = (entropy.size(), entropy.size())
             ($0.storedByteHours, $0.partitionSeconds) = (entropy.size(), entropy.size() >> 20)
             $0.tieredByteHours = entropy.size()
+            $0.transfers = Transfers { _ in entropy.size() >> 10 }
         }
         let (tenant, month) = (entropy.pick(Self.tenants), Day(now).month.advanced(by: entropy.index(below: 4) - 2))
         do {
@@ -168,7 +169,8 @@ extension LedgerWorld {
             .bytesIn: use.written.byteCount, .bytesOut: use.read.byteCount,
             .requests: use.written.requestCount + use.read.requestCount, .replicatedBytes: use.replicatedByteCount,
             .crossRackBytes: use.crossRackByteCount, .storage: use.storedByteHours, .partitions: use.partitionSeconds,
-            .tieredStorage: use.tieredByteHours,
+            .tieredStorage: use.tieredByteHours, .unknownRackBytes: use.transfers.unknownRackByteCount,
+            .storeWriteRequests: use.transfers.storeWriteCount, .storeReadRequests: use.transfers.storeReadCount,
         ]
         let items = statements.flatMap(\.statement.items)
         for (meter, quantity) in metered {

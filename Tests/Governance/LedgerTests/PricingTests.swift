@@ -53,6 +53,21 @@ struct PricingTests {
         #expect(try found == [nil, Rate(.tieredStorage, per: .gibibyteHour, [0: "0.25", 5: "0.1"]), own])
     }
 
+    @Test("an earlier plan has prices for unknown racks and the store's requests, unless it sets its own")
+    func transferPrices() throws {
+        func prices(_ rates: [Rate]) -> [String?] {
+            [Meter.unknownRackBytes, .storeWriteRequests, .storeReadRequests].map {
+                Plan(name: "p", rates: rates).rate(of: $0)?.tiers.first?.price.description
+            }
+        }
+        let hourly = try Rate(.tieredStorage, per: .gibibyteHour, [0: "0", 5: "1"])
+        let free = try Rate(.storeWriteRequests, [0: "0"])
+        #expect(prices(Plan.standard.rates) == ["0.013333333", "5", "0.4"])
+        #expect(prices([hourly]) == [nil, "100000", "14600"])
+        #expect(prices([hourly, free]) == [nil, "0", "14600"])
+        #expect(prices([]) == [nil, nil, nil])
+    }
+
     @Test("link traffic costs what writing does unless the plan has a price for it")
     func linkPrice() throws {
         let (writes, own) = (try Rate(.bytesIn, [0: "1", 5: "0.4"]), try Rate(.linkTraffic, [0: "0"]))

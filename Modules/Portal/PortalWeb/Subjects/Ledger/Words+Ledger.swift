@@ -19,9 +19,10 @@ extension Meter {
 
     func words(_ quantity: Int64) -> String {
         switch self {
-        case .bytesIn, .bytesOut, .replicatedBytes, .crossRackBytes, .linkTraffic, .tableReads, .queries, .reuse:
+        case .bytesIn, .bytesOut, .replicatedBytes, .crossRackBytes, .unknownRackBytes, .linkTraffic, .tableReads,
+            .queries, .reuse:
             Words.size(quantity)
-        case .requests: Words.grouped(quantity)
+        case .requests, .storeWriteRequests, .storeReadRequests: Words.grouped(quantity)
         case .storage, .tieredStorage, .tableStorage:
             quantity < 1_000 ? Words.count(quantity, "byte-hour") : "\(Words.size(quantity))-hours"
         case .partitions: Words.count(quantity, "partition-second")
