@@ -74,6 +74,8 @@ package final class KafkaConnection: FrameHandler {
     /// The listener that accepted the connection, or nil if it came over the framed RPC.
     let listener: KafkaListener?
     var decisions = AccessDecisions()
+    var rack = ClientRack()
+    var steering = RackSteering()
     var shareSessions: [OpenShareSession.Name: OpenShareSession] = [:]
     /// The session of the latest fetch. Only such a session keeps its watches.
     var fetchSession: FetchSession? { didSet { if oldValue !== fetchSession { oldValue?.detach() } } }
@@ -123,6 +125,7 @@ package final class KafkaConnection: FrameHandler {
     package func opened(on stream: any ClientStream, by client: ClientIdentity? = nil) {
         self.stream = stream
         self.client = client ?? ClientIdentity(host: stream.peerHost, listener: listener?.name ?? "")
+        rack.ofSubnet = shard.node.rackSubnets.rack(of: self.client.host)
         if case .sasl = self.client.proof { kafka.loggedInConnections[ObjectIdentifier(self)] = self }
     }
 

@@ -13,6 +13,8 @@ package struct BrokerIdentity: Sendable {
     /// Tells the data folder from its copies; nil in a test that makes none.
     package let folderMark: FolderMark?
     package let rack: String?
+    /// The racks of clients that name none.
+    package let rackSubnets: RackSubnets
     package let shardCount: Int
     /// The absolute path, for messages and reports.
     package let dataDirectory: String
@@ -49,6 +51,7 @@ package struct BrokerIdentity: Sendable {
     ) {
         (self.id, self.clusterID, self.incarnation, self.rack) = (id, clusterID, incarnation, rack)
         self.folderMark = folderMark
+        rackSubnets = settings[.rackSubnets]
         (self.shardCount, self.dataDirectory) = (shardCount, dataDirectory)
         (self.hasAdvertisedListeners, self.settings, self.startedAt) = (hasAdvertisedListeners, settings, startedAt)
         self.stoppedInOrder = stoppedInOrder

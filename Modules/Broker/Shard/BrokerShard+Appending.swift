@@ -83,6 +83,9 @@ extension BrokerShard {
         do throws(BatchRefusal) {
             let rules = partition.settings.batchRules(at: wall)
             let valid = try codecs.validator.validate(records.bytes, rules: rules)
+            if case let crossing = records.terms.crossing, crossing != .within {
+                usage?.transfers.received(records.bytes.count, for: id.topic, from: records.terms.principal, crossing)
+            }
             let terms = AppendTerms(
                 acks: acks, deadline: now.advanced(byMilliseconds: records.terms.timeoutMilliseconds),
                 expectedEnd: records.expectedEnd, principal: records.terms.principal)

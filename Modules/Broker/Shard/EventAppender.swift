@@ -4,6 +4,7 @@ internal import ClusterSecurity
 package import KafkaProtocol
 internal import Metadata
 internal import Primitives
+internal import Settings
 package import WireProtocol
 
 /// Appends the batches of an HTTP sender as a producer with `acks=all` would, on the leaders of their partitions.
@@ -41,8 +42,12 @@ package struct EventAppender {
     }
 
     private func send(
-        _ request: Replicas.AppendEventsRequest, to leader: NodeID, then done: @escaping ([Outcome]) -> Void
+        _ request: Replicas.AppendEventsRequest, to leader: NodeID, then reply: @escaping ([Outcome]) -> Void
     ) {
+        let done = { (outcomes: [Outcome]) in
+            meter(request, outcomes, leader: leader)
+            reply(outcomes)
+        }
         guard leader != shard.node.id else { return serve(request, reply: done) }
         let count = request.batches.count
         let fail = { (outcome: Outcome) in done(Array(repeating: outcome, count: count)) }
@@ -58,6 +63,18 @@ package struct EventAppender {
                 let message = "broker \(leader), which leads the partition, has not answered (\(error.code))"
                 fail(Outcome(.leaderNotAvailable, message, isUnwritten: Self.unsentCodes.contains(error.code)))
             }
+        }
+    }
+
+    /// Counts both hops of the stored batches: from the sender to this broker, and on to their leader.
+    private func meter(_ request: Replicas.AppendEventsRequest, _ outcomes: [Outcome], leader: NodeID) {
+        guard let transfers = shard.usage?.transfers, let own = shard.node.rack else { return }
+        var byteCount = 0
+        for (batch, outcome) in zip(request.batches, outcomes) where outcome.errorCode == 0 {
+            byteCount += batch.bytes.count
+        }
+        for rack in [shard.node.rackSubnets.rack(of: request.host), shard.image.broker(leader)?.rack] {
+            transfers.received(byteCount, for: request.topicID, from: request.user, RackCrossing(from: rack, to: own))
         }
     }
 

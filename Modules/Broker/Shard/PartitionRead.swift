@@ -67,7 +67,7 @@ package struct RecordReader: Sendable, Equatable {
     let mayReadFollower: Bool
     /// Whether the reader stops at the last stable offset and needs the aborted transactions (`read_committed`).
     let readsCommitted: Bool
-    /// The client's rack, if it sent one.
+    /// The client's rack, if the client may be sent to a replica there.
     let rack: String?
     /// How long the reader waits for a busy disk. After that it gets an empty result.
     var deadline: Instant

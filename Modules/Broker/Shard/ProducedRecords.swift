@@ -17,10 +17,12 @@ package final class ProduceTerms: Sendable {
     let principal: String
     /// The producer's quota of processing time, which schema validation is charged to.
     let requestRate: SharedRate?
+    /// How the records have reached this broker; `.within` if another broker has metered that.
+    let crossing: RackCrossing
 
     package init(
         acks: RequiredAcks?, timeoutMilliseconds: Int64, transactionalID: String? = nil, version: Int16 = 0,
-        client: ClientIdentity?, principal: String, requestRate: SharedRate? = nil
+        client: ClientIdentity?, principal: String, requestRate: SharedRate? = nil, crossing: RackCrossing = .within
     ) {
         self.acks = acks
         self.timeoutMilliseconds = timeoutMilliseconds
@@ -29,6 +31,7 @@ package final class ProduceTerms: Sendable {
         self.client = client
         self.principal = principal
         self.requestRate = requestRate
+        self.crossing = crossing
     }
 }
 

@@ -48,7 +48,7 @@ struct ProduceHandler {
             acks: RequiredAcks(rawValue: request.acks), timeoutMilliseconds: Int64(max(0, request.timeoutMs)),
             transactionalID: request.transactionalID, version: context.version,
             client: shard.authorizer == nil ? nil : client, principal: shard.usage == nil ? "" : client.principal.name,
-            requestRate: context.rates?.request)
+            requestRate: context.rates?.request, crossing: context.crossing)
     }
 
     private func resolve(

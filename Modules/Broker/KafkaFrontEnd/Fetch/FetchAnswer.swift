@@ -14,7 +14,8 @@ struct FetchAnswer {
     private let context: RequestContext
     private let session: FetchSession
     private let byteCountMax: Int
-    private let usage: ShardMeter?
+    private let isByLink: Bool
+    private let crossing: RackCrossing
     private var topics: [FetchResponse.FetchableTopicResponse] = []
     private var records: [FetchedRecords] = []
     private var leaders = CurrentLeaders()
@@ -26,10 +27,11 @@ struct FetchAnswer {
         let shard = context.connection.shard
         // A link's bytes are metered at its target, and it is none of the topic's consumers. Any client can take a
         // link's client id, so the login must also have a right that no team's application has.
-        let isByLink =
+        isByLink =
             context.clientID?.hasPrefix(Link.clientIDPrefix) == true
             && shard.allows(context.connection.client, .describe)
-        (self.shard, usage) = (shard, isByLink ? nil : shard.usage)
+        crossing = request.rackID.isEmpty ? context.crossing : RackCrossing(from: request.rackID, to: shard.node.rack)
+        self.shard = shard
     }
 
     /// An incremental response leaves the partition out if the client knows all of the outcome.
@@ -53,7 +55,10 @@ struct FetchAnswer {
             data.highWatermark = read.highWatermark.rawValue
             data.lastStableOffset = read.lastStableOffset.rawValue
             data.logStartOffset = read.logStartOffset.rawValue
-            if let preferred = read.preferredReplica { data.preferredReadReplica = preferred.rawValue }
+            if let preferred = read.preferredReplica {
+                data.preferredReadReplica = preferred.rawValue
+                noteRedirect(read, of: partition)
+            }
             if let divergence = read.divergence, context.version >= 12 {
                 data.divergingEpoch.epoch = divergence.epoch.rawValue
                 data.divergingEpoch.endOffset = divergence.endOffset.rawValue
@@ -70,6 +75,10 @@ struct FetchAnswer {
     }
 
     func send() {
+        // The cluster's own processes and tools read over RPC.
+        if crossing == .unknown, byteCount > 0, context.connection.listener != nil, !isByLink {
+            KafkaService.of(shard).racklessReaders.note(context.connection.client, at: context.arrival)
+        }
         var response = FetchResponse()
         response.nodeEndpoints = leaders.endpoints(reachedBy: context.connection).map { FetchResponse.NodeEndpoint($0) }
         (response.sessionID, response.responses) = (session.id, topics)
@@ -87,11 +96,20 @@ struct FetchAnswer {
         if let id = partition.wanted.address.id { meter(read, of: id, from: partition.wanted.target.fetchOffset) }
     }
 
+    private func noteRedirect(_ read: PartitionRead, of partition: SessionPartition) {
+        guard request.rackID.isEmpty, let id = partition.wanted.address.id else { return }
+        let offset = partition.wanted.target.fetchOffset
+        context.connection.steering.redirected(
+            from: id, offset: offset, hasRecords: offset < read.highWatermark, at: context.arrival)
+    }
+
     /// Leaves out the withheld records, so that the completeness audit does not take them for read.
     private func meter(_ read: PartitionRead, of id: PartitionID, from start: Offset) {
-        guard let usage else { return }
+        guard let usage = shard.usage else { return }
+        // Only the source can tell whether a link's bytes leave their rack.
+        guard !isByLink else { return usage.transfers.sent(read.records.byteCount, of: id.topic, to: "", crossing) }
         func note(_ offsets: Range<Offset>, byteCount: Int) {
-            usage.sent(offsets, byteCount: byteCount, of: id, to: context.connection.client, in: request.rackID)
+            usage.sent(offsets, byteCount: byteCount, of: id, to: context.connection.client, crossing)
         }
         guard !read.withheld.isEmpty else { return note(start..<read.nextOffset, byteCount: read.records.byteCount) }
         for (place, offsets) in read.offsets(from: start).enumerated() where place == 0 || !offsets.isEmpty {

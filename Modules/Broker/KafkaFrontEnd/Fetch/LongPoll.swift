@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import KafkaProtocol
+internal import Metadata
 internal import Primitives
 internal import Shard
 
@@ -30,6 +31,16 @@ final class LongPoll {
 
     private var byteCountMin: Int { min(Int(request.minBytes), byteCountMax) }
 
+    /// The rack to which a consumer that names none is sent. Links and RPC clients of earlier releases can take a
+    /// redirect for an empty partition, so they have to name theirs.
+    private var inferredRack: String? {
+        guard context.version >= 11, let rack = context.rack, context.connection.listener != nil,
+            context.clientID?.hasPrefix(Link.clientIDPrefix) != true,
+            context.connection.steering.isActive(at: context.arrival)
+        else { return nil }
+        return rack
+    }
+
     func begin() { read(mayResume: mayWait) }
 
     /// - Returns: Whether a partition is to be read in another way than before.
@@ -45,7 +56,7 @@ final class LongPoll {
         // From version 11 on, a consumer can send its rack and read from a follower (KIP-392).
         var reader = RecordReader(
             mayReadFollower: context.version >= 11, readsCommitted: request.isolationLevel == 1,
-            rack: request.rackID.isEmpty ? nil : request.rackID, deadline: deadline)
+            rack: request.rackID.isEmpty ? inferredRack : request.rackID, deadline: deadline)
         reader.takesFiles = context.connection.listener?.securityProtocol.isEncrypted == false
         let terms = FetchOrder.Terms(
             reader: reader, byteCountMin: byteCountMin, byteCountMax: byteCountMax, rate: context.rates?.request)

@@ -260,7 +260,8 @@ final class SharePoll {
     private func meter(_ delivery: ShareWatch.Delivery, of id: PartitionID) {
         for (place, records) in delivery.records.enumerated() {
             shard.usage?.sent(
-                records.offsets, byteCount: place == 0 ? delivery.bytes.count : 0, of: id, to: terms.client, in: "")
+                records.offsets, byteCount: place == 0 ? delivery.bytes.count : 0, of: id, to: terms.client,
+                context.crossing)
         }
     }
 }

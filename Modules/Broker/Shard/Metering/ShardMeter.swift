@@ -16,6 +16,7 @@ package final class ShardMeter {
     /// Present on `controllerShard` only.
     let reporter: UsageReporter?
     package private(set) lazy var recounter = Recounter(shard: shard)
+    package let transfers: ShardTransfers
     private var reads = ReadMeter()
     /// Spares all but the first partition of a topic in a response the lookup.
     private var lastRead: (id: TopicID, name: String)?
@@ -25,6 +26,7 @@ package final class ShardMeter {
 
     init(shard: BrokerShard) {
         self.shard = shard
+        transfers = ShardTransfers(shard: shard)
         reporter = shard.index == BrokerShard.controllerShard ? UsageReporter(shard: shard) : nil
     }
 
@@ -62,16 +64,17 @@ package final class ShardMeter {
 
     // MARK: Reads
 
-    /// - Parameter rack: The consumer's rack; empty if it names none.
     package func sent(
         _ offsets: Range<Offset>, byteCount: Int, of partition: PartitionID, to consumer: ClientIdentity,
-        in rack: String
+        _ crossing: RackCrossing
     ) {
-        // A portal that shows or archives records is not one of the topic's consumers.
-        guard consumer.node == nil, let topic = meteredName(of: partition.topic) else { return }
+        guard let topic = meteredName(of: partition.topic) else { return }
+        // A portal or a lake worker is not one of the topic's consumers, but reads on the owner's behalf.
+        guard consumer.node == nil else { return transfers.sent(byteCount, of: partition.topic, to: "", crossing) }
+        transfers.sent(byteCount, of: partition.topic, to: consumer.principal.name, crossing)
         reads.sent(
             offsets, byteCount: byteCount, of: partition, topic: topic, to: consumer.principal.name,
-            isCrossRack: !rack.isEmpty && rack != shard.node.rack ?? rack)
+            isCrossRack: crossing == .across && !transfers.isCounting)
     }
 
     private func meteredName(of id: TopicID) -> String? {
@@ -112,6 +115,7 @@ package final class ShardMeter {
             if isLast { endCounting(partition) } else { sample(partition, isLast: false) }
         }
         reads.drain(into: &facts)
+        transfers.drain(into: &facts)
         defer { (facts, hasAskedForReport) = (FactSheet(), false) }
         return facts
     }

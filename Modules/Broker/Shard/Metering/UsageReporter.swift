@@ -73,15 +73,20 @@ final class UsageReporter {
     private func collect(isLast: Bool, then next: @escaping () -> Void) {
         shard.askAll({ shard, reply in reply(shard.usage?.takeFacts(isLast: isLast) ?? FactSheet()) }) {
             [self] (sheets: [FactSheet]) in
-            for topics in sheets.reduce(into: FactSheet(), { $0.add($1) }).parts {
-                sequence += 1
-                let report = UsageReport(
-                    broker: shard.node.id, run: run, sequence: sequence, time: shard.wallClock, topics: topics)
-                unsent.append(report.encoded())
-            }
+            let sheet = sheets.reduce(into: FactSheet()) { $0.add($1) }
+            for topics in sheet.parts { enqueue(topics: topics) }
+            for transfers in sheet.transferParts { enqueue(transfers: transfers) }
             hasLastReports = isLast
             next()
         }
+    }
+
+    private func enqueue(topics: [TopicFacts] = [], transfers: [TransferFact] = []) {
+        sequence += 1
+        var report = UsageReport(
+            broker: shard.node.id, run: run, sequence: sequence, time: shard.wallClock, topics: topics)
+        report.transfers = transfers
+        unsent.append(report.encoded())
     }
 
     private func sendNext() {

@@ -131,7 +131,10 @@ package struct ShardStore {
     private func transmit(_ request: StoreRequest, reply: @escaping (StoreOutcome) -> Void) {
         let carried = LoopConfined(reply, home: shard.index)
         let (operation, uploadByteCount, begin) = (request.operation, request.uploadByteCount, shard.now)
+        let charge = shard.usage?.transfers.charge(for: request)
         node.worker.send(request, for: shard.index) { [node] shard, outcome in
+            // A team does not pay for the retries during an outage.
+            if let charge, case .success = outcome { shard.usage?.transfers.bill(charge.request, to: charge.topic) }
             if let operation {
                 let fault: ObjectStoreFault? = if case .failure(let fault) = outcome { fault } else { nil }
                 shard.metrics.tier.completed(
