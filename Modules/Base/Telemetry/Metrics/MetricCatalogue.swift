@@ -100,6 +100,15 @@ public enum MetricCatalogue {
     public static let validatingBytes = Metric(
         "myelin_schema_validation_waiting_bytes", .gauge, .bytes,
         help: "Bytes of batches that wait for schema validation or for their dead letters to be stored.")
+    public static let forwardedBytes = Metric(
+        "myelin_forwarded_bytes_total", .counter, .bytes, ["via"],
+        help: "Bytes that this broker has passed from producers in its zone to leaders, by way: store, network.")
+    public static let forwardFailures = Metric(
+        "myelin_forward_failures_total", .counter, .one,
+        help: "Batches of producers in this zone that were failed without an answer from their leader.")
+    public static let forwardWaitingBytes = Metric(
+        "myelin_forward_waiting_bytes", .gauge, .bytes,
+        help: "Memory of the batches that wait for the object store or for a leader in another zone.")
     public static let maskedBytes = Metric(
         "myelin_masked_read_bytes_total", .counter, .bytes, ["topic"],
         help: "Bytes of record batches that were rewritten for readers with a masked grant.")
@@ -393,7 +402,8 @@ public enum MetricCatalogue {
             throttleTime, tenantQuota, tenantQuotaUsed, tenantQuotaShare, tenantThrottleTime,
             mutedConnections, clientMetric, clientInstances, clientPushes, clientPushBytes, producedRecords,
             producedBytes,
-            producedBatches, rejectedBatches, invalidRecords, validatingBytes, maskedBytes, withheldRecords,
+            producedBatches, rejectedBatches, invalidRecords, validatingBytes, forwardedBytes, forwardFailures,
+            forwardWaitingBytes, maskedBytes, withheldRecords,
             deferredMaskedReads, maskingBytes, fetchedBytes,
             fetchSessions, waitingFetches, topics, partitions, logSize, logStartOffset, logEndOffset, logDirectoryState,
             logDirectoryFreeBytes, logDirectoryStrayBytes, producerStates, producerEvictions,

@@ -32,6 +32,15 @@ public enum Replicas {
     public static let loadRelayObject = UnaryMethod<LoadRelayObjectRequest, LoadRelayObjectResponse>(
         0x0214, "LoadRelayObject")
 
+    /// Passes the batches of producers in the caller's rack to their leader.
+    public static let forward = UnaryMethod<ForwardRequest, ForwardResponse>(0x0220, "Forward")
+
+    /// Tells the caller of `forward` what has become of its batches.
+    public static let reportAppends = UnaryMethod<ReportAppendsRequest, ReportAppendsResponse>(0x0221, "ReportAppends")
+
+    /// Passes on what a client has asked of the broker that stands in for a leader.
+    public static let askLeader = UnaryMethod<AskLeaderRequest, AskLeaderResponse>(0x0222, "AskLeader")
+
     /// The most batch bytes in one frame, unless the first batch alone is larger. It is small enough not to delay other
     /// partitions, and large enough to make header overhead negligible.
     public static let frameByteCountMax = 1 << 20
@@ -41,6 +50,7 @@ public enum Replicas {
         push.descriptor, fetchLog.descriptor, keepAudit.descriptor, appendDeadLetters.descriptor,
         appendUsage.descriptor, keepShareState.descriptor, highWatermarks.descriptor, checkCommits.descriptor,
         heldMetadata.descriptor, probe.descriptor, appendEvents.descriptor, loadRelayObject.descriptor,
+        forward.descriptor, reportAppends.descriptor, askLeader.descriptor,
     ]
 }
 
@@ -60,6 +70,9 @@ extension Catalogue {
         catalogue.add(Replicas.probe)
         catalogue.add(Replicas.appendEvents)
         catalogue.add(Replicas.loadRelayObject)
+        catalogue.add(Replicas.forward)
+        catalogue.add(Replicas.reportAppends)
+        catalogue.add(Replicas.askLeader)
         return catalogue
     }
 }
