@@ -79,6 +79,8 @@ extension Admin {
         public var missingSandboxLayers: [String] = []  // field 7
         /// Whether the process refuses SQL under an incomplete sandbox.
         public var requiresSandbox = false  // field 8
+        /// Some of the clients of an unknown rack that have read from a broker in the last hour, as `USER at ADDRESS`.
+        public var racklessReaders: [String] = []  // field 9
         public init() {}
     }
 

@@ -55,6 +55,14 @@ struct ProcessChecksTests {
         #expect(results == [[], ["zones warning"], [], ["zones warning"], ["zones info"], []])
     }
 
+    @Test("readers without a rack are named where the brokers are in several zones", arguments: ["a", "b"])
+    func racklessReaders(otherZone: String) {
+        var broker = report(.broker) { $0.zone = "a" }
+        broker.health?.racklessReaders = ["shop.app at 10.0.0.7"]
+        let findings = doctor([broker, report(.broker) { $0.zone = otherZone }]).findings
+        #expect(findings.map { $0.summary.contains("shop.app at 10.0.0.7") } == (otherZone == "a" ? [] : [true]))
+    }
+
     @Test("an incomplete sandbox, different lakes and a report without facts are named")
     func portals() {
         var portal = report(.portal) { $0.missingSandboxLayers = ["Landlock"] }

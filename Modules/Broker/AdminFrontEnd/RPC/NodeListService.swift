@@ -3,6 +3,7 @@
 internal import AdminProtocol
 internal import ClusterSecurity
 internal import ControllerNode
+internal import KafkaFrontEnd
 internal import Metadata
 internal import NodeRuntime
 internal import Primitives
@@ -38,6 +39,7 @@ struct NodeListService: RPCSubject {
         if request.includesHealth {
             let view = await node.ownView(of: [])
             own.health = health(in: view)
+            own.health?.racklessReaders = await racklessReaders()
             own.obstacle = await obstacle()
             response.acknowledgements = view.acknowledgements
             response.expectsPortal =
@@ -58,6 +60,13 @@ struct NodeListService: RPCSubject {
         let loss = ZoneLoss(of: Set(view.image.brokers().filter { $0.rack == health.zone }.map(\.id)))
         health.zoneBoundPartitionCount = Int32(clamping: loss.stoppedPartitionCount(in: view))
         return health
+    }
+
+    private func racklessReaders() async -> [String] {
+        let ofShards: [[String]] = await node.ask { shard, reply in
+            shard.askAll({ $1(KafkaService.of($0).racklessReaders.names(at: $0.now)) }, then: reply)
+        }
+        return Set(ofShards.joined()).sorted()
     }
 
     /// The first reason that `/readyz` gives, which can have one for each partition.
