@@ -127,6 +127,7 @@ def test_bytes_in_the_store_are_metered_billed_exported_and_limited(portal):
         return job.write(kept, [{"value": "x"}])
     hours = until(lambda: not write() and team.get(f"tenants/{team.name}/usage")["total"]["tieredByteHours"])
     assert hours <= 1 + size * (time.monotonic() - began) / 3_600
+    until(lambda: team.get(f"tenants/{team.name}/usage")["total"]["storeWriteRequests"] >= 2, "piece and manifest are billed")
     statement = f"tenants/{team.name}/statements/{time.strftime('%Y-%m', time.gmtime())}"
     until(lambda: not write() and ",tieredStorage," in team.account.get(statement, params={"format": "focus"}).text)
 
