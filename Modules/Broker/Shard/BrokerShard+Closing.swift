@@ -33,6 +33,7 @@ extension BrokerShard {
         }
         replicator.close()
         peerCalls = nil
+        forwardCalls = nil
         schemaAdmission = nil
         masking.abandon()
         (duties?.controllerPort as? ControllerClient)?.close()

@@ -51,8 +51,10 @@ package final class BrokerShard {
     package internal(set) var partitions: [PartitionID: Partition] = [:]
     /// Makes the calls that transactions need to other brokers. Nil in a node without RPC.
     package var peerCalls: (any PeerCalls)?
-    /// Has its own connections, so that records from HTTP senders delay none of the `peerCalls`.
-    var eventCalls: (any PeerCalls)?
+    /// Has its own connections, so that calls on behalf of clients delay none of the `peerCalls`.
+    package var eventCalls: (any PeerCalls)?
+    /// Has its own connections too, because a forward that is delayed expires.
+    package var forwardCalls: (any ForwardCalls)?
     /// Checks records against their schemas. Nil in a node without threads.
     var schemaAdmission: SchemaAdmission?
     package internal(set) var directory = DirectoryHealth.healthy
@@ -78,6 +80,8 @@ package final class BrokerShard {
     private(set) lazy var lossReports = LossReports(shard: self)
     package private(set) lazy var repairer = Repairer(shard: self)
     private(set) lazy var catchUpDriver = CatchUpDriver(shard: self)
+    package private(set) lazy var forwarder = Forwarder(shard: self)
+    package private(set) lazy var forwardReceiver = ForwardReceiver(shard: self)
     package private(set) lazy var queues = Queues(shard: self)
     package private(set) lazy var masking = Masking(shard: self)
     package private(set) lazy var manifests = ManifestCache(shard: self)
@@ -327,6 +331,8 @@ extension BrokerShard {
         synchronizer.abandon()
         checkpointer.abandon()
         queues.abandon()
+        forwarder.abandon()
+        forwardReceiver.abandon()
         masking.abandon()
         manifests.abandon()
         tierWriter.abandon()

@@ -2,7 +2,7 @@
 
 package import KafkaProtocol
 internal import Metadata
-internal import Primitives
+package import Primitives
 internal import RecordBatch
 internal import StorageEngine
 
@@ -32,7 +32,8 @@ extension ProduceFailure {
         case .timedOut: .requestTimedOut
         case .notLeader, .shuttingDown: .notLeaderOrFollower
         // Every client retries this code, and knows that nothing was written.
-        case .notEnoughReplicas, .validationUndecided: .notEnoughReplicas
+        case .notEnoughReplicas, .validationUndecided, .entranceIsFull: .notEnoughReplicas
+        case .ofLeader(let refusal): refusal.code
         }
     }
 
@@ -55,8 +56,21 @@ extension ProduceFailure {
         case .directory(.full): "the disk of the broker is full: retry when space has been freed"
         case .directory: "the data folder of the broker takes no writes"
         case .storage(let fault): "the log cannot be written: \(fault)"
+        case .entranceIsFull: "too many records wait to be forwarded to leaders in other zones"
+        case .ofLeader(let refusal): refusal.message
         case .invalidAcks: "acks must be -1, 0 or 1"
         default: nil
+        }
+    }
+
+    /// The offsets of the response. They are -1 unless the client needs them to go on.
+    package var offsets: (base: Offset, logStart: Offset) {
+        switch self {
+        // The Java producer keeps retrying the batch until it learns the log start offset.
+        case .refused(.unknownProducer(_, _, let logStart)): (Offset(-1), logStart)
+        case .refused(.endOffsetChanged(let end)): (end, Offset(-1))
+        case .ofLeader(let refusal): refusal.offsets
+        default: (Offset(-1), Offset(-1))
         }
     }
 
@@ -67,6 +81,7 @@ extension ProduceFailure {
         // Clients show the reason with the record. Only a few get one, to keep the response small.
         case .invalid(.refusedRecords(let indexes, _)): indexes.enumerated().map { ($1, $0 < 3 ? message : nil) }
         case .invalidRecords(let invalid): invalid.entries
+        case .ofLeader(let refusal): refusal.recordErrors
         default: []
         }
     }

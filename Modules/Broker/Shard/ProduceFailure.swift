@@ -43,6 +43,10 @@ package enum ProduceFailure: Error, Sendable {
     case directory(DirectoryHealth)
     /// The partition was deleted while the records waited.
     case partitionGone
+    /// Too many batches wait to be forwarded. Nothing was written.
+    case entranceIsFull
+    /// The leader has refused a batch that this broker forwarded.
+    indirect case ofLeader(LeaderRefusal)
     case timedOut
     case shuttingDown
 }
@@ -52,8 +56,8 @@ extension ProduceFailure {
     var appendFailure: AppendFailure {
         switch self {
         case .timedOut: .timedOut
-        case .unknownPartition, .unknownTopicID, .partitionGone, .notLeader, .shuttingDown: .leadershipLost
-        case .notEnoughReplicas, .validationUndecided: .notEnoughReplicas
+        case .unknownPartition, .unknownTopicID, .partitionGone, .notLeader, .shuttingDown, .ofLeader: .leadershipLost
+        case .notEnoughReplicas, .validationUndecided, .entranceIsFull: .notEnoughReplicas
         case .invalid, .malformed, .invalidAcks, .unauthorized, .noTransactionalID, .controlBatch, .coordinator,
             .internalTopic, .invalidRecords, .tenantIsFull, .readOnly:
             .recordsTooLarge

@@ -2,6 +2,7 @@
 
 package import ClusterSecurity
 package import Primitives
+internal import Synchronization
 
 /// What all partitions of a produce request have in common. It is a class, so that they share it without a copy.
 package final class ProduceTerms: Sendable {
@@ -17,6 +18,7 @@ package final class ProduceTerms: Sendable {
     let principal: String
     /// The producer's quota of processing time, which schema validation is charged to.
     let requestRate: SharedRate?
+    private let validationTime = Atomic<Int64>(0)
     /// How the records have reached this broker; `.within` if another broker has metered that.
     let crossing: RackCrossing
 
@@ -32,6 +34,14 @@ package final class ProduceTerms: Sendable {
         self.principal = principal
         self.requestRate = requestRate
         self.crossing = crossing
+    }
+
+    /// The time that schema validation has taken. The quota of a forwarded batch is on another broker, which is told.
+    var validationNanoseconds: Int64 { validationTime.load(ordering: .relaxed) }
+
+    func chargeValidation(nanoseconds: Double, at now: Instant) {
+        requestRate?.use(nanoseconds, at: now)
+        validationTime.add(Int64(nanoseconds), ordering: .relaxed)
     }
 }
 

@@ -37,6 +37,16 @@ extension ShardSet {
         register(Replicas.loadRelayObject, in: &service) { shard, request, call in
             shard.relay.load(request) { call.respond(Payload($0)) }
         }
+        register(Replicas.forward, in: &service) { shard, request, call in
+            shard.forwardReceiver.serve(request, carrying: call.request.attachment) { call.respond(Payload($0)) }
+        }
+        register(Replicas.reportAppends, in: &service) { shard, request, call in
+            call.respond(Payload(shard.forwarder.serve(request)))
+        }
+        register(Replicas.askLeader, in: &service) { shard, request, call in
+            guard let frontEnd = shard.frontEnd else { return call.fail(RPCError(.unavailable, "the broker starts")) }
+            frontEnd.serve(request) { call.respond(Payload($0)) }
+        }
         register(Replicas.keepShareState, in: &service) { shard, request, call in
             shard.queues.serve(request) { call.respond(Payload($0)) }
         }

@@ -42,6 +42,7 @@ package final class ShardSet: @unchecked Sendable {
                 shard.masking.worker = MaskingThread(for: index, of: self)
                 shard.peerCalls = RPCPeerCalls(loop: loop, hello: hello)
                 shard.eventCalls = RPCPeerCalls(loop: loop, hello: hello)
+                shard.forwardCalls = RPCPeerCalls(loop: loop, hello: hello)
                 shard.replicator.links = RPCReplicaLinks(loop: loop, hello: hello) { event in
                     self[index].replicator.happened(event)
                 }

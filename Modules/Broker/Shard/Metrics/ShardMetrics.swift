@@ -15,6 +15,7 @@ package struct ShardMetrics: Sendable {
     package internal(set) var failedReadCount: UInt64 = 0
     /// Bytes of the batches that wait for schema validation.
     package internal(set) var validatingByteCount = 0
+    package internal(set) var forwarding = ForwardCounters()
     package private(set) var synchronizeLatency = Histograms(count: 1)
     package private(set) var recentSyncs = RecentSyncs()
     package internal(set) var failedSynchronizeCount: UInt64 = 0

@@ -132,7 +132,7 @@ final class SchemaAdmission {
             batch: arrival.batch, settings: settings, partition: arrival.partition.id.index, registry: registry,
             receivedAt: shard.wallClock, rights: .of(arrival.records.terms.client, on: shard))
         run(job) { [self] outcome in
-            arrival.records.terms.requestRate?.use(outcome.busyTime / .nanoseconds(1), at: shard.now)
+            arrival.records.terms.chargeValidation(nanoseconds: outcome.busyTime / .nanoseconds(1), at: shard.now)
             if settings.requirements.level == .id {
                 checks.remember(outcome.acceptedTags, for: settings.requirements, at: generation)
             }

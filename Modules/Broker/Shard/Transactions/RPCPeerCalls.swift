@@ -6,7 +6,7 @@ internal import Transport
 internal import WireProtocol
 
 /// Makes RPC calls from one shard to other brokers. It connects on first use and answers on the shard's loop.
-final class RPCPeerCalls: PeerCalls {
+final class RPCPeerCalls: PeerCalls, ForwardCalls {
     private struct Peer {
         let endpoint: RPCEndpoint
         let client: RPCClient
@@ -26,9 +26,23 @@ final class RPCPeerCalls: PeerCalls {
         _ broker: NodeID, at endpoint: RPCEndpoint, _ method: UnaryMethod<Request, Response>, _ request: Request,
         withinMilliseconds milliseconds: Int64, reply: @escaping (Result<Response, RPCError>) -> Void
     ) {
-        _ = client(of: broker, at: endpoint).openRaw(
-            method, Payload(request), deadlineMilliseconds: milliseconds
-        ) { [loop] event in
+        open(method, Payload(request), on: client(of: broker, at: endpoint), milliseconds, reply: reply)
+    }
+
+    func forward(
+        _ request: Replicas.ForwardRequest, carrying batches: [SharedBytes], to leader: NodeID,
+        at endpoint: RPCEndpoint, withinMilliseconds milliseconds: Int64,
+        reply: @escaping (Result<Replicas.ForwardResponse, RPCError>) -> Void
+    ) {
+        let payload = Payload(request, attachments: batches)
+        open(Replicas.forward, payload, on: client(of: leader, at: endpoint), milliseconds, reply: reply)
+    }
+
+    private func open<Request, Response>(
+        _ method: UnaryMethod<Request, Response>, _ payload: Payload, on client: RPCClient, _ milliseconds: Int64,
+        reply: @escaping (Result<Response, RPCError>) -> Void
+    ) {
+        _ = client.openRaw(method, payload, deadlineMilliseconds: milliseconds) { [loop] event in
             guard case .ended(let result) = event else { return }
             reply(result.decoded())
             loop.roundHasWork()

@@ -178,6 +178,8 @@ final class SimulatedBroker {
                 shard.replicator.links = SimulatedReplicaLinks(of: self, shard: index)
                 let peers = SimulatedPeers(of: self, shard: index)
                 (shard.repairer.reader, shard.peerCalls) = (peers, peers)
+                shard.eventCalls = peers
+                shard.forwardCalls = peers
                 shard.mirrors.source = scene.source.map { SimulatedMirrorSource(of: self, shard: index, to: $0) }
             }
         }

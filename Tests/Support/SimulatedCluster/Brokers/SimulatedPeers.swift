@@ -7,7 +7,7 @@ import StorageEngine
 import WireProtocol
 
 /// Makes one shard's calls to other brokers over the network of the simulator, which may lose, delay and repeat them.
-final class SimulatedPeers: ReplicaReader, PeerCalls {
+final class SimulatedPeers: ReplicaReader, PeerCalls, ForwardCalls {
     private unowned let broker: SimulatedBroker
     private let shard: Int
 
@@ -51,12 +51,25 @@ final class SimulatedPeers: ReplicaReader, PeerCalls {
             case let request as Replicas.AppendDeadLettersRequest: shard.deadLetters.serve(request, reply: respond)
             case let request as Replicas.CheckCommitsRequest: CommitCheck.serve(request, on: shard, reply: respond)
             case let request as Replicas.ProbeRequest: PeerProbes.serve(request, on: shard, reply: respond)
+            case let request as Replicas.ReportAppendsRequest: respond(shard.forwarder.serve(request))
+            case let request as Replicas.AskLeaderRequest: shard.frontEnd?.serve(request, reply: respond)
             default: preconditionFailure("simulated brokers do not serve a \(Request.name)")
             }
         }
         ask(
             id, withinMilliseconds: milliseconds, carrying: request as? TransactionPeers.WriteMarkersRequest, serve,
             then: reply)
+    }
+
+    func forward(
+        _ request: Replicas.ForwardRequest, carrying batches: [SharedBytes], to leader: NodeID,
+        at endpoint: RPCEndpoint, withinMilliseconds milliseconds: Int64,
+        reply: @escaping (Result<Replicas.ForwardResponse, RPCError>) -> Void
+    ) {
+        let attachment = SharedBytes(batches.flatMap(\.array))
+        ask(
+            leader, withinMilliseconds: milliseconds,
+            { $0.forwardReceiver.serve(request, carrying: attachment, reply: $1) }, then: reply)
     }
 
     private func ask<Answer>(
