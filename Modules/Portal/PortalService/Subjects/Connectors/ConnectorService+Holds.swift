@@ -7,10 +7,7 @@ extension ConnectorService {
     /// Does what a held connector waits for. A sink has to have its access.
     func start(_ held: Connector, on worker: ConnectWorker, in environment: ClusterEnvironment) async throws {
         // Asking first spares the rows a claim in each round while the worker fails.
-        guard let copy = try await ConnectClient(worker, clock: clock, within: .question).config(of: held.name)
-        else { return }
-        let client = try ConnectClient(worker, clock: clock)
-            .hiding(ConnectorSecrets(of: copy, declared: held.secretNames))
+        guard let client = try await client(ifWorkerHas: held, worker, askingWithin: .question) else { return }
         let hasOffsets = held.hold == .offsets ? try await client.hasOffsets(held.name) : false
         let started = try await claiming(held) { claimed in
             guard claimed.hold == held.hold else { return }

@@ -85,10 +85,19 @@ extension ConnectorService {
 
     /// A client that knows the connector's secrets, and so keeps them out of the worker's answers.
     private func client(for connector: Connector, on worker: ConnectWorker) async throws -> ConnectClient {
-        guard let copy = try await ConnectClient(worker, clock: clock, within: .call).config(of: connector.name) else {
+        guard let client = try await client(ifWorkerHas: connector, worker, askingWithin: .call) else {
             throw TenancyRefusal.conflict(
                 .wrongState, "the worker does not have connector '\(connector.name)': save it again with its secrets")
         }
+        return client
+    }
+
+    /// A client whose errors hide the secrets in the worker's copy of the connector.
+    func client(ifWorkerHas connector: Connector, _ worker: ConnectWorker, askingWithin deadline: Deadline) async throws
+        -> ConnectClient?
+    {
+        guard let copy = try await ConnectClient(worker, clock: clock, within: deadline).config(of: connector.name)
+        else { return nil }
         return try ConnectClient(worker, clock: clock).hiding(
             ConnectorSecrets(of: copy, declared: connector.secretNames))
     }
