@@ -11,16 +11,18 @@ struct CurrentLeaders {
 
     /// The leader and epoch to report with the error `code`, or nil if the metadata has no better leader.
     mutating func leader(
-        of address: ResolvedPartition, refused code: ErrorCode, by shard: BrokerShard
+        of address: ResolvedPartition, refused code: ErrorCode, to context: RequestContext
     ) -> (id: NodeID, epoch: LeaderEpoch)? {
         guard code == .notLeaderOrFollower || code == .fencedLeaderEpoch else { return nil }
-        guard let partition = address.id.flatMap({ shard.image.partition($0) }), partition.leader != .none else {
+        let shard = context.connection.shard
+        guard let id = address.id, let partition = shard.image.partition(id), partition.leader != .none else {
             return nil
         }
+        let leader = context.entrances?.entrance(of: id) ?? partition.leader
         // If the metadata still names this broker, it is stale and would only send the client back here.
-        guard code == .fencedLeaderEpoch || partition.leader != shard.node.id else { return nil }
-        if !leaders.contains(partition.leader) { leaders.append(partition.leader) }
-        return (partition.leader, partition.leaderEpoch)
+        guard code == .fencedLeaderEpoch || leader != shard.node.id else { return nil }
+        if !leaders.contains(leader) { leaders.append(leader) }
+        return (leader, partition.leaderEpoch)
     }
 
     /// The endpoints of the leaders reported so far.

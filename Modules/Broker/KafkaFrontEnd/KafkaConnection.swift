@@ -16,6 +16,8 @@ package final class KafkaConnection: FrameHandler {
         /// The size of the request.
         let byteCount: Int
         var answer: Answer?
+        /// Whether `StoreRequests` accounts for the request, in place of the stream.
+        var isSetAside = false
     }
 
     /// The response to one request.
@@ -83,6 +85,9 @@ package final class KafkaConnection: FrameHandler {
     var routes: [ProduceRoute] = []
     var topicRoutes = TopicRoutes()
     var routeGeneration: UInt64 = 0
+    /// Present once the client has produced with a zone in its client id.
+    var forwardOrigin: ForwardOrigin?
+    private(set) lazy var logEndChecks = LogEndChecks()
     /// The client's identity, as far as it has been authenticated.
     package private(set) var client = ClientIdentity(host: "", listener: "")
     var login: Login
@@ -161,12 +166,15 @@ package final class KafkaConnection: FrameHandler {
 
     package func closed(_ reason: CloseReason) {
         guard let stream else { return }
-        stream.hold(-unansweredByteCount)
+        let setAside = slots.reduce(0) { $0 + ($1.isSetAside ? $1.byteCount : 0) }
+        if setAside > 0 { kafka.storeRequests.release(setAside) }
+        stream.hold(setAside - unansweredByteCount)
         self.stream = nil
         slots = []
         unansweredByteCount = 0
         inTurn = [:]
         fetchSession = nil
+        forwardOrigin?.close()
         for session in shareSessions.values.sorted(by: { $0.state.id < $1.state.id }) { close(session) }
         kafka.loggedInConnections[ObjectIdentifier(self)] = nil
         if let loginTimer { shard.cancel(loginTimer) }
@@ -179,6 +187,14 @@ package final class KafkaConnection: FrameHandler {
     func reject(_ reason: RejectReason) {
         kafka.metrics.count(reason)
         stream?.close()
+    }
+
+    /// Moves the latest request to the memory of `StoreRequests`. If that is full, reading stops until the next response.
+    func setAsideLatest() {
+        guard let byteCount = slots.last?.byteCount else { return }
+        guard kafka.storeRequests.maybeHold(byteCount) else { return pause() }
+        slots[slots.count - 1].isSetAside = true
+        stream?.hold(-byteCount)
     }
 
     private func pause() {
@@ -327,10 +343,10 @@ package final class KafkaConnection: FrameHandler {
     }
 
     private func removeFirstSlot(_ stream: any ClientStream) {
-        let byteCount = slots.removeFirst().byteCount
+        let slot = slots.removeFirst()
         firstSlot += 1
-        unansweredByteCount -= byteCount
-        stream.hold(-byteCount)
+        unansweredByteCount -= slot.byteCount
+        if slot.isSetAside { kafka.storeRequests.release(slot.byteCount) } else { stream.hold(-slot.byteCount) }
     }
 
     private func send(_ answer: Answer, on stream: any ClientStream) {

@@ -1,18 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ClusterSecurity
-internal import KafkaProtocol
+package import KafkaProtocol
 internal import Metadata
 package import Primitives
 internal import RecordBatch
 internal import Settings
 package import Shard
+package import StorageEngine
 package import Transport
+package import WireProtocol
 
 /// The state of the Kafka front end on one shard. Handlers hold the shard, and reach this by `of`.
 package final class KafkaService: ShardFrontEnd {
     /// Decodes and handles a request of an administrative API.
     package typealias Administration = (BrokerShard, RequestContext, inout ByteReader) throws(DecodeError) -> Void
+    /// Deletes the oldest records of partitions that this broker leads.
+    package typealias Trimming = (BrokerShard, [LeaderQuery.Question], @escaping ([LeaderQuery.Answer]) -> Void) -> Void
 
     /// What the services of all shards of a broker have in common.
     package struct Shared: Sendable {
@@ -28,9 +32,11 @@ package final class KafkaService: ShardFrontEnd {
     private unowned let shard: BrokerShard
     package let shared: Shared
     let administration: Administration
+    let trimming: Trimming
     package internal(set) var metrics = RequestMetrics()
     var encoder = ResponseEncoder()
     var routedRequests = RoutedRequests()
+    var storeRequests: StoreRequests
     /// Incremented whenever anything changes that a `ProduceRoute` or `TopicRoutes` remembers.
     var routeGeneration: UInt64 = 0
     var sessions: FetchSessions
@@ -68,12 +74,17 @@ package final class KafkaService: ShardFrontEnd {
 
     /// Makes the service the front end of `shard`, which owns it from then on.
     @discardableResult
-    package init(on shard: BrokerShard, shared: Shared = Shared(), administration: @escaping Administration) {
+    package init(
+        on shard: BrokerShard, shared: Shared = Shared(), trimming: @escaping Trimming,
+        administration: @escaping Administration
+    ) {
         (self.shard, self.shared, self.administration) = (shard, shared, administration)
+        self.trimming = trimming
         var limits = FetchSessions.Limits()
         limits.sessionCountMax = max(1, shard.node.settings[.fetchSessionSlots] / shard.node.shardCount)
         sessions = FetchSessions(limits: limits, entropy: shard.entropy.split())
         quotaWindows = QuotaWindows(shard.node.settings)
+        storeRequests = StoreRequests(of: shard.node)
         shard.frontEnd = self
     }
 
@@ -112,8 +123,13 @@ package final class KafkaService: ShardFrontEnd {
         ProduceHandler(shard: shard).answerRouted(at: place, result)
     }
 
+    package func serve(_ request: Replicas.AskLeaderRequest, reply: @escaping (Replicas.AskLeaderResponse) -> Void) {
+        LeaderQuery.serve(request, on: shard, reply: reply)
+    }
+
     package func metadataChanged(_ changes: ClientRuleChanges) {
         routeGeneration += 1
+        storeRequests.forgetTopics()
         refusesClients = shard.image.isRestoring
         if changes.hasMetricsSubscriptions { clientSubscriptions = shard.image.clientMetrics() }
         if changes.hasSecurity {

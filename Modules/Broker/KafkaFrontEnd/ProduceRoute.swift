@@ -21,6 +21,7 @@ final class ProduceRoute {
     fileprivate let topic: TopicID
     fileprivate let partitionCount: Int
     fileprivate let rates: ClientRates?
+    fileprivate let usesStore: Bool
 
     fileprivate init(
         _ pattern: ProducePattern, _ request: ProduceRequest, _ terms: ProduceTerms, _ context: RequestContext,
@@ -30,6 +31,7 @@ final class ProduceRoute {
         request.topicData[0].partitionData[0].records = nil
         (self.pattern, self.request, self.topic, self.partitionCount) = (pattern, request, topic, partitionCount)
         self.terms = terms
+        usesStore = context.connection.kafka.storeRequests.include(topic, on: context.connection.shard)
         (version, clientID, rates) = (context.version, context.clientID, context.rates)
     }
 }
@@ -69,6 +71,8 @@ extension ProduceHandler {
     func addRoute(for request: ProduceRequest, to id: PartitionID, _ terms: ProduceTerms, _ context: RequestContext) {
         let (connection, authorizer) = (context.connection, shard.authorizer)
         guard connection.routes.count < ProduceRoute.countMax, let topic = shard.image.topic(id.topic),
+            // A route leads to this broker's own partitions, past any batches that wait to be forwarded.
+            context.entrances?.serve(topic.name) != true, connection.forwardOrigin?.isIdle != false,
             // Ask for the rules themselves. A refusal that is only audited must be audited each time.
             authorizer?.grants(connection.client, .write, .topic, topic.name) != false,
             request.transactionalID.flatMap({ authorizer?.grants(connection.client, .write, .transactionalID, $0) })
@@ -98,6 +102,7 @@ extension ProduceHandler {
                 index: match.index, arrival: arrival)
             let place = kafka.routedRequests.add(request)
             charge(frame.count, to: route.rates, of: connection)
+            if route.usesStore { connection.setAsideLatest() }
             let id = PartitionID(topic: route.topic, index: PartitionIndex(match.index))
             shard.append(ProducedRecords(match.records, to: .known(id), route.terms), to: id, place: place)
             _ = route.rates?.request?.use(Double(shard.now.nanoseconds - arrival.nanoseconds), at: shard.now)

@@ -9,16 +9,17 @@ internal import Primitives
 internal import Settings
 internal import Shard
 internal import StorageEngine
+internal import WireProtocol
 
 struct DeleteRecordsHandler {
     let shard: BrokerShard
 
     func handle(_ request: DeleteRecordsRequest, _ context: RequestContext) {
         let wanted = request.furthestOffsets
-        let items = wanted.flatMap { topic, offsets in
-            offsets.map { index, offset in (id: shard.resolve(topic, index).id, item: offset) }
+        let questions = wanted.flatMap { topic, offsets in
+            offsets.map { index, offset in (id: shard.resolve(topic, index).id, epoch: LeaderEpoch.none, item: offset) }
         }
-        trim(items) { answers in
+        LeaderQuery(.deleteRecords, questions).answer(context) { answers in
             var answers = answers.makeIterator()
             var response = DeleteRecordsResponse()
             response.topics = wanted.map { topic, offsets in
@@ -28,7 +29,7 @@ struct DeleteRecordsHandler {
                     var result = DeleteRecordsResponse.DeleteRecordsPartitionResult()
                     result.partitionIndex = index
                     switch answers.next() {
-                    case .success(let start): result.lowWatermark = start.rawValue
+                    case .success(let start): result.lowWatermark = start?.offset.rawValue ?? -1
                     case .failure(let code):
                         result.errorCode = code.rawValue
                         result.lowWatermark = -1
@@ -44,11 +45,9 @@ struct DeleteRecordsHandler {
 
     /// Trims partitions. Each shard trims one per turn of its loop, because a trim blocks the shard on the disk.
     /// Tiered partitions wait for the object store instead, so they all begin at once.
-    private func trim(
-        _ items: [(id: PartitionID?, item: Int64)], then continuation: @escaping ([Result<Offset, ErrorCode>]) -> Void
-    ) {
+    func trim(_ items: [LeaderQuery.Question], then continuation: @escaping ([LeaderQuery.Answer]) -> Void) {
         guard !items.isEmpty else { return continuation([]) }
-        let gathering = Gathering<Result<Offset, ErrorCode>>(count: items.count, then: continuation)
+        let gathering = Gathering<LeaderQuery.Answer>(count: items.count, then: continuation)
         var owned: [Int: [Int]] = [:]
         for (place, item) in items.enumerated() {
             if let id = item.id, shard.image.tier(of: id.topic) != nil {
@@ -61,19 +60,20 @@ struct DeleteRecordsHandler {
     }
 
     private func trimNext(
-        _ places: ArraySlice<Int>, of items: [(id: PartitionID?, item: Int64)],
-        into gathering: Gathering<Result<Offset, ErrorCode>>
+        _ places: ArraySlice<Int>, of items: [LeaderQuery.Question],
+        into gathering: Gathering<LeaderQuery.Answer>
     ) {
         guard let place = places.first else { return }
         shard.askLeaders(
-            [items[place]],
+            [(id: items[place].id, item: items[place].item)],
             { shard, partition, offset, reply in
                 shard.awaitAcknowledgedEnd(of: partition) {
                     Trimmer(shard: shard).trim(partition, below: offset, reply: reply)
                 }
             }
         ) { (answers: [Result<Offset, ErrorCode>]) in
-            gathering.set(answers[0], at: place)
+            gathering.set(
+                answers[0].map { TimestampedOffset(offset: $0, timestamp: .none, leaderEpoch: .none) }, at: place)
             shard.schedule(afterMilliseconds: 0) { trimNext(places.dropFirst(), of: items, into: gathering) }
         }
     }

@@ -8,7 +8,8 @@ package import Shard
 extension KafkaService {
     /// Makes a service with all of Kafka's APIs the front end of `shard`.
     package static func serve(on shard: BrokerShard, shared: Shared = Shared()) {
-        KafkaService(on: shard, shared: shared) { shard, context, reader throws(DecodeError) in
+        let trimming: Trimming = { DeleteRecordsHandler(shard: $0).trim($1, then: $2) }
+        KafkaService(on: shard, shared: shared, trimming: trimming) { shard, context, reader throws(DecodeError) in
             try AdminDispatcher(shard: shard).dispatch(context, &reader)
         }
     }

@@ -55,6 +55,10 @@ extension ShardNumbers {
             set.add(Int64(count), to: MetricCatalogue.rejectedBatches, name)
         }
         set.add(Int64(metrics.validatingByteCount), to: MetricCatalogue.validatingBytes)
+        set.add(Int64(metrics.forwarding.referencedByteCount), to: MetricCatalogue.forwardedBytes, "store")
+        set.add(Int64(metrics.forwarding.carriedByteCount), to: MetricCatalogue.forwardedBytes, "network")
+        set.add(Int64(metrics.forwarding.failureCount), to: MetricCatalogue.forwardFailures)
+        set.add(Int64(metrics.forwarding.waitingByteCount), to: MetricCatalogue.forwardWaitingBytes)
         set.add(Int64(fetchSessionCount), to: MetricCatalogue.fetchSessions)
         set.add(Int64(requests.waitingFetchCount), to: MetricCatalogue.waitingFetches)
         set.add(Int64(shareSessionCount), to: MetricCatalogue.shareSessions)

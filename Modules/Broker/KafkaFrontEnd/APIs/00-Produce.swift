@@ -4,7 +4,6 @@ internal import ClusterSecurity
 internal import KafkaProtocol
 internal import Primitives
 internal import Shard
-internal import StorageEngine
 
 struct ProduceHandler {
     let shard: BrokerShard
@@ -16,7 +15,7 @@ struct ProduceHandler {
         charge(context.byteCount, to: context.rates, of: context.connection)
         let terms = terms(of: request, context)
         if let parts = routedParts(of: request, terms, context) {
-            return shard.append(parts) { answerProduce(request, $0, context) }
+            return append(parts, of: request, context)
         }
         let gate = context.gate(on: shard)
         defer { gate?.tell() }
@@ -32,7 +31,20 @@ struct ProduceHandler {
         }
         if parts.count == 1, let id = parts[0].resolved.id { addRoute(for: request, to: id, terms, context) }
         if parts.count > 1 { addTopicRoutes(for: request, context) }
-        shard.append(parts) { answerProduce(request, $0, context) }
+        append(parts, of: request, context)
+    }
+
+    private func append(_ parts: [ProducedRecords], of request: ProduceRequest, _ context: RequestContext) {
+        let connection = context.connection
+        if kafka.storeRequests.include(parts, on: shard) { connection.setAsideLatest() }
+        let entrances = context.entrances
+        if entrances != nil, connection.forwardOrigin == nil { connection.forwardOrigin = ForwardOrigin() }
+        guard let origin = connection.forwardOrigin else {
+            return shard.append(parts) { answerProduce(request, $0, context) }
+        }
+        shard.forwarder.append(parts, by: connection.client, from: origin, through: entrances) {
+            answerProduce(request, $0, context)
+        }
     }
 
     /// Charges the client for what it sent. If it exceeds its quota, the connection is muted now rather than after the
@@ -84,7 +96,7 @@ struct ProduceHandler {
                 var one = partitionResponse(partition.index, answer, version: context.version)
                 if context.version >= 10, case .failure(let failure) = answer,
                     let leader = leaders.leader(
-                        of: resolve(partition.index, of: topic, context), refused: failure.kafkaCode, by: shard)
+                        of: resolve(partition.index, of: topic, context), refused: failure.kafkaCode, to: context)
                 {
                     one.currentLeader = ProduceResponse.LeaderIdAndEpoch(leader)
                 }
@@ -111,13 +123,8 @@ struct ProduceHandler {
         case .failure(let failure):
             kafka.metrics.rejectedBatch(failure.kafkaCode)
             response.errorCode = failure.kafkaCode.rawValue
-            response.baseOffset = -1
-            switch failure {
-            // The Java producer keeps retrying the batch until it learns the log start offset.
-            case .refused(.unknownProducer(_, _, let logStart)): response.logStartOffset = logStart.rawValue
-            case .refused(.endOffsetChanged(let end)): response.baseOffset = end.rawValue
-            default: break
-            }
+            response.baseOffset = failure.offsets.base.rawValue
+            response.logStartOffset = failure.offsets.logStart.rawValue
             if version >= 8 {
                 response.errorMessage = failure.message
                 response.recordErrors = failure.recordErrors.map { index, reason in

@@ -5,6 +5,7 @@ internal import Metadata
 internal import Primitives
 internal import Shard
 internal import StorageEngine
+internal import WireProtocol
 
 /// The offset that a client asks for. The special cases are sent as negative numbers in the timestamp field.
 private enum OffsetQuery: Sendable {
@@ -50,17 +51,17 @@ struct ListOffsetsHandler {
     let shard: BrokerShard
 
     func handle(_ request: ListOffsetsRequest, _ context: RequestContext) {
-        let readsCommitted = request.isolationLevel == 1
-        let items = request.topics.flatMap { topic -> [(id: PartitionID?, epoch: LeaderEpoch, item: OffsetQuestion)] in
-            topic.partitions.map { partition in
-                let question = OffsetQuestion(
-                    query: OffsetQuery(partition.timestamp, version: context.version), readsCommitted: readsCommitted)
+        let questions = request.topics.flatMap { topic in
+            topic.partitions.map { partition -> LeaderQuery.Question in
                 let id = shard.resolve(topic.name, partition.partitionIndex).id
-                return (id: id, epoch: LeaderEpoch(partition.currentLeaderEpoch), item: question)
+                return (id, LeaderEpoch(partition.currentLeaderEpoch), partition.timestamp)
             }
         }
-        let mustLead = request.replicaID != Self.debuggingReplicaID
-        shard.askReplicas(items, mustLead: mustLead, { Self(shard: $0).findOffset($2, in: $1, reply: $3) }) { answers in
+        var query = LeaderQuery(.listOffsets, questions)
+        query.version = context.version
+        query.readsCommitted = request.isolationLevel == 1
+        query.mustLead = request.replicaID != Self.debuggingReplicaID
+        query.answer(context) { answers in
             var answers = answers.makeIterator()
             var response = ListOffsetsResponse()
             response.topics = request.topics.map { topic in
@@ -87,6 +88,16 @@ struct ListOffsetsHandler {
             }
             context.respond(response)
         }
+    }
+
+    /// Answers from this broker's replicas.
+    func find(_ query: LeaderQuery, then done: @escaping ([LeaderQuery.Answer]) -> Void) {
+        let items = query.questions.map { id, epoch, timestamp in
+            let wanted = OffsetQuery(timestamp, version: query.version)
+            return (id: id, epoch: epoch, item: OffsetQuestion(query: wanted, readsCommitted: query.readsCommitted))
+        }
+        shard.askReplicas(
+            items, mustLead: query.mustLead, { Self(shard: $0).findOffset($2, in: $1, reply: $3) }, then: done)
     }
 
     private func findOffset(

@@ -147,11 +147,12 @@ struct MetadataHandler {
         described.name = topic.name
         described.topicID = topic.id
         described.isInternal = InternalTopic.isInternal(topic.name)
+        let entrances = context.entrances.flatMap { $0.serve(topic.name) ? $0 : nil }
         described.partitions = topic.partitions.enumerated().map { index, partition in
             var entry = MetadataResponse.MetadataResponsePartition()
             entry.partitionIndex = Int32(index)
             entry.errorCode = (partition.leader == .none ? ErrorCode.leaderNotAvailable : .none).rawValue
-            entry.leaderID = partition.leader.rawValue
+            entry.leaderID = (entrances?.entrance(of: partition) ?? partition.leader).rawValue
             entry.leaderEpoch = partition.leaderEpoch.rawValue
             entry.replicaNodes = partition.replicas.map(\.rawValue)
             entry.isrNodes = partition.inSyncReplicas.map(\.rawValue)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
 internal import Groups
 internal import KafkaProtocol
 internal import Primitives
@@ -9,6 +10,15 @@ extension GroupHeartbeatHandler {
     func shareGroupHeartbeat(_ request: ShareGroupHeartbeatRequest, _ context: RequestContext) {
         guard !request.memberID.isEmpty else {
             return context.respond(request.refusal(.invalidRequest, version: context.version))
+        }
+        if let entrances = context.entrances, let topics = request.subscribedTopicNames,
+            topics.contains(where: {
+                entrances.serve($0) && shard.allows(context.connection.client, .describe, .topic, $0)
+            })
+        {
+            var response = request.refusal(ShareFailure.namesZone.code, version: context.version)
+            response.errorMessage = ShareFailure.namesZone.message
+            return context.respond(response)
         }
         var heartbeat = ModernHeartbeat(
             group: GroupID(request.groupID), type: .share, member: MemberIdentity(MemberID(request.memberID)),

@@ -41,7 +41,7 @@ struct ShareAcknowledgeHandler {
             partition.partitionIndex = id.index.rawValue
             if let failure {
                 (partition.errorCode, partition.errorMessage) = (failure.code.rawValue, failure.message)
-                if let leader = leaders.leader(of: .known(id), refused: failure.code, by: shard) {
+                if let leader = leaders.leader(of: .known(id), refused: failure.code, to: context) {
                     partition.currentLeader = .init(leader)
                 }
             }

@@ -65,8 +65,13 @@ struct FetchAnswer {
             }
         case .failure(let failure):
             (data.errorCode, data.highWatermark) = (failure.kafkaCode.rawValue, -1)
+            if case .offsetNotAvailable = failure, let id = partition.wanted.address.id,
+                context.connection.logEndChecks.isOutOfRange(partition.wanted.target.fetchOffset, in: id, context)
+            {
+                data.errorCode = ErrorCode.offsetOutOfRange.rawValue
+            }
             if context.version >= 16,
-                let leader = leaders.leader(of: partition.wanted.address, refused: failure.kafkaCode, by: shard)
+                let leader = leaders.leader(of: partition.wanted.address, refused: failure.kafkaCode, to: context)
             {
                 data.currentLeader = FetchResponse.LeaderIdAndEpoch(leader)
             }

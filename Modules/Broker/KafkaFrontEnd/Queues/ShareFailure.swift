@@ -2,6 +2,7 @@
 
 internal import ClusterSecurity
 package import KafkaProtocol
+internal import NodeRuntime
 internal import Primitives
 internal import Shard
 package import ShareGroups
@@ -11,9 +12,27 @@ struct ShareFailure: Error {
     let code: ErrorCode
     let message: String?
 
-    init(_ code: ErrorCode) { (self.code, message) = (code, nil) }
+    /// Metadata gives a client with a zone the entrances, but only leaders have the locks of a queue.
+    static let namesZone = ShareFailure(
+        .invalidRequest, "a share consumer of a topic with myelin.replication.via=store must have no zone= in client.id"
+    )
+
+    init(_ code: ErrorCode, _ message: String? = nil) {
+        self.code = code
+        self.message = message
+    }
 
     init(_ refusal: ShareRefusal) { (code, message) = (refusal.kafkaCode, refusal.message) }
+
+    /// Refuses a member that takes this broker for the leader. It joined before its topic began to use the store.
+    static func ofEntrance(to id: PartitionID, _ context: RequestContext) -> ShareFailure? {
+        guard context.entrances?.leader(behind: id) != nil else { return nil }
+        // Java's client shows its user only the error code.
+        context.connection.shard.logger.warning(
+            "share consumer '\(context.clientID ?? "")' is refused, because its client id names a zone",
+            limitedBy: "share consumer with zone")
+        return namesZone
+    }
 
     /// Why a client cannot read a partition as a queue, or nil if it can try.
     static func ofReading(_ id: PartitionID, _ reading: Reading?, on shard: BrokerShard) -> ShareFailure? {

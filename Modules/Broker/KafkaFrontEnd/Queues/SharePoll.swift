@@ -85,7 +85,8 @@ final class SharePoll {
             let refusal = barred?.contains(id.topic) == true ? ShareFailure(.topicAuthorizationFailed) : nil
             let reading = gate?.reading(of: .id(id.topic))
             if case .masked? = reading { maskedTopics.insert(id.topic) }
-            guard let failure = ShareFailure.ofReading(id, reading, on: shard) ?? refusal else { return true }
+            let failure = ShareFailure.ofReading(id, reading, on: shard) ?? refusal
+            guard let failure = failure ?? ShareFailure.ofEntrance(to: id, context) else { return true }
             withdraw(id)
             entries[id, default: Entry()].failure = failure
             return false
@@ -250,7 +251,7 @@ final class SharePoll {
             )
         }
         if let code = (failure ?? entry.acknowledgeFailure)?.code,
-            let leader = leaders.leader(of: .known(id), refused: code, by: shard)
+            let leader = leaders.leader(of: .known(id), refused: code, to: context)
         {
             partition.currentLeader = .init(leader)
         }
