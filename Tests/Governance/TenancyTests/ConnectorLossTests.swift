@@ -69,6 +69,17 @@ struct ConnectorLossTests {
         }
     }
 
+    @Test("each unclean election since a source was created is a loss, however often it is reported")
+    mutating func uncleanElections() throws {
+        let topic = try #require(try world.topic("pay.orders"))
+        try change { $0.createdAt = Timestamp(500) }
+        for (time, count) in [(400, 0), (600, 1), (600, 0), (700, 1)] as [(Int64, Int)] {
+            try world.rows.decide { try $0.connectors.noteLostRecords(of: topic, inElectionAt: Timestamp(time)) }
+            try expectGaps(count, inCluster: "east", at: 2_000)
+            try change { $0.noteReset() }
+        }
+    }
+
     @Test("a loss that a table finds during a claim outlasts the claim")
     mutating func lossDuringClaim() throws {
         let topic = try #require(try world.rows.find(OwnedTopic.self, OwnedTopic.id("production", "pay.orders")))

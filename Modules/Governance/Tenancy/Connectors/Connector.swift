@@ -43,7 +43,7 @@ public struct Connector: Row, Hashable {
     public var stateAfterReset: ConnectorState?
     /// Of the cluster to which a source writes. A failover or a restore leads to another one.
     var clusterLife: String?
-    /// When that was last seen, or a table of its topics found records lost. It can change during a claim.
+    /// When that was last seen, or one of its topics lost records. It can change during a claim.
     var lostAt: Timestamp?
     /// The `lostAt` that a reset has repaired or the team has accepted.
     var settledLostAt: Timestamp?

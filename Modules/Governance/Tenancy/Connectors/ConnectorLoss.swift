@@ -103,7 +103,8 @@ extension Connector {
         guard let lostAt, lostAt != settledLostAt else { return nil }
         return ConnectorLoss(
             "lost-records", on: "\(id) \(lostAt.rawValue)",
-            "After a failover or a restore, its topics may lack records that it will not send again.")
+            "After a failover, a restore or an unclean election, its topics may lack records that it will not send "
+                + "again.")
     }
 
     /// The loss that has no command yet, and that a save can accept.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Primitives
+package import Primitives
 
 // Why rows may be missing although the worker reports no failure.
 extension Connectors {
@@ -42,12 +42,15 @@ extension Connectors<Draft> {
         }
     }
 
-    /// A restore of data folders and an unclean election keep the cluster's life, so only a table notices them.
-    package mutating func noteLostRecords(of topic: OwnedTopic) throws {
+    /// A restore of data folders and an unclean election keep the cluster's life, so they are reported by topic.
+    ///
+    /// - Parameter election: The time of an unclean election, which may be reported repeatedly.
+    package mutating func noteLostRecords(of topic: OwnedTopic, inElectionAt election: Timestamp? = nil) throws {
         for var source in try list(of: topic.tenant, in: topic.environment) where source.direction == .source {
             let written = try status(of: source)?.topics ?? []
             guard written.contains(topic.name) || topic.name.hasPrefix("\(source.topicPrefix).") else { continue }
-            source.lostAt = now
+            if let election, election <= (source.lostAt ?? source.createdAt) { continue }
+            source.lostAt = election ?? now
             put(source)
         }
     }

@@ -16,6 +16,8 @@ struct WorkerWatch {
     let takesUnreachable: Bool
     /// A changed registration is another key, and so is due at once.
     var askedAt: [ConnectWorker: Duration] = [:]
+    /// By topic id, the time of the last unclean election that the connectors' rows know of.
+    var elections: [String: Timestamp] = [:]
 
     mutating func round() async throws -> Duration {
         let all = try await portal.store.read { [environment] rows in
@@ -32,7 +34,24 @@ struct WorkerWatch {
             if isDue { due.append(worker) }
         }
         try await look(at: due)
+        if !due.isEmpty { try await noteElections() }
         return Job.rest(afterHandling: all.count)
+    }
+
+    /// Every election counts, because a replica that never returns never reports what it has lost.
+    private mutating func noteElections() async throws {
+        let cluster = try portal.service.environment(environment)
+        guard cluster.health.answers else { return }
+        let times = try await cluster.completeness.losses().map { ($0.topicId, Timestamp($0.timestamp)) }
+        let latest = Dictionary(times) { max($0, $1) }
+        guard latest != elections else { return }
+        try await portal.store.changeIfNeeded { [environment] draft in
+            for topic in try draft.all(OwnedTopic.self, where: "environment", is: environment) {
+                guard let id = topic.topicID, let time = latest["\(id)"] else { continue }
+                try draft.connectors.noteLostRecords(of: topic, inElectionAt: time)
+            }
+        }
+        elections = latest
     }
 
     /// A look that fails does not hold up the others.
