@@ -199,9 +199,10 @@ def test_a_masked_grant_without_a_mask_gets_a_warning(own_node: Callable[..., No
 @pytest.mark.long
 def test_a_start_takes_no_mask_away(own_node: Callable[..., Node], arguments: list[str], tmp_path: Path) -> None:
     node = own_node(arguments=arguments)
+    assert "needs attention" in node.says("A renamed field can escape its mask")
     (tmp_path / "portal.yaml").write_text(DECLARATION.replace("[email]", "[]"))
     node.restart()
-    assert "topic payments.orders waits" in node.says("the declaration needs attention")
+    assert "needs attention" in node.says("topic payments.orders waits")
     assert first_person(node).get("topics/payments.orders").json()["maskedFields"] == ["email"]
 
 

@@ -153,6 +153,9 @@ def test_setting_a_mask_warns_of_renamings(portal: Portal) -> None:
     assert pages.text(f"/{path}/edit").count(warning) == 2
     assert "maskWarning" not in team.account.call("PATCH", path, {"description": "Customers"}).json()
     assert warning in team.account.post(f"tenants/{team.name}/topics", {"name": "users", "maskedFields": ["email"]}).json()["maskWarning"]
+    tagged = '{"type": "record", "name": "Row", "fields": [{"name": "phone", "type": "string", "confluent:tags": ["PII"]}]}'
+    assert team.account.post(f"{path}/schemas/value/versions", {"schema": tagged}).status_code == 201
+    assert warning in team.account.get("notices").text
     for verb, option, setting in (("create", "--set", "email"), ("alter", "--append", "phone"), ("alter", "--set", "")):
         done = portal.node.myelin("topic", verb, f"{team.topic}-2", option, f"myelin.masked.fields={setting}")
         assert (warning in done.stderr, warning in done.stdout) == (bool(setting), False)

@@ -258,6 +258,7 @@ def test_a_topic_is_promoted_with_its_schema(portal, browser):
     browser.visit(f"topics/{topic}?environment=staging")
     browser.click("=Promote")
     assert "Retention\t–\t3 days" in browser.text()
+    assert "A renamed field can escape its mask" in browser.text()
     browser.examine("topics-promotion")
     browser.click("=Promote to production")
     there = team.get(f"topics/{topic}")

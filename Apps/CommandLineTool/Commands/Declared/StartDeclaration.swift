@@ -25,7 +25,7 @@ package struct StartDeclaration: Sendable {
     ///
     /// - Parameters:
     ///   - hasRegistry: Whether the schema registry has an HTTP port.
-    ///   - warn: Gets each change that waits for a person, and each mask that hides nothing.
+    ///   - warn: Gets each change that waits for a person, and the warnings about masks.
     /// - Returns: The number of changes that were made.
     package func apply(at url: String, token: String, hasRegistry: Bool, warn: (String) -> Void) async throws -> Int {
         do {
@@ -44,6 +44,7 @@ package struct StartDeclaration: Sendable {
             }
             for line in try await comparison.unmatchedMasks + comparison.newUnmatchedMasks(at: portal) { warn(line) }
             comparison.grantsWithoutMasks.forEach(warn)
+            if comparison.setsMasks { warn(MaskWarning.text) }
             return changes.count - waiting.count
         } catch {
             var failures = Failures()

@@ -38,6 +38,7 @@ struct TopicPromote: ParsableCommand, PortalCommand {
             result = try await portal.verbatim(topic.call(TopicEndpoints.promote, body: wish))
         }
         try context.show(result, as: common.output)
+        if result.maskWarning != nil { context.warnOfRenamings() }
         if let obstacle { throw Failure("the topic cannot be promoted: \(obstacle.field): \(obstacle.rule)") }
     }
 }

@@ -34,17 +34,21 @@ package struct PromotionView: APIBody {
     package var violations: [ViolationView]
     /// The request for an exception, if nothing was created because a policy stands against it.
     package var request: String?
+    /// What masks cannot protect against; absent if the promotion brings none.
+    package var maskWarning: String?
 
     package init(
         topic: String, from: String, to: String, creates: Bool, changes: [Change], violations: [ViolationView],
-        request: String?
+        request: String?, maskWarning: String? = nil
     ) {
         (self.topic, self.from, self.to, self.creates) = (topic, from, to, creates)
         (self.changes, self.violations, self.request) = (changes, violations, request)
+        self.maskWarning = maskWarning
     }
 
     package static let example = PromotionView(
         topic: "payments.orders", from: "staging", to: "production", creates: false,
-        changes: [Change(field: "partitions", from: "6", to: "24")], violations: [.example], request: "fJ2bx7Kq")
+        changes: [Change(field: "partitions", from: "6", to: "24")], violations: [.example], request: "fJ2bx7Kq",
+        maskWarning: MaskWarning.text)
     package static let schemaName = "Promotion"
 }

@@ -57,7 +57,9 @@ extension ProtectionService {
         guard !findings.isEmpty else { return }
         let text =
             "Version \(version.number) of \(version.subject) was registered: \(findings.joined(separator: "; "))."
-        try await store.change { try $0.protections.raise(topic.id, to: review.marked, because: text) }
+        try await store.change {
+            try $0.protections.raise(topic.id, to: review.marked, because: review.addingMaskWarning(to: text))
+        }
         try await reconcile([topic.name], in: environment)
     }
 }

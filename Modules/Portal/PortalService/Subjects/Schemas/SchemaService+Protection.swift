@@ -22,6 +22,8 @@ extension SchemaService {
         }
         let text =
             "\(account.email) registers a schema for \(topic.name): \(review.consequence(for: topic.protection) ?? "")."
-        try await provisioner.store.change { try $0.protections.raise(topic.id, to: review.marked, because: text) }
+        try await provisioner.store.change {
+            try $0.protections.raise(topic.id, to: review.marked, because: review.addingMaskWarning(to: text))
+        }
     }
 }

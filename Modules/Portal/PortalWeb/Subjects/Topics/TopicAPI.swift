@@ -228,7 +228,7 @@ extension PromotionView {
         self.init(
             topic: preview.source.name, from: preview.source.environment, to: preview.target, creates: preview.isNew,
             changes: preview.changes.map { Change(field: $0.field, from: $0.from, to: $0.to) },
-            violations: preview.violations.map(ViolationView.init), request: request)
+            violations: preview.violations.map(ViolationView.init), request: request, maskWarning: preview.maskWarning)
         guard let review = preview.review, review.needsApproval else { return }
         violations += (review.weakening?.losses ?? []).map {
             ViolationView(field: "protection", rule: $0, validValue: "", isNegotiable: true)

@@ -34,6 +34,7 @@ extension TopicPages {
             return Callout(Words.sentence(text), violation.isNegotiable ? .warning : .bad)
         }
         obstacles += (preview.review?.weakening?.losses ?? []).map { Callout($0, .warning) }
+        if let warning = preview.maskWarning { obstacles.append(Callout(warning, .warning)) }
         let changes = Panel(
             preview.isNew ? "It is created in \(preview.target)" : "What changes in \(preview.target)", [table])
         let form = preview.violations.allSatisfy(\.isNegotiable) ? promotionForm(preview, to: path, visit) : nil
