@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ClusterSecurity
-package import KafkaProtocol
+internal import KafkaProtocol
 internal import Metadata
 package import Primitives
 internal import RecordBatch
 internal import Settings
 package import Shard
-package import StorageEngine
 package import Transport
 package import WireProtocol
 

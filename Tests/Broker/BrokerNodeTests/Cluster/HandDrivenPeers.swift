@@ -34,6 +34,7 @@ final class HandDrivenPeers: PeerCalls {
     private func serve(_ request: any Message, on shard: BrokerShard, reply: @escaping (any Message) -> Void) {
         switch request {
         case let request as Replicas.LoadRelayObjectRequest: shard.relay.load(request) { reply($0) }
+        case let request as Replicas.ReportAppendsRequest: reply(shard.forwarder.serve(request))
         default: preconditionFailure("nobody serves \(request)")
         }
     }
