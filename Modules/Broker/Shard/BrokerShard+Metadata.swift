@@ -82,7 +82,9 @@ extension BrokerShard {
         // Update the settings before any in-sync set is evaluated. With an outdated minimum, a leader could commit
         // records that no other replica has.
         for partition in reconfigured {
-            partition.settings = PartitionSettings(configs, topic: partition.topic)
+            let settings = PartitionSettings(configs, topic: partition.topic)
+            usage?.prepare(partition, for: settings)
+            partition.settings = settings
             // From now on, records are acknowledged as soon as they count as written.
             if partition.settings.writeCaching { resources.buffers.flush(partition) }
         }

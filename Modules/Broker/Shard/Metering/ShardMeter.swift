@@ -50,6 +50,12 @@ package final class ShardMeter {
         reportSoon()
     }
 
+    /// Ends the present fact if the new settings change how its bytes are replicated.
+    func prepare(_ partition: Partition, for settings: PartitionSettings) {
+        guard settings.replicatesThroughStore != partition.settings.replicatesThroughStore else { return }
+        sample(partition, isLast: false)
+    }
+
     private func sample(_ partition: Partition, isLast: Bool) {
         let sample = WriteMeter.Sample(
             highWatermark: partition.highWatermark, byteCount: partition.byteCount,
@@ -130,8 +136,9 @@ extension Followers {
     /// Where the followers of a partition are that this broker leads.
     init(of partition: Partition, on shard: BrokerShard) {
         let followers = partition.leadership?.replica.assignment.replicas.filter { $0 != shard.node.id } ?? []
-        self.init(
-            count: Int64(followers.count),
-            crossRackCount: Int64(followers.count { shard.image.broker($0)?.rack != shard.node.rack }))
+        let remoteCount = followers.count { shard.image.broker($0)?.rack != shard.node.rack }
+        // `ShardTransfers` counts which way each batch of such a topic has taken.
+        let isCountedApart = partition.settings.replicatesThroughStore
+        self.init(count: Int64(followers.count), crossRackCount: isCountedApart ? 0 : Int64(remoteCount))
     }
 }
