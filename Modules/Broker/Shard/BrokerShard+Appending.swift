@@ -71,9 +71,11 @@ extension BrokerShard {
         guard let partition = partitions[id] else { return reply(.failure(.notLeader)) }
         partition.preload()
         guard var acks = records.terms.acks else { return reply(.failure(.invalidAcks)) }
+        var timeout = records.terms.timeoutMilliseconds
         // Otherwise even a planned change of leader would lose the acknowledged records that wait for the store.
         if acks == .leader, partition.settings.replicatesThroughStore, refusal(of: .all, by: partition) == nil {
             acks = .all
+            timeout = max(timeout, ShardRelay.leaderAcksMilliseconds)
         }
         guard !partition.settings.isInternal else { return reply(.failure(.internalTopic)) }
         if let state = partition.mirror.readOnlyState { return reply(.failure(.readOnly(state))) }
@@ -87,7 +89,7 @@ extension BrokerShard {
                 usage?.transfers.received(records.bytes.count, for: id.topic, from: records.terms.principal, crossing)
             }
             let terms = AppendTerms(
-                acks: acks, deadline: now.advanced(byMilliseconds: records.terms.timeoutMilliseconds),
+                acks: acks, deadline: now.advanced(byMilliseconds: timeout),
                 expectedEnd: records.expectedEnd, principal: records.terms.principal)
             // Batches may still be waiting after validation was turned off, and later ones must not overtake them.
             if partition.settings.schemas != nil || partition.schemaChecks != nil, let schemaAdmission {

@@ -91,8 +91,13 @@ final class RelayShipper {
             if state == .closed { awaited.append(id) } else { detours.note(reader.lastFailure) }
             if state != .open { addressed.append(id) }
         }
-        if !addressed.isEmpty { add(parcel, for: addressed, wait: awaited.isEmpty ? nil : (reply, awaited)) }
-        if awaited.isEmpty { reply(nil) }
+        // An object that only this broker loads saves nothing, because the leader then needs the bytes.
+        let own = shard.node.id
+        let waits = awaited.contains { $0 != own }
+        if addressed.contains(where: { $0 != own }) {
+            add(parcel, for: addressed, wait: waits ? (reply, awaited) : nil)
+        }
+        if !waits { reply(nil) }
     }
 
     /// Why nothing can be uploaded now.

@@ -33,6 +33,9 @@ package struct RelayDetour: Equatable, Sendable {
 /// batch ever waits for the store, and it can always send the bytes instead.
 /// - SeeAlso: docs/internals/relay.md, docs/decisions/0070-replication-through-the-store.md
 package final class ShardRelay {
+    /// How long `acks=1` may wait for the followers. Kafka ignores such a request's timeout, so clients send any.
+    static let leaderAcksMilliseconds: Int64 = 30_000
+
     /// How long a batch waits for the store. A follower's lag is measured across two such waits.
     let timeoutMilliseconds: Int64
     package internal(set) var counters = RelayCounters()

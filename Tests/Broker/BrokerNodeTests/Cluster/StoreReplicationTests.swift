@@ -82,6 +82,8 @@ struct StoreReplicationTests {
     func leaderAcks() throws {
         var request = cluster.record("click", for: "clicks")
         request.acks = 1
+        request.timeoutMs = 0
+        store.fault = .putHangs
         _ = try cluster.ask(request, version: 11)
         #expect(logEnds == [1, 1, 1])
     }
