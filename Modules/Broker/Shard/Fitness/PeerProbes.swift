@@ -28,6 +28,8 @@ package final class PeerProbes {
     private unowned let shard: BrokerShard
     private var results: [NodeID: Results] = [:]
     private var round = 0
+    /// Brokers that are probed besides the usual ones, until they answer.
+    private var suspects: Set<NodeID> = []
     /// Set when no client answers this broker, although one of them answers another broker. It lasts until a client is
     /// heard, because the evidence disappears with the connections.
     private(set) var isCutOffFromClients = false
@@ -48,9 +50,16 @@ package final class PeerProbes {
         results.values.contains(where: \.saysFenced) || results.count >= 2 && !results.values.contains(where: \.answers)
     }
 
+    /// Probes a broker that has not answered another call, so that the controller learns of a broken path to it.
+    func suspect(_ broker: NodeID) {
+        if suspects.count < Self.targetCountMax { suspects.insert(broker) }
+    }
+
     func run() {
         round += 1
-        let targets = targets()
+        suspects = suspects.filter { shard.image.broker($0)?.isActive == true }
+        let usual = targets()
+        let targets = usual + suspects.subtracting(usual.map(\.id)).sorted().compactMap { shard.image.broker($0) }
         results = results.filter { id, found in targets.contains { $0.id == id && $0.epoch == found.epoch } }
         var request = Replicas.ProbeRequest()
         request.broker = shard.node.id
@@ -81,6 +90,7 @@ package final class PeerProbes {
             let response = try? result.get()
             results[target.id]?.round = round
             results[target.id]?.answers = response != nil
+            if response != nil { suspects.remove(target.id) }
             results[target.id]?.saysFenced = response?.isCallerFenced == true
             if response?.hearsSilentHost == true { isCutOffFromClients = true }
         }

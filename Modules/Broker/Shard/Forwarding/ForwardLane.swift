@@ -98,6 +98,10 @@ final class ForwardLane {
             case .failure(let error):
                 shard.logger.warning(
                     "records cannot be forwarded to broker \(leader): \(error.message)", limitedBy: "forward failed")
+                // Without new records this broker never lags, so it would stay the entrance behind a broken path.
+                shard.tell(BrokerShard.controllerShard) { [leader] in
+                    $0.duties?.membership?.fitness.peers.suspect(leader)
+                }
                 done(self, nil)
             }
         }
