@@ -62,8 +62,12 @@ public struct BoundedStore: ObjectStore {
     }
 
     public func list(_ prefix: String, after last: String?) async throws(ObjectStoreFault) -> [StoredObject] {
+        try await page(prefix, after: last).objects
+    }
+
+    public func page(_ prefix: String, after last: String?) async throws(ObjectStoreFault) -> ObjectPage {
         try await reads.run("listing '\(prefix)'") { () throws(ObjectStoreFault) in
-            try await store.list(prefix, after: last)
+            try await store.page(prefix, after: last)
         }
     }
 

@@ -69,6 +69,11 @@ public final class FolderStore: ObjectStore {
         }
     }
 
+    public func page(_ prefix: String, after last: String?) async throws(ObjectStoreFault) -> ObjectPage {
+        let objects = try await list(prefix, after: last)
+        return ObjectPage(objects, isLast: objects.count < StoredObject.pageCount)
+    }
+
     public func delete(_ name: String) async throws(ObjectStoreFault) {
         let path = path(of: name)
         try await run(on: writes) { [self] () throws(ObjectStoreFault) in

@@ -19,6 +19,9 @@ public protocol ObjectStore: Sendable {
     /// Only an empty page is the end.
     func list(_ prefix: String, after last: String?) async throws(ObjectStoreFault) -> [StoredObject]
 
+    /// Like `list`, and tells whether more may follow, which saves the request for the empty page.
+    func page(_ prefix: String, after last: String?) async throws(ObjectStoreFault) -> ObjectPage
+
     /// Succeeds also if there is no such object.
     func delete(_ name: String) async throws(ObjectStoreFault)
 
@@ -30,6 +33,25 @@ public protocol ObjectStore: Sendable {
 
     /// What is set on the store that keeps deleted records, or can remove live ones, as sentences.
     func hazards() async throws(ObjectStoreFault) -> [String]
+}
+
+extension ObjectStore {
+    public func page(_ prefix: String, after last: String?) async throws(ObjectStoreFault) -> ObjectPage {
+        ObjectPage(try await list(prefix, after: last), isLast: false)
+    }
+}
+
+/// A part of a listing.
+public struct ObjectPage: Hashable, Sendable {
+    public let objects: [StoredObject]
+    /// The name after which the next page begins; nil at the end.
+    public let last: String?
+
+    /// An empty page is the last in any case.
+    public init(_ objects: [StoredObject], isLast: Bool) {
+        self.objects = objects
+        last = isLast ? nil : objects.last?.name
+    }
 }
 
 public struct StoredObject: Hashable, Sendable {

@@ -51,6 +51,8 @@ struct StoreConformanceTests {
             #expect(try await store.list("a/", after: "a/b/1").map(\.name) == ["a/b/2", "a/c"])
             #expect(try await store.list("a/b/2", after: nil).map(\.name) == ["a/b/2"])
             #expect(try await store.list("", after: "b/1").isEmpty)
+            let page = try await store.page("", after: nil)
+            #expect(page.objects.count == names.count && page.last == nil)
         }
     }
 

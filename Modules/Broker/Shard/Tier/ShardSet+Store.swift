@@ -28,6 +28,10 @@ private struct AwaitedStore: ObjectStore {
         try await send(.list(prefix: prefix, after: last)).objects
     }
 
+    func page(_ prefix: String, after last: String?) async throws(ObjectStoreFault) -> ObjectPage {
+        try await send(.list(prefix: prefix, after: last)).page
+    }
+
     func delete(_ name: String) async throws(ObjectStoreFault) { _ = try await send(.delete(name)) }
 
     func oldVersions(_ prefix: String, after last: String?) async throws(ObjectStoreFault) -> VersionPage {

@@ -96,6 +96,10 @@ package struct ShardStore {
         send(.list(prefix: prefix, after: last)) { reply($0.map(\.objects)) }
     }
 
+    func page(_ prefix: String, after last: String?, reply: @escaping (Result<ObjectPage, ObjectStoreFault>) -> Void) {
+        send(.list(prefix: prefix, after: last)) { reply($0.map(\.page)) }
+    }
+
     package func delete(_ name: String, reply: @escaping (Result<Void, ObjectStoreFault>) -> Void) {
         send(.delete(name)) { reply($0.map { _ in }) }
     }

@@ -46,16 +46,21 @@ package enum StoreRequest: Sendable {
 /// What a request has returned. The fields of other requests are empty.
 package struct StoreAnswer: Sendable {
     package let bytes: SharedBytes
-    package let objects: [StoredObject]
+    package let page: ObjectPage
     package let hazards: [String]
     package let versions: VersionPage
 
     package init(
-        bytes: SharedBytes = .empty, objects: [StoredObject] = [], hazards: [String] = [],
+        bytes: SharedBytes = .empty, objects: [StoredObject] = [], isLastPage: Bool = false, hazards: [String] = [],
         versions: VersionPage = .empty
     ) {
-        (self.bytes, self.objects, self.hazards, self.versions) = (bytes, objects, hazards, versions)
+        self.bytes = bytes
+        page = ObjectPage(objects, isLast: isLastPage)
+        self.hazards = hazards
+        self.versions = versions
     }
+
+    package var objects: [StoredObject] { page.objects }
 }
 
 package typealias StoreOutcome = Result<StoreAnswer, ObjectStoreFault>

@@ -40,7 +40,8 @@ package final class TaskStoreWorker: StoreWorker {
             case .delete(let name): try await store.delete(name)
             case .get(let name, let range): return .success(StoreAnswer(bytes: try await store.get(name, range)))
             case .list(let prefix, let last):
-                return .success(StoreAnswer(objects: try await store.list(prefix, after: last)))
+                let page = try await store.page(prefix, after: last)
+                return .success(StoreAnswer(objects: page.objects, isLastPage: page.last == nil))
             case .oldVersions(let prefix, let last):
                 return .success(StoreAnswer(versions: try await store.oldVersions(prefix, after: last)))
             case .deleteVersion(let version): try await store.delete(version)

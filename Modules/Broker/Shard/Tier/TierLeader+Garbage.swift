@@ -48,13 +48,13 @@ extension TierLeader {
     private func list(after last: String?, _ body: @escaping ([ListedObject], _ last: String?) -> Void) {
         guard let store = shard.store else { return endTurn(.noStore) }
         let next = then { (page: ([ListedObject], String?)) in body(page.0, page.1) }
-        store.list(folder.prefix, after: last) { result in
+        store.page(folder.prefix, after: last) { result in
             switch result {
             case .failure(let fault): next(.failure(.store(fault)))
-            case .success(let objects) where objects.isEmpty: next(.success(([], nil)))
-            case .success(let objects):
-                store.compute({ objects.compactMap { ListedObject($0.name) } }) {
-                    next(.success(($0, objects.last?.name)))
+            case .success(let page) where page.objects.isEmpty: next(.success(([], nil)))
+            case .success(let page):
+                store.compute({ page.objects.compactMap { ListedObject($0.name) } }) {
+                    next(.success(($0, page.last)))
                 }
             }
         }

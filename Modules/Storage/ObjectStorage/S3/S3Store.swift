@@ -93,6 +93,10 @@ public actor S3Store: ObjectStore {
 
     public nonisolated func list(_ prefix: String, after last: String?) async throws(ObjectStoreFault) -> [StoredObject]
     {
+        try await page(prefix, after: last).objects
+    }
+
+    public nonisolated func page(_ prefix: String, after last: String?) async throws(ObjectStoreFault) -> ObjectPage {
         var query = ["list-type": "2", "prefix": self.prefix + prefix, "max-keys": "\(StoredObject.pageCount)"]
         query["start-after"] = last.map { self.prefix + $0 }
         while true {
@@ -109,7 +113,9 @@ public actor S3Store: ObjectStore {
                 throw ObjectStoreFault(.away, "\(answer.request) was not answered with a list of objects")
             }
             // Among many deleted versions, a page can be empty although more follows.
-            guard objects.isEmpty, isTruncated == "true" else { return objects }
+            guard objects.isEmpty, isTruncated == "true" else {
+                return ObjectPage(objects, isLast: isTruncated == "false")
+            }
             guard let token = page["NextContinuationToken"], token != query["continuation-token"] else {
                 throw ObjectStoreFault(.away, "\(answer.request) was answered with a list that cannot be continued")
             }

@@ -88,7 +88,7 @@ package final class SimulatedStore {
         case .put(let name, let object): write(SharedBytes(joining: object.parts), as: name)
         case .delete(let name): write(nil, as: name)
         case .get(let name, let range): get(name, range)
-        case .list(let prefix, let last): .success(StoreAnswer(objects: list(prefix, after: last ?? "")))
+        case .list(let prefix, let last): .success(list(prefix, after: last ?? ""))
         case .oldVersions(let prefix, let last): .success(StoreAnswer(versions: versions(prefix, after: last ?? "")))
         case .deleteVersion(let version): delete(version)
         case .hazards: .success(StoreAnswer())
@@ -144,9 +144,10 @@ package final class SimulatedStore {
         return .success(StoreAnswer(bytes: SharedBytes(flipped)))
     }
 
-    private func list(_ prefix: String, after last: String) -> [StoredObject] {
+    private func list(_ prefix: String, after last: String) -> StoreAnswer {
         let names = objects.keys.filter { $0.utf8.starts(with: prefix.utf8) && $0 > last }.sorted()
-        return names.prefix(Self.pageCount).map { StoredObject(name: $0, byteCount: objects[$0]?.count ?? 0) }
+        let page = names.prefix(Self.pageCount).map { StoredObject(name: $0, byteCount: objects[$0]?.count ?? 0) }
+        return StoreAnswer(objects: page, isLastPage: page.count == names.count)
     }
 }
 
