@@ -24,7 +24,8 @@ DECOMPRESS = {1: gzip.decompress, 2: cramjam.snappy.decompress_raw, 3: cramjam.l
 BY_KEY = {"myelin.erasure.subject": "key"}
 SETTINGS = {
     "myelin.audit.enable": "true", "transaction.state.log.num.partitions": 1, "offsets.topic.num.partitions": 1,
-    "remote.log.manager.task.interval.ms": 50, "log.retention.check.interval.ms": 200}
+    "remote.log.manager.task.interval.ms": 50, "log.retention.check.interval.ms": 200,
+    "myelin.tier.commit.pace.ms": 0}
 
 
 @pytest.fixture(scope="module")

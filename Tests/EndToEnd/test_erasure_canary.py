@@ -18,6 +18,7 @@ SUBJECTS = ["key", "header:person", "field:person"]
 TIERED = {"remote.storage.enable": "true", "local.retention.ms": "1", "retention.ms": "-1"}
 QUICK = {
     "myelin.store.lease.ms": 1_000, "remote.log.manager.task.interval.ms": 50, "log.retention.check.interval.ms": 200,
+    "myelin.tier.commit.pace.ms": 0,
     "offsets.topic.num.partitions": 1}
 
 

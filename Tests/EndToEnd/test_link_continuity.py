@@ -14,7 +14,9 @@ from confluent_kafka.admin import AdminClient, OffsetSpec
 from links import Site, assert_same, until_trouble
 from waiting import PATIENCE, until
 
-QUICK = {"log.cleaner.backoff.ms": 50, "log.retention.check.interval.ms": 100, "remote.log.manager.task.interval.ms": 50}
+QUICK = {
+    "log.cleaner.backoff.ms": 50, "log.retention.check.interval.ms": 100, "remote.log.manager.task.interval.ms": 50,
+    "myelin.tier.commit.pace.ms": 0}
 TIERED = {"remote.storage.enable": "true", "local.retention.ms": "1", "file.delete.delay.ms": "100"}
 ONE_BATCH = {"linger.ms": 100}
 LONG_AGO = {"retention.ms": "1"}

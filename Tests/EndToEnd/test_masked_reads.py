@@ -73,7 +73,8 @@ class Shop(Node):
             "group.initial.rebalance.delay.ms": 0, "offsets.topic.num.partitions": 1,
             "transaction.state.log.num.partitions": 1, "group.share.min.heartbeat.interval.ms": 100,
             "group.share.heartbeat.interval.ms": 100, "group.share.assignment.interval.ms": 0,
-            "remote.log.manager.task.interval.ms": 50, "log.retention.check.interval.ms": 100}
+            "remote.log.manager.task.interval.ms": 50, "log.retention.check.interval.ms": 100,
+            "myelin.tier.commit.pace.ms": 0}
 
     def open(self) -> "Shop":
         self.start()

@@ -19,7 +19,9 @@ from waiting import PATIENCE, until
 MIB = 1 << 20
 VALUE_BYTES = 32 << 10
 # With these, work in the tier begins at once, and garbage goes after a tenth of a second.
-QUICK = {"remote.log.manager.task.interval.ms": 50, "log.segment.delete.delay.ms": 100}
+QUICK = {
+    "remote.log.manager.task.interval.ms": 50, "log.segment.delete.delay.ms": 100,
+    "myelin.tier.commit.pace.ms": 0}
 TIERED = {
     "remote.storage.enable": "true", "retention.ms": "-1", "local.retention.bytes": str(MIB),
     "myelin.tier.piece.bytes": str(MIB)}
@@ -174,6 +176,28 @@ def test_retention_by_size_and_by_time_moves_the_start_and_deletes_the_pieces(no
     until(lambda: status(node, topic)["startOffset"] == 100)
     assert numbers_in(node, topic) == list(range(100, 120))
     settled(bucket, topic)
+
+
+def test_retention_alone_gets_few_commits_and_an_upload_takes_the_expired_pieces_along(own_node, topic):
+    node = own_node(settings=QUICK | {"myelin.tier.commit.pace.ms": 3_600_000})
+    create(node, topic, {"local.retention.bytes": "0", "retention.bytes": str(4 * VALUE_BYTES)})
+    for number in range(4):
+        write(node, topic, [number])
+        until(lambda end=number + 1: local_start(node, topic) == end)
+
+    # The fifth record is beyond the local limit, and puts the first beyond the total one.
+    write(node, topic, [4])
+    # Another topic's upload shows that the leaders have looked for work since.
+    create(node, f"{topic}-later", {"local.retention.bytes": "0"})
+    write(node, f"{topic}-later", [0])
+    until(lambda: local_start(node, f"{topic}-later") == 1)
+    waiting = status(node, topic)
+    assert (waiting["startOffset"], waiting["endOffset"]) == (0, 4)
+
+    node.myelin("tier", "flush", topic)
+    assert numbers_in(node, topic) == [1, 2, 3, 4]
+    manifests = (node.data / "store" / "topics" / topic).rglob("*.manifest")
+    assert max(int(file.name.split("-")[1]) for file in manifests) == 5
 
 
 def test_a_live_topic_is_tiered_paused_switched_off_and_on_again_without_a_gap(node, bucket, topic):

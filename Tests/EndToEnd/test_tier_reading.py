@@ -28,6 +28,7 @@ def cluster():
     with closing(Cluster(controllers=1, settings={
             "myelin.tier.read.buffer.bytes": 3 << 20, "num.network.threads": 1,
             "remote.log.manager.task.interval.ms": 100,
+            "myelin.tier.commit.pace.ms": 0,
             "log.retention.check.interval.ms": 200, "offsets.topic.num.partitions": 1,
             "transaction.state.log.num.partitions": 1, "auto.leader.rebalance.enable": "false",
             "myelin.balance.enable": "false",

@@ -13,7 +13,9 @@ from producer import Producer
 from test_released_data import read
 from waiting import PATIENCE, until
 
-QUICK = {"myelin.store.lease.ms": 1_000, "remote.log.manager.task.interval.ms": 50, "log.segment.delete.delay.ms": 100}
+QUICK = {
+    "myelin.store.lease.ms": 1_000, "remote.log.manager.task.interval.ms": 50, "log.segment.delete.delay.ms": 100,
+    "myelin.tier.commit.pace.ms": 0}
 TIERED = ["--set", "remote.storage.enable=true", "--set", "myelin.tier.piece.bytes=1024"]
 
 

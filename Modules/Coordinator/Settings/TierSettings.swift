@@ -48,6 +48,10 @@ private let tierWorkSettings: [SettingDefinition] = [
         "remote.log.manager.copy.max.bytes.per.second", .long, default: "9223372036854775807", .atLeast(1), .bytes,
         scope: .clusterWide, meaning: "Bytes per second that a broker uploads at most."),
     SettingDefinition(
+        "myelin.tier.commit.pace.ms", .long, default: "300000", .between(0, 86_400_000), .milliseconds,
+        meaning: "Average time between a partition's uploads that only local retention asks for. Expired pieces also "
+            + "wait for the next upload, which saves requests. 0: nothing waits."),
+    SettingDefinition(
         "myelin.tier.read.buffer.bytes", .long, default: "268435456", .atLeast(1_048_576), .bytes,
         meaning: "Memory in which a broker reads ahead from the object store. \(smallMemoryNote)"),
     SettingDefinition(
@@ -139,6 +143,7 @@ extension BrokerKey where Value == Int {
     public static var tierTaskIntervalMilliseconds: Self { Self("remote.log.manager.task.interval.ms") }
     /// The largest number means without limit.
     public static var tierCopyBytesPerSecondMax: Self { Self("remote.log.manager.copy.max.bytes.per.second") }
+    public static var tierCommitPaceMilliseconds: Self { Self("myelin.tier.commit.pace.ms") }
     public static var tierReadBufferBytes: Self { Self("myelin.tier.read.buffer.bytes") }
     public static var tierUploadBufferBytes: Self { Self("myelin.tier.upload.buffer.bytes") }
     public static var tierDeletedRetentionMilliseconds: Self { Self("myelin.tier.deleted.retention.ms") }

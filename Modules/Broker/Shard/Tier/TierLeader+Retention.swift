@@ -12,8 +12,12 @@ extension TierLeader {
     var isReviewDue: Bool {
         guard isVerified, isOutlineCurrent, requestedStart == nil, !needsFirstManifest else { return true }
         guard hasPieces else { return false }
-        return oldest.map { start(afterExpiring: [$0]) != nil } ?? true
+        guard hasExpiredPiece else { return oldest == nil }
+        // The commit of the next upload removes the piece without further requests.
+        return uploadStart >= partition.lastStableOffset || !pace.defersExpiry(under: policy, at: shard.now)
     }
+
+    var hasExpiredPiece: Bool { oldest.map { start(afterExpiring: [$0]) != nil } ?? false }
 
     /// A flush leaves a manifest even for a partition without records, so that a restore finds the topic.
     private var needsFirstManifest: Bool {
@@ -30,17 +34,35 @@ extension TierLeader {
     func review() {
         guard isVerified else { return verifyFolder { [self] in review() } }
         withManifest { [self] manifest in
-            guard let page = manifest.pages.first else { return review(manifest, beginningWith: manifest.pieces) }
-            shard.manifests.pieces(of: page, in: folder, reply: then { [self] in review(manifest, beginningWith: $0) })
+            withFirstPieces(of: manifest) { [self] in review(manifest, beginningWith: $0) }
         }
     }
 
-    /// Retention takes at most one page in a turn.
+    /// Goes on with the pieces that retention may take in one turn, which are at most one page.
+    func withFirstPieces(of manifest: Manifest, _ body: @escaping ([PieceEntry]) -> Void) {
+        guard let page = manifest.pages.first else { return body(manifest.pieces) }
+        shard.manifests.pieces(of: page, in: folder, reply: then(body))
+    }
+
+    /// Where retention moves the start; nil if it keeps all of the first pieces.
+    func expiredEnd(among pieces: [PieceEntry]) -> Offset? {
+        // A mirror may be unable to drop all that has expired. The first piece has made this turn due, so it must go.
+        start(afterExpiring: pieces) ?? start(afterExpiring: Array(pieces.prefix(1)))
+    }
+
+    /// Call this when a commit that may have moved the start is in effect.
+    func startMoved(from first: Offset, to start: Offset) {
+        oldest = nil
+        pace.note(hasExpiredPiece: false, at: shard.now)
+        guard start > first else { return }
+        shard.logger.info(
+            "retention removed offsets \(first) to \(start - 1) of \(partition.topic)-\(partition.id.index) "
+                + "from the object store")
+    }
+
     private func review(_ manifest: Manifest, beginningWith pieces: [PieceEntry]) {
         (oldest, isOutlineCurrent) = (pieces.first, true)
-        // A mirror may be unable to drop all that has expired. The first piece has made this turn due, so it must go.
-        let expired = start(afterExpiring: pieces) ?? start(afterExpiring: Array(pieces.prefix(1)))
-        let start = max(manifest.start, expired ?? .zero, requestedStart ?? .zero)
+        let start = max(manifest.start, expiredEnd(among: pieces) ?? .zero, requestedStart ?? .zero)
         let isAdopted = pointer?.isAdopted == true
         guard start > manifest.start || manifest.topic != outline || isAdopted || needsFirstManifest else {
             return endTurn()
@@ -55,13 +77,7 @@ extension TierLeader {
         open(draft, at: start > manifest.start ? [start] : []) { [self] in
             var draft = $0
             draft.advanceStart(to: start)
-            commit(draft) { [unowned self, first = manifest.start] in
-                oldest = nil
-                guard start > first else { return }
-                shard.logger.info(
-                    "retention removed offsets \(first) to \(start - 1) of \(partition.topic)-\(partition.id.index) "
-                        + "from the object store")
-            }
+            commit(draft) { [unowned self, first = manifest.start] in startMoved(from: first, to: start) }
         }
     }
 }

@@ -27,7 +27,7 @@ extension TierLeader {
     package var pendingByteCount: Int64 { partition.log.byteCount(from: uploadStart).upperBound }
 
     /// Decides which records no longer wait for a piece to fill: those that have waited for the upload interval, and
-    /// those that local retention would remove.
+    /// those that local retention would remove, as far as the pace allows.
     func watchBacklog() {
         let (start, stable, now) = (uploadStart, partition.lastStableOffset, shard.now)
         guard start < stable, policy.copies else { return (waitingSince, uploadDueSince) = (nil, nil) }
@@ -36,7 +36,8 @@ extension TierLeader {
         if since.advanced(byMilliseconds: policy.uploadIntervalMilliseconds) <= now {
             (urgentEnd, waitingSince) = (max(urgentEnd, stable), nil)
         } else if urgentEnd <= start {
-            urgentEnd = partition.log.retention(at: shard.expiryTime, below: stable).newLogStart
+            let removable = partition.log.retention(at: shard.expiryTime, below: stable).newLogStart
+            if removable > start, pace.maybeUploadEarly(at: now) { urgentEnd = removable }
         }
         uploadDueSince = plannedUpload(byteCountMax: 0) == nil ? nil : uploadDueSince ?? now
     }
@@ -70,9 +71,9 @@ extension TierLeader {
         pruneFirstUpload()
         if needsFirstUpload, firstUpload == nil { firstUpload = FirstUpload(end: plan.offsets.upperBound) }
         let start = uploadStart
-        withManifest { [self] manifest in
+        withManifestAndExpiring { [self] manifest, expiring in
             let stored = then { [self] (upload: PieceUpload.Stored) in
-                append(upload, to: manifest, from: start, as: plan)
+                append(upload, to: manifest, from: start, as: plan, expiring: expiring)
             }
             let open = firstUpload?.open ?? manifest.openTransactions
             let early = open.filter { $0.firstOffset < logStart }
@@ -84,7 +85,18 @@ extension TierLeader {
         }
     }
 
-    private func append(_ upload: PieceUpload.Stored, to manifest: Manifest, from start: Offset, as plan: UploadPlan) {
+    /// Goes on with the manifest, and with its first pieces if any of them has expired.
+    private func withManifestAndExpiring(_ body: @escaping (Manifest, [PieceEntry]) -> Void) {
+        withManifest { [self] manifest in
+            guard hasExpiredPiece else { return body(manifest, []) }
+            withFirstPieces(of: manifest) { body(manifest, $0) }
+        }
+    }
+
+    private func append(
+        _ upload: PieceUpload.Stored, to manifest: Manifest, from start: Offset, as plan: UploadPlan,
+        expiring: [PieceEntry]
+    ) {
         if let end = firstUpload?.end, let last = upload.pieces.last, last.offsets.upperBound < end {
             firstUpload?.pieces += upload.pieces
             firstUpload?.open = upload.open
@@ -96,7 +108,13 @@ extension TierLeader {
         draft.append((firstUpload?.pieces ?? []) + upload.pieces, epochs: partition.log.epochStarts)
         draft.manifest.producers = partition.log.producerSnapshot(before: draft.manifest.end, open: upload.open)
         let isComplete = draft.manifest.end == plan.offsets.upperBound
-        commit(draft) { [unowned self] in
+        let newStart = expiredEnd(among: expiring)
+        if let newStart {
+            if let page = manifest.pages.first { draft.open(page, with: expiring) }
+            draft.advanceStart(to: newStart)
+        }
+        commit(draft) { [unowned self, first = manifest.start] in
+            if let newStart { startMoved(from: first, to: newStart) }
             firstUpload = nil
             waitingSince = nil
             // A partition that stays behind is overdue, even though its uploads succeed.

@@ -4,6 +4,7 @@ internal import Metadata
 internal import NodeRuntime
 internal import ObjectStorage
 package import Primitives
+internal import Settings
 internal import StorageEngine
 internal import Tiering
 
@@ -73,6 +74,7 @@ package final class TierLeader {
     package internal(set) var uploadDueSince: Instant?
 
     var firstUpload: FirstUpload?
+    var pace: CommitPace
 
     var garbage: GarbageQueue
     /// Until then garbage is deleted sooner than `file.delete.delay.ms` says, because an erasure waits for it.
@@ -89,6 +91,7 @@ package final class TierLeader {
         (self.shard, self.partition, self.folder, self.pointer) = (shard, partition, folder, pointer)
         (epoch, claim) = (partition.leaderEpoch, shard.image.storeClaim)
         lastSequence = pointer?.sequence ?? 0
+        pace = CommitPace(milliseconds: Int64(shard.node.settings[.tierCommitPaceMilliseconds]), at: shard.now)
         garbage = GarbageQueue(graceMilliseconds: partition.settings.log.fileDeleteDelayMilliseconds, at: shard.now)
     }
 
@@ -128,6 +131,7 @@ package final class TierLeader {
         resendProposal()
         if !isBusy { pruneFirstUpload() }
         watchBacklog()
+        pace.note(hasExpiredPiece: hasExpiredPiece, at: shard.now)
         freeDiskIfDue()
         shard.tierWriter.consider(self)
         if isReady, !awaitsUpload, !awaitsChore { failure = nil }

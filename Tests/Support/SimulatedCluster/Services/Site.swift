@@ -68,7 +68,7 @@ package final class Site: BrokerHost {
         "log.retention.check.interval.ms": "1000", "log.segment.delete.delay.ms": "500",
         "log.cleaner.backoff.ms": "1000", "log.cleaner.min.cleanable.ratio": "0.01",
         "remote.log.manager.task.interval.ms": "500", "myelin.store.request.timeout.ms": "3000",
-        "myelin.store.lease.ms": "4000",
+        "myelin.store.lease.ms": "4000", "myelin.tier.commit.pace.ms": "1000",
     ]
 
     package var name: String { identity.name }

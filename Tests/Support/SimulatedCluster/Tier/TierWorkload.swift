@@ -55,6 +55,7 @@ final class TierWorkload {
     static let flags = [
         "remote.log.manager.task.interval.ms": "400", "log.retention.check.interval.ms": "1000", "log.roll.ms": "2000",
         "myelin.store.request.timeout.ms": "10000", "myelin.store.lease.ms": "3000",
+        "myelin.tier.commit.pace.ms": "1000",
     ]
 
     /// `topics` with the tier's settings, after the archive. One in three gets its tier later.
