@@ -301,6 +301,7 @@ extension ControllerState {
                     do throws(SettingError) {
                         try InternalTopic(rawValue: topic.name)?.checkRetention(
                             from: image.ownConfigs(of: topic.name), to: own, settings)
+                        if changed.contains(RelaySwitch.name) { try RelaySwitch.check(own, of: topic.name, in: image) }
                         if changed.contains(where: ResidencyCheck.settingNames.contains),
                             let problem = ResidencyCheck(draft.image, topic: topic.name, own: own).problem
                         {

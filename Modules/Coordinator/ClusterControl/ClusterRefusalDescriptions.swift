@@ -24,9 +24,9 @@ extension RegisterBrokerRefusal: CustomStringConvertible {
                 + "controller.quorum.bootstrap.servers or use another folder"
         case .duplicateID(let id):
             "broker \(id) is running already: give this one another node.id, or stop the other and try again"
-        case .noStore: "the cluster has tiered topics, and this broker has no object store: set myelin.store.url"
+        case .noStore: "the cluster's topics use a store, and this broker has no object store: set myelin.store.url"
         case .otherStore(let other, let store):
-            "the cluster has tiered topics, and broker \(other) keeps them in \(store): set myelin.store.url to that"
+            "the cluster's topics use a store, and broker \(other) has \(store): set myelin.store.url to that"
         case .otherRegion(let other, let region):
             "broker \(other) is in region \(region), and a cluster has one region: set myelin.region to that"
         case .residency(let problem): problem.description

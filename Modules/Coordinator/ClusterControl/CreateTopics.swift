@@ -201,6 +201,7 @@ struct TopicPlan {
         let created = named.applying(Self.records(naming: topic.name, id, overrides))
         var inherited: [MetadataRecord] = []
         do throws(SettingError) {
+            try RelaySwitch.check(own, of: topic.name, in: state.image)
             if takesName { inherited = try NameTakeover.records(taking: topic.name, restoredFrom: folder, in: named) }
             inherited += try Inheritance.records(after: topic.name, changedFrom: named, to: created.applying(inherited))
         } catch {

@@ -160,6 +160,9 @@ extension MetadataImage {
         if level < Features.fitnessLevel, !life.token.isEmpty, hasTiers || storeOwnership != nil { return true }
         // An earlier release takes a sink for a mirror, so its erasures would wait for ever.
         if level < Features.fitnessLevel, copies().contains(where: \.isSink) { return true }
+        if level < Features.fitnessLevel, configs.values.contains(where: { $0[RelaySwitch.name] != nil }) {
+            return true
+        }
         if level < Features.recoveryLevel, hasMirrorSettings || hasProtectionSettings { return true }
         // At this level the leaders of any tier may be writing manifests with nonces.
         if level < Features.recoveryLevel, allowsRecovery, hasTiers || storeOwnership != nil { return true }

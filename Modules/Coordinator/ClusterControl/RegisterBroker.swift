@@ -152,7 +152,7 @@ extension RegisterBroker {
 
     /// Compares with running brokers only, so that a stopped cluster can move to a copy of its store.
     private func storeRefusal(on state: ControllerState) -> RegisterBrokerRefusal? {
-        guard state.image.hasTiers else { return nil }
+        guard state.image.hasTiers || RelaySwitch.isOnForAnyTopic(in: state.image) else { return nil }
         guard store != nil else { return .noStore }
         for other in state.image.brokers() where other.id != id && !other.isInControlledShutdown {
             guard let theirs = other.store, theirs != store else { continue }

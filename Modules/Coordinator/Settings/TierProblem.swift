@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Why a topic's settings for the tier are refused, although each value is valid by itself.
+/// Why a topic's settings for the object store are refused, although each value is valid by itself.
 public enum TierProblem: Hashable, Sendable, Codable, CustomStringConvertible {
     case internalTopic
     /// The broker was started without `myelin.store.url`.
@@ -12,6 +12,9 @@ public enum TierProblem: Hashable, Sendable, Codable, CustomStringConvertible {
     case localLimitWithoutCopy(name: String)
     /// Switching off deletes records, which needs consent.
     case disableWithoutDelete
+    case relayOfInternalTopic
+    /// The broker has no object store, or another one than the first broker.
+    case relayWithoutSharedStore(broker: Int32)
 
     public var description: String {
         switch self {
@@ -32,6 +35,10 @@ public enum TierProblem: Hashable, Sendable, Codable, CustomStringConvertible {
             "switching remote.storage.enable off deletes the records that only the object store has: to do so, also "
                 + "set remote.log.delete.on.disable=true; to keep them and stop uploading, set "
                 + "remote.log.copy.disable=true instead"
+        case .relayOfInternalTopic: "myelin.replication.via: the platform's own topics replicate over the network"
+        case .relayWithoutSharedStore(let broker):
+            "myelin.replication.via: broker \(broker) shares no object store with the others: set the same "
+                + "myelin.store.url on every broker, and restart them"
         }
     }
 }

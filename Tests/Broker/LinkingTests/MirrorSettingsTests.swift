@@ -260,6 +260,15 @@ struct MirrorSettingsTests {
         #expect(mirror(present: present, copied: [masks, edges]).wanted == [edges: "derived:x"])
     }
 
+    @Test("replication through the store is this cluster's choice, unless the residency excludes the store")
+    func relay() {
+        let relayed = ["myelin.replication.via": "store"]
+        let europe = ["myelin.residency": "eu-*"]
+        #expect(mirror(.new, own: relayed).wanted.isEmpty)
+        #expect(mirror(present: relayed).wanted == relayed)
+        #expect(mirror(own: europe, present: relayed).wanted == europe)
+    }
+
     @Test("nothing is uploaded to a store outside the residency")
     func residency() {
         let own = tier.merging(["myelin.residency": "eu-*"]) { $1 }

@@ -81,6 +81,21 @@ struct ResidencyCheckTests {
         #expect(try deciding.altering("tiered", europe) == store)
     }
 
+    @Test("replication through a store elsewhere is refused, and so is a broker that brings such a store")
+    func relay() throws {
+        let relayed = ["myelin.replication.via": "store"]
+        var deciding = try Deciding(regions: ["eu-west"], storeRegion: "us-east")
+        let store = ResidencyProblem.Place.store(broker: 1, region: "us-east")
+        try deciding.creating("bound", europe)
+        try deciding.creating("relayed", relayed)
+        #expect(try deciding.altering("bound", relayed) == store)
+        #expect(try deciding.altering("relayed", europe) == store)
+
+        var inside = try Deciding(regions: ["eu-west"])
+        #expect(try inside.creating("both", europe.merging(relayed) { $1 }) == nil)
+        #expect(try inside.register(2, in: "eu-west", storeRegion: "us-east").refusal != nil)
+    }
+
     @Test("a restore and a mirror are checked like any new topic")
     func restoreAndMirror() throws {
         var deciding = try Deciding(regions: ["us-east"])

@@ -92,6 +92,24 @@ struct TierTests {
         #expect(try deciding.register(2, store: "b").refusal == nil)
     }
 
+    @Test("replication through the store needs one store for all brokers, and keeps its level")
+    func relay() throws {
+        let relayed = ["myelin.replication.via": "store"]
+        let problem = SettingError.tier(.relayWithoutSharedStore(broker: 2))
+        for other in [nil, "b"] as [String?] {
+            var apart = try Deciding(stores: ["a", other], level: Features.fitnessLevel)
+            #expect(try apart.create("t", relayed).refusal == .config(problem))
+            _ = try apart.create("t", [:]).get()
+            #expect(try apart.alter(relayed) == .setting(problem))
+        }
+        var deciding = try Deciding(stores: ["a"], level: Features.fitnessLevel)
+        #expect(try deciding.create("__consumer_offsets", relayed).refusal != nil)
+        _ = try deciding.create("t", relayed).get()
+        #expect(try deciding.register(2, store: nil).refusal == .noStore)
+        let lowering = FeatureUpdate(name: Features.metadata.name, level: 12, direction: .safeDowngrade)
+        #expect(try deciding.run(UpdateFeatures([lowering]))[0].refusal == .factsInUse(current: 13))
+    }
+
     @Test("the settings of a tiered topic follow Kafka's rules")
     func settings() throws {
         let cases: [([String: String], TierProblem?)] = [

@@ -11,11 +11,11 @@ internal import Settings
 /// - SeeAlso: docs/operations/residency.md
 struct ResidencyCheck {
     /// The settings that say where a topic may be, and where it is.
-    static let settingNames = [Residency.settingName, TopicKey<Bool>.isTiered.name]
+    static let settingNames = [Residency.settingName, TopicKey<Bool>.isTiered.name, RelaySwitch.name]
 
     private let image: MetadataImage
     private let name: String
-    private let isTiered: Bool
+    private let usesStore: Bool
     private let residency: Residency
 
     /// - Parameters:
@@ -23,7 +23,7 @@ struct ResidencyCheck {
     ///   - own: All settings that are to be set on the topic itself.
     init(_ image: MetadataImage, topic name: String, own: [String: String]) {
         (self.image, self.name) = (image, name)
-        isTiered = Bool.read(own[TopicKey<Bool>.isTiered.name]) ?? false
+        usesStore = Bool.read(own[TopicKey<Bool>.isTiered.name]) == true || RelaySwitch.isOn(in: own)
         residency = own[Residency.settingName].flatMap(Residency.init) ?? .anywhere
     }
 
@@ -32,7 +32,7 @@ struct ResidencyCheck {
         guard !residency.isAnywhere else { return nil }
         let copies = image.topic(named: name).map { image.copies(of: $0.id) } ?? []
         let outside =
-            image.brokers().compactMap { $0.place(outside: residency, withStore: isTiered) } + copies.flatMap(places)
+            image.brokers().compactMap { $0.place(outside: residency, withStore: usesStore) } + copies.flatMap(places)
         return outside.first.map { ResidencyProblem(topic: name, residency, $0) }
     }
 
@@ -57,7 +57,8 @@ extension MetadataImage {
     func residencyProblem(of broker: BrokerRecord) -> ResidencyProblem? {
         for (name, _) in topics(with: Residency.settingName) {
             let (residency, isTiered) = (residency(of: name), topic(named: name).flatMap { tier(of: $0.id) } != nil)
-            if let place = broker.place(outside: residency, withStore: isTiered) {
+            let usesStore = isTiered || RelaySwitch.isOn(for: name, in: self)
+            if let place = broker.place(outside: residency, withStore: usesStore) {
                 return ResidencyProblem(topic: name, residency, place)
             }
         }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 package import KafkaClient
 package import Metadata
 internal import Primitives
@@ -158,6 +159,7 @@ package struct MirrorSettings: Sendable {
         for name in notable where SettingRole.byName[name] != .tier && name != Self.foreignIDsName { choose(name) }
         if case .back = direction {} else { holdRecords() }
         chooseTier()
+        limitRelay()
         placeSchemas()
         markForeignIDs()
     }
@@ -310,6 +312,12 @@ package struct MirrorSettings: Sendable {
                 if had > now { give(name, present[name]) }
             }
         }
+    }
+
+    /// The residency outranks even an operator's choice to replicate through the store, because no record depends on it.
+    private mutating func limitRelay() {
+        guard RelaySwitch.isOn(in: wanted), uploadBan != nil else { return }
+        if source != nil || !RelaySwitch.isOn(in: present) { give(RelaySwitch.name, nil) }
     }
 
     private mutating func chooseTier() {

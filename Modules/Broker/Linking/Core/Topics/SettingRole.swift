@@ -70,7 +70,7 @@ package enum SettingRole: Sendable {
                 "index.interval.bytes", "segment.index.bytes", "file.delete.delay.ms", "remote.log.copy.disable",
                 "remote.log.delete.on.disable", "myelin.tier.piece.bytes", "myelin.tier.upload.interval.ms",
                 "compression.gzip.level", "compression.lz4.level", "compression.zstd.level", "flush.messages",
-                "flush.ms", "preallocate", "segment.jitter.ms",
+                "flush.ms", "preallocate", "segment.jitter.ms", "myelin.replication.via",
             ]
         ),
     ]

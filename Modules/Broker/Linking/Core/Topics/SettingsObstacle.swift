@@ -55,11 +55,12 @@ extension SettingError {
         case .tier(.localExceedsTotal(let name, _, _)), .tier(.localLimitWithoutCopy(let name)):
             return ["local.\(name)", tier, name, TopicKey<Bool>.tierCopyIsDisabled.name]
                 + TopicBehaviour.retentionNames.flatMap { ["local.\($0)", $0] }
+        case .tier(.relayOfInternalTopic), .tier(.relayWithoutSharedStore): return [RelaySwitch.name]
         case .tier: return [tier]
         case .residency(let problem):
             let letters = TopicKey<String>.deadLetterTopic.name
             switch problem.place {
-            case .store: return [tier, Residency.settingName]
+            case .store: return [tier, Residency.settingName, RelaySwitch.name]
             case .deadLetters: return [letters, Residency.settingName]
             case .broker, .copy, .storeOfCopy, .behindCopy: return [Residency.settingName]
             }
