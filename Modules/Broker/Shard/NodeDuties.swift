@@ -29,12 +29,17 @@ package final class NodeDuties {
     var logDirectory: LogDirectory?
     /// Removes the objects of deleted topics. Made when the first of them appears.
     private var tierJanitor: TierJanitor?
+    /// Present in a broker with an object store.
+    private var relayJanitor: RelayJanitor?
     /// Made when the object store is first needed.
     private var lease: LeaseDriver?
     /// Whether a round of the tenants' quotas is scheduled or under way.
     var runsQuotaRounds = false
     /// The deadline of the timer that is set to wake the controller.
     private var controllerDeadline: Instant?
+
+    /// Whether any topic has replicated through the object store since this broker started.
+    package var hasSeenRelay: Bool { relayJanitor?.hasSeenUse ?? false }
 
     /// Lets the node's own controller do its pending work, and sets a timer so that a round runs at its next deadline.
     func turnController(on shard: BrokerShard) {
@@ -52,6 +57,8 @@ package final class NodeDuties {
     /// Call this after new metadata has been applied.
     func followStore(_ delta: MetadataDelta, on shard: BrokerShard) {
         if shard.image.hasTiers || shard.image.storeOwnership != nil { leaseDriver(on: shard)?.follow(delta) }
+        if relayJanitor == nil, shard.node.store != nil { relayJanitor = RelayJanitor(shard: shard) }
+        relayJanitor?.follow(delta)
         guard shard.image.hasRetiredTiers else { return }
         tierJanitor = tierJanitor ?? TierJanitor(shard: shard)
         tierJanitor?.wake()
@@ -67,6 +74,7 @@ package final class NodeDuties {
     func abandon() {
         lease.take()?.abandon()
         clientNetwork = nil
+        relayJanitor = nil
         (cleanerWorker, erasuresAreOpen) = (nil, nil)
         (membership, controllerPort, controller, cleaner, tierJanitor) = (nil, nil, nil, nil, nil)
     }
