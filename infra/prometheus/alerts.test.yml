@@ -452,6 +452,24 @@ tests:
           - labels: ALERTS{alertname="MyelinStoreFails",alertstate="firing",instance="b1",severity="critical"}
             value: 1
       - {eval_time: 20m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - name: replication that bypasses the store or often falls back, beside a short outage
+    interval: 1m
+    input_series:
+      - {series: 'myelin_relay_bypassed{instance="b1"}', values: '1x20'}
+      - {series: 'myelin_relay_bypassed{instance="b2"}', values: '1x5 0x14'}
+      - {series: 'myelin_relay_fallback_bytes_total{instance="b2"}', values: '0+60000x20'}
+      - {series: 'myelin_relay_referenced_bytes_total{instance="b2"}', values: '0+60000x20'}
+      - {series: 'myelin_relay_fallback_bytes_total{instance="b3"}', values: '0+60000000x20'}
+      - {series: 'myelin_relay_referenced_bytes_total{instance="b3"}', values: '0+180000000x20'}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+      - eval_time: 18m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - labels: ALERTS{alertname="MyelinStoreBypassed",alertstate="firing",instance="b1",severity="warning"}
+            value: 1
+          - labels: ALERTS{alertname="MyelinStoreBypassed",alertstate="firing",instance="b3",severity="warning"}
+            value: 1
   - name: a snapshot that ages, beside one that is renewed
     interval: 1m
     input_series:

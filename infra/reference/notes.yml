@@ -29,6 +29,7 @@ alerts:
   MyelinCompactionStuck: a partition could not be compacted for an hour
   MyelinTombstonesHeld: a leader has kept expired tombstones for six hours, because a follower is still catching up
   MyelinSnapshotOld: the cluster's [snapshot](tier.md#restoring-a-lost-cluster) in the object store is 20 minutes old
+  MyelinStoreBypassed: a broker has sent records over the network for 10 minutes that should [replicate through the object store](../reference/tiered-storage.md#objects-of-replication)
   MyelinTierBehind: a partition has been behind with its uploads for 20 minutes
   MyelinMirrorBehind: a mirror has been more than 5 minutes behind its source for 10 minutes, also while its link is paused
   MyelinMirrorSkipped: within the last hour a mirror has skipped records that its source had deleted

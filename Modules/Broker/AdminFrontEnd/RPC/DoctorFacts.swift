@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminProtocol
+internal import ClusterControl
 internal import ControllerNode
 internal import Erasing
 internal import Groups
@@ -196,11 +197,14 @@ extension DoctorService {
         }
     }
 
-    /// nil if no topic is tiered, so that an unused store gets no request.
+    /// nil if no topic uses the object store, which then gets no request.
     func tierFacts() async -> TierFacts? {
-        guard await node.image().hasTiers else { return nil }
+        let image = await node.image()
+        guard image.hasTiers || RelaySwitch.isOnForAnyTopic(in: image) else { return nil }
+        let detour: RelayDetour? = await node.ask { shard, reply in reply(shard.relay.detour) }
         let hazards = await StoreCheckService(node: node).storeHazards(withinMilliseconds: 5_000)
-        return TierFacts(status: await TierStatusService(node: node).ownTierStatus(of: nil), hazards: hazards)
+        let status = await TierStatusService(node: node).ownTierStatus(of: nil)
+        return TierFacts(status: status, hazards: hazards, detour: detour)
     }
 }
 

@@ -8,10 +8,11 @@ internal import Settings
 internal import Shard
 internal import WireProtocol
 
-/// What the doctor learns of the tier on a broker of a cluster that has one.
+/// What the doctor learns of the object store on a broker of a cluster that uses it.
 struct TierFacts: Sendable {
     let status: Admin.TierStatusResponse
     let hazards: Result<[String], RPCError>
+    let detour: RelayDetour?
 }
 
 extension Doctor {
@@ -19,6 +20,17 @@ extension Doctor {
     private static let uploadMillisecondsMax: Int64 = 600_000
 
     func objectStore() -> [Admin.Finding] {
+        guard let detour = facts.tier?.detour else { return storeFaults() }
+        return storeFaults() + [
+            finding(
+                .objectStore, .warning, "replication of \(broker)",
+                "On \(broker), replication bypasses the object store, so records cross racks: \(detour.reason).",
+                "No record is at risk. Fix the cause, and replication returns to the store by itself.",
+                command: "myelin tier check")
+        ]
+    }
+
+    private func storeFaults() -> [Admin.Finding] {
         guard let tier = facts.tier, let state = tier.status.brokers.first else { return [] }
         let probed: RPCError? = if case .failure(let error) = tier.hazards { error } else { nil }
         guard let error = state.error ?? probed else {
