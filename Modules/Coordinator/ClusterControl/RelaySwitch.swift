@@ -26,7 +26,7 @@ public enum RelaySwitch {
     /// Refuses the setting where it could have no effect. `ResidencyCheck` judges the store's region.
     static func check(_ own: [String: String], of topic: String, in image: MetadataImage) throws(SettingError) {
         guard isOn(in: own) else { return }
-        guard !InternalTopic.isInternal(topic) else { throw .tier(.relayOfInternalTopic) }
+        guard InternalTopic(rawValue: topic) == nil else { throw .tier(.relayOfInternalTopic) }
         // Fenced brokers are compared with the others when they register again.
         let brokers = image.brokers().filter { !$0.isFenced }
         if let apart = brokers.first(where: { $0.store == nil || $0.store != brokers[0].store }) {

@@ -103,7 +103,7 @@ struct TierTests {
             #expect(try apart.alter(relayed) == .setting(problem))
         }
         var deciding = try Deciding(stores: ["a"], level: Features.fitnessLevel)
-        #expect(try deciding.create("__consumer_offsets", relayed).refusal != nil)
+        #expect(try deciding.create("_schemas", relayed).refusal == .config(.tier(.relayOfInternalTopic)))
         _ = try deciding.create("t", relayed).get()
         #expect(try deciding.register(2, store: nil).refusal == .noStore)
         let lowering = FeatureUpdate(name: Features.metadata.name, level: 12, direction: .safeDowngrade)
