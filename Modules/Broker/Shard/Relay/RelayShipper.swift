@@ -17,7 +17,7 @@ final class RelayShipper {
         let batch: SharedBytes
         let topic: TopicID
         let readers: [NodeID]
-        /// When the batch was handed over. Erasure relies on its object having no later time in its name.
+        /// When the batch was handed over. The age of an object counts from its oldest batch.
         let time: Timestamp
     }
 
