@@ -150,7 +150,9 @@ struct ErasureWorker: ErasureRole {
         if let obstacle {
             // An order for topics that do not use the store does not depend on it, and says that it has not looked.
             let isTiered = erasure.order.scopes.contains { image.tier(of: $0.id) != nil }
-            guard !isTiered, !erasure.isRelayed(in: image), round.isHeldUpForLong(at: runtime.now) else {
+            // An operator may have removed the setting from the order's topic just because the store fails.
+            let mayBeRelayed = try await host.hasSeenRelay()
+            guard !isTiered, !mayBeRelayed, round.isHeldUpForLong(at: runtime.now) else {
                 return obstacle
             }
             search.giveUp(on: erasure.order, because: obstacle)
