@@ -30,6 +30,8 @@ protocol BrokerHost: ControllerHost {
     var folderMark: FolderMark? { get }
     /// The cluster that mirrors read from.
     var source: LinkedCluster? { get }
+    /// Present in the scene `zones`.
+    var zones: ZonesWorkload? { get }
     /// Called after each round of a shard.
     func observe(_ broker: SimulatedBroker, _ shard: BrokerShard)
     /// Has a shard run the timers that are due.
@@ -41,6 +43,7 @@ protocol BrokerHost: ControllerHost {
 extension BrokerHost {
     var settings: BrokerSettings { quorum.settings }
     var folderMark: FolderMark? { nil }
+    var zones: ZonesWorkload? { nil }
 
     func has(_ workload: Workload) -> Bool { world.options.workloads.contains(workload) }
 
@@ -67,6 +70,9 @@ extension BrokerHost {
     // MARK: Who is where
 
     func address(_ id: NodeID) -> NodeAddress { NodeAddress(.broker, Int64(id.rawValue)) }
+
+    /// Linked clusters, whose ids are ten apart, share their racks. So mirrors read from followers.
+    func rack(of id: NodeID) -> String { zones == nil ? "rack\(id.rawValue % 10)" : ZonesWorkload.rack(of: id) }
 
     func broker(at address: NodeAddress) -> SimulatedBroker? {
         guard let broker = brokers[NodeID(Int32(address.number))], broker.process.isAlive else { return nil }

@@ -68,6 +68,7 @@ package final class BrokersScene: Scene, BrokerHost {
     private var mixedGroup: MixedGroupWorkload?
     private var queues: QueueWorkload?
     private(set) var tier: TierWorkload?
+    private(set) var zones: ZonesWorkload?
     /// Whether the readers have been sent back to the start, after all other work was done.
     private var hasRewound = false
     /// Sends copies of other clients' requests.
@@ -75,7 +76,7 @@ package final class BrokersScene: Scene, BrokerHost {
     private var producerIDs: Set<ProducerID> = []
     private var audit: LogAudit?
 
-    var store: SimulatedStore? { tier?.store }
+    var store: SimulatedStore? { tier?.store ?? zones?.store }
     var source: LinkedCluster? { nil }
 
     package init(world: World, network: Network) {
@@ -90,7 +91,7 @@ package final class BrokersScene: Scene, BrokerHost {
         shardCount = world.streams.workload.pick(isFocused ? [1, 1, 2] : [1, 2, 2, 3])
         inFlightByteCountMax = world.streams.workload.pick([1, 10_000, 1 << 20])
         valueByteCountMax = world.streams.workload.pick([300, 300, 300, isFocused ? 600 : 50_000])
-        partitionCount = Int32(world.streams.workload.number(in: 1...(scene == .groups ? 2 : 3)))
+        partitionCount = Int32(world.streams.workload.number(in: 1...(scene == .groups || scene == .zones ? 2 : 3)))
         // Compaction and the tier leave the active segment alone, so they need segments that roll.
         let compacts = world.options.workloads.contains(.compaction)
         let tiers = world.options.workloads.contains(.tier)
@@ -128,9 +129,7 @@ package final class BrokersScene: Scene, BrokerHost {
                 "log.cleaner.backoff.ms": "1000",
                 "log.cleaner.min.cleanable.ratio": "0.3",
                 "log.segment.delete.delay.ms": "2000",
-            ].merging(tiers ? TierWorkload.flags : scene == .groups ? MixedGroupWorkload.drawFlags(in: world) : [:]) {
-                $1
-            }.merging(volumeFlags) { $1 },
+            ].merging(Self.drawWorkloadFlags(in: world)) { $1 }.merging(volumeFlags) { $1 },
             limits: RaftLimits())
         quorum.host = self
         self.victim = victim.map { Victim(id: $0, scene: self) }
@@ -139,7 +138,16 @@ package final class BrokersScene: Scene, BrokerHost {
         if has(.transactions) { transactions = TransactionWorkload(scene: self) }
         if has(.queues) { queues = QueueWorkload(scene: self) }
         if tiers { tier = TierWorkload(scene: self) }
+        if scene == .zones { zones = ZonesWorkload(scene: self) }
         brokerMachines = ids.map(makeMachine)
+    }
+
+    private static func drawWorkloadFlags(in world: World) -> [String: String] {
+        switch world.options.scene {
+        case .groups: MixedGroupWorkload.drawFlags(in: world)
+        case .zones: ZonesWorkload.drawFlags(in: world)
+        default: world.options.workloads.contains(.tier) ? TierWorkload.flags : [:]
+        }
     }
 
     private var topicID: TopicID? { image.topic(named: Self.topic)?.id }
@@ -170,6 +178,7 @@ package final class BrokersScene: Scene, BrokerHost {
         let checker = PartitionChecker(
             world: world, name: "\(partition)", copiesMin: inSyncMin, compaction: compactionModel)
         checker.onCommit = { [coordinators] in coordinators.committed($0, in: partition.topic) }
+        if let zones, partition.topic == ZonesWorkload.topic { checker.onCommit = zones.ledger.committed }
         return checker
     }
 
@@ -182,6 +191,7 @@ package final class BrokersScene: Scene, BrokerHost {
         for (id, topic) in checkedPartitions(in: image) {
             guard let partition = image.partition(id), partition != self.image.partition(id) else { continue }
             watcher?.decided(partition, of: id, in: topic)
+            zones?.decided(partition, after: self.image.partition(id), in: topic)
             for node in replicas(of: id) where !partition.replicas.contains(node) { durability.release(id, at: node) }
             world.note(
                 "decides", address(partition.leader), Int64(id.index.rawValue),
@@ -282,6 +292,7 @@ package final class BrokersScene: Scene, BrokerHost {
         ambush?.lieInWait()
         queues?.begin(partitions)
         tier?.begin()
+        zones?.begin()
     }
 
     /// What operators do: they make the topic, start what must be started anew, and restart brokers in order.
@@ -318,7 +329,7 @@ package final class BrokersScene: Scene, BrokerHost {
         }
         let topics =
             [output, queues?.deadLetterTopic([anyTime]), input].compactMap(\.self) + (mixedGroup?.newTopics ?? [])
-        _ = submit(CreateTopics(tier?.tiering(topics) ?? topics))
+        _ = submit(CreateTopics(tier?.tiering(topics) ?? zones?.relaying(topics) ?? topics))
     }
 
     // MARK: Faults
@@ -332,7 +343,13 @@ package final class BrokersScene: Scene, BrokerHost {
         case .reassignment: return reassign()
         case .bitRot, .misdirectedWrite: return victim?.damage(with: fault) ?? false
         case .storeOutage:
-            tier?.store.beginOutage()
+            store?.beginOutage()
+            return true
+        case .storeSlowness:
+            zones?.beginSlowness()
+            return true
+        case .storeLoss:
+            zones?.beginLosingObjects()
             return true
         case .shortenedFile:
             // It waits for a moment when nothing is lost by it. That never comes where one in-sync replica is enough: the
@@ -407,6 +424,7 @@ package final class BrokersScene: Scene, BrokerHost {
             return "\(behind) not committed by \(members.map(\.description))"
         }
         if let damaged = watcher?.unrepaired, !damaged.isEmpty { return "not repaired: \(damaged)" }
+        if let missing = zones?.missing { return missing }
         return transactions?.missing ?? mixedGroup?.missing ?? queues?.missing ?? tier?.missing
     }
 
@@ -432,6 +450,7 @@ package final class BrokersScene: Scene, BrokerHost {
         quorum.end()
         (brokers, producers, readers, audit) = ([:], [], [], nil)
         (trimmers, members, transactions, mixedGroup, queues, tier, watcher) = ([], [], nil, nil, nil, nil, nil)
+        zones = nil
     }
 
     package func checkHistory() {

@@ -21,7 +21,8 @@ package final class KafkaSession {
 
     init(from client: SimulatedProcess, to broker: NodeID, in scene: any BrokerHost, as user: ClientIdentity? = nil) {
         self.client = client
-        clientID = "\(client.address)"
+        let zone = scene.zones?.zone(of: client.address)
+        clientID = zone.map { "\(client.address),zone=\($0)" } ?? "\(client.address)"
         scene.network.connect(
             from: client, to: scene.address(broker),
             accepted: { [weak self] listener, connection in

@@ -61,7 +61,8 @@ final class SimulatedBroker {
         let identity = BrokerIdentity(
             id: id, clusterID: scene.quorum.cluster.text, incarnation: .random(using: &entropy),
             folderMark: scene.folderMark,
-            rack: "rack\(id)", shardCount: scene.shardCount, dataDirectory: "simulated", hasAdvertisedListeners: true,
+            rack: scene.rack(of: id), shardCount: scene.shardCount, dataDirectory: "simulated",
+            hasAdvertisedListeners: true,
             settings: settings, stoppedInOrder: previous != nil, store: store)
         registration = RegisterBroker(
             id: id, incarnation: identity.incarnation,

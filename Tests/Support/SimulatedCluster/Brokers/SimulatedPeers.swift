@@ -53,6 +53,11 @@ final class SimulatedPeers: ReplicaReader, PeerCalls, ForwardCalls {
             case let request as Replicas.ProbeRequest: PeerProbes.serve(request, on: shard, reply: respond)
             case let request as Replicas.ReportAppendsRequest: respond(shard.forwarder.serve(request))
             case let request as Replicas.AskLeaderRequest: shard.frontEnd?.serve(request, reply: respond)
+            case let request as Replicas.LoadRelayObjectRequest:
+                shard.relay.load(request) { response in
+                    scene.zones?.wiretap.answered(request, with: response, at: id)
+                    respond(response)
+                }
             default: preconditionFailure("simulated brokers do not serve a \(Request.name)")
             }
         }
@@ -67,9 +72,16 @@ final class SimulatedPeers: ReplicaReader, PeerCalls, ForwardCalls {
         reply: @escaping (Result<Replicas.ForwardResponse, RPCError>) -> Void
     ) {
         let attachment = SharedBytes(batches.flatMap(\.array))
-        ask(
-            leader, withinMilliseconds: milliseconds,
-            { $0.forwardReceiver.serve(request, carrying: attachment, reply: $1) }, then: reply)
+        let scene = broker.scene
+        let entries = scene.zones?.wiretap.forwarded(request, carrying: batches, to: leader) ?? []
+        let serve: (BrokerShard, @escaping (Replicas.ForwardResponse) -> Void) -> Void = { shard, respond in
+            let arrival = scene.world.now
+            shard.forwardReceiver.serve(request, carrying: attachment) { response in
+                scene.zones?.wiretap.judged(entries, response.verdict, arrival: arrival)
+                respond(response)
+            }
+        }
+        ask(leader, withinMilliseconds: milliseconds, serve, then: reply)
     }
 
     private func ask<Answer>(

@@ -56,6 +56,7 @@ final class SimulatedReplicaLinks: ReplicaLinks {
 
     func send(_ frame: Payload, to id: NodeID) -> Bool {
         guard let link = links[id] else { return false }
+        broker.scene.zones?.wiretap.pushed(frame, from: broker.id, to: id)
         link.inFlightByteCount += frame.byteCount
         if link.connection == nil { link.early.append(frame) } else { transmit(frame, on: link) }
         link.isFull = link.inFlightByteCount > broker.scene.inFlightByteCountMax

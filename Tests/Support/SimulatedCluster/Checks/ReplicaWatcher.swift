@@ -257,7 +257,8 @@ final class ReplicaWatcher {
         let buffered = buffered(in: segment, of: partition.log).suffix(rest.count)
         let stored = try? replica.disk.peek(partition.log.path(ofSegment: segment.base), rest.dropLast(buffered.count))
         var batches = Batches(SharedBytes(Array(original.dropFirst(Int(position))) + (stored ?? []) + Array(buffered)))
-        let needsRecords = replica.checker.isCompacted || partition.settings.isInternal
+        let needsRecords =
+            replica.checker.isCompacted || partition.settings.isInternal || partition.topic == ZonesWorkload.topic
         var found: [PartitionChecker.Batch] = []
         while let batch = try? batches.next(), batch.header.nextOffset <= partition.log.writtenOffset {
             let records = needsRecords ? try? batch.keyedRecords(at: batch.header.baseOffset, using: decompressor) : []

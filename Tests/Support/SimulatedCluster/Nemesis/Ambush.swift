@@ -51,7 +51,7 @@ final class Ambush {
             }
             let partitions = scene.checkedPartitions(in: scene.image)
             // Where the input is all that there is, it is also the target.
-            let targets = partitions.filter { $0.topic != BrokersScene.topic }
+            let targets = partitions.filter { $0.topic != BrokersScene.topic || scene.zones != nil }
             if let (id, topic) = (targets.isEmpty ? partitions : targets).randomElement(using: &world.streams.process) {
                 let leader = scene.leadingReplica(of: TopicPartition(topic: topic, partition: id.index))
                 trigger = (id, leader?.highWatermark ?? .zero)

@@ -56,7 +56,7 @@ package final class Nemesis {
             guard let machine = running(&entropy) else { return }
             disturbDisk(of: machine, fault, &entropy)
         case .membershipChange, .leadershipTransfer, .reassignment, .bitRot, .misdirectedWrite, .shortenedFile,
-            .storeOutage:
+            .storeOutage, .storeSlowness, .storeLoss:
             if target.disturb(with: fault) { world.tally[fault] += 1 }
         case .loss, .duplication, .halfOpen, .buggify, .storeLostAnswer, .storeLateWrite, .storeBitFlip: break
         }

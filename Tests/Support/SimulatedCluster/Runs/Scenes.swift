@@ -5,8 +5,8 @@ extension SwarmOptions.Scene {
         switch self {
         case .quorum: QuorumScene(world: world, network: network)
         case .controllers: ControllersScene(world: world, network: network)
-        case .brokers, .replicas, .transactions, .groups: BrokersScene(world: world, network: network)
-        case .recovery, .erasure, .tables, .derived:
+        case .brokers, .replicas, .transactions, .groups, .zones: BrokersScene(world: world, network: network)
+        case .recovery, .erasure, .tables, .derived, .sweep:
             preconditionFailure("this scene has a module of its own, and the caller of a run makes it")
         case .liveness: LivenessScene(world: world, network: network)
         case .links: LinksScene(world: world, network: network)

@@ -23,14 +23,15 @@ package final class SimulatedStore {
     /// PUTs and DELETEs that have yet to take effect.
     private(set) var lateWriteCount = 0
     private var outage = (until: Nanoseconds(0), kind: ObjectStoreFault.Kind.away)
+    private var slowness = (until: Nanoseconds(0), span: Nanoseconds(0))
     /// While this is true, every request fails at once.
     package var isAway = false
     /// Called before each PUT or DELETE takes effect; a DELETE has no bytes.
     package var willWrite: (_ name: String, _ bytes: SharedBytes?) -> Void = { _, _ in }
 
-    package init(world: World) {
+    package init(world: World, isFast: Bool = false) {
         self.world = world
-        disturbedLatency = .milliseconds(world.streams.store.pick([1, 10, 40]))
+        disturbedLatency = .milliseconds(isFast ? 1 : world.streams.store.pick([1, 10, 40]))
     }
 
     /// A slow store would need most of the time for recovery to compact hundreds of tiny pieces.
@@ -42,8 +43,19 @@ package final class SimulatedStore {
         world.note("store fails", nil, span / .milliseconds(1))
     }
 
+    package func delayRelayRequests(byUpTo span: Nanoseconds, for duration: Nanoseconds) {
+        slowness = (world.now + duration, span)
+        world.note("store is slow", nil, span / .milliseconds(1))
+    }
+
+    /// Loses an object, or changes one of its bits for good.
+    func spoil(_ name: String) {
+        guard let object = objects.removeValue(forKey: name), world.streams.store.chance(1, in: 2) else { return }
+        objects[name] = flippingBit(of: object)
+    }
+
     package func send(_ request: StoreRequest, reply: @escaping (StoreOutcome) -> Void) {
-        world.after(world.streams.store.tailed(latency)) { [self] in
+        world.after(world.streams.store.tailed(latency) + holdup(of: request)) { [self] in
             var (outcome, delay) = (StoreOutcome.failure(ObjectStoreFault(.slow, "no answer")), Self.deadline)
             if isAway {
                 (outcome, delay) = (.failure(ObjectStoreFault(.away, "the store is away")), 0)
@@ -59,6 +71,12 @@ package final class SimulatedStore {
             }
             world.after(delay) { reply(outcome) }
         }
+    }
+
+    /// The lease's requests stay fast, because without a lease no batch would wait for the store.
+    private func holdup(of request: StoreRequest) -> Nanoseconds {
+        guard world.isDisturbed, world.now < slowness.until, request.isOfRelay else { return 0 }
+        return world.streams.store.span(0, slowness.span)
     }
 
     private func isFailing(_ request: StoreRequest) -> Bool {
@@ -139,9 +157,13 @@ package final class SimulatedStore {
         }
         let bytes = range.map { object.slice(from: $0.lowerBound, count: $0.count) } ?? object
         guard !bytes.isEmpty, strikes(.storeBitFlip) else { return .success(StoreAnswer(bytes: bytes)) }
+        return .success(StoreAnswer(bytes: flippingBit(of: bytes)))
+    }
+
+    private func flippingBit(of bytes: SharedBytes) -> SharedBytes {
         var flipped = bytes.array
         flipped[world.streams.store.index(below: flipped.count)] ^= 1 << world.streams.store.index(below: 8)
-        return .success(StoreAnswer(bytes: SharedBytes(flipped)))
+        return SharedBytes(flipped)
     }
 
     private func list(_ prefix: String, after last: String) -> StoreAnswer {
@@ -152,6 +174,13 @@ package final class SimulatedStore {
 }
 
 extension StoreRequest {
+    fileprivate var isOfRelay: Bool {
+        switch self {
+        case .put(let name, _), .get(let name, _): name.hasPrefix(StoredObject.relayPrefix)
+        case .delete, .deleteVersion, .list, .oldVersions, .hazards: false
+        }
+    }
+
     fileprivate var isWrite: Bool {
         switch self {
         case .put, .delete, .deleteVersion: true

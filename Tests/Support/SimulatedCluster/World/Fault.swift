@@ -48,6 +48,10 @@ package enum Fault: String, CaseIterable, Sendable {
     case storeLateWrite
     /// A bit of what a GET returns is wrong; the object is whole.
     case storeBitFlip
+    /// For a while the store may take longer for a relay object than a batch waits.
+    case storeSlowness
+    /// For a while the store loses or damages the relay objects that it has confirmed.
+    case storeLoss
 }
 
 /// How often each fault was reached, and what it did. A run that reaches too little proves nothing and fails.
@@ -89,8 +93,10 @@ package struct FaultTally: Sendable, Equatable {
 }
 
 extension Fault {
-    /// The faults that only runs with the workload `tier` have.
+    /// The faults that only runs with a store have.
     static let ofStore: [Fault] = [.storeOutage, .storeLostAnswer, .storeLateWrite, .storeBitFlip]
+    /// The faults that only the scenes `zones` and `sweep` have.
+    static let ofRelay: [Fault] = [.storeSlowness, .storeLoss]
 
     private static let places = Dictionary(uniqueKeysWithValues: zip(allCases, allCases.indices))
 
@@ -105,6 +111,7 @@ extension Fault {
         case .halfOpen, .fullDisk, .synchronizeError, .inputOutputError, .reassignment: 5
         case .bitRot, .misdirectedWrite: 2
         case .shortenedFile, .storeOutage, .storeLostAnswer, .storeLateWrite, .storeBitFlip: 1
+        case .storeSlowness, .storeLoss: 0
         default: 20
         }
     }

@@ -30,12 +30,16 @@ package struct SwarmOptions: Sendable {
         case tables
         /// Workers that commit a derived topic to real brokers, and a team that edits and replays it.
         case derived
+        /// `replicas` or `transactions` in three zones, with topics that replicate through the object store.
+        case zones
+        /// A cluster with such a topic and its admin services, and an operator who erases a key.
+        case sweep
 
         /// Whether an operator's story drives it, in place of a nemesis.
-        package var hasOperator: Bool { [.recovery, .erasure, .tables, .derived].contains(self) }
+        package var hasOperator: Bool { [.recovery, .erasure, .tables, .derived, .sweep].contains(self) }
 
         /// Whether it is a short run of `brokers` with one workload, in which a `ReplicaWatcher` checks every log.
-        package var isFocused: Bool { self == .replicas || self == .transactions || self == .groups }
+        package var isFocused: Bool { self == .replicas || self == .transactions || self == .groups || self == .zones }
     }
 
     package var scene: Scene
@@ -60,11 +64,13 @@ package struct SwarmOptions: Sendable {
 
     package init(seed: UInt64, scene: Scene? = nil, without excluded: Set<Fault> = []) {
         var entropy = Entropy(seed: seed ^ 0x6f70_7469_6f6e_73)
-        let drawn = entropy.pick(Scene.allCases.filter { $0 != .links && $0 != .liveness && !$0.hasOperator })
+        let drawn = entropy.pick(
+            Scene.allCases.filter { ![.links, .liveness, .zones].contains($0) && !$0.hasOperator })
         self.scene = scene ?? drawn
         // Each is off in a third of the runs, except in one run of eight that has them all.
         let hasAll = entropy.chance(1, in: 8)
-        let on = Fault.allCases.filter { !Fault.ofStore.contains($0) && (entropy.chance(2, in: 3) || hasAll) }
+        let ofStore = Fault.ofStore + Fault.ofRelay
+        let on = Fault.allCases.filter { !ofStore.contains($0) && (entropy.chance(2, in: 3) || hasAll) }
         faults = Set(on).subtracting(excluded)
         disturbed = .seconds(Int64(entropy.number(in: 30...120)))
         faultInterval = .milliseconds(Int64(entropy.pick([1500, 3000, 6000, 12_000])))
@@ -79,6 +85,11 @@ package struct SwarmOptions: Sendable {
             workloads.subtract([.compaction, .trimming, .tier])
         }
         if self.scene.isFocused { focus(using: &entropy) }
+        if self.scene == .zones {
+            faults.formUnion(ofStore.filter { _ in entropy.chance(2, in: 3) || hasAll })
+            faults.subtract(excluded)
+            spareMachines(in: seed)
+        }
         if self.scene == .liveness { shorten(for: LivenessStory(seed: seed), using: &entropy) }
         if self.scene.hasOperator {
             (voterCount, brokerCount, workloads) = (1, entropy.chance(1, in: 8) ? 3 : 1, [.compaction, .tier])
@@ -93,6 +104,11 @@ package struct SwarmOptions: Sendable {
             brokerCount = entropy.pick([1, 3])
             let own: [Fault] = [.kill, .pause, .loss, .clog, .powerCut]
             faults = Set(own.filter { _ in entropy.chance(2, in: 3) || hasAll }).subtracting(excluded)
+        }
+        if self.scene == .sweep {
+            brokerCount = 3
+            let own: [Fault] = [.kill, .storeOutage, .storeSlowness]
+            faults = Set(own.filter { _ in entropy.chance(1, in: 2) || hasAll }).subtracting(excluded)
         }
         if self.scene == .links {
             // The story takes about half a minute, and needs both clusters to work for seconds at a time.
@@ -122,6 +138,15 @@ package struct SwarmOptions: Sendable {
         if story == .flapping { faults = [] }
     }
 
+    /// In one run of eight only the store fails, and in another nothing does. More must hold in those.
+    private mutating func spareMachines(in seed: UInt64) {
+        guard seed.isMultiple(of: 4) else { return }
+        faults = seed.isMultiple(of: 8) ? [] : faults.intersection(Fault.ofStore + Fault.ofRelay)
+        latency = min(latency, .microseconds(500))
+        synchronizeTime = min(synchronizeTime, .milliseconds(1))
+        faultInterval = .seconds(5)
+    }
+
     private mutating func focus(using entropy: inout Entropy) {
         (voterCount, brokerCount, disturbed) = (1, min(4, brokerCount), disturbed / 4)
         faults.subtract([.membershipChange, .shortenedFile])
@@ -132,6 +157,10 @@ package struct SwarmOptions: Sendable {
         switch scene {
         case .transactions: workloads = entropy.chance(2, in: 3) ? [.transactions, .compaction] : [.transactions]
         case .groups: workloads = [.groups]
+        case .zones:
+            workloads = entropy.chance(1, in: 3) ? [.transactions] : []
+            disturbed = entropy.span(.seconds(6), .seconds(14))
+            faultInterval = min(faultInterval, .seconds(18))
         default: workloads = []
         }
     }
