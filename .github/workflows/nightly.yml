@@ -45,6 +45,7 @@ jobs:
           - simulator-liveness
           - simulator-tables
           - simulator-derived
+          - simulator-zones simulator-sweep
           - derived-kills flink
           - mutants
           - fuzz

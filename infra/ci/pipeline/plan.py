@@ -45,6 +45,7 @@ def simulation(run: StageRun) -> None:
     run.check(".build/release/simulator", "--regressions", "Tests/simulator/Seeds/found.txt", "--seeds", seeds)
     # One seed for each story.
     run.check(".build/release/simulator", "--scene", "liveness", "--seeds", "1..34")
+    run.check(".build/release/simulator", "--scene", "zones", "--seeds", "1..8")
 
 
 def scenes(run: StageRun) -> None:
@@ -53,6 +54,7 @@ def scenes(run: StageRun) -> None:
     run.check(".build/release/simulator", "--scene", "erasure", "--seeds", "1..2")
     run.check(".build/release/simulator", "--scene", "tables", "--seeds", "1..30")
     run.check(".build/release/simulator", "--scene", "derived", "--seeds", "1..4")
+    run.check(".build/release/simulator", "--scene", "sweep", "--seeds", "1..2")
 
 
 def deployment(run: StageRun) -> None:
