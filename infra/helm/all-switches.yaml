@@ -23,7 +23,7 @@ portal:
   ingress: {enabled: true, className: inside, tlsSecret: portal-web}
 settings: {myelin.region: eu-central-1}
 superUsers: ["Role:platform"]
-placement: {racksFromZones: false, strictZones: true}
+placement: {racksFromZones: false, strictZones: true, rackSubnets: {a: [10.0.0.0/20, "fd00:a::/64"], b: [10.0.16.0/20]}}
 networkPolicy:
   clients: [{namespaceSelector: {matchLabels: {kafka: client}}}]
 tls:

@@ -86,6 +86,8 @@ superUsers: []
 placement:
   # The rack of a broker or a controller is its node's zone. This needs a ClusterRole that may read nodes.
   racksFromZones: true
+  # The clients' subnets in each zone, such as {eu-west-1a: [10.0.0.0/20]}. Consumers there read in their own zone.
+  rackSubnets: {}
   # Brokers, and controllers, stay pending rather than crowd one zone. Every node then needs a zone.
   # auto: true for a new cluster if Helm finds nodes in several zones. A running cluster keeps its rule.
   # Set it yourself with Argo CD, with 'helm template', or without racksFromZones: Helm sees no nodes then.

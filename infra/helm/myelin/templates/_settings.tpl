@@ -52,6 +52,11 @@ myelin.rpc.port: 9190
 myelin.registry.port: 8081
 myelin.journal.dir: "{{ if (.Values.brokers.journal).size }}/var/lib/myelin-journal/broker{{ end }}"
 myelin.bootstrap.name: {{ .Values.bootstrapName | default "" | quote }}
+{{- with .Values.placement.rackSubnets }}
+{{- $pairs := list }}
+{{- range $rack, $subnets := . }}{{ range $subnets }}{{ $pairs = append $pairs (print $rack "=" .) }}{{ end }}{{ end }}
+myelin.rack.subnets: {{ join "," $pairs | quote }}
+{{- end }}
 {{- if .Values.external.enabled }}
 listeners: SASL_SSL://:9092,EXTERNAL://:9094
 # With node ports, the broker's command sets it.
