@@ -319,19 +319,23 @@ package struct LiveView: APIBody {
     /// Absent: records stay for ever.
     package var retentionMilliseconds: Int64?
     package var groups: [GroupView]
+    /// Absent unless the topic replicates through the object store.
+    package var producerSettings: ProducerTuning?
 
     package init(
         partitions: Int, replicationFactor: Int, sizeBytes: Int64, settings: [String: String],
-        retentionMilliseconds: Int64? = nil, groups: [GroupView], tier: TierView? = nil
+        retentionMilliseconds: Int64? = nil, groups: [GroupView], tier: TierView? = nil,
+        producerSettings: ProducerTuning? = nil
     ) {
         (self.partitions, self.replicationFactor, self.sizeBytes) = (partitions, replicationFactor, sizeBytes)
         (self.settings, self.retentionMilliseconds) = (settings, retentionMilliseconds)
         (self.groups, self.tier) = (groups, tier)
+        self.producerSettings = producerSettings
     }
 
     package static let example = LiveView(
         partitions: 6, replicationFactor: 3, sizeBytes: 1_048_576, settings: ["retention.ms": "604800000"],
-        retentionMilliseconds: 604_800_000, groups: [.example], tier: .example)
+        retentionMilliseconds: 604_800_000, groups: [.example], tier: .example, producerSettings: .example)
 }
 
 /// A consumer group that reads the topic.

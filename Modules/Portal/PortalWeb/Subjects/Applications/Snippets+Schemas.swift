@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import SchemaRegistry
@@ -70,18 +71,22 @@ extension ApplicationPages {
     /// Sample programs that use the topic's schema if it has one. There are none while that cannot be known, because a
     /// program that writes plain text would spoil a topic with a schema.
     func snippets(
-        to uses: [Snippets.Use], _ topic: OwnedTopic, as client: ClientSettings, for account: Account
+        to uses: [Snippets.Use], _ view: TopicView, as client: ClientSettings, for account: Account
     ) async -> [Snippets] {
+        let topic = view.topic
+        let path = ReplicationVia(settings: view.live?.settings ?? topic.settings)
         func none(_ reason: String) -> [Snippets] { uses.map { Snippets(to: $0, withheld: reason) } }
         guard let schemas = try? await service.records.writingSchemas(of: topic, for: account) else {
             return none(
                 "The sample programs depend on the topic’s schema, and the schema registry does not answer now.")
         }
-        guard let latest = schemas[.value] else { return uses.map { Snippets(to: $0, topic.name, as: client) } }
+        guard let latest = schemas[.value] else {
+            return uses.map { Snippets(to: $0, topic.name, as: client, schema: nil, via: path) }
+        }
         guard let url = try? await service.environment(topic.environment).schemas.registryURL() else {
             return none("The topic has a schema, and its registry has no address at which serializers reach it.")
         }
         let schema = SnippetSchema(latest, registryURL: url)
-        return uses.map { Snippets(to: $0, topic.name, as: client, schema: schema) }
+        return uses.map { Snippets(to: $0, topic.name, as: client, schema: schema, via: path) }
     }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalAPI
 internal import Tenancy
 
 /// Whole programs that write to a topic or read it, in several languages. They run as they stand.
@@ -75,18 +76,26 @@ package struct Snippets: Sendable {
     var arrival: ArrivalView?
     /// Why there are no programs.
     private(set) var withheld: String?
+    /// What the programs of all languages should heed.
+    private(set) var tuningAdvice: String?
 
     init(to use: Use, withheld reason: String?) {
         (self.use, group, withheld) = (use == .write ? "Send a record" : "Read records", use.rawValue, reason)
     }
 
     package init(to use: Use, _ topic: String, as client: ClientSettings) {
-        self.init(to: use, topic, as: client, schema: nil)
+        self.init(to: use, topic, as: client, schema: nil, via: .network)
     }
 
-    init(to use: Use, _ topic: String, as client: ClientSettings, schema: SnippetSchema?) {
+    init(to use: Use, _ topic: String, as client: ClientSettings, schema: SnippetSchema?, via path: ReplicationVia) {
         self.init(to: use, withheld: nil)
-        let (blanks, group) = (Blanks(to: use, topic, client, schema), group)
+        let tuning: ProducerTuning? = use == .write && path == .store ? ProducerTuning.throughStore : nil
+        if let tuning {
+            tuningAdvice = "Writes to this topic wait for the object store. " + tuning.advice.joined(separator: " ")
+        } else if path == .store {
+            tuningAdvice = "To keep a consumer in its zone, add client.rack=ZONE."
+        }
+        let (blanks, group) = (Blanks(to: use, topic, client, schema, tuning), group)
         snippets = (schema.map(Self.languages(for:)) ?? Self.languages).enumerated().map { index, language in
             let code = (use == .write ? language.write : language.read).render(blanks)
             return Snippet(
@@ -140,7 +149,10 @@ private struct Blanks: Sendable {
     let schema: SnippetSchema?
     let registryTrustFile: String?
 
-    init(to use: Snippets.Use, _ topic: String, _ client: ClientSettings, _ schema: SnippetSchema?) {
+    init(
+        to use: Snippets.Use, _ topic: String, _ client: ClientSettings, _ schema: SnippetSchema?,
+        _ tuning: ProducerTuning?
+    ) {
         (self.topic, self.schema) = (topic, schema)
         (user, rpc, password) = (client.user, client.rpc, client.config["sasl.password"])
         let names = ["bootstrap.servers", "security.protocol", "sasl.mechanism"]
@@ -149,11 +161,13 @@ private struct Blanks: Sendable {
         var timeouts = client.config.timeouts
         // A request that times out is sent again, and librdkafka would by default store its records twice.
         if use == .write { timeouts["enable.idempotence"] = "true" }
+        let tuned = timeouts.merging(tuning?.librdkafka ?? [:]) { $1 }
+        let tunedForJava = timeouts.forJava.merging(tuning?.java ?? [:]) { $1 }
         settings =
-            common + Setting.list(timeouts) + [Setting(name: "sasl.username", value: client.user)]
+            common + Setting.list(tuned) + [Setting(name: "sasl.username", value: client.user)]
             + [trustFile].compactMap { $0.map { Setting(name: "ssl.ca.location", value: $0) } }
         javaSettings =
-            common + Setting.list(timeouts.forJava)
+            common + Setting.list(tunedForJava)
             + (trustFile.map {
                 [
                     Setting(name: "ssl.truststore.type", value: "PEM"),

@@ -19,14 +19,16 @@ struct TopicAPI: SubjectAPI {
                 .offered(on: TopicPath.new, by: "plan"),
             Route(TopicEndpoints.topic, use: topic)
                 .offered(
-                    on: TopicPath.page(":topic"), TopicPath.edit(":topic"), TopicPath.access(to: ":topic"), by: "export"
-                ),
+                    on: TopicPath.page(":topic"), TopicPath.edit(":topic"), TopicPath.access(to: ":topic"),
+                    by: "export", "topic replication"),
             Route(TopicEndpoints.traffic, use: traffic)
                 .offered(on: TopicPath.page(":topic"), by: "topic traffic"),
             Route(TopicEndpoints.editTopic, use: editTopic)
-                .offered(on: TopicPath.edit(":topic"), ErasurePath.page(of: ":topic"), by: "apply", "topic keep"),
+                .offered(
+                    on: TopicPath.edit(":topic"), ErasurePath.page(of: ":topic"), by: "apply", "topic keep",
+                    "topic replication"),
             Route(TopicEndpoints.checkEdit, use: checkEdit)
-                .offered(on: TopicPath.edit(":topic"), by: "plan", "topic keep"),
+                .offered(on: TopicPath.edit(":topic"), by: "plan", "topic keep", "topic replication"),
             Route(TopicEndpoints.promote, use: promote)
                 .offered(on: TopicPath.promotion(of: ":topic"), by: "topic promote"),
             Route(TopicEndpoints.checkPromotion, use: checkPromotion)
@@ -302,8 +304,9 @@ extension LiveView {
         self.init(
             partitions: live.partitionCount, replicationFactor: live.replicationFactor, sizeBytes: live.byteCount,
             settings: live.overrides,
-            retentionMilliseconds: live.retentionMilliseconds, groups: live.readers.map(GroupView.init), tier: live.tier
-        )
+            retentionMilliseconds: live.retentionMilliseconds, groups: live.readers.map(GroupView.init),
+            tier: live.tier,
+            producerSettings: ReplicationVia(settings: live.settings) == .store ? ProducerTuning.throughStore : nil)
     }
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
@@ -8,7 +9,9 @@ internal import Tenancy
 
 extension FormField {
     /// The settings that have a field of their own, or that follow from the owner.
-    static let separateSettings = ["retention.ms", "cleanup.policy", "myelin.owner", Residency.settingName]
+    static let separateSettings = [
+        "retention.ms", "cleanup.policy", "myelin.owner", Residency.settingName, ReplicationVia.settingName,
+    ]
 
     static func catalogueFields(_ values: FormValues) -> [FormField] {
         [
@@ -42,14 +45,27 @@ extension FormField {
             "retention.ms", "Retention", values,
             help: "Such as 7 days, 36 hours or “forever”. Empty: the default.\(place)")
         let keeping = hasStore && !isKept ? keepingFields(values) : []
-        return [retention] + keeping + [
+        var fields: [FormField] = [
             .choice("cleanup.policy", "Cleanup", values["cleanup.policy"], policies),
             .text(
                 "partitions", "Partitions", values,
                 help: "As many members of a consumer group can share the reading. "
                     + (isNew ? "Empty: as many as is usual here." : "Their number can only grow.")),
-            .residency(values), others,
+            .residency(values),
         ]
+        if hasStore || values.filled(ReplicationVia.settingName) != nil { fields.append(replication(values)) }
+        fields.append(others)
+        return [retention] + keeping + fields
+    }
+
+    private static func replication(_ values: FormValues) -> FormField {
+        FormField.choice(
+            ReplicationVia.settingName, "Replication between zones", values[ReplicationVia.settingName],
+            help: "The store pays only for a busy topic. The topic’s overview estimates the saving.",
+            [
+                (ReplicationVia.network.settingValue, "Network: the fastest writes"),
+                (ReplicationVia.store.settingValue, "Object store: a write can take a second or more"),
+            ])
     }
 }
 
@@ -102,7 +118,8 @@ extension FormView {
         } else if violation.field == KeepForEver.tierSetting, isTicked("keepForEver") {
             note(violation.advice, at: "keepForEver")
         } else if violation.field.contains("."),
-            !["cleanup.policy", Residency.settingName, Sender.originsSetting].contains(violation.field)
+            !["cleanup.policy", Residency.settingName, Sender.originsSetting, ReplicationVia.settingName]
+                .contains(violation.field)
         {
             note("the setting \(violation.advice)", at: "settings")
         } else {
@@ -133,6 +150,7 @@ extension Words {
             "description": "Description", "classification": "Classification", "maskedFields": "Masked fields",
             "local.retention.ms": "The time on disks", Residency.settingName: "Residency",
             Sender.originsSetting: "The list of allowed origins",
+            ReplicationVia.settingName: "Replication between zones",
             "myelin.erasure.subject": "Erasure subject", OwnedTopic.deadLetterSetting: "Dead-letter topic",
         ]
         let milliseconds = name.hasSuffix("retention.ms") && names[name] != nil && value != "-2" ? Int64(value) : nil

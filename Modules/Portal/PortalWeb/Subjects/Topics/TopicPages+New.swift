@@ -42,6 +42,7 @@ extension TopicPages {
         if isPossible {
             let outlook = try await service.topics.outlook(ofTopic: plan, of: team, in: environment, by: account)
             form.summary = outlook.summary(of: plan, needsException: !violations.isEmpty)
+            if ReplicationVia(settings: plan.settings) == .store { form.summary += " \(ReplicationVia.storeCaution)" }
             let cost = try await service.tier.storageCost(
                 of: plan, expecting: expected, of: team, in: environment, by: account)
             if let cost { form.summary += " \(cost.summary)" }
@@ -84,6 +85,7 @@ extension TopicPlan {
         settings = try values.otherSettings()
         settings["cleanup.policy"] = values.filled("cleanup.policy")
         settings[Residency.settingName] = values.filled(Residency.settingName)
+        settings[ReplicationVia.settingName] = values.filled(ReplicationVia.settingName)
         settings["retention.ms"] = try values.filled("retention.ms").map { "\(try RetentionText.milliseconds($0))" }
         try values.requireRetentionApplies(settings["retention.ms"])
         settings = try KeepForEver.applying(values.keepsForEver, to: settings)

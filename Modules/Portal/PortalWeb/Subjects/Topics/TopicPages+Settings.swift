@@ -274,6 +274,7 @@ extension FormValues {
         self["retention.ms"] = Words.setting("retention.ms", live.settings["retention.ms"] ?? "").value
         self[Residency.settingName] = live.settings[Residency.settingName] ?? ""
         self[Sender.originsSetting] = live.settings[Sender.originsSetting] ?? ""
+        self[ReplicationVia.settingName] = ReplicationVia(settings: live.settings).settingValue
         self["settings"] = live.otherSettings.sorted(by: <).map { "\($0)=\($1)" }.joined(separator: "\n")
     }
 }
@@ -307,7 +308,8 @@ extension TopicEdit {
         settings = live.otherSettings.mapValues { _ in "" }.merging(try values.otherSettings()) { $1 }
             .filter { $0.value != live.otherSettings[$0.key] ?? "" }
         let shown = FormValues(of: view)
-        for name in ["cleanup.policy", Residency.settingName, Sender.originsSetting] where values[name] != shown[name] {
+        for name in ["cleanup.policy", Residency.settingName, Sender.originsSetting, ReplicationVia.settingName]
+        where values[name] != shown[name] {
             settings[name] = values[name]
         }
         if values["retention.ms"] != shown["retention.ms"] {
@@ -331,6 +333,7 @@ extension TopicEdit {
             let unset = name == Residency.settingName ? "anywhere" : "what is usual here"
             return "\(label) becomes \(value.isEmpty ? unset : new)."
         }
+        if ReplicationVia(settings: settings) == .store { sentences.append(ReplicationVia.storeCaution) }
         if let new = settings["retention.ms"].flatMap({ Int64($0) }), new >= 0,
             new < view.live?.retentionMilliseconds ?? .max
         {

@@ -14,7 +14,7 @@ extension TopicPages {
             config: config, rpc: environment.rpcAddresses, rpcUsesTLS: environment.rpcUsesTLS)
         var snippets = await ApplicationPages(self).snippets(
             to: operations.filter { $0 == .read || view.mirror == nil }.map { $0 == .read ? .read : .write },
-            view.topic, as: client, for: visit.account)
+            view, as: client, for: visit.account)
         for index in snippets.indices { snippets[index].isOpen = index == 0 }
         return snippets
     }

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// How the records of a topic reach its replicas in other zones.
+package enum ReplicationVia: String, Choice {
+    case network, store
+
+    package static let settingName = "myelin.replication.via"
+    /// What a team has to know before it chooses `store`.
+    package static let storeCaution =
+        "Every write then waits for the object store, at times for seconds. Raise the producers' request timeout "
+        + "first, or they can time out and write records twice."
+
+    package init(settings: [String: String]) {
+        self = settings[Self.settingName]?.lowercased() == "store" ? .store : .network
+    }
+
+    /// An empty value restores the default, which is the network.
+    package var settingValue: String { self == .store ? rawValue : "" }
+}
+
+/// The settings that a topic's producers use on top of those of their application.
+package struct ProducerTuning: APIBody {
+    package var librdkafka, java: [String: String]
+    package var advice: [String]
+
+    package static let zoneSetting = "client.id=NAME,zone=ZONE"
+
+    /// The timeouts are the clients' defaults, because a write can outlast the short ones of a key. A connection has
+    /// only five requests in flight, so their size limits the throughput.
+    package static let throughStore = ProducerTuning(
+        librdkafka: ["enable.idempotence": "true", "linger.ms": "100", "socket.timeout.ms": "60000"],
+        java: [
+            "batch.size": "262144", "buffer.memory": "134217728", "linger.ms": "100", "max.request.size": "4194304",
+            "request.timeout.ms": "30000",
+        ],
+        advice: [
+            "Do not wait or flush after each record.",
+            "To keep a Kafka producer in its zone, add \(ProducerTuning.zoneSetting).",
+            "An idempotent librdkafka producer is slow if it writes to many partitions.",
+        ])
+
+    package static let example: ProducerTuning = .throughStore
+}
