@@ -40,6 +40,7 @@ package final class SelfService: Sendable {
     package let requests: RequestService
     package let residency: ResidencyService
     package let retirement: RetirementService
+    package let savings: SavingsService
     package let schemas: SchemaService
     package let search: SearchService
     package let sinks: SinkService
@@ -113,6 +114,7 @@ package final class SelfService: Sendable {
         promotions = PromotionService(context: context, schemaService: schemas, topicService: topics)
         records = RecordService(context: context, schemaService: schemas, topicService: topics)
         regions = RegionService(context: context, requestService: requests)
+        savings = SavingsService(context: context, ledgerService: ledger, topicService: topics, usageService: usage)
         tier = TierService(context: context, ledgerService: ledger, topicService: topics)
         community = CommunityService(
             context: context, patternService: patterns, postings: UseLimit(perSecond: 0.5, burst: 200))

@@ -38,6 +38,14 @@ package struct UsageTotal: Codable, Sendable {
     package var linkBytes: Int64? = 0
     /// Of Iceberg tables. Portals of earlier releases leave them out.
     package var tableByteHours: Int64? = 0, tableReadBytes: Int64? = 0, queriedBytes: Int64? = 0
+    /// Parts of `crossRackBytes`: of producers, of readers, and of replication that should have used the store. Portals
+    /// of earlier releases leave out these and the following.
+    package var crossRackBytesIn: Int64? = 0, crossRackBytesOut: Int64? = 0, fallbackBytes: Int64? = 0
+    /// Of clients without a rack.
+    package var unknownRackBytes: Int64? = 0
+    /// What followers in other racks got through the object store.
+    package var storeReplicatedBytes: Int64? = 0
+    package var storeWriteRequests: Int64? = 0, storeReadRequests: Int64? = 0
 
     package init(
         bytesIn: Int64, bytesOut: Int64, recordsIn: Int64, recordsOut: Int64, requestsIn: Int64, requestsOut: Int64,
@@ -61,6 +69,13 @@ package struct UsageTotal: Codable, Sendable {
         (tableByteHours, tableReadBytes, queriedBytes) = (
             use.tableByteHours, use.tableReadByteCount, use.queriedByteCount
         )
+        crossRackBytesIn = use.transfers.crossRackInByteCount
+        crossRackBytesOut = use.transfers.crossRackOutByteCount
+        fallbackBytes = use.transfers.fallbackByteCount
+        unknownRackBytes = use.transfers.unknownRackByteCount
+        storeReplicatedBytes = use.transfers.storeReplicatedByteCount
+        storeWriteRequests = use.transfers.storeWriteCount
+        storeReadRequests = use.transfers.storeReadCount
     }
 }
 
@@ -77,6 +92,14 @@ package struct UsageItem: Codable, Sendable {
     package var linkBytes: Int64? = 0
     /// Of Iceberg tables. Portals of earlier releases leave them out.
     package var tableByteHours: Int64? = 0, tableReadBytes: Int64? = 0, queriedBytes: Int64? = 0
+    /// Parts of `crossRackBytes`: of producers, of readers, and of replication that should have used the store. Portals
+    /// of earlier releases leave out these and the following.
+    package var crossRackBytesIn: Int64? = 0, crossRackBytesOut: Int64? = 0, fallbackBytes: Int64? = 0
+    /// Of clients without a rack.
+    package var unknownRackBytes: Int64? = 0
+    /// What followers in other racks got through the object store.
+    package var storeReplicatedBytes: Int64? = 0
+    package var storeWriteRequests: Int64? = 0, storeReadRequests: Int64? = 0
 
     package init(
         day: Day? = nil, environment: String, topic: String, application: String, owner: String, payer: String,
@@ -162,20 +185,23 @@ package struct TopicCosts: APIBody {
     package var sum, credit: Int64
     package var meters: [ShareView]
     package var users: [User]
+    /// Only in the running month, and only if a setting could avoid some traffic between zones.
+    package var savings: TopicSavings?
     package var warnings: [String]
 
     package init(
         topic: String, month: Month, state: MonthState, currency: Currency, minorDigits: Int, sum: Int64, credit: Int64,
-        meters: [ShareView], users: [User], warnings: [String]
+        meters: [ShareView], users: [User], savings: TopicSavings?, warnings: [String]
     ) {
         (self.topic, self.month, self.state, self.currency) = (topic, month, state, currency)
         (self.minorDigits, self.sum, self.credit) = (minorDigits, sum, credit)
         (self.meters, self.users, self.warnings) = (meters, users, warnings)
+        self.savings = savings
     }
 
     package static let example = TopicCosts(
         topic: "payments.orders", month: .example, state: .open, currency: .dollar, minorDigits: 2, sum: 4, credit: -1,
         meters: [ShareView(name: "bytesOut", amount: 4)],
         users: [User(application: "reports.daily", payer: "reports", bytesIn: 0, bytesOut: 1 << 30, amount: 4)],
-        warnings: .exampleWarnings)
+        savings: .example, warnings: .exampleWarnings)
 }

@@ -26,6 +26,8 @@ package struct LiveTopic: Sendable {
     package var readers: [TopicReader] = []
     /// nil unless the topic is tiered.
     package var tier: TierView?
+    /// How many brokers lead its partitions.
+    var leaderCount = 1
 
     /// The settings that the topic overrides, apart from its classification, masks and known columns.
     package var overrides: [String: String] {
@@ -118,6 +120,7 @@ package struct ClusterTopics: ClusterPart {
             id: topic.topicID, partitionCount: topic.partitions.count, replicationFactor: Int(topic.replicationFactor),
             byteCount: topic.partitions.reduce(0) { $0 + max(0, $1.byteCount) }, settings: settings, ownSettings: own,
             retentionMilliseconds: retention < 0 || settings["cleanup.policy"] == "compact" ? nil : retention)
+        live.leaderCount = Set(topic.partitions.map(\.leaderID)).count
         let local = settings["local.retention.ms"].flatMap { Int64($0) }.map { $0 == -2 ? retention : $0 } ?? -1
         live.tier = topic.tier.map {
             TierView(

@@ -62,6 +62,7 @@ extension TopicPages {
         async let lineage = standsAlone ? LineagePages(self).lineagePanel(of: view, for: account) : nil
         async let places = LineagePages(self).placesPanel(of: view, for: account)
         async let storage = TierPages(self).storagePanel(of: view)
+        async let savings = UsagePages(self).savingsPanel(of: view, for: account)
         async let glimpse = isLive && standsAlone ? glimpse(view, for: account) : nil
         async let http = SenderPages(self).httpPanel(of: view, for: account)
         let programs = isLive ? TopicPrograms(programs: try await snippets(for: view, visit)) : nil
@@ -79,7 +80,7 @@ extension TopicPages {
             topic.tenant.isEmpty && view.role == .admin ? Panel("It has no owner", [transfer(of: topic, visit)]) : nil,
             try await DerivedPages(self).origin(of: view, for: account),
             Tiles(facts.compactMap(\.self)), columns, try await RegionPages(self).copiesPanel(of: view, for: account),
-            await lineage, await places, programs, try await http,
+            await savings, await lineage, await places, programs, try await http,
             standsAlone || discussion.posts != nil ? discussion : nil,
         ]
         return topicPage(.overview, of: view, visit, Stack(parts))

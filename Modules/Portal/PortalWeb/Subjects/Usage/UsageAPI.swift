@@ -18,9 +18,7 @@ struct UsageAPI: SubjectAPI {
             Route(UsageEndpoints.costs, use: costs)
                 .offered(on: UsagePath.costs(of: ":team"), by: "usage"),
             Route(UsageEndpoints.topicCosts, use: topicCosts)
-                .offered(
-                    on: TopicPath.page(":topic"),
-                    gap: "The tool shows the cost of topics in a statement: statement show --by topic."),
+                .offered(on: TopicPath.page(":topic"), by: "topic costs"),
             Route(UsageEndpoints.budget, use: budget)
                 .offered(on: UsagePath.costs(of: ":team"), by: "budget show"),
             Route(UsageEndpoints.setBudget, use: setBudget)
@@ -64,6 +62,11 @@ struct UsageAPI: SubjectAPI {
         let (topic, month) = (try call.path("topic"), try call.query(.month).map(Month.read) ?? .current)
         let cost = try await service.ledger.cost(
             ofTopic: topic, in: call.query(.environment), during: month, for: call.account)
+        var savings: TopicSavings?
+        if month == Month.current {
+            let view = try await service.topics.entry(of: topic, in: call.query(.environment), for: call.account)
+            savings = try await service.savings.estimate(for: view, by: call.account)
+        }
         let charges = cost.value.items.filter { $0.item.meter != .reuse }
         return OK(
             TopicCosts(
@@ -74,7 +77,7 @@ struct UsageAPI: SubjectAPI {
                     TopicCosts.User(
                         application: $0.application, payer: $0.payer, bytesIn: $0.writtenByteCount,
                         bytesOut: $0.readByteCount, amount: $0.amount)
-                }, warnings: cost.warnings))
+                }, savings: savings, warnings: cost.warnings))
     }
 
     // MARK: Budgets
@@ -118,5 +121,12 @@ extension UsageItem {
         (tableByteHours, tableReadBytes, queriedBytes) = (
             total.tableByteHours, total.tableReadBytes, total.queriedBytes
         )
+        crossRackBytesIn = total.crossRackBytesIn
+        crossRackBytesOut = total.crossRackBytesOut
+        fallbackBytes = total.fallbackBytes
+        unknownRackBytes = total.unknownRackBytes
+        storeReplicatedBytes = total.storeReplicatedBytes
+        storeWriteRequests = total.storeWriteRequests
+        storeReadRequests = total.storeReadRequests
     }
 }
