@@ -36,9 +36,11 @@ struct PriceFile: Report {
             }
         }
         func note(_ meter: Meter, costs share: String, _ model: Meter) -> String? {
-            let implied = plans.filter { plan in
-                plan.rates.contains { $0.meter == model.rawValue }
-                    && !plan.rates.contains { $0.meter == meter.rawValue }
+            let implied = plans.filter { plan -> Bool in
+                let meters = Set(plan.rates.map(\.meter))
+                // The price of tiered storage may be implied itself.
+                let hasImpliedModel = model == .tieredStorage && meters.contains(Meter.storage.rawValue)
+                return (meters.contains(model.rawValue) || hasImpliedModel) && !meters.contains(meter.rawValue)
             }
             let names = implied.map(\.name).joined(separator: ", ")
             return implied.isEmpty ? nil : "\(meter) costs \(share) \(model) in: \(names)".printable
@@ -47,6 +49,9 @@ struct PriceFile: Report {
             note(.tieredStorage, costs: "a quarter of", .storage), note(.linkTraffic, costs: "as much as", .bytesIn),
             note(.tableStorage, costs: "as much as tieredStorage, or a quarter of", .storage),
             note(.tableReads, costs: "as much as", .bytesOut), note(.queries, costs: "as much as", .bytesOut),
+            note(.unknownRackBytes, costs: "two thirds of", .crossRackBytes),
+            note(.storeWriteRequests, costs: "250 GiB-months a million, at the price of", .tieredStorage),
+            note(.storeReadRequests, costs: "20 GiB-months a million, at the price of", .tieredStorage),
         ]
         return .sections(table.lines(on: terminal), notes.compactMap(\.self))
     }

@@ -10,5 +10,6 @@ struct TopicCommand: ParsableCommand {
             TopicConsume.self, TopicTrim.self, TopicRestore.self, TopicSearchCommand.self, TopicPromote.self,
             TopicKeep.self, TopicDeleted.self, TopicUndelete.self, TopicCopiesCommand.self, TopicPlaces.self,
             TopicTraffic.self, TopicErase.self, TopicErasures.self, TopicCertificate.self, TopicWorkersCommand.self,
+            TopicCostsCommand.self, TopicReplication.self,
         ])
 }

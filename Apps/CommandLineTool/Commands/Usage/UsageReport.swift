@@ -12,6 +12,8 @@ struct UsageReport: Report {
     private struct Sums {
         var bytesIn: Int64 = 0, bytesOut: Int64 = 0, recordsIn: Int64 = 0, recordsOut: Int64 = 0
         var storedByteHours: Int64 = 0, tieredByteHours: Int64 = 0, linkBytes: Int64 = 0
+        var crossRackBytes: Int64 = 0, unknownRackBytes: Int64 = 0
+        var storeWriteRequests: Int64 = 0, storeReadRequests: Int64 = 0
 
         mutating func add(_ item: UsageItem) {
             bytesIn += item.bytesIn
@@ -21,12 +23,18 @@ struct UsageReport: Report {
             storedByteHours += item.storedByteHours
             tieredByteHours += item.tieredByteHours ?? 0
             linkBytes += item.linkBytes ?? 0
+            crossRackBytes += item.crossRackBytes
+            unknownRackBytes += item.unknownRackBytes ?? 0
+            storeWriteRequests += item.storeWriteRequests ?? 0
+            storeReadRequests += item.storeReadRequests ?? 0
         }
 
         var fields: [JSONMember] {
             [
                 ("bytesIn", bytesIn), ("bytesOut", bytesOut), ("recordsIn", recordsIn), ("recordsOut", recordsOut),
                 ("storedByteHours", storedByteHours), ("tieredByteHours", tieredByteHours), ("linkBytes", linkBytes),
+                ("crossRackBytes", crossRackBytes), ("unknownRackBytes", unknownRackBytes),
+                ("storeWriteRequests", storeWriteRequests), ("storeReadRequests", storeReadRequests),
             ].map { (name: String, value: Int64) in .init(name, .integer(value)) }
         }
 
@@ -98,7 +106,22 @@ struct UsageReport: Report {
             })
         return .sections(
             facts.lines(on: terminal), sums.isEmpty ? ["nothing was used"] : table.lines(on: terminal),
-            movers.section(on: terminal), warnings.asWarnings)
+            transfers.section(on: terminal), movers.section(on: terminal), warnings.asWarnings)
+    }
+
+    /// A table of its own, because one with all columns would be wider than a terminal.
+    private var transfers: Table {
+        let titles = ["CROSS-RACK", "UNKNOWN RACK", "STORE WRITES", "STORE READS"]
+        var table = Table([.text(grouping.rawValue.uppercased())] + titles.map(Column.number))
+        for (name, sums) in rows
+        where max(sums.crossRackBytes, sums.unknownRackBytes, sums.storeWriteRequests, sums.storeReadRequests) > 0 {
+            table.add([
+                Cell(name.isEmpty ? "(none)" : name), Cell(Units.bytes(sums.crossRackBytes)),
+                Cell(Units.bytes(sums.unknownRackBytes)), Cell(count: sums.storeWriteRequests),
+                Cell(count: sums.storeReadRequests),
+            ])
+        }
+        return table
     }
 
     private var table: Table {
