@@ -71,7 +71,8 @@ teams:
 
 # The made-up past grows towards these records a second and bytes a record, which are about those of programs.py.
 traffic:
-  tills.sales: {perSecond: 37, bytes: 75, writer: tills.checkout, readers: [inventory.counter, fraud.detector]}
+  tills.sales: {perSecond: 37, bytes: 75, writer: tills.checkout, readers: [inventory.counter, fraud.detector],
+    readersWithoutRack: [fraud.detector]}
   tills.receipts: {perSecond: 15, bytes: 60, writer: tills.checkout, readers: [marketing.offers]}
   inventory.stock: {perSecond: 37, bytes: 60, writer: inventory.counter, readers: [fulfilment.picker, marketing.offers]}
   inventory.nightly-file: {perSecond: 5, bytes: 60, writer: inventory.exporter, readers: [], endedDaysAgo: 36}

@@ -17,6 +17,7 @@ MINUTE, HOUR, DAY, WEEK = 60, 3_600, 86_400, 604_800
 DOUBLING_SECONDS = 60 * DAY
 RECORDS_PER_REQUEST = 3
 VERSION = 1
+TRANSFERS_VERSION = 3
 # The kind of a write whose leader has stopped in order. After any other, the portal would suspect a crash.
 LAST = 2
 
@@ -47,6 +48,16 @@ class Topic:
     partitions: list[Partition]
     traffic: dict[str, Any]
 
+    @property
+    def generation(self) -> bytes:
+        return logs.topic_id(self.partitions[0].folder)[-4:]
+
+    def transfers(self, seconds: int, level: float) -> list[Field]:
+        """What brokers in several zones would have sent to the readers that name no rack."""
+        sent = round(self.traffic.get("perSecond", 0) * level * seconds) * self.traffic.get("bytes", 0)
+        readers = [reader for reader in self.traffic.get("readersWithoutRack", []) if reader in self.traffic["readers"]]
+        return [(self.name, self.generation, reader, 0, 0, 0, sent, 0, 0, 0, 0) for reader in readers]
+
     def facts(self, seconds: int, level: float) -> Field:
         """Moves the partitions' ends on. Each reader keeps up, in a group of its own name."""
         per_second = self.traffic.get("perSecond", 0) * level / len(self.partitions)
@@ -62,7 +73,7 @@ class Topic:
             shares: Field = [(writer, moved) for writer in writers]
             writes.append((LAST, partition.index, partition.leader_epoch, offsets, shares, 0, 0, byte_hours, seconds))
             reads += [(partition.index, reader, moved, 0, [offsets]) for reader in readers]
-        return self.name, logs.topic_id(self.partitions[0].folder)[-4:], writes, reads, [(reader, reader) for reader in readers]
+        return self.name, self.generation, writes, reads, [(reader, reader) for reader in readers]
 
 
 def intervals(start: int, end: int, now: int) -> Iterator[tuple[int, int]]:
@@ -92,13 +103,17 @@ def make_up(data: Path, partitions: list[dict[str, Any]], traffic: dict[str, Any
             topic = topics.setdefault(name, Topic(name, [], traffic.get(name, {})))
             topic.partitions.append(Partition(data / f"{name}-{index}", index, each["leaderEpoch"], each["logEndOffset"]))
     broker, run, chance = partitions[0]["leaderId"], start.to_bytes(8), random.Random(1)
-    reports = []
-    for sequence, (begin, stop) in enumerate(intervals(start, end, now), 1):
+    reports: list[tuple[int, bytes, bytes]] = []
+    for begin, stop in intervals(start, end, now):
         share = level(now - stop, stop - begin) * chance.uniform(0.94, 1.06)
         # A report at midnight would count for the next day.
         millisecond = stop * 1_000 - 1
         facts = [topic.facts(stop - begin, share) for topic in topics.values()]
-        reports.append((millisecond, str(broker).encode(), encoded((VERSION, broker, run, sequence, millisecond, facts))))
+        transfers = [fact for topic in topics.values() for fact in topic.transfers(stop - begin, share)]
+        bodies: dict[int, Field] = {VERSION: facts, TRANSFERS_VERSION: ([], transfers)}
+        for version, body in bodies.items():
+            report = encoded((version, broker, run, len(reports) + 1, millisecond, body))
+            reports.append((millisecond, str(broker).encode(), report))
     logs.append(data / "__usage-0", reports)
     # The portal compares the reports with the logs, and would otherwise call the made-up records lost.
     for topic in topics.values():

@@ -17,11 +17,12 @@ API = "/api/v1"
 # In the order of docs/formats/usage-archive.md.
 READINGS = [
     "bytesIn", "recordsIn", "requestsIn", "bytesOut", "recordsOut", "requestsOut", "replicatedBytes", "crossRackBytes",
-    "storedByteHours", "partitionSeconds", "tieredByteHours"]
+    "storedByteHours", "partitionSeconds", "tieredByteHours", "crossRackBytesIn", "crossRackBytesOut", "unknownRackBytesIn",
+    "unknownRackBytesOut", "fallbackBytes", "storeReplicatedBytes", "storeWriteRequests", "storeReadRequests"]
 # Topic, user, and what they have readings of. The teams are those that the demo's programs connect anyway.
 FLOWS = [
     ("tills.sales", "tills.checkout", READINGS[:3] + READINGS[6:8]), ("tills.sales", "fraud.detector", READINGS[3:6]),
-    ("tills.sales", "inventory.counter", READINGS[3:6]), ("tills.sales", "", READINGS[8:]),
+    ("tills.sales", "inventory.counter", READINGS[3:6]), ("tills.sales", "", READINGS[8:11] + READINGS[13:15] + READINGS[17:]),
     ("tills.receipts", "link:shops", READINGS[:3])]
 
 
@@ -38,7 +39,7 @@ def archive_usage(bootstrap: str, environment: str, day: date, millisecond: int,
 
     One broker replicates nothing and has no link, and minutes of storage cost no cent.
     """
-    head = [2, environment, "earlier", (day - date(1970, 1, 1)).days, millisecond, millisecond, 0, 0, 0, 1, len(FLOWS)]
+    head = [3, environment, "earlier", (day - date(1970, 1, 1)).days, millisecond, millisecond, 0, 0, 0, 1, len(FLOWS)]
     flows = [[topic, user, 0, *(reading if name in moved else 0 for name in READINGS)] for topic, user, moved in FLOWS]
     value = b"".join(text(part) if isinstance(part, str) else count(part) for parts in [head, *flows] for part in parts)
     producer = Producer({"bootstrap.servers": bootstrap, "log_level": 0})

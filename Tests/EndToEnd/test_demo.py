@@ -11,7 +11,7 @@ from contextlib import closing
 from datetime import UTC, date, datetime, timedelta
 from pathlib import Path
 from types import SimpleNamespace
-from typing import NamedTuple
+from typing import Any, NamedTuple
 from urllib.parse import urlencode, urlsplit
 
 import pytest
@@ -95,6 +95,19 @@ def test_a_product_has_its_factors(administrator, product, lacking):
         return {name for name, factor in answered(administrator.get(f"products/{product}"))["factors"].items() if not factor["holds"]}
 
     until(lambda: missing() == lacking)
+
+
+def test_a_reader_without_a_rack_could_save(demo: Demo) -> None:
+    def estimate() -> dict[str, Any] | None:
+        found = answered(demo.administrator.get("topics/tills.sales/costs")).get("savings")
+        return found if found and found["observed"]["seconds"] > 6 * 86_400 else None
+
+    savings = until(estimate)
+    (item,) = (item for item in savings["items"] if item["change"] == "readerRacks")
+    gibibytes_a_month = item["bytes"] / 2**30 * 30 * 86_400 / savings["observed"]["seconds"]
+    assert item["applications"] == ["fraud.detector"]
+    # Two thirds of the bytes cross, at 2 cents.
+    assert 0 < item["net"] == pytest.approx(gibibytes_a_month * 2 * 2 / 3, rel=0.1, abs=1)
 
 
 def test_the_join_picks_from_the_stores(administrator):
