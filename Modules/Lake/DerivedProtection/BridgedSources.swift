@@ -13,7 +13,7 @@ package struct BridgedSources: Sendable {
 
     /// - Parameters:
     ///   - origins: The names in the output's `myelin.copy.of`.
-    ///   - existing: The origins that exist.
+    ///   - existing: The output, and the origins that exist.
     ///   - ancestors: What `DerivedLineages.lineages(ofAllNamed:in:)` has for the origins.
     package init(
         of lineage: DerivedLineage, origins: [String], existing: [String: ProtectedTopic],
@@ -26,6 +26,9 @@ package struct BridgedSources: Sendable {
             topics[name] = existing[name] ?? ProtectedTopic(settings: [:])
             if existing[name] == nil || direct.contains(name) { add(inherited, to: name) }
         }
+        // A deleted origin may be restored under another name, from which the output gets the names of its masks.
+        let own = existing[lineage.topic]?.protection.maskedFields ?? []
+        for name in origins where existing[name] == nil { add(own, to: CopyOrigin.name(behind: name)) }
         // Each turn takes the masks at least one topic further.
         for _ in ancestors {
             let before = topics

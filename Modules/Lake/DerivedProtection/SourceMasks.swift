@@ -16,6 +16,8 @@ struct SourceMasks {
     ]
     /// A record can have these around the fields that are a table's columns.
     private static let envelopes = ["data", "payload", "after"]
+    /// The attributes with which a CloudEvent says what it is about.
+    private static let describingAttributes: Set = ["subject", "source", "partitionkey"]
 
     /// With the masks that the schemas add to the topic's.
     let protection: Protection
@@ -48,6 +50,7 @@ struct SourceMasks {
         guard !isEmpty else { return [] }
         if field.jsonPath.last == LineageField.wildcard { return textPaths(in: field).isEmpty ? [] : [[]] }
         guard let column = schema.fields.first(where: { $0.name == field.path.first }) else { return [[]] }
+        if isCautious, mayBeAttribute(field, in: column) { return [[]] }
         if let own = OwnColumn(column) {
             guard !Self.harmless.contains(own) else { return [] }
             let isNamed = own == .value && !field.jsonPath.isEmpty
@@ -71,6 +74,14 @@ struct SourceMasks {
             guard places.map(path.passing).contains(where: { $0 != path && !$0.isComplete }) else { return nil }
             return entry.split(whereSeparator: "./[]".contains).last { $0.contains(where: \.isLetter) }.map(String.init)
         }
+    }
+
+    /// A broker blanks a CloudEvent's attribute that repeats a masked value, but the output may lack that value.
+    private func mayBeAttribute(_ field: LineageField, in column: IcebergField) -> Bool {
+        if let own = OwnColumn(column) {
+            return own == .value && field.jsonPath.count == 1 && Self.describingAttributes.contains(field.jsonPath[0])
+        }
+        return column.name != "data" && schema.fields.contains { $0.name == "specversion" }
     }
 
     /// The places within a field where a record may have an embedded document.

@@ -129,6 +129,34 @@ struct OutputProtectionTests {
         #expect(try masks(under: "note", []) == ["out"])
     }
 
+    @Test("a mask from a source that was restored under another name reaches the renamed column")
+    func restoredSource() throws {
+        let sales = lineage(query(copy(field("email"))))
+        func masks(origins: [String], existing names: [String]) throws -> [String] {
+            var existing = ["sales": ProtectedTopic(settings: [Protection.maskedFieldsName: "email"])]
+            for name in names { existing[name] = ProtectedTopic(settings: [:]) }
+            let bridged = try BridgedSources(
+                of: sales, origins: origins, existing: existing, ancestors: [], RegistryImage())
+            return try OutputProtection(of: sales, given: [:], bridged: bridged, RegistryImage(), isRunning: false)
+                .masks
+        }
+        #expect(try masks(origins: ["orders"], existing: []) == ["out"])
+        #expect(try masks(origins: ["orders", CopyOrigin.alias(of: "orders")], existing: ["orders"]) == ["out"])
+        #expect(try masks(origins: ["orders"], existing: ["orders"]) == [])
+    }
+
+    @Test("any mask hides the attributes of a CloudEvent, which can repeat its data")
+    func eventAttributes() throws {
+        #expect(try masks(of: copy(field("_value", json: ["subject"])), under: "email") == ["out"])
+        var events = query(copy(field("id")), copy(field("data", "city"), as: "city"))
+        let data = IcebergField(id: 3, name: "data", type: .structure([Self.text(4, "city")]))
+        events.sources[0].schema =
+            IcebergSchema(fields: [Self.text(1, "id"), Self.text(2, "specversion"), data]).json.text
+        let given = ["orders": ProtectedTopic(settings: [Protection.maskedFieldsName: "email"])]
+        let protection = try OutputProtection(of: lineage(events), given: given, RegistryImage(), isRunning: true)
+        #expect(protection.masks == ["out"])
+    }
+
     @Test("the first stored form of a lineage stays readable")
     func storedForm() throws {
         let note = #"{"jsonPath":[],"path":["note"],"source":0,"topic":"orders"}"#
