@@ -258,7 +258,8 @@ let broker: [Target] = [
     module(
         "AdminFrontEnd", .off,
         [
-            "Primitives", "Text", "RecordBatch", "KafkaProtocol", "KafkaAdminProtocol", "WireProtocol", "AdminProtocol",
+            "Primitives", "Text", "RecordBatch", "KafkaProtocol", "KafkaRouting", "KafkaAdminProtocol", "WireProtocol",
+            "AdminProtocol",
             "StorageEngine", "Replication", "Tiering", "ClusterSecurity", "Governance", "Metering", "Settings",
             "Metadata", "ClusterControl", "Groups", "ShareGroups", "Transactions", "SchemaRegistry", "Transport",
             "HTTPCalls", "ObjectStorage", "Telemetry", "RegistryClient", "KafkaClient", "NodeRuntime", "ControllerNode",
@@ -267,7 +268,7 @@ let broker: [Target] = [
     module(
         "BrokerNode", .off,
         [
-            "Primitives", "KafkaProtocol", "KafkaAdminProtocol", "WireProtocol", "AdminProtocol",
+            "Primitives", "KafkaProtocol", "KafkaRouting", "KafkaAdminProtocol", "WireProtocol", "AdminProtocol",
             "StorageEngine",
             "ClusterSecurity", "Settings", "Metadata", "ClusterControl", "Transport", "ObjectStorage",
             "Telemetry", "KafkaClient", "NodeRuntime", "ControllerNode", "Shard", "KafkaFrontEnd", "Erasing", "Linking",
@@ -377,7 +378,7 @@ let lake: [Target] = [
             "Primitives", "RecordBatch", "WireProtocol", "AdminProtocol", "Tenancy", "Settings", "SchemaRegistry",
             "Transport", "HTTPCalls", "ObjectStorage", "Telemetry", "NodeRuntime", "AdminClient", "MyelinClient",
             "MaskedReading", "Iceberg", "LakeRows", "DuckDBProcess", "LakeFiles", "RowStore", "OrderedCollections",
-            "Text", "RecordPrivacy", "Tiering", "KafkaProtocol", "ClusterSecurity", "Derivation",
+            "Text", "RecordPrivacy", "Tiering", "KafkaProtocol", "KafkaRouting", "ClusterSecurity", "Derivation",
         ]),
 
     tests("Iceberg", ["Primitives", "Text", "Iceberg"]),
@@ -476,9 +477,13 @@ let clients: [Target] = [
     module(
         "AdminClient", .off,
         ["Primitives", "Text", "WireProtocol", "AdminProtocol", "ClusterSecurity", "Settings", "Transport"]),
+    module("KafkaRouting", .on, ["Primitives", "RecordBatch", "KafkaProtocol", "Transport"]),
     module(
         "MyelinClient", .on,
-        ["Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "ClusterSecurity", "Transport", "DequeModule"],
+        [
+            "Primitives", "RecordBatch", "KafkaProtocol", "KafkaRouting", "WireProtocol", "ClusterSecurity",
+            "Transport", "DequeModule",
+        ],
         exclude: ["MyelinClient.docc"]),
     module(
         "RegistryClient", .off,
@@ -495,7 +500,8 @@ let clients: [Target] = [
     module(
         "KafkaClient", .on,
         [
-            "Primitives", "Text", "KafkaProtocol", "WireProtocol", "ClusterSecurity", "Settings", "Transport",
+            "Primitives", "Text", "KafkaProtocol", "KafkaRouting", "WireProtocol", "ClusterSecurity", "Settings",
+            "Transport",
             "HTTPCalls", "DequeModule",
         ]),
     module("TopicLog", .off, ["Primitives", "MyelinClient"]),
@@ -510,7 +516,8 @@ let clients: [Target] = [
     tests(
         "MyelinClient",
         [
-            "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol", "AdminClient",
+            "Primitives", "RecordBatch", "KafkaProtocol", "KafkaRouting", "WireProtocol", "AdminProtocol",
+            "AdminClient",
             "MyelinClient", "TestNode",
         ]),
     tests(
@@ -640,7 +647,8 @@ let testSupport: [Target] = [
         [
             "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "Settings", "SchemaRegistry",
             "ObjectStorage", "NodeRuntime", "Shard", "MyelinClient", "MaskedReading", "Tenancy", "Iceberg",
-            "DuckDBProcess", "LakeWorker", "OrderedCollections", "SimulatedCluster", "KafkaProtocol", "Metadata",
+            "DuckDBProcess", "LakeWorker", "OrderedCollections", "SimulatedCluster", "KafkaProtocol", "KafkaRouting",
+            "Metadata",
             "Groups", "Transactions",
         ]),
     library(

@@ -3,6 +3,7 @@
 internal import KafkaAdminProtocol
 internal import KafkaClient
 internal import KafkaProtocol
+internal import KafkaRouting
 package import Metadata
 package import NodeRuntime
 internal import Primitives
@@ -58,7 +59,7 @@ private final class NetworkSourceConnection: SourceConnection, @unchecked Sendab
     }
 
     func metadata(_ request: MetadataRequest, then reply: @escaping (Result<MetadataResponse, SourceFault>) -> Void) {
-        send(request, versions: MetadataRequest.linkVersions, waitMilliseconds: 0, then: reply)
+        send(request, versions: MetadataRequest.clientVersions, waitMilliseconds: 0, then: reply)
     }
 
     func fetch(
@@ -121,11 +122,13 @@ private final class NetworkSourceConnection: SourceConnection, @unchecked Sendab
             // A fault can be known before this call has returned.
             _ = loop.schedule(afterMilliseconds: 0) { reply(.failure(SourceFault(fault))) }
         }
+        let target: NetworkAddress
+        do throws(RemoteFault) { target = try RemoteBrokers.addresses(in: [address])[0] } catch { return fail(error) }
         withBroker { result in
             switch result {
             case .failure(let fault): fail(fault)
             case .success(let broker):
-                broker.send(to: nil, versions: versions, until: deadline, { _ in request }) { result in
+                broker.send(to: target, versions: versions, until: deadline, { _ in request }) { result in
                     switch result {
                     case .success(let response): reply(.success(response))
                     case .failure(let fault): fail(fault)
@@ -162,7 +165,7 @@ private final class NetworkSourceConnection: SourceConnection, @unchecked Sendab
         return (
             properties,
             try RemoteBrokers(
-                bootstrap: [address], properties: properties, clientID: clientID, loop: loop,
+                properties: properties, clientID: clientID, loop: loop,
                 renewalFailed: renewalFailed)
         )
     }

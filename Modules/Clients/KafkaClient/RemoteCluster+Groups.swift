@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import KafkaProtocol
+internal import KafkaRouting
 internal import Primitives
 internal import Synchronization
 
@@ -18,7 +19,10 @@ extension RemoteCluster {
         var mayRepeat = true
         while true {
             var coordinator = coordinators.withLock { $0.removeValue(forKey: group) }
-            if coordinator == nil { coordinator = try await findCoordinator(of: group, milliseconds) }
+            if coordinator == nil {
+                coordinator = try await client.broker(
+                    for: .groupCoordinator(group), until: client.time(after: milliseconds))
+            }
             let response = try await send(
                 request, to: coordinator, versions: versions, withinMilliseconds: milliseconds)
             guard response.firstErrorCode == ErrorCode.notCoordinator.rawValue else {
@@ -30,17 +34,5 @@ extension RemoteCluster {
             }
             guard exchange(&mayRepeat, with: false) else { return response }
         }
-    }
-
-    private func findCoordinator(of group: String, _ milliseconds: Int64) async throws(RemoteFault) -> NodeID {
-        let response = try await send(withinMilliseconds: milliseconds) { version in
-            var request = FindCoordinatorRequest()
-            if version < 4 { request.key = group } else { request.coordinatorKeys = [group] }
-            return request
-        }
-        guard response.firstErrorCode == 0 else {
-            throw RemoteFault(code: response.firstErrorCode, "to name the coordinator of group '\(group)'")
-        }
-        return NodeID(response.coordinators.first?.nodeID ?? response.nodeID)
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import KafkaProtocol
+package import KafkaRouting
+internal import Primitives
 public import WireProtocol
 
 /// Why another cluster gave no answer, or refused a request. The message never holds a secret.
@@ -47,4 +49,31 @@ public struct RemoteFault: Error, Equatable, Sendable, CustomStringConvertible {
     public var description: String { message }
 
     public static let closed = RemoteFault(.closed, "the connection to the source was closed here")
+}
+
+extension RemoteFault: ClientFault {
+    package init(_ problem: RoutingProblem) {
+        switch problem {
+        case .unknownBroker(let broker): self.init(.unreachable, "broker \(broker) of the source is not running")
+        case .topicRefused(let name, let code): self.init(code: code, "to describe topic '\(name)'")
+        case .tooFewPartitions(let name, let count):
+            self.init(.refused(.unknownTopicOrPartition), "the source's topic '\(name)' has \(count) partitions")
+        case .leaderless(let partition):
+            self.init(.refused(.leaderNotAvailable), "\(partition) has no leader at the source")
+        case .coordinatorRefused(.groupCoordinator(let group), let code):
+            self.init(code: code, "to name the coordinator of group '\(group)'")
+        case .coordinatorRefused(let target, let code):
+            self.init(code: code, "to name the coordinator of \(target.subject)")
+        case .offsetRefused(let partition, let code): self.init(code: code, "the offsets of \(partition)")
+        }
+    }
+
+    package static func timedOut(_: String, after fault: RemoteFault) -> RemoteFault { fault }
+
+    /// Whether a change of leader could be the cause.
+    package var isRetriable: Bool {
+        if case .refused(let code) = kind { code.isRetriable } else { kind == .unreachable }
+    }
+    package var isRefusal: Bool { kind != .unreachable }
+    package var holdsForAllBrokers: Bool { kind == .loginRefused || kind == .closed }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import KafkaProtocol
+package import KafkaRouting
 public import Primitives
 public import WireProtocol
 
@@ -75,7 +76,7 @@ extension ClientError {
     var isAboutSize: Bool { reason == .refused("MESSAGE_TOO_LARGE") || reason == .refused("RECORD_LIST_TOO_LARGE") }
 
     /// - Parameter error: The error of the last attempt.
-    static func timedOut(_ what: String, after error: ClientError) -> ClientError {
+    package static func timedOut(_ what: String, after error: ClientError) -> ClientError {
         ClientError(.timedOut, "\(what) timed out; last error: \(error.message)", remedy: error.remedy)
     }
 
@@ -85,6 +86,24 @@ extension ClientError {
         .invalidArgument, "a producer with a transactional id must send inside a transaction")
 
     static let closed = ClientError(.closed, "the client is closed")
+}
+
+extension ClientError: ClientFault {
+    package init(_ problem: RoutingProblem) {
+        switch problem {
+        case .unknownBroker(let broker):
+            self.init(.rpc(.unavailable), "broker \(broker) is not known", isRetriable: true)
+        case .topicRefused(let name, let code): self.init(code: code, "topic \(name)")
+        case .tooFewPartitions(let name, let count):
+            self.init(.invalidArgument, "topic \(name) has \(count) partitions")
+        case .leaderless(let partition): self.init(code: ErrorCode.leaderNotAvailable.rawValue, "\(partition)")
+        case .coordinatorRefused(let target, let code): self.init(code: code, target.subject)
+        case .offsetRefused(let partition, let code): self.init(code: code, "\(partition)")
+        }
+    }
+
+    package var isRefusal: Bool { !isRetriable && reason != .timedOut }
+    package var holdsForAllBrokers: Bool { reason == .closed }
 }
 
 extension ErrorCode {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import KafkaRouting
 package import Primitives
 package import Transport
 package import WireProtocol
@@ -56,8 +57,8 @@ public struct MyelinClient: Sendable {
             throw ClientError(.invalidArgument, "the bootstrap list is empty: write host:port,host:port")
         }
         cluster = Cluster(
-            bootstrap: addresses, clientID: clientID, createsTopics: createsTopics, hello: hello,
-            credentials: credentials)
+            over: RPCSessions(clientID: clientID, hello: hello, credentials: credentials), bootstrap: addresses,
+            createsTopics: createsTopics, watchesBrokers: true)
     }
 
     /// How many partitions a topic has.
@@ -68,7 +69,7 @@ public struct MyelinClient: Sendable {
         let cluster = cluster
         return try await retrying("asking for topic \(topic)", until: Deadline(afterMilliseconds: 10_000)) {
             () async throws(ClientError) in
-            try await cluster.topic(topic).partitions.count
+            try await cluster.topic(topic).partitionCount
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import KafkaProtocol
+import KafkaRouting
 import MyelinClient
 import Primitives
 import RecordBatch

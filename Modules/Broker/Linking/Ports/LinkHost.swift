@@ -81,7 +81,7 @@ package struct LinkHost: Sendable {
             guard case .callFailed(let error) = fault.kind else {
                 throw RPCError(
                     .refused, "link '\(link.name)' cannot use its source: \(fault.message)",
-                    remedy: fault.mayPass ? "If a broker there has just started, try again in a few seconds." : "")
+                    remedy: fault.isRetriable ? "If a broker there has just started, try again in a few seconds." : "")
             }
             throw RPCError(
                 .refused, "at the other end of link '\(link.name)': \(error.message)", remedy: error.remedy)

@@ -2,6 +2,7 @@
 
 internal import ClusterSecurity
 public import KafkaProtocol
+internal import KafkaRouting
 internal import Primitives
 internal import Transport
 
@@ -135,7 +136,7 @@ extension RemoteConnection {
 
     /// Also shows whether the listener demands a login that the properties lack.
     private func checkCluster() {
-        send(versions: MetadataRequest.linkVersions, until: .distantFuture, { _ in MetadataRequest(naming: []) }) {
+        send(versions: MetadataRequest.clientVersions, until: .distantFuture, { _ in MetadataRequest(naming: []) }) {
             [self] result in
             switch result {
             case .failure(let fault): fail(fault)
@@ -149,29 +150,8 @@ extension RemoteConnection {
     }
 }
 
-extension MetadataRequest {
-    /// From the first version that can forbid the creation of topics.
-    public static let linkVersions: ClosedRange<Int16> = 4...12
-
-    /// - Parameter names: Nil for all topics.
-    init(naming names: [String]?) {
-        self.init()
-        allowAutoTopicCreation = false
-        topics = names?.map { name in
-            var topic = MetadataRequestTopic()
-            topic.name = name
-            return topic
-        }
-    }
-}
-
 extension FetchRequest {
     /// From the first version with record batches and transactions, to the last that names topics. A link uses no fetch
     /// sessions.
     public static let linkVersions: ClosedRange<Int16> = 4...12
-}
-
-extension ListOffsetsRequest {
-    /// From the first version with an isolation level.
-    public static let linkVersions: ClosedRange<Int16> = 2...7
 }

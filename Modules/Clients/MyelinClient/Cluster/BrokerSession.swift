@@ -9,7 +9,7 @@ internal import WireProtocol
 /// A Kafka protocol session with one broker, inside a `Clients.session` call. Requests are sent in order, each with a
 /// deadline.
 ///
-/// A failed session never recovers; its user must ask `Cluster` for a new one.
+/// A failed session never recovers; its user must ask `RPCSessions` for a new one.
 final class BrokerSession: @unchecked Sendable {
     // Proof of @unchecked: the `let`s are immutable, and everything else is accessed only on `loop`. Every method that
     // callers use hops there first, and the call's events arrive there.
@@ -75,13 +75,16 @@ final class BrokerSession: @unchecked Sendable {
     func call<Request: ProtocolRequest>(
         _ request: Request, newest: Int16, withinMilliseconds milliseconds: Int64
     ) async throws(ClientError) -> Request.Response {
-        let range: ClosedRange<Int16>? = await onLoop { $0.versions[Request.apiKey.rawValue] }
+        try await exchange(
+            request, version: version(of: Request.apiKey, newest: newest), withinMilliseconds: milliseconds)
+    }
+
+    func version(of api: APIKey, newest: Int16) async throws(ClientError) -> Int16 {
+        let range: ClosedRange<Int16>? = await onLoop { $0.versions[api.rawValue] }
         guard let range, range.lowerBound <= newest else {
-            throw ClientError(
-                .refused("UNSUPPORTED_VERSION"), "broker \(address) does not serve \(Request.apiKey.name) here")
+            throw ClientError(.refused("UNSUPPORTED_VERSION"), "broker \(address) does not serve \(api.name) here")
         }
-        return try await exchange(
-            request, version: min(newest, range.upperBound), withinMilliseconds: milliseconds)
+        return min(newest, range.upperBound)
     }
 
     /// Sends a request that has no response. Returns once flow control has let it be sent.
@@ -111,7 +114,7 @@ final class BrokerSession: @unchecked Sendable {
         await withCheckedContinuation { done in loop.execute { done.resume(returning: body(self)) } }
     }
 
-    private func exchange<Request: ProtocolRequest>(
+    func exchange<Request: ProtocolRequest>(
         _ request: Request, version: Int16, withinMilliseconds milliseconds: Int64
     ) async throws(ClientError) -> Request.Response {
         let answer: Answer = await withCheckedContinuation { done in

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import KafkaProtocol
+internal import KafkaRouting
 package import Primitives
 package import RecordBatch
 internal import WireProtocol
@@ -23,7 +24,7 @@ extension MyelinClient {
     ) async throws(ClientError) -> [TopicPartition] {
         await cluster.forget(topic)
         let count = try await retrying("asking for topic \(topic)", until: Deadline(afterMilliseconds: milliseconds)) {
-            [cluster] () async throws(ClientError) in try await cluster.topic(topic).partitions.count
+            [cluster] () async throws(ClientError) in try await cluster.topic(topic).partitionCount
         }
         return (0..<count).map { TopicPartition(topic: topic, partition: PartitionIndex(Int32($0))) }
     }
@@ -37,27 +38,16 @@ extension MyelinClient {
         of partition: TopicPartition, from offset: Offset, byteCountMax: Int, withinMilliseconds milliseconds: Int64
     ) async throws(ClientError) -> CommittedBatches {
         let (cluster, deadline) = (cluster, Deadline(afterMilliseconds: milliseconds))
-        let request = FetchRequest(committedOf: partition, from: offset, byteCountMax: Int32(byteCountMax))
+        // The broker waits only if the records have to come from the object store.
+        var request = FetchRequest(at: [partition: offset], byteCountMax: Int32(byteCountMax), waitMilliseconds: 500)
+        request.isolationLevel = IsolationLevel.readCommitted.rawValue
         return try await retrying(
             "reading \(partition)", until: deadline, afterFailure: { _ in await cluster.forget(partition.topic) }
         ) { () async throws(ClientError) in
-            let response = try await cluster.leader(of: partition, .scan).call(
+            let response = try await cluster.session(with: .leader(partition), .scan).call(
                 request, newest: 12, withinMilliseconds: deadline.remainingMilliseconds)
             return try CommittedBatches(response, of: partition, from: offset)
         }
-    }
-}
-
-extension FetchRequest {
-    fileprivate init(committedOf partition: TopicPartition, from offset: Offset, byteCountMax: Int32) {
-        var (topic, place) = (FetchTopic(), FetchPartition())
-        (place.partition, place.fetchOffset) = (partition.partition.rawValue, offset.rawValue)
-        place.partitionMaxBytes = byteCountMax
-        (topic.topic, topic.partitions) = (partition.topic, [place])
-        self.init()
-        // The broker waits only if the records have to come from the object store.
-        (maxWaitMs, minBytes, maxBytes, topics) = (500, 1, byteCountMax, [topic])
-        isolationLevel = IsolationLevel.readCommitted.rawValue
     }
 }
 

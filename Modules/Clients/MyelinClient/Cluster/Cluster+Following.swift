@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import KafkaProtocol
+internal import KafkaRouting
 package import Primitives
 package import RecordBatch
 internal import WireProtocol
@@ -34,31 +35,29 @@ extension MyelinClient {
     ///   - positions: Of partitions of one topic. The first ones get the bytes.
     ///   - byteCountMax: For all partitions. The first batch of each leader is returned even if it is larger. With 0,
     ///     the brokers answer at once.
+    ///   - rack: If set, the records come from in-sync replicas in this rack.
     package func continuations(
-        of positions: [(TopicPartition, ReadPosition)], in topic: TopicID, byteCountMax: Int,
+        of positions: [(TopicPartition, ReadPosition)], in topic: TopicID, byteCountMax: Int, rack: String?,
         withinMilliseconds milliseconds: Int64
     ) async -> [TopicPartition: Continuation] {
         var found: [TopicPartition: Continuation] = [:]
         var byLeader: [NodeID: [(TopicPartition, ReadPosition)]] = [:]
         for (partition, position) in positions {
             do {
-                byLeader[try await cluster.requireLeader(of: partition), default: []].append((partition, position))
+                byLeader[try await cluster.broker(for: .leader(partition)), default: []].append((partition, position))
             } catch {
                 found[partition] = .refused(error)
             }
         }
         for (leader, positions) in byLeader {
-            let request = FetchRequest(after: positions, in: topic, byteCountMax: Int32(byteCountMax / byLeader.count))
+            var request = FetchRequest(after: positions, in: topic, byteCountMax: Int32(byteCountMax / byLeader.count))
+            if let rack, byteCountMax > 0 { request.rackID = rack }
             do {
-                let response = try await cluster.session(with: leader, .scan).call(
-                    request, newest: 13, withinMilliseconds: milliseconds)
-                let answers = Dictionary(response.responses.flatMap(\.partitions).map { ($0.partitionIndex, $0) }) {
-                    $1
-                }
+                let answers = try await cluster.fetch(request, from: leader, withinMilliseconds: milliseconds)
                 for (partition, position) in positions {
                     found[partition] =
                         answers[partition.partition.rawValue].map { Continuation($0, of: partition, after: position) }
-                        ?? .refused(ClientError(code: response.errorCode, "\(partition)"))
+                        ?? .refused(ClientError(.malformedAnswer, "the response lacks \(partition)"))
                 }
             } catch {
                 for (partition, _) in positions { found[partition] = .refused(error) }
@@ -73,6 +72,7 @@ extension FetchRequest {
     package init(after positions: [(TopicPartition, ReadPosition)], in id: TopicID, byteCountMax: Int32) {
         var topic = FetchTopic()
         topic.topicID = id
+        topic.topic = positions.first?.0.topic ?? ""
         topic.partitions = positions.map { partition, position in
             var place = FetchPartition()
             (place.partition, place.fetchOffset) = (partition.partition.rawValue, position.offset.rawValue)

@@ -2,6 +2,7 @@
 
 internal import DequeModule
 internal import KafkaProtocol
+internal import KafkaRouting
 public import Primitives
 internal import RecordBatch
 
@@ -75,8 +76,8 @@ public actor Consumer {
     public init(_ client: MyelinClient, group: String? = nil, settings: ConsumerSettings = ConsumerSettings()) {
         cluster = client.cluster
         self.settings = settings
-        lane = client.cluster.makeLane()
-        membership = group.map { Membership(group: $0, settings: settings, lane: client.cluster.makeLane()) }
+        lane = client.cluster.transport.makeLane()
+        membership = group.map { Membership(group: $0, settings: settings, lane: client.cluster.transport.makeLane()) }
         pollDeadline = Deadline(afterMilliseconds: Int64(settings.pollMillisecondsMax))
     }
 
@@ -211,14 +212,14 @@ public actor Consumer {
 
     private func broker(for partition: TopicPartition) async throws(ClientError) -> NodeID {
         if let replica = places[partition]?.replica, !replica.until.hasPassed { return replica.node }
-        return try await cluster.requireLeader(of: partition)
+        return try await cluster.broker(for: .leader(partition))
     }
 
     private func ask(_ broker: NodeID, for partitions: [TopicPartition], _ number: Int) async {
         let refused = await fetch(partitions, from: broker, number)
         busyBrokers.remove(broker)
         // This fetch may have opened its session after `close` had closed the lane.
-        guard !isClosing else { return await cluster.close(lane) }
+        guard !isClosing else { return await cluster.transport.close(lane) }
         askAgain()
         if let refused { await postpone(refused, number) }
     }
@@ -233,7 +234,7 @@ public actor Consumer {
                 places[partition]?.next.map { (partition, $0) }
             })
         do throws(ClientError) {
-            let session = try await cluster.session(with: broker, lane)
+            let session = try await cluster.session(withBroker: broker, lane)
             let response = try await session.call(
                 fetchRequest(asked), newest: 12,
                 withinMilliseconds: Int64(settings.fetchWaitMilliseconds) + settings.requestMilliseconds)
@@ -248,25 +249,13 @@ public actor Consumer {
     }
 
     private func fetchRequest(_ asked: [TopicPartition: Offset]) -> FetchRequest {
-        var request = FetchRequest()
-        request.maxWaitMs = settings.fetchWaitMilliseconds
+        var request = FetchRequest(
+            at: asked, byteCountMax: settings.partitionByteCountMax, waitMilliseconds: settings.fetchWaitMilliseconds)
         // With a minimum of 0 the broker would respond at once, and the consumer would poll in a busy loop.
         request.minBytes = max(1, settings.fetchByteCountMin)
         request.maxBytes = settings.fetchByteCountMax
         request.isolationLevel = settings.isolationLevel.rawValue
         request.rackID = rackBackoff?.hasPassed ?? true ? settings.rack : ""
-        request.topics = Dictionary(grouping: asked.keys, by: \.topic).sorted { $0.key < $1.key }.map { topic, group in
-            var entry = FetchRequest.FetchTopic()
-            entry.topic = topic
-            entry.partitions = group.sorted().map { partition in
-                var place = FetchRequest.FetchPartition()
-                place.partition = partition.partition.rawValue
-                place.fetchOffset = asked[partition]?.rawValue ?? 0
-                place.partitionMaxBytes = settings.partitionByteCountMax
-                return place
-            }
-            return entry
-        }
         return request
     }
 
@@ -371,9 +360,10 @@ public actor Consumer {
             guard settings.offsetReset != .none else {
                 throw ClientError(code: ErrorCode.offsetOutOfRange.rawValue, "\(first)")
             }
+            let place: OffsetPlace = settings.offsetReset == .earliest ? .earliest : .latest
             let ends = try await cluster.offsets(
-                of: missing, at: settings.offsetReset == .earliest ? .earliest : .latest, settings.isolationLevel, lane,
-                until: deadline)
+                of: missing, at: place.timestamp, readsCommitted: settings.isolationLevel == .readCommitted, lane,
+                withinMilliseconds: deadline.remainingMilliseconds)
             found.merge(ends) { $1 }
         }
         guard number == assignmentNumber else { return }
@@ -539,13 +529,13 @@ public actor Consumer {
             isClosed = true
             wake()
         }
-        await cluster.close(lane)
+        await cluster.transport.close(lane)
         guard let member = membership else { return }
         // Heartbeats go on during the commit, which needs the current epoch.
         if settings.commitMilliseconds != nil { try await commit() }
         stopHeartbeats()
         try await member.leave(through: cluster)
-        await cluster.close(member.lane)
+        await cluster.transport.close(member.lane)
     }
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import KafkaProtocol
+internal import KafkaRouting
 internal import Primitives
 
 // The consumer protocol (KIP-848), in which one request joins, stays and leaves.
@@ -20,7 +21,7 @@ extension Membership {
             request.subscribedTopicNames = topics.sorted()
             request.topicPartitions = epoch == 0 ? [] : claimedPartitions
         }
-        let response = try await cluster.coordinator(of: .group(group), lane).call(
+        let response = try await cluster.session(with: .groupCoordinator(group), lane).call(
             request, newest: 1, withinMilliseconds: min(settings.requestMilliseconds, 10_000))
         guard response.errorCode == 0 else {
             throw ClientError(code: response.errorCode, "group \(group)", detail: response.errorMessage)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import KafkaProtocol
+internal import KafkaRouting
 internal import Primitives
 internal import RecordBatch
 
@@ -59,11 +60,11 @@ struct Membership {
     func join(through cluster: Cluster) async throws(ClientError) -> Joined {
         guard settings.groupProtocol == .classic else { return try await heartbeat(epoch: 0, through: cluster) }
         let timeout = Int64(settings.pollMillisecondsMax) + 5_000
-        var response = try await cluster.coordinator(of: .group(group), lane).call(
+        var response = try await cluster.session(with: .groupCoordinator(group), lane).call(
             joinRequest(as: memberID), newest: 7, withinMilliseconds: timeout)
         // The coordinator first assigns a member id, and admits the member when it joins again with that id (KIP-394).
         if ErrorCode(rawValue: response.errorCode) == .memberIDRequired {
-            response = try await cluster.coordinator(of: .group(group), lane).call(
+            response = try await cluster.session(with: .groupCoordinator(group), lane).call(
                 joinRequest(as: response.memberID), newest: 7, withinMilliseconds: timeout)
         }
         guard response.errorCode == 0 else { throw ClientError(code: response.errorCode, "group \(group)") }
@@ -76,7 +77,7 @@ struct Membership {
         if response.leader == response.memberID {
             sync.assignments = try await assignments(for: response.members, through: cluster)
         }
-        let synced = try await cluster.coordinator(of: .group(group), lane).call(
+        let synced = try await cluster.session(with: .groupCoordinator(group), lane).call(
             sync, newest: 5, withinMilliseconds: timeout)
         guard synced.errorCode == 0 else { throw ClientError(code: synced.errorCode, "group \(group)") }
         return Joined(
@@ -115,7 +116,7 @@ struct Membership {
         for topic in Set(wanted.values.joined()).sorted() {
             await cluster.forget(topic)
             // A topic that does not exist yet is left unassigned.
-            counts[topic] = try? await cluster.topic(topic).partitions.count
+            counts[topic] = try? await cluster.topic(topic).partitionCount
         }
         return RangeAssignor.assign(wanted, partitionCounts: counts).sorted { $0.key < $1.key }.map {
             member, partitions in
@@ -158,7 +159,7 @@ struct Membership {
         request.groupID = group
         request.generationID = generation
         request.memberID = memberID
-        let response = try await cluster.coordinator(of: .group(group), lane).call(
+        let response = try await cluster.session(with: .groupCoordinator(group), lane).call(
             request, newest: 4, withinMilliseconds: settings.heartbeatMilliseconds)
         guard response.errorCode == 0 else { throw ClientError(code: response.errorCode, "group \(group)") }
         return nil
@@ -169,18 +170,18 @@ struct Membership {
         request.groupID = group
         request.generationIDOrMemberEpoch = generation
         request.memberID = memberID
-        request.topics = Self.byTopic(offsets).map { topic, offsets in
+        request.topics = offsets.keys.groupedByTopic.map { topic, partitions in
             var entry = OffsetCommitRequest.OffsetCommitRequestTopic()
             entry.name = topic
-            entry.partitions = offsets.map { partition, offset in
+            entry.partitions = partitions.map { partition in
                 var place = OffsetCommitRequest.OffsetCommitRequestPartition()
-                place.partitionIndex = partition.rawValue
-                place.committedOffset = offset.rawValue
+                place.partitionIndex = partition.partition.rawValue
+                place.committedOffset = offsets[partition]?.rawValue ?? -1
                 return place
             }
             return entry
         }
-        let response = try await cluster.coordinator(of: .group(group), lane).call(
+        let response = try await cluster.session(with: .groupCoordinator(group), lane).call(
             request, newest: 9, withinMilliseconds: settings.requestMilliseconds)
         for topic in response.topics {
             for partition in topic.partitions {
@@ -197,39 +198,15 @@ struct Membership {
         _ offsets: [TopicPartition: Offset], in transactionalID: String, of producer: BatchProducer,
         through cluster: Cluster
     ) async throws(ClientError) {
-        var request = TxnOffsetCommitRequest()
-        request.transactionalID = transactionalID
-        request.groupID = group
-        request.producerID = producer.id.rawValue
-        request.producerEpoch = producer.epoch.rawValue
+        var request = TxnOffsetCommitRequest(adding: offsets, of: group, to: transactionalID, by: producer)
         request.generationID = generation
         request.memberID = memberID
-        request.topics = Self.byTopic(offsets).map { topic, offsets in
-            var entry = TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic()
-            entry.name = topic
-            entry.partitions = offsets.map { partition, offset in
-                var place = TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition()
-                place.partitionIndex = partition.rawValue
-                place.committedOffset = offset.rawValue
-                return place
-            }
-            return entry
-        }
-        let response = try await cluster.coordinator(of: .group(group), lane).call(
+        let response = try await cluster.session(with: .groupCoordinator(group), lane).call(
             request, newest: 5, withinMilliseconds: settings.requestMilliseconds)
         for topic in response.topics {
             for partition in topic.partitions {
                 try check(partition.errorCode, of: topic.name, partition.partitionIndex)
             }
-        }
-    }
-
-    /// Groups offsets by topic, as requests need them, with topics and partitions sorted.
-    private static func byTopic(
-        _ offsets: [TopicPartition: Offset]
-    ) -> [(topic: String, offsets: [(PartitionIndex, Offset)])] {
-        Dictionary(grouping: offsets.sorted { $0.key < $1.key }, by: \.key.topic).sorted { $0.key < $1.key }.map {
-            ($0.key, $0.value.map { ($0.key.partition, $0.value) })
         }
     }
 
@@ -246,17 +223,8 @@ struct Membership {
         _ partitions: [TopicPartition], through cluster: Cluster
     ) async throws(ClientError) -> [TopicPartition: Offset] {
         guard !partitions.isEmpty else { return [:] }
-        var request = OffsetFetchRequest()
-        request.groupID = group
-        // Wait for offsets that an open transaction is about to commit (KIP-447).
-        request.requireStable = true
-        request.topics = Dictionary(grouping: partitions, by: \.topic).sorted { $0.key < $1.key }.map { topic, group in
-            var entry = OffsetFetchRequest.OffsetFetchRequestTopic()
-            entry.name = topic
-            entry.partitionIndexes = group.map(\.partition.rawValue).sorted()
-            return entry
-        }
-        let response = try await cluster.coordinator(of: .group(group), lane).call(
+        let request = OffsetFetchRequest(stableOffsetsOf: partitions, in: group)
+        let response = try await cluster.session(with: .groupCoordinator(group), lane).call(
             request, newest: 7, withinMilliseconds: settings.requestMilliseconds)
         guard response.errorCode == 0 else { throw ClientError(code: response.errorCode, "group \(group)") }
         var found: [TopicPartition: Offset] = [:]
@@ -279,7 +247,7 @@ struct Membership {
         var request = LeaveGroupRequest()
         request.groupID = group
         request.members = [member]
-        let response = try await cluster.coordinator(of: .group(group), lane).call(
+        let response = try await cluster.session(with: .groupCoordinator(group), lane).call(
             request, newest: 4, withinMilliseconds: settings.heartbeatMilliseconds)
         guard response.errorCode == 0 else { throw ClientError(code: response.errorCode, "group \(group)") }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import KafkaProtocol
+internal import KafkaRouting
 public import Primitives
 internal import RecordBatch
 
@@ -105,7 +106,7 @@ extension Producer {
             "appending to \(partition)", until: deadline, afterFailure: { _ in await cluster.forget(partition.topic) }
         ) { () async throws(ClientError) in
             guard !isAbandoned else { throw .closed }
-            let session = try await cluster.leader(of: partition, lane)
+            let session = try await cluster.session(with: .leader(partition), lane)
             guard await session.supports(ProduceRequest.conditionFeature) else {
                 throw ClientError(
                     .refused("UNSUPPORTED_VERSION"), "the leader of \(partition) does not support conditional appends",
@@ -132,27 +133,17 @@ extension Producer {
     }
 }
 
-extension Cluster {
+extension RoutingClient where Carrier == RPCSessions {
     /// The header of the committed batch that has the record at `offset`.
     fileprivate func batchHeader(
         at offset: Offset, of partition: TopicPartition, _ lane: Lane, until deadline: Deadline
     ) async throws(ClientError) -> BatchHeader {
-        var place = FetchRequest.FetchPartition()
-        place.partition = partition.partition.rawValue
-        place.fetchOffset = offset.rawValue
-        place.partitionMaxBytes = 1
-        var topic = FetchRequest.FetchTopic()
-        topic.topic = partition.topic
-        topic.partitions = [place]
-        var request = FetchRequest()
-        request.maxBytes = 1
-        request.topics = [topic]
-        let question = request
+        let question = FetchRequest(at: [partition: offset], byteCountMax: 1, waitMilliseconds: 0)
         return try await retrying(
             "reading \(partition)", until: deadline, afterFailure: { _ in forget(partition.topic) }
         ) {
             () async throws(ClientError) in
-            let response = try await leader(of: partition, lane).call(
+            let response = try await session(with: .leader(partition), lane).call(
                 question, newest: 12, withinMilliseconds: deadline.remainingMilliseconds)
             guard let answer = response.responses.first?.partitions.first else {
                 throw ClientError(.malformedAnswer, "the response contains no partition")

@@ -2,6 +2,7 @@
 
 internal import DequeModule
 internal import KafkaProtocol
+internal import KafkaRouting
 internal import Primitives
 public import RecordBatch
 
@@ -83,7 +84,7 @@ public actor Producer {
             "transactions of \(settings.transactionalID ?? "") without acknowledgements")
         cluster = client.cluster
         self.onBatch = onBatch
-        lane = client.cluster.makeLane()
+        lane = client.cluster.transport.makeLane()
         self.settings = settings
         progress = settings.transactionalID.map { TransactionProgress($0) }
         accumulator = Accumulator(
@@ -124,7 +125,7 @@ public actor Producer {
             afterFailure: { _ in await cluster.forget(topic) }
         ) { () async throws(ClientError) in
             guard !isClosed else { throw .closed }
-            return try await cluster.topic(topic).partitions.count
+            return try await cluster.topic(topic).partitionCount
         }
     }
 
@@ -172,7 +173,7 @@ public actor Producer {
     public func flush() async {
         while !draining.isEmpty { await withCheckedContinuation { idleWaiters.append($0) } }
         guard settings.acknowledgement == .nobody else { return }
-        await cluster.settle(lane, withinMilliseconds: settings.requestMilliseconds)
+        await cluster.transport.settle(lane, withinMilliseconds: settings.requestMilliseconds)
     }
 
     /// Gives up all unstored records and accepts no more. Pending deliveries throw `.closed`, although a batch in
@@ -181,7 +182,7 @@ public actor Producer {
         isClosed = true
         isAbandoned = true
         wake(&roomWaiters)
-        await cluster.close(lane)
+        await cluster.transport.close(lane)
     }
 
     /// Flushes, then accepts no more records.
@@ -189,7 +190,7 @@ public actor Producer {
         await flush()
         isClosed = true
         wake(&roomWaiters)
-        await cluster.close(lane)
+        await cluster.transport.close(lane)
     }
 
     // MARK: Sending
@@ -282,7 +283,7 @@ public actor Producer {
             "writing to \(partition)", until: deadline, afterFailure: { _ in await cluster.forget(partition.topic) }
         ) { () async throws(ClientError) in
             guard !isAbandoned else { throw .closed }
-            let session = try await cluster.leader(of: partition, lane)
+            let session = try await cluster.session(with: .leader(partition), lane)
             guard settings.acknowledgement != .nobody else {
                 try await session.post(request, newest: Self.produceVersion)
                 return nil
@@ -314,18 +315,9 @@ public actor Producer {
     }
 
     func request(_ bytes: SharedBytes, for partition: TopicPartition) -> ProduceRequest {
-        var data = ProduceRequest.PartitionProduceData()
-        data.index = partition.partition.rawValue
-        data.records = bytes
-        var topic = ProduceRequest.TopicProduceData()
-        topic.name = partition.topic
-        topic.partitionData = [data]
-        var request = ProduceRequest()
-        request.transactionalID = settings.transactionalID
-        request.acks = settings.acknowledgement.rawValue
-        request.timeoutMs = Int32(clamping: settings.requestMilliseconds)
-        request.topicData = [topic]
-        return request
+        ProduceRequest(
+            batch: bytes, for: partition, in: settings.transactionalID, acks: settings.acknowledgement.rawValue,
+            timeoutMilliseconds: settings.requestMilliseconds)
     }
 
     static func answer(_ response: ProduceResponse, _ partition: TopicPartition) throws(ClientError) -> Offset? {
@@ -387,9 +379,9 @@ public actor Producer {
             guard !isAbandoned else { throw .closed }
             let session =
                 if let id = settings.transactionalID {
-                    try await cluster.coordinator(of: .transactions(of: id), lane)
+                    try await cluster.session(with: .transactionCoordinator(id), lane)
                 } else {
-                    try await cluster.anySession()
+                    try await cluster.session(withBroker: nil, .control)
                 }
             let response = try await session.call(
                 Self.question(before, settings), newest: 4,

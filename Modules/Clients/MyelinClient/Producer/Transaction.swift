@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import KafkaProtocol
+internal import KafkaRouting
 internal import Primitives
 internal import RecordBatch
 
@@ -133,16 +134,11 @@ extension Producer {
     private func end(committing isCommitted: Bool) async throws(ClientError) {
         guard let progress, progress.hasWritten, let identity else { return }
         let (cluster, lane, settings) = (cluster, lane, settings)
-        var request = EndTxnRequest()
-        request.transactionalID = progress.id
-        request.producerID = identity.id.rawValue
-        request.producerEpoch = identity.epoch.rawValue
-        request.committed = isCommitted
-        let ending = request
+        let ending = EndTxnRequest(ending: progress.id, of: identity, isCommitted: isCommitted)
         do throws(ClientError) {
             let response = try await retrying("ending a transaction of \(progress.id)", until: deadline) {
                 () async throws(ClientError) in
-                let response = try await cluster.coordinator(of: .transactions(of: progress.id), lane).call(
+                let response = try await cluster.session(with: .transactionCoordinator(progress.id), lane).call(
                     ending, newest: 5, withinMilliseconds: settings.requestMilliseconds)
                 guard response.errorCode == 0 else {
                     throw ClientError(code: response.errorCode, "transactional id \(progress.id)")

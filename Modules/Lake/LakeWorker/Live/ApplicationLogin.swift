@@ -4,6 +4,7 @@ internal import AdminClient
 internal import AdminProtocol
 internal import ClusterSecurity
 internal import KafkaProtocol
+internal import KafkaRouting
 internal import MyelinClient
 internal import Primitives
 internal import Transport
@@ -14,10 +15,12 @@ struct ApplicationLogin: ApplicationBrokers {
     private static let callMilliseconds: Int64 = 20_000
 
     private let client: MyelinClient
+    private let rack: String?
 
     init(at address: ConnectedCluster.Address, _ cluster: Admin.ClusterInfoResponse, user: String, password: String)
         throws
     {
+        rack = address.rack
         var credentials = RPCCredentials(login: (user, password, .scramSHA512))
         if var tls = address.credentials.tls?.settings {
             // With the worker's certificate, brokers would give the query the rights of a portal.
@@ -49,6 +52,6 @@ struct ApplicationLogin: ApplicationBrokers {
         -> [TopicPartition: Continuation]
     {
         await client.continuations(
-            of: positions, in: topic, byteCountMax: byteCountMax, withinMilliseconds: Self.callMilliseconds)
+            of: positions, in: topic, byteCountMax: byteCountMax, rack: rack, withinMilliseconds: Self.callMilliseconds)
     }
 }

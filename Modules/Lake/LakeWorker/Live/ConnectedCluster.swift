@@ -16,14 +16,17 @@ package struct ConnectedCluster: SourceBrokers {
         /// RPC addresses of some brokers.
         let bootstrap: String
         var credentials: RPCCredentials
+        /// The worker's own rack.
+        let rack: String?
 
         /// The environments of a portal with these settings.
         package static func all(in settings: BrokerSettings, first: String, _ credentials: RPCCredentials) throws
             -> [Self]
         {
+            let rack = settings[.rack]
             let further = try settings[.portalEnvironments].names.map { name in
                 let bootstrap = settings[.portalEnvironments][name].joined(separator: ",")
-                var address = Address(environment: name, bootstrap: bootstrap, credentials: credentials)
+                var address = Address(environment: name, bootstrap: bootstrap, credentials: credentials, rack: rack)
                 guard let keystore = settings[.portalEnvironmentKeystores][name].last else { return address }
                 address.credentials.tls = try TLSContext(
                     TLSSettings(
@@ -31,14 +34,16 @@ package struct ConnectedCluster: SourceBrokers {
                         revocationPath: settings[.tlsRevocationPath]))
                 return address
             }
-            return [Address(environment: settings[.portalEnvironment], bootstrap: first, credentials: credentials)]
-                + further
+            let home = Address(
+                environment: settings[.portalEnvironment], bootstrap: first, credentials: credentials, rack: rack)
+            return [home] + further
         }
     }
 
     let admin: AdminClient
     let client: MyelinClient
     package let registry: any RegistrySource
+    private let rack: String?
 
     package init(_ address: Address) throws {
         admin = try AdminClient(
@@ -47,6 +52,7 @@ package struct ConnectedCluster: SourceBrokers {
         client = try MyelinClient(
             bootstrap: address.bootstrap, clientID: "myelin-lake", createsTopics: false, hello: .portal,
             credentials: address.credentials)
+        rack = address.rack
         registry = RegistryCopy(admin: admin, client: client)
     }
 
@@ -64,7 +70,8 @@ package struct ConnectedCluster: SourceBrokers {
         async -> [TopicPartition: Continuation]
     {
         await client.continuations(
-            of: positions, in: topic, byteCountMax: byteCountMax, withinMilliseconds: SourceCluster.callMilliseconds)
+            of: positions, in: topic, byteCountMax: byteCountMax, rack: rack,
+            withinMilliseconds: SourceCluster.callMilliseconds)
     }
 
     package func clusterInfo() async throws(RPCError) -> Admin.ClusterInfoResponse {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import KafkaProtocol
+package import KafkaRouting
 package import MyelinClient
 package import Primitives
 

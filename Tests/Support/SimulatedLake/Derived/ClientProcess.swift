@@ -2,6 +2,7 @@
 
 import Groups
 import KafkaProtocol
+import KafkaRouting
 import LakeWorker
 import MyelinClient
 import Primitives

@@ -2,6 +2,7 @@
 
 import AdminProtocol
 import KafkaProtocol
+import KafkaRouting
 import LakeWorker
 import Metadata
 import MyelinClient

@@ -3,6 +3,7 @@
 internal import KafkaAdminProtocol
 internal import KafkaClient
 internal import KafkaProtocol
+internal import KafkaRouting
 internal import Linking
 internal import Primitives
 internal import RecordBatch
@@ -51,7 +52,7 @@ struct KafkaSource: SourceCluster {
     }
 
     func stableOffsets(of partitions: [TopicPartition]) async throws(RemoteFault) -> [TopicPartition: Offset] {
-        try await cluster.offsets(of: partitions, .latest, .readCommitted)
+        try await cluster.offsets(of: partitions, .latest, readsCommitted: true)
     }
 
     func partitionCounts(of topics: [String]) async throws(RemoteFault) -> [String: Int] {
@@ -114,14 +115,7 @@ struct KafkaSource: SourceCluster {
     }
 
     func batchHeader(of source: TopicPartition, at offset: Offset, from leader: NodeID) async throws -> BatchHeader? {
-        var partition = FetchRequest.FetchPartition()
-        // A broker sends the first batch whole, whatever the limit.
-        (partition.partition, partition.fetchOffset) = (source.partition.rawValue, offset.rawValue)
-        partition.partitionMaxBytes = 1
-        var topic = FetchRequest.FetchTopic()
-        (topic.topic, topic.partitions) = (source.topic, [partition])
-        var request = FetchRequest()
-        (request.topics, request.minBytes, request.maxWaitMs) = ([topic], 1, Self.waitMilliseconds)
+        let request = FetchRequest(at: [source: offset], byteCountMax: 1, waitMilliseconds: Self.waitMilliseconds)
         // Up to version 10 the leader answers itself, and never names a replica that is nearer.
         let response = try await cluster.send(request, to: leader, versions: 4...10)
         let answer = response.responses.first?.partitions.first

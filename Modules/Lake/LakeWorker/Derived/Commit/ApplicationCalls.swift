@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import KafkaProtocol
+internal import KafkaRouting
 internal import MyelinClient
 internal import Primitives
 internal import RecordBatch
@@ -51,17 +52,9 @@ package struct ApplicationCalls: Sendable {
         for var batch in batches {
             batch.producer = producer
             producer.baseSequence += batch.recordCount
-            var data = ProduceRequest.PartitionProduceData()
-            data.index = partition.partition.rawValue
-            data.records = batch.build(using: Compressor()).bytes
-            var topic = ProduceRequest.TopicProduceData()
-            topic.name = partition.topic
-            topic.partitionData = [data]
-            var request = ProduceRequest()
-            request.transactionalID = writer.transactionalID
-            request.acks = -1
-            request.timeoutMs = Int32(SourceCluster.callMilliseconds)
-            request.topicData = [topic]
+            let request = ProduceRequest(
+                batch: batch.build(using: Compressor()).bytes, for: partition, in: writer.transactionalID, acks: -1,
+                timeoutMilliseconds: SourceCluster.callMilliseconds)
             try await call(request, version: 12, at: .leader(partition)) {
                 $0.responses.first?.partitionResponses.first?.errorCode
             }
@@ -69,20 +62,9 @@ package struct ApplicationCalls: Sendable {
     }
 
     func add(_ offset: RunOffset, of partition: TopicPartition, in group: String, as writer: Writer) async throws {
-        var place = TxnOffsetCommitRequest.TxnOffsetCommitRequestPartition()
-        place.partitionIndex = partition.partition.rawValue
-        place.committedOffset = offset.position.offset.rawValue
-        place.committedLeaderEpoch = offset.position.epoch.rawValue
-        place.committedMetadata = offset.metadata
-        var topic = TxnOffsetCommitRequest.TxnOffsetCommitRequestTopic()
-        topic.name = partition.topic
-        topic.partitions = [place]
-        var request = TxnOffsetCommitRequest()
-        request.transactionalID = writer.transactionalID
-        request.producerID = writer.producer.id.rawValue
-        request.producerEpoch = writer.producer.epoch.rawValue
-        request.groupID = group
-        request.topics = [topic]
+        let request = TxnOffsetCommitRequest(
+            adding: [partition: offset.position.offset], epoch: offset.position.epoch, metadata: offset.metadata,
+            of: group, to: writer.transactionalID, by: writer.producer)
         try await call(request, version: 5, at: .groupCoordinator(group)) {
             $0.topics.first?.partitions.first?.errorCode
         }
@@ -91,24 +73,14 @@ package struct ApplicationCalls: Sendable {
     /// - Returns: The writer of the next transaction.
     func end(as writer: Writer, committing isCommitted: Bool) async throws -> Writer {
         let id = writer.transactionalID
-        var request = EndTxnRequest()
-        request.transactionalID = id
-        request.producerID = writer.producer.id.rawValue
-        request.producerEpoch = writer.producer.epoch.rawValue
-        request.committed = isCommitted
+        let request = EndTxnRequest(ending: id, of: writer.producer, isCommitted: isCommitted)
         let response = try await call(request, version: 5, at: .transactionCoordinator(id)) { $0.errorCode }
         return Writer(id, id: response.producerID, epoch: response.producerEpoch)
     }
 
     /// Waits for a transaction that is about to change the offset (KIP-447).
     func committedOffset(of partition: TopicPartition, in group: String) async throws -> RunOffset? {
-        var topic = OffsetFetchRequest.OffsetFetchRequestTopic()
-        topic.name = partition.topic
-        topic.partitionIndexes = [partition.partition.rawValue]
-        var request = OffsetFetchRequest()
-        request.groupID = group
-        request.requireStable = true
-        request.topics = [topic]
+        let request = OffsetFetchRequest(stableOffsetsOf: [partition], in: group)
         let found = try await call(request, version: 7, at: .groupCoordinator(group)) {
             $0.errorCode != 0 ? $0.errorCode : $0.topics.first?.partitions.first?.errorCode
         }.topics[0].partitions[0]
@@ -128,16 +100,7 @@ package struct ApplicationCalls: Sendable {
     }
 
     private func listOffset(at place: OffsetPlace, of partition: TopicPartition) async throws -> Offset {
-        var wanted = ListOffsetsRequest.ListOffsetsPartition()
-        wanted.partitionIndex = partition.partition.rawValue
-        wanted.timestamp = place.timestamp
-        var topic = ListOffsetsRequest.ListOffsetsTopic()
-        topic.name = partition.topic
-        topic.partitions = [wanted]
-        var request = ListOffsetsRequest()
-        request.replicaID = -1
-        request.isolationLevel = IsolationLevel.readCommitted.rawValue
-        request.topics = [topic]
+        let request = ListOffsetsRequest(of: [partition], at: place.timestamp, readsCommitted: true)
         let response = try await call(request, version: 7, at: .leader(partition)) {
             $0.topics.first?.partitions.first?.errorCode
         }
@@ -166,16 +129,6 @@ package struct ApplicationCalls: Sendable {
                 guard error.isRetriable, runtime.now < deadline else { throw error }
             }
             try await runtime.sleep(milliseconds: backoff.nextMilliseconds(chance: runtime.randomFraction()))
-        }
-    }
-}
-
-extension RequestTarget {
-    fileprivate var subject: String {
-        switch self {
-        case .leader(let partition): "\(partition)"
-        case .groupCoordinator(let id): "group \(id)"
-        case .transactionCoordinator(let id): "transactional id \(id)"
         }
     }
 }
