@@ -5,7 +5,7 @@ internal import Metadata
 internal import Primitives
 internal import StorageEngine
 
-/// Fetches the partitions that one broker of a source leads, with one request in flight.
+/// Fetches the partitions that one broker of a source serves, with one request in flight.
 ///
 /// The next request leaves when the records of the last are staged, so the network and the disks work at the same time.
 final class FetchLane {
@@ -23,7 +23,7 @@ final class FetchLane {
     /// The timestamp with which ListOffsets asks for the log start.
     private static let earliest: Int64 = -2
 
-    private typealias Asked = (leader: MirrorLeader, offset: Offset)
+    typealias Asked = (leader: MirrorLeader, offset: Offset)
 
     private struct Key: Hashable {
         let topic: FetchTopic
@@ -38,6 +38,8 @@ final class FetchLane {
     private var members: [PartitionID: MirrorLeader] = [:]
     /// The members in the order of the next request; nil after they have changed.
     private var order: [MirrorLeader]?
+    /// The members that have joined since the last request. Its answer is not for them, even if they were in it.
+    private var newcomers: Set<PartitionID> = []
     private var session = SourceSession()
     private var isBusy = false
     private var timer: TimerID?
@@ -52,6 +54,7 @@ final class FetchLane {
 
     func add(_ leader: MirrorLeader) {
         (members[leader.partition.id], order) = (leader, nil)
+        newcomers.insert(leader.partition.id)
         fetch(afterMilliseconds: 0)
     }
 
@@ -63,7 +66,9 @@ final class FetchLane {
         connection.close()
     }
 
-    private func isMember(_ leader: MirrorLeader) -> Bool { members[leader.partition.id] === leader }
+    private func isMember(_ leader: MirrorLeader) -> Bool {
+        members[leader.partition.id] === leader && !newcomers.contains(leader.partition.id)
+    }
 
     private func fetch(afterMilliseconds milliseconds: Int64) {
         guard !isBusy, !members.isEmpty else { return }
@@ -78,6 +83,11 @@ final class FetchLane {
         guard !isBusy, uncommittedByteCount < Self.uncommittedByteCountMax else { return }
         let order = order ?? members.values.sorted { $0.partition.id < $1.partition.id }
         self.order = order
+        newcomers = []
+        if case let unmatched = order.filter({ $0.replica != nil && !$0.matcher.isMatched }), !unmatched.isEmpty {
+            for leader in unmatched { fetcher?.leaveReplica(of: leader) }
+            return fetch(afterMilliseconds: 0)
+        }
         let wake = { [self] in fetch(afterMilliseconds: 0) }
         let asked = order.compactMap { leader in
             leader.fetchOffset(within: keyBudget, wake: wake).map { (leader: leader, offset: $0) }
@@ -88,14 +98,15 @@ final class FetchLane {
         }
         guard !asked.isEmpty else { return timer == nil ? fetch(afterMilliseconds: Self.idleMilliseconds) : () }
         isBusy = true
-        var request = Self.request(for: asked)
+        var request = Self.request(for: asked, byteCountMax: Self.fetchByteCountMax, on: shard)
+        // The rack holds for the whole request.
+        if let rack = shard.node.rack, asked.allSatisfy({ $0.leader.mayReadReplica(at: $0.offset) }) {
+            request.rackID = rack
+        }
         session.shorten(&request)
-        // A Myelin source looks up what this cluster has announced of its mirrors. Kafka's brokers ignore the field.
-        request.clusterID = shard.node.clusterID
         // The others must not wait long for their turn.
         if asked.count < order.count { request.maxWaitMs = Int32(Self.idleMilliseconds) }
-        let hasIDs = asked.allSatisfy { $0.leader.mirror.sourceID != .zero }
-        connection.fetch(request, versionMax: hasIDs ? Self.versionByID : Self.versionByName) { [self] result in
+        connection.fetch(request, versionMax: Self.versionMax(for: asked)) { [self] result in
             switch result {
             case .success(let response): take(response, asked)
             case .failure(let fault):
@@ -105,9 +116,15 @@ final class FetchLane {
         }
     }
 
-    private static func request(for asked: [Asked]) -> FetchRequest {
+    static func versionMax(for asked: [Asked]) -> Int16 {
+        asked.allSatisfy { $0.leader.mirror.sourceID != .zero } ? versionByID : versionByName
+    }
+
+    static func request(for asked: [Asked], byteCountMax: Int32, on shard: BrokerShard) -> FetchRequest {
         var request = FetchRequest()
-        (request.maxWaitMs, request.minBytes, request.maxBytes) = (LinkFetcher.waitMilliseconds, 1, fetchByteCountMax)
+        (request.maxWaitMs, request.minBytes, request.maxBytes) = (LinkFetcher.waitMilliseconds, 1, byteCountMax)
+        // A Myelin source looks up what this cluster has announced of its mirrors. Kafka's brokers ignore the field.
+        request.clusterID = shard.node.clusterID
         for (leader, offset) in asked {
             if request.topics.last?.topic != leader.mirror.sourceTopic {
                 var topic = FetchRequest.FetchTopic()
@@ -117,7 +134,7 @@ final class FetchLane {
             var partition = FetchRequest.FetchPartition()
             (partition.partition, partition.fetchOffset) = (leader.partition.id.index.rawValue, offset.rawValue)
             partition.currentLeaderEpoch = leader.route?.leaderEpoch ?? -1
-            partition.partitionMaxBytes = fetchByteCountMax
+            partition.partitionMaxBytes = byteCountMax
             request.topics[request.topics.count - 1].partitions.append(partition)
         }
         return request
@@ -199,8 +216,18 @@ final class FetchLane {
         guard let answers = session.answers(in: response) else { return fail(asked, .answered(response.errorCode)) }
         var outOfRange: [Asked] = []
         var lastServed: MirrorLeader?
+        let isFull = answers.reduce(0) { $0 + ($1?.records.byteCount ?? 0) } > Self.fetchByteCountMax / 2
         for case ((let leader, let offset), let data?) in zip(asked, answers) where isMember(leader) {
-            if data.errorCode == ErrorCode.offsetOutOfRange.rawValue {
+            let isRedirect = data.errorCode == 0 && data.preferredReadReplica >= 0
+            // The session would repeat the redirect for a partition that comes back.
+            if isRedirect { session.restart() }
+            // A follower that has records and room for them, but sends none, cannot read them.
+            leader.replica?.offeredEnd = isFull || data.records.byteCount > 0 ? Offset(data.highWatermark) : offset
+            // A leader names a follower before it checks the offset.
+            let isBelowStart = isRedirect && offset < Offset(data.logStartOffset)
+            if leader.replica != nil, data.errorCode != 0 || isRedirect {
+                fetcher?.leaveReplica(of: leader)
+            } else if data.errorCode == ErrorCode.offsetOutOfRange.rawValue || isBelowStart {
                 outOfRange.append((leader, offset))
             } else if take(data, for: leader, at: offset) {
                 lastServed = leader
@@ -224,14 +251,18 @@ final class FetchLane {
         }
         let bytes = if case .inline(let bytes) = data.records { bytes } else { SharedBytes.empty }
         uncommittedByteCount += bytes.count
-        // Before version 5, a fetch does not tell the start.
-        if data.logStartOffset >= 0 { leader.reportedSourceStart = Offset(data.logStartOffset) }
+        // Before version 5, a fetch does not tell the start. A follower has a start of its own.
+        if data.logStartOffset >= 0, leader.replica == nil { leader.reportedSourceStart = Offset(data.logStartOffset) }
         let fault = leader.take(bytes, fetchedAt: offset, sourceEnd: Offset(data.highWatermark)) { [self] in
             let wasFull = uncommittedByteCount >= Self.uncommittedByteCountMax
             uncommittedByteCount -= bytes.count
             if wasFull { fetch(afterMilliseconds: 0) }
         }
-        if let fault { fetcher?.reroute(leader, because: fault) }
+        if let fault {
+            fetcher?.reroute(leader, because: fault)
+        } else if data.preferredReadReplica >= 0, leader.mayReadReplica(at: offset) {
+            fetcher?.redirect(leader, to: NodeID(data.preferredReadReplica), sourceEnd: Offset(data.highWatermark))
+        }
         return !bytes.isEmpty
     }
 

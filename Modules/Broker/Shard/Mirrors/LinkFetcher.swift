@@ -14,12 +14,18 @@ final class LinkFetcher {
     static let waitMilliseconds: Int32 = 500
     private static let pauseMillisecondsMin: Int64 = 25
     private static let pauseMillisecondsMax: Int64 = 2_000
+    /// How long a partition stays with the source's leader after it has left a follower.
+    private static let avoidanceMilliseconds: Int64 = 30_000
 
     private unowned let shard: BrokerShard
     private let link: Link
     private let source: any MirrorSource
     private var leaders: [PartitionID: MirrorLeader] = [:]
     private var lanes: [NodeID: FetchLane] = [:]
+    /// By the source's leader. None is empty.
+    private var watches: [NodeID: LeaderWatch] = [:]
+    /// The addresses of the last look-up.
+    private var brokers: [NodeID: String] = [:]
     /// The link's own addresses, and then those of the brokers that the source has named.
     private var addresses: [String]
     private var failureCount = 0
@@ -44,13 +50,15 @@ final class LinkFetcher {
     func add(_ leader: MirrorLeader) {
         guard leaders.updateValue(leader, forKey: leader.partition.id) !== leader else { return }
         leader.route = nil
+        leader.replica = nil
         pauseMilliseconds = Self.pauseMillisecondsMin
         lookUpSoon()
     }
 
     func remove(_ leader: MirrorLeader) {
         leaders[leader.partition.id] = nil
-        if let route = leader.route.take() { lanes[route.broker]?.remove(leader) }
+        takeOffLane(leader)
+        leader.route = nil
     }
 
     func stop() {
@@ -58,15 +66,57 @@ final class LinkFetcher {
         if let timer = lookUp.take()?.timer { shard.cancel(timer) }
         directory.take()?.close()
         for broker in lanes.keys.sorted() { lanes.removeValue(forKey: broker)?.stop() }
+        for broker in watches.keys.sorted() { watches.removeValue(forKey: broker)?.stop() }
     }
 
     /// Takes a partition off its lane until the next look-up.
     ///
-    /// - Parameter fault: Nil if the source's leader has merely changed.
+    /// - Parameter fault: Nil if the source's leader has merely changed. A follower's fault is not the mirror's:
+    ///   the leader is asked next, and repeats it if it is true.
     func reroute(_ leader: MirrorLeader, because fault: MirrorFault?) {
-        if let fault { leader.note(fault) }
-        if let route = leader.route.take() { lanes[route.broker]?.remove(leader) }
+        if let fault, leader.replica == nil { leader.note(fault) }
+        takeOffLane(leader)
+        leader.route = nil
         lookUpSoon()
+    }
+
+    private func takeOffLane(_ leader: MirrorLeader) {
+        guard let route = leader.route else { return }
+        lanes[leader.replica?.broker ?? route.broker]?.remove(leader)
+        guard leader.replica.take() != nil else { return }
+        leader.avoidsReplicasUntil = shard.now.advanced(byMilliseconds: Self.avoidanceMilliseconds)
+        watches[route.broker]?.remove(leader)
+        if watches[route.broker]?.isEmpty == true { watches.removeValue(forKey: route.broker)?.stop() }
+    }
+
+    /// Nil if the source has not named that broker.
+    private func lane(to broker: NodeID) -> FetchLane? {
+        guard let address = brokers[broker] else { return nil }
+        let lane =
+            lanes[broker] ?? FetchLane(source.connection(to: address, of: link), to: address, for: self, on: shard)
+        lanes[broker] = lane
+        return lane
+    }
+
+    // MARK: Followers
+
+    /// Moves a partition from the lane of the source's leader to that of the follower which it has named.
+    func redirect(_ leader: MirrorLeader, to replica: NodeID, sourceEnd: Offset) {
+        guard let route = leader.route, let address = lanes[route.broker]?.address else { return }
+        takeOffLane(leader)
+        leader.turn(to: replica, sourceEnd: sourceEnd)
+        guard let lane = lane(to: replica) else { return reroute(leader, because: nil) }
+        let watch = watches[route.broker] ?? LeaderWatch(source.connection(to: address, of: link), for: self, on: shard)
+        watches[route.broker] = watch
+        watch.add(leader)
+        lane.add(leader)
+    }
+
+    /// Moves a partition back to the source's leader. No connection was lost, so the logs stay matched.
+    func leaveReplica(of leader: MirrorLeader) {
+        guard let route = leader.route, let lane = lane(to: route.broker) else { return reroute(leader, because: nil) }
+        takeOffLane(leader)
+        lane.add(leader)
     }
 
     // MARK: Look-ups
@@ -117,7 +167,7 @@ final class LinkFetcher {
             throw MirrorFault(
                 .otherCluster, "cluster \(cluster) answers at the address of the source \(link.sourceCluster)")
         }
-        let brokers = Dictionary(response.brokers.map { (NodeID($0.nodeID), $0.address) }) { $1 }
+        brokers = Dictionary(response.brokers.map { (NodeID($0.nodeID), $0.address) }) { $1 }
         addresses = link.source + brokers.values.filter { !link.source.contains($0) }.sorted()
         // An idle lane may lead to a broker that is gone, and one with members fails by itself if so.
         for broker in lanes.keys.sorted()
@@ -128,11 +178,8 @@ final class LinkFetcher {
         for leader in waiting {
             do throws(MirrorFault) {
                 let route = try (topics[leader.mirror.sourceTopic] ?? SourceTopic()).route(of: leader)
-                guard let address = brokers[route.broker] else { throw .leaderless(leader) }
-                let lane =
-                    lanes[route.broker]
-                    ?? FetchLane(source.connection(to: address, of: link), to: address, for: self, on: shard)
-                (lanes[route.broker], leader.route) = (lane, route)
+                guard let lane = lane(to: route.broker) else { throw .leaderless(leader) }
+                leader.route = route
                 lane.add(leader)
             } catch {
                 leader.note(error)

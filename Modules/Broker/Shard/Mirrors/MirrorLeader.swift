@@ -39,6 +39,10 @@ final class MirrorLeader {
             deletes.reset()
         }
     }
+    /// Set while the records come from a follower of the route's leader.
+    var replica: ReadReplica?
+    /// Until then only the source's leader is read, because a follower has failed.
+    var avoidsReplicasUntil = Instant(nanoseconds: .min)
     let notes: ContinuityNotes
     let matcher: SourceMatcher
     let start: StartFollower
@@ -223,7 +227,8 @@ extension MirrorLeader {
         defer { if !isUnderWay { settled() } }
         // The next fetch asks for the records again.
         guard canWrite() else { return nil }
-        sourceEnd = max(.zero, end)
+        let mark = replica?.mark ?? SourceMark(end: end, askedAt: askedAt, answeredAt: shard.roundTime.now)
+        sourceEnd = max(.zero, end, mark.end)
         do throws(MirrorFault) {
             guard !matcher.awaitsKeys else {
                 // A missed tombstone stops the mirror, and is no sign of another log.
@@ -244,13 +249,16 @@ extension MirrorLeader {
             return error
         }
         start.see(reportedSourceStart)
-        deletes.see(sourceEnd: end, at: askedAt)
-        if logEnd >= end {
-            caughtUpAt = shard.roundTime.now
-            completeTime = askedAt
-        }
+        measureLag(against: mark)
         note(nil)
         return nil
+    }
+
+    private func measureLag(against mark: SourceMark) {
+        deletes.see(sourceEnd: mark.end, at: mark.askedAt)
+        guard logEnd >= mark.end else { return }
+        caughtUpAt = mark.answeredAt
+        completeTime = mark.askedAt
     }
 
     private func mayAppend(_ bytes: SharedBytes, from offset: Offset) -> Bool {
@@ -302,6 +310,28 @@ extension MirrorLeader {
         shard.logger.warning(
             "link '\(mirror.link)' skips the offsets \(before) to \(offset - 1) of \(partition.folder), which the source has deleted",
             limitedBy: "mirror skips \(mirror.link)")
+    }
+}
+
+// MARK: Reading from a follower
+
+extension MirrorLeader {
+    /// Whether a fetch at `offset` only continues the copy. Comparisons and skips need the source's leader.
+    func mayReadReplica(at offset: Offset) -> Bool {
+        matcher.isMatched && !matcher.awaitsKeys && offset == logEnd && avoidsReplicasUntil <= shard.now
+    }
+
+    /// Follows the redirect in the answer to the fetch that was under way.
+    func turn(to broker: NodeID, sourceEnd end: Offset) {
+        replica = ReadReplica(broker, from: logEnd, SourceMark(end: end, askedAt: askedAt, answeredAt: shard.now))
+    }
+
+    /// Takes what the source's leader says while a follower supplies the records.
+    func take(_ mark: SourceMark, sourceStart: Offset) {
+        replica?.see(mark)
+        reportedSourceStart = sourceStart
+        sourceEnd = max(sourceEnd ?? .zero, mark.end)
+        if matcher.isMatched, fault == nil { measureLag(against: mark) }
     }
 }
 
