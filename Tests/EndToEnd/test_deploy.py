@@ -256,3 +256,10 @@ def test_a_node_whose_clients_may_skip_the_name_starts_with_a_warning(made, own_
     node = own_node(settings={
         "listeners": "PLAINTEXT://127.0.0.1:0,SSL://127.0.0.1:0", "ssl.keystore.location": made.out / "certs/broker-1.pem"})
     assert node.stop() == 0 and any("does not name 127.0.0.1" in line for line in node.errors)
+
+
+@pytest.mark.parametrize(("worker", "rack"), [("m1.example.org", "a"), ("{host: m2.example.org, rack: b}", "b")])
+def test_a_lake_worker_has_its_own_rack_or_that_of_its_machine(folder: Folder, worker: str, rack: str) -> None:
+    folder.init(HOSTS.replace("lakes: [m2.example.org]", f"lakes: [{worker}]"))
+    [settings] = folder.files("lake.yaml").values()
+    assert f"broker.rack: {rack}" in settings.decode().splitlines()

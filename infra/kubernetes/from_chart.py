@@ -35,7 +35,7 @@ def named(entries: list[Object], *names: str) -> list[Object]:
 
 
 def racks_patch(nodes: Object) -> Object:
-    """Takes the init container that reads the zone out of a StatefulSet, because an overlay may do without it."""
+    """Takes the init container that reads the zone out of a workload, because an overlay may do without it."""
     pod = nodes["spec"]["template"]["spec"]
     [node] = pod["containers"]
     [rack] = named(pod["initContainers"], "rack")
@@ -79,6 +79,12 @@ def files(chart: str) -> dict[str, list[Object]]:
             del document["spec"]["serviceName"], document["spec"]["podManagementPolicy"]
         elif kind == "StatefulSet":
             found.setdefault("racks/rendered-patch.yaml", []).append(racks_patch(document))
+        elif (kind, name) == ("Deployment", "myelin-lake"):
+            # The workers have no service account here, so they cannot read their zone.
+            racks_patch(document)
+            del document["spec"]["template"]["spec"]["initContainers"]
+        elif kind == "ClusterRoleBinding":
+            document["subjects"] = named(document["subjects"], "myelin-broker", "myelin-controller")
         if kind in ("StatefulSet", "Deployment"):
             remove_settings(document["spec"]["template"]["spec"])
         folder = "monitoring" if kind == "PrometheusRule" else FOLDERS[name]

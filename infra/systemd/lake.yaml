@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
-# To /etc/myelin/lake.yaml on each machine with a lake worker; all are alike. docs/lake/deployment.md tells more.
+# To /etc/myelin/lake.yaml on each machine with a lake worker. docs/lake/deployment.md tells more.
 # These two, and any myelin.portal.environment… and myelin.store… settings, are the same as in portal.yaml.
 myelin.portal.cluster: b1.example.org:9190,b2.example.org:9190,b3.example.org:9190
 myelin.lake.url: s3://example-lake/production
 # To have the tables in AWS Glue too (docs/lake/catalogs.md):
 # myelin.lake.catalog.type: glue
+
+# The zone of this machine. The worker reads from the replicas there.
+broker.rack: zone-a
 
 # The admin port listens on every address of the machine. A portal on the same machine has 9646.
 myelin.portal.host: "::"

@@ -84,7 +84,7 @@ settings: {}
 superUsers: []
 
 placement:
-  # The rack of a broker or a controller is its node's zone. This needs a ClusterRole that may read nodes.
+  # The rack of a broker, controller or lake worker is its node's zone. This needs a ClusterRole that may read nodes.
   racksFromZones: true
   # The clients' subnets in each zone, such as {eu-west-1a: [10.0.0.0/20]}. Consumers there read in their own zone.
   rackSubnets: {}

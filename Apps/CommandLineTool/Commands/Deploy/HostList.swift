@@ -162,7 +162,7 @@ struct HostList {
 
     private mutating func add(_ item: FileValue, as role: Role, _ settings: [String: String]) throws {
         let kind = "a \(role.rawValue)"
-        let known = ["host", "id", "aliases", "settings"] + (role.certified == .portal ? [] : ["rack"])
+        let known = ["host", "id", "aliases", "settings"] + (role == .portal ? [] : ["rack"])
         let fields = item.isText ? ["host": item] : try item.fields(kind, known)
         let hosts = try Self.hosts(in: fields["host"])
         guard !hosts.isEmpty else { throw item.wrong("\(kind) lacks 'host'") }
@@ -176,6 +176,10 @@ struct HostList {
             entry.aliases = try Self.hosts(in: fields["aliases"])
             entry.settings.merge(own) { $1 }
             if let rack = fields["rack"], !rack.isNull { entry.settings["broker.rack"] = try rack.text("rack") }
+            if role == .lake, entry.settings["broker.rack"] == nil {
+                entry.settings["broker.rack"] =
+                    entries.filter { $0.host == host }.compactMap { $0.settings["broker.rack"] }.last
+            }
             if let id = fields["id"], !id.isNull {
                 guard let number = Int32(try id.text("id")), number >= 0 else {
                     throw id.wrong("'id' has to be a whole number, 0 or more")

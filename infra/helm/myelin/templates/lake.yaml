@@ -4,6 +4,7 @@
 # settings, variables and volumes.
 {{- $role := list . "lake" }}
 {{- $own := .Values.lake }}
+{{- $racks := .Values.placement.racksFromZones }}
 {{- $both := list .Values.portal $own }}
 {{- $settings := mergeOverwrite dict (.Values.portal.settings | default dict) ($own.settings | default dict) }}
 apiVersion: apps/v1
@@ -21,12 +22,16 @@ spec:
       {{- include "myelin.spread" $role | nindent 6 }}
       {{- include "myelin.lakeAccount" . | indent 6 }}
       automountServiceAccountToken: false
+      {{- if $racks }}
+      initContainers:
+        {{- include "myelin.rackContainer" . | nindent 8 }}
+      {{- end }}
       containers:
         - name: lake
           {{- include "myelin.container" . | nindent 10 }}
           {{- include "myelin.probes" "/readyz" | nindent 10 }}
           resources: {{ toJson $own.resources }}
-          command: [myelin-lake]
+          command: [myelin-lake{{ if $racks }}, --config=/etc/myelin/rack/settings.yaml{{ end }}]
           args: {{- include "myelin.arguments" (append $role (dict "settings" $settings)) | indent 12 }}
           env:
             - {name: MYELIN_CA, value: /etc/myelin/tls/ca.crt}
@@ -38,11 +43,17 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/myelin}
             - {name: tls, mountPath: /etc/myelin/tls, readOnly: true}
+            {{- if $racks }}
+            - {name: rack, mountPath: /etc/myelin/rack, readOnly: true}
+            {{- end }}
             {{- include "myelin.storeMount" $own | indent 12 }}
             {{- range $both }}{{ include "myelin.more" .volumeMounts | nindent 12 }}{{ end }}
       volumes:
         {{- include "myelin.scratch" $own | nindent 8 }}
         - {name: tls, secret: {secretName: {{ .Release.Name }}-lake-tls, defaultMode: 0440}}
+        {{- if $racks }}
+        {{- include "myelin.rackVolumes" . | nindent 8 }}
+        {{- end }}
         {{- include "myelin.storeVolume" $own | indent 8 }}
         {{- range $both }}{{ include "myelin.more" .volumes | nindent 8 }}{{ end }}
 ---

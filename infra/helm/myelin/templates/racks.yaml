@@ -1,5 +1,5 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */}}
-{{- /* How a broker or a controller learns the zone of its node. */}}
+{{- /* How a broker, a controller or a lake worker learns the zone of its node. */}}
 
 {{- define "myelin.rackContainer" -}}
 # Only this container has a token for the API server.
@@ -51,4 +51,7 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $name
 subjects:
   - {kind: ServiceAccount, name: {{ .Release.Name }}-broker, namespace: {{ quote .Release.Namespace }}}
   - {kind: ServiceAccount, name: {{ .Release.Name }}-controller, namespace: {{ quote .Release.Namespace }}}
+  {{- if (.Values.lake).enabled }}
+  - {kind: ServiceAccount, name: {{ .Release.Name }}-lake, namespace: {{ quote .Release.Namespace }}}
+  {{- end }}
 {{- end }}
