@@ -522,6 +522,7 @@ let clients: [Target] = [
         ]),
     tests(
         "KafkaClient", ["Primitives", "Text", "ClusterSecurity", "Transport", "HTTPCalls", "KafkaClient", "TestServer"]),
+    tests("KafkaRouting", ["Primitives", "KafkaProtocol", "Transport", "KafkaRouting", "MyelinClient"]),
     tests("TopicLog", ["Primitives", "AdminClient", "MyelinClient", "TopicLog", "TestNode"]),
     tests("RowStore", ["Primitives", "AdminClient", "MyelinClient", "RowStore", "TestNode"]),
 ]
