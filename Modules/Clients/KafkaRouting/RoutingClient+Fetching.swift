@@ -30,14 +30,13 @@ extension RoutingClient {
         let byReplica = Dictionary(grouping: isIdle ? redirected : owed.filter { !unserved.contains($0) }) {
             NodeID(told[$0.partition]?.preferredReadReplica ?? -1)
         }
-        var direct = request
-        direct.rackID = ""
-        direct.maxBytes = max(1, request.maxBytes / Int32(max(1, byReplica.count)))
+        var followUp = request
+        followUp.maxBytes = max(1, request.maxBytes / Int32(max(1, byReplica.count)))
         var found = told
         for (replica, places) in byReplica.sorted(by: { $0.key < $1.key }).prefix(isIdle ? 1 : .max) {
             var answers: Fetched = [:]
             if avoidedReplicas[replica].map({ $0 <= transport.loop.now }) ?? true {
-                answers = (try? await fetch(places, of: direct, from: replica, milliseconds / 2)) ?? [:]
+                answers = (try? await fetch(places, of: followUp, from: replica, milliseconds / 2)) ?? [:]
                 avoidedReplicas[replica] = answers.isEmpty ? time(after: Self.avoidanceMilliseconds) : nil
             }
             let isBehind = !isIdle && answers.values.allSatisfy { $0.records.byteCount == 0 }
@@ -52,7 +51,8 @@ extension RoutingClient {
             }
         }
         guard !unserved.isEmpty else { return found }
-        return found.merging(try await fetch(unserved, of: direct, from: leader, milliseconds)) { $1 }
+        followUp.rackID = ""
+        return found.merging(try await fetch(unserved, of: followUp, from: leader, milliseconds)) { $1 }
     }
 
     private func fetch(
