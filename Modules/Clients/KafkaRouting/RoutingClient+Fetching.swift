@@ -25,13 +25,14 @@ extension RoutingClient {
         // A leader names a replica before it checks the offset, and that replica may not have trimmed its log yet.
         var unserved = redirected.filter { $0.fetchOffset < told[$0.partition]?.logStartOffset ?? 0 }
         let owed = redirected.filter { $0.fetchOffset < told[$0.partition]?.lastStableOffset ?? 0 }
+        let byteCount = told.values.reduce(0) { $0 + $1.records.byteCount }
         // A redirect ends the leader's wait for records, so one follower has to wait in its place.
-        let isIdle = owed.isEmpty && told.values.allSatisfy { $0.records.byteCount == 0 }
+        let isIdle = owed.isEmpty && byteCount == 0
         let byReplica = Dictionary(grouping: isIdle ? redirected : owed.filter { !unserved.contains($0) }) {
             NodeID(told[$0.partition]?.preferredReadReplica ?? -1)
         }
         var followUp = request
-        followUp.maxBytes = max(1, request.maxBytes / Int32(max(1, byReplica.count)))
+        followUp.maxBytes = Int32(max(1, (Int(request.maxBytes) - byteCount) / max(1, byReplica.count)))
         var found = told
         for (replica, places) in byReplica.sorted(by: { $0.key < $1.key }).prefix(isIdle ? 1 : .max) {
             var answers: Fetched = [:]
