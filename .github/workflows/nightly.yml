@@ -52,7 +52,7 @@ jobs:
           - sanitizers
           - librdkafka common-programs patterns kafka-differential kafka-tools
           - oracles contracts lakehouse change-streams
-          - current-state client-examples connectors
+          - current-state client-examples connectors exactly-once-zones
           - machines-maintenance machines-upgrade machines-total-loss machines-failover
           - kubernetes-upgrade kubernetes-broker-down kubernetes-total-loss kubernetes-failover
           - kubernetes-maintenance kubernetes-overlays kubernetes-policies manifests

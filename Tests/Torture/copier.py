@@ -17,7 +17,6 @@ from confluent_kafka import Consumer, KafkaException, Producer
 from workload import leave_with
 
 TRANSACTION_MILLISECONDS = 10_000
-BATCH_MAX = 50
 SECONDS = 60
 # Longer than any failover takes. librdkafka can wait for ever for a group's coordinator that has gone, whatever the
 # time-out of the call (librdkafka issues 5456 and 5511): then the process starts anew, as its supervisor would have it do.
@@ -26,15 +25,20 @@ NEVER = b"never to be read "
 stopping = threading.Event()
 
 
+def in_zone(zone: str | None) -> dict[str, object]:
+    """A client returns to its zone's broker only with new metadata, so it asks often."""
+    return {"client.id": f"job,zone={zone}", "topic.metadata.refresh.interval.ms": 2000} if zone else {}
+
+
 class Copier:
     """One life of the job: from its first transaction to an error that only a new producer gets over."""
 
     def __init__(self, options, chance):
         self.options, self.chance = options, chance
-        self.producer = Producer({
+        self.producer = Producer(in_zone(options.zone) | {
             "bootstrap.servers": options.bootstrap, "transactional.id": options.id, "retry.backoff.ms": 50,
             "transaction.timeout.ms": TRANSACTION_MILLISECONDS, "reconnect.backoff.max.ms": 500, "log_level": 3})
-        self.consumer = Consumer({
+        self.consumer = Consumer(in_zone(options.zone) | {
             "bootstrap.servers": options.bootstrap, "group.id": options.group, "isolation.level": "read_committed",
             "enable.auto.commit": False, "auto.offset.reset": "earliest", "session.timeout.ms": 6000,
             "reconnect.backoff.max.ms": 500, "log_level": 3})
@@ -43,7 +47,7 @@ class Copier:
         self.repeat(lambda: self.producer.init_transactions(SECONDS))
         self.consumer.subscribe([self.options.input])
         while not stopping.is_set():
-            messages = [one for one in self.consumer.consume(BATCH_MAX, 0.5) if one.error() is None]
+            messages = [one for one in self.consumer.consume(self.options.batch, 0.5) if one.error() is None]
             if messages:
                 self.copy(messages)
 
@@ -67,7 +71,8 @@ class Copier:
 
     def write(self, messages, value=None):
         for message in messages:
-            self.producer.produce(self.options.output, value or message.value(), partition=message.partition())
+            self.producer.produce(
+                self.options.output, value or message.value(), self.options.id, partition=message.partition())
 
     def abort(self):
         """Nothing was read: what was is read again."""
@@ -108,6 +113,8 @@ def main():
     for name in ("bootstrap", "input", "output", "group", "id"):
         parser.add_argument(f"--{name}", required=True)
     parser.add_argument("--seed", type=int, required=True)
+    parser.add_argument("--zone")
+    parser.add_argument("--batch", type=int, default=50, help="the most records in a transaction")
     options = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: stopping.set())
     signal.signal(signal.SIGINT, signal.SIG_IGN)

@@ -100,6 +100,10 @@ def torture_script(name: str) -> Part:
     return part(name, work, 30)
 
 
+def exactly_once_in_zones(run: StageRun, night: Night) -> None:
+    run.script(PYTHON, "Tests/Torture/exactly-once", "--seconds", str(night.size(300, 60)), "--seed", str(night.seed), "zones")
+
+
 def lasting_faults(run: StageRun, night: Night) -> None:
     run.script(PYTHON, "Tests/Torture/lasting", *(["--ci", "--jobs", "3"] if night.is_quick else []))
 
@@ -242,6 +246,7 @@ GROUPS: Groups = {
         part("lakehouse", lakehouse, 90, MICROMAMBA, tools="lakehouse"),
         part("kafka-differential", kafka_differential, 30, KAFKA, JAVA),
         part("kafka-tools", kafka_tools, 20, KAFKA, JAVA),
+        part("exactly-once-zones", exactly_once_in_zones, 30, KAFKA, JAVA),
     ],
     "deployment": [
         *(deployment("machines", story) for story in ("maintenance", "upgrade", "total-loss", "failover")),
