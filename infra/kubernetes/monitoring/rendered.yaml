@@ -240,6 +240,17 @@ spec:
         runbook_url: file:///usr/share/myelin/manual/operations/alerts.html#myelinstorereadonly
         summary: Another cluster owns the object store, so this one uploads and deletes nothing, and its disks fill. That
           is right for a copy. Otherwise 'myelin doctor' says whether to restore the cluster or to claim the store.
+    - alert: MyelinStoreBypassed
+      expr: max by (cluster, instance) (avg_over_time(myelin_relay_bypassed[5m]) > 0.5 or rate(myelin_relay_fallback_bytes_total[5m])
+        > 100000 + rate(myelin_relay_referenced_bytes_total[5m]) / 10)
+      for: 10m
+      labels:
+        severity: warning
+      annotations:
+        runbook_url: file:///usr/share/myelin/manual/operations/alerts.html#myelinstorebypassed
+        summary: '{{ $labels.instance }} replicates over the network instead of the object store. No record is at risk, but
+          cross-zone traffic is billed. ''myelin doctor object-store'' gives the reason. If it finds none, the store is slow,
+          or the followers need a larger myelin.replication.store.buffer.bytes.'
     - alert: MyelinSnapshotOld
       expr: max by (cluster, instance) (myelin_snapshot_age_seconds) > 900
       for: 5m
