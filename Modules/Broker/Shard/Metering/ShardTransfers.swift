@@ -87,6 +87,8 @@ package final class ShardTransfers {
 
     // MARK: Reports
 
+    // Swift 6.3's optimizer crashes where it inlines this into a loop.
+    @inline(never)
     private func count(for topic: TopicID, _ principal: String = "", _ change: (inout Transfers) -> Void) {
         guard isCounting else { return }
         meter.count(for: topic, principal: principal, name: { shard.image.catalog.topic(topic)?.name }, change)
