@@ -76,7 +76,7 @@ public final class RemoteCluster: Sendable {
 
     /// Throws `.unsupported` unless a broker serves the requests without which no record can be mirrored.
     public func checkVersions() async throws(RemoteFault) {
-        try await withAnyConnection(until: client.time(after: Self.millisecondsDefault)) { connection, reply in
+        try await withConnection(until: client.time(after: Self.millisecondsDefault)) { connection, reply in
             reply(
                 Result { () throws(RemoteFault) in
                     _ = try connection.version(of: .fetch, in: FetchRequest.linkVersions)
@@ -88,7 +88,7 @@ public final class RemoteCluster: Sendable {
     /// Whether the cluster serves `call`. A Myelin from before links does not, and so counts as Kafka.
     public func isMyelin(withinMilliseconds milliseconds: Int64 = millisecondsDefault) async throws(RemoteFault) -> Bool
     {
-        try await withAnyConnection(until: client.time(after: milliseconds)) { $1(.success($0.isMyelin)) }
+        try await withConnection(until: client.time(after: milliseconds)) { $1(.success($0.isMyelin)) }
     }
 
     /// Calls an admin method of a Myelin cluster, with the rights of this client's login. The cluster serves only its
@@ -96,7 +96,7 @@ public final class RemoteCluster: Sendable {
     ///
     /// - Throws: `.callFailed` with the method's error, or `.unsupported` if the cluster is not Myelin.
     public func call<Request, Response>(
-        _ method: UnaryMethod<Request, Response>, _ request: Request,
+        _ method: UnaryMethod<Request, Response>, _ request: Request, to broker: NodeID? = nil,
         withinMilliseconds milliseconds: Int64 = millisecondsDefault
     ) async throws(RemoteFault) -> Response {
         let name = method.descriptor.name
@@ -104,7 +104,7 @@ public final class RemoteCluster: Sendable {
             method: method.id.rawValue, timeoutMilliseconds: Int32(clamping: milliseconds),
             message: Payload(request).message)
         let deadline = client.time(after: milliseconds)
-        let answer: CarriedCall.Answer = try await withAnyConnection(until: deadline) { connection, reply in
+        let answer: CarriedCall.Answer = try await withConnection(to: broker, until: deadline) { connection, reply in
             guard connection.isMyelin else {
                 let message = "\(connection.address) is not a Myelin broker with links, so it does not serve \(name)"
                 return reply(.failure(RemoteFault(.unsupported, message)))
@@ -125,11 +125,11 @@ public final class RemoteCluster: Sendable {
         throw RemoteFault(.callFailed(refusal), "the source refuses \(name): \(refusal.message)\(remedy)")
     }
 
-    private func withAnyConnection<Value: Sendable>(
-        until deadline: Instant,
+    private func withConnection<Value: Sendable>(
+        to broker: NodeID? = nil, until deadline: Instant,
         _ work: @escaping @Sendable (RemoteConnection, @escaping RemoteConnection.Reply<Value>) -> Void
     ) async throws(RemoteFault) -> Value {
-        let address = try await client.address(ofBroker: nil, until: deadline)
+        let address = try await client.address(ofBroker: broker, until: deadline)
         return try await client.transport.withConnection(to: address, until: deadline, work)
     }
 }
