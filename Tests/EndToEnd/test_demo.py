@@ -106,8 +106,8 @@ def test_a_reader_without_a_rack_could_save(demo: Demo) -> None:
     (item,) = (item for item in savings["items"] if item["change"] == "readerRacks")
     gibibytes_a_month = item["bytes"] / 2**30 * 30 * 86_400 / savings["observed"]["seconds"]
     assert item["applications"] == ["fraud.detector"]
-    # Two thirds of the bytes cross, at 2 cents.
-    assert 0 < item["net"] == pytest.approx(gibibytes_a_month * 2 * 2 / 3, rel=0.1, abs=1)
+    # Two thirds of the bytes cross, at the demo's 200 cents a GiB.
+    assert 0 < item["net"] == pytest.approx(gibibytes_a_month * 200 * 2 / 3, rel=0.1)
 
 
 def test_the_join_picks_from_the_stores(administrator):
