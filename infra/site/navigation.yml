@@ -110,6 +110,7 @@
   - operations/tier.md
   - operations/object-store.md
   - operations/store-ownership.md
+  - operations/cross-zone-traffic.md
   - operations/runbooks.md
   - operations/support-bundle.md
 - Migrate and recover:
