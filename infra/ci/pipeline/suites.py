@@ -119,7 +119,7 @@ def scenes() -> list[str]:
 
 def simulation(scene: str) -> Part:
     sizes = {"recovery": (10_000, 260), "erasure": (3_000, 130), "liveness": (5_000, 60), "tables": (3_000, 15),
-             "zones": (5_000, 60)}
+             "zones": (5_000, 120)}
     count, minutes = sizes.get(scene, (1_000, 60))
 
     def work(run: StageRun, night: Night) -> None:
