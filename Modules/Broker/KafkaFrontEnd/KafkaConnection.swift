@@ -189,7 +189,7 @@ package final class KafkaConnection: FrameHandler {
         stream?.close()
     }
 
-    /// Moves the latest request to the memory of `StoreRequests`. If that is full, reading stops until the next response.
+    /// Moves the latest request to the memory of `StoreRequests`. If it is full, reading stops until the next response.
     func setAsideLatest() {
         guard let byteCount = slots.last?.byteCount else { return }
         guard kafka.storeRequests.maybeHold(byteCount) else { return pause() }

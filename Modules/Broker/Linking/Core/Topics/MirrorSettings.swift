@@ -314,7 +314,7 @@ package struct MirrorSettings: Sendable {
         }
     }
 
-    /// The residency outranks even an operator's choice to replicate through the store, because no record depends on it.
+    /// The residency outranks an operator's choice to replicate through the store, because no record depends on it.
     private mutating func limitRelay() {
         guard RelaySwitch.isOn(in: wanted), uploadBan != nil else { return }
         if source != nil || !RelaySwitch.isOn(in: present) { give(RelaySwitch.name, nil) }

@@ -150,7 +150,7 @@ package actor DerivedPartitions {
     ///
     /// The offset comes first, which opens the transaction. So however long a worker stalls after `confirm`, it can
     /// write only while that transaction lasts, and an erasure waits for its end (`ErasureBarrier`).
-    /// - Parameter confirm: Called before the first record is written, and after the last. If it throws, all is aborted.
+    /// - Parameter confirm: Called before the first record is written and after the last. If it throws, all is aborted.
     /// - Returns: The partitions whose commit is certain.
     @discardableResult
     package func commit(
