@@ -8,7 +8,7 @@ import sys
 from contextlib import closing
 from pathlib import Path
 
-from . import chart, commands, figures, monitoring, rest, sizing
+from . import chart, commands, figures, monitoring, pairs, rest, sizing
 from .markdown import DOCS, ROOT, Json, Pages
 
 sys.path.append(str(ROOT / "Tests/EndToEnd"))
@@ -32,7 +32,7 @@ def main() -> int:
     parser.add_argument("--no-executables", action="store_true", help="leave out the commands and the REST API")
     options = parser.parse_args()
 
-    pages: Pages = chart.pages() | monitoring.pages() | figures.pages() | sizing.pages()
+    pages: Pages = chart.pages() | monitoring.pages() | figures.pages() | pairs.pages() | sizing.pages()
     obsolete: list[Path] = []
     if not options.no_executables:
         pages |= commands.pages(help_dump())
