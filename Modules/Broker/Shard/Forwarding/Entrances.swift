@@ -37,4 +37,16 @@ package struct Entrances {
     package func leader(behind id: PartitionID) -> NodeID? {
         entrance(of: id) == shard.node.id ? shard.image.partition(id)?.leader : nil
     }
+
+    /// The leader for which this broker uploads the client's batches before they are appended, if there is one.
+    ///
+    /// That can be this broker. If it appended its own zone's batches first, those from other zones would wait behind
+    /// them for the store a second time.
+    func destination(of id: PartitionID) -> NodeID? {
+        let own = shard.node.id
+        guard let partition = shard.image.partition(id), partition.leader == own else { return leader(behind: id) }
+        guard let topic = shard.image.topic(id.topic), serve(topic.name) else { return nil }
+        let spansRacks = partition.replicas.contains { shard.image.broker($0)?.rack != zone }
+        return spansRacks && shard.image.broker(own)?.rack == zone ? own : nil
+    }
 }

@@ -58,6 +58,7 @@ final class ForwardLane {
     private func sendNext() {
         failHopeless()
         guard queue.first?.stage == .ready else { return isBusy = false }
+        guard leader != shard.node.id else { return appendHere() }
         var request = Replicas.ForwardRequest()
         request.broker = shard.node.id
         request.shard = UInt32(shard.index)
@@ -70,6 +71,19 @@ final class ForwardLane {
             // After an error a producer may abort its transaction, and the batch must not land in the next one.
             lane.shard.schedule(at: call.ticket.voidAt) { lane.conclude(call, .invalidTicket) }
         }
+    }
+
+    /// This broker leads, so no call can come late, and the partitions answer every batch themselves.
+    private func appendHere() {
+        while let batch = queue.first, batch.stage == .ready {
+            queue.removeFirst()
+            batch.admitted()
+            if let receipt = batch.receipt { shard.relay.offer(receipt, for: batch.partition) }
+            shard.charging(batch.records.terms.requestRate) {
+                shard.append([batch.records]) { [self] outcomes in answer(batch, outcomes[0]) }
+            }
+        }
+        isBusy = false
     }
 
     private func askForTicket(_ request: Replicas.ForwardRequest) {

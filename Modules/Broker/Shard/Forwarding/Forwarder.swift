@@ -40,7 +40,7 @@ package final class Forwarder {
         var local: [Int] = []
         for (position, part) in parts.enumerated() {
             let reply = ProduceReply.part(of: outcomes, position: position)
-            let leader = part.resolved.id.flatMap { entrances?.leader(behind: $0) }
+            let leader = part.resolved.id.flatMap { entrances?.destination(of: $0) }
             if let id = part.resolved.id, let awaited = origin.awaitedLeader(of: id), awaited != leader {
                 // On another way, this batch would overtake those that still wait.
                 reply(.failure(.notLeader))

@@ -37,6 +37,18 @@ struct ForwardingTests {
         #expect(world.counters.carriedByteCount == 0 && world.counters.waitingByteCount == 0)
     }
 
+    @Test("has its batches uploaded before the append also in the leader's zone, so that they hold up no others")
+    func leadersZone() throws {
+        world.cluster.publish([.partitionChanged(PartitionChangeRecord(id: world.id, leader: NodeID(2)))])
+        world.cluster.run(milliseconds: 500)
+        for _ in 0..<2 { world.write() }
+        world.cluster.run(milliseconds: 100)
+        #expect(world.logEnds == [0, 0, 0])
+        #expect(try [world.outcome().baseOffset, world.outcome().baseOffset] == [0, 1])
+        #expect(world.logEnds == [2, 2, 2] && world.store.relayObjectCount == 1)
+        #expect(world.deliveries.isEmpty && world.counters.waitingByteCount == 0)
+    }
+
     @Test("is served while the store fails", arguments: HandDrivenStore.Fault.allCases)
     func storeFails(fault: HandDrivenStore.Fault) throws {
         world.store.fault = fault
