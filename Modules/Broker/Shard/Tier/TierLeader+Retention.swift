@@ -13,8 +13,9 @@ extension TierLeader {
         guard isVerified, isOutlineCurrent, requestedStart == nil, !needsFirstManifest else { return true }
         guard hasPieces else { return false }
         guard hasExpiredPiece else { return oldest == nil }
-        // The commit of the next upload removes the piece without further requests.
-        return uploadStart >= partition.lastStableOffset || !pace.defersExpiry(under: policy, at: shard.now)
+        // The commit of the next upload removes the piece without further requests. Records count towards
+        // `retention.bytes` before they are stable, so those records also announce an upload.
+        return uploadStart >= partition.log.logEndOffset || !pace.defersExpiry(under: policy, at: shard.now)
     }
 
     var hasExpiredPiece: Bool { oldest.map { start(afterExpiring: [$0]) != nil } ?? false }
