@@ -32,12 +32,18 @@ final class ForwardLane {
         self.shard = shard
     }
 
-    func add(_ batch: PendingForward) {
+    /// - Parameter uploads: False for a batch that only has to stay behind the earlier ones.
+    func add(_ batch: PendingForward, uploads: Bool) {
         batch.origin.beginWaiting(for: leader, of: batch.partition)
         shard.metrics.forwarding.waitingByteCount += batch.cost
-        meter(batch, batch.records.terms.crossing)
+        // An append on this broker meters the batch itself.
+        if leader != shard.node.id { meter(batch, batch.records.terms.crossing) }
         queue.append(batch)
         reviewLater()
+        guard uploads else {
+            batch.shipped(nil)
+            return sendSoon()
+        }
         let readers = shard.image.partition(batch.partition)?.inSyncReplicas ?? []
         shard.relay.ship([batch.records.bytes], of: batch.partition.topic, to: readers) { [weak self] receipt in
             guard let self else { return }
@@ -75,6 +81,7 @@ final class ForwardLane {
 
     /// This broker leads, so no call can come late, and the partitions answer every batch themselves.
     private func appendHere() {
+        if shard.isIsolated { failQueued { _ in .notLeader } }
         while let batch = queue.first, batch.stage == .ready {
             queue.removeFirst()
             batch.admitted()

@@ -40,14 +40,21 @@ package final class Forwarder {
         var local: [Int] = []
         for (position, part) in parts.enumerated() {
             let reply = ProduceReply.part(of: outcomes, position: position)
-            let leader = part.resolved.id.flatMap { entrances?.destination(of: $0) }
-            if let id = part.resolved.id, let awaited = origin.awaitedLeader(of: id), awaited != leader {
+            let destination = part.resolved.id.flatMap { entrances?.destination(of: $0) }
+            let awaited = part.resolved.id.flatMap { origin.awaitedLeader(of: $0) }
+            // A leader does not refuse its producers when their topic stops using the store.
+            let leader: NodeID? = destination == nil && awaited == shard.node.id ? awaited : destination
+            if let awaited, awaited != leader {
                 // On another way, this batch would overtake those that still wait.
                 reply(.failure(.notLeader))
             } else if let id = part.resolved.id, let leader, let acks = part.terms.acks {
                 let producer = Replicas.ForwardedProducer(client, part.terms, acks: acks)
                 let batch = PendingForward(part, to: id, by: producer, from: origin, at: shard.now, reply: reply)
-                if let refusal = refusal(of: batch) { reply(.failure(refusal)) } else { lane(to: leader).add(batch) }
+                if let refusal = refusal(of: batch) {
+                    reply(.failure(refusal))
+                } else {
+                    lane(to: leader).add(batch, uploads: destination != nil)
+                }
             } else {
                 local.append(position)
             }

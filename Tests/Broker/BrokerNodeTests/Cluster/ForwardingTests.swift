@@ -57,6 +57,18 @@ struct ForwardingTests {
         #expect(world.counters.carriedByteCount > 0 && world.logEnds == [1, 1, 1])
     }
 
+    @Test("keeps its order at the leader when the topic stops using the store", arguments: [Int16(1), -1])
+    func settingChangesAtLeader(acks: Int16) throws {
+        world.cluster.publish([.partitionChanged(PartitionChangeRecord(id: world.id, leader: NodeID(2)))])
+        world.cluster.run(milliseconds: 500)
+        world.store.fault = .putHangs
+        world.write { $0.acks = acks }
+        world.replicate(via: "network")
+        world.write { $0.acks = acks }
+        #expect(try [world.outcome().baseOffset, world.outcome().baseOffset] == [0, 1])
+        #expect(world.counters.waitingByteCount == 0)
+    }
+
     @Test("is served if the leader has lost the object")
     func evicted() throws {
         world.alter = { $0.batches[0].object? ^= 1 }
