@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Metadata
+internal import NodeRuntime
 internal import Shard
 
 /// Where a connection's client is, as far as its client id and its address tell.
@@ -8,6 +9,7 @@ internal import Shard
 /// - SeeAlso: docs/reference/client-racks.md
 package struct ClientRack {
     private static let key = "zone="
+    private static let loggedCharacterCountMax = 200
 
     var ofSubnet: String?
     /// A connection normally keeps one client id, so its zone is cached until the metadata changes.
@@ -18,14 +20,28 @@ package struct ClientRack {
 
     /// The longest of `racks` that follows `zone=` as a word of its own. Kafka Streams and others append to a client
     /// id, as in `zone=eu-1a-StreamThread-1`, so the id alone does not show where the name ends.
+    ///
+    /// Letter case only decides between racks that differ in nothing else.
     package static func zone(in clientID: String, among racks: [String]) -> String? {
-        func isInWord(_ character: Character?) -> Bool { character?.isLetter == true || character?.isNumber == true }
-        guard let mark = clientID.ranges(of: key).first(where: { !isInWord(clientID[..<$0.lowerBound].last) }) else {
-            return nil
+        guard let rest = textAfterKey(in: clientID) else { return nil }
+        let named = racks.filter { rack in
+            let name = rack.lowercased()
+            return rest.hasPrefix(name) && !isInWord(rest.dropFirst(name.count).first)
         }
-        let rest = clientID[mark.upperBound...]
-        return racks.filter { rest.hasPrefix($0) && !isInWord(rest.dropFirst($0.count).first) }
-            .max { $0.count < $1.count }
+        let countMax = named.map(\.count).max()
+        let longest = named.filter { $0.count == countMax }
+        return longest.first { clientID.contains("=" + $0) } ?? longest.min()
+    }
+
+    /// In lower case. Nil unless `zone=` begins a word.
+    private static func textAfterKey(in clientID: String) -> Substring? {
+        let id = clientID.lowercased()
+        let mark = id.ranges(of: key).first { !isInWord(id[..<$0.lowerBound].last) }
+        return mark.map { id[$0.upperBound...] }
+    }
+
+    private static func isInWord(_ character: Character?) -> Bool {
+        character?.isLetter == true || character?.isNumber == true
     }
 
     fileprivate mutating func findZone(of id: String?, on shard: BrokerShard) -> String? {
@@ -33,14 +49,26 @@ package struct ClientRack {
             clientID = id
             generation = nil
             // A link needs the true leaders, whatever its name is.
-            mentionsZone = id?.contains(Self.key) == true && id?.hasPrefix(Link.clientIDPrefix) == false
+            mentionsZone = Self.textAfterKey(in: id ?? "") != nil && id?.hasPrefix(Link.clientIDPrefix) == false
         }
         guard mentionsZone, let id else { return nil }
         if case let current = KafkaService.of(shard).routeGeneration, current != generation {
+            let hasWarned = generation != nil && zone == nil
+            let racks: [String] = shard.image.brokers().compactMap(\.rack)
             generation = current
-            zone = Self.zone(in: id, among: shard.image.brokers().compactMap(\.rack))
+            zone = Self.zone(in: id, among: racks)
+            if zone == nil, !hasWarned { Self.warn(about: id, racks: racks, on: shard) }
         }
         return zone
+    }
+
+    /// All clients share one rate limit, so their ids take no memory.
+    private static func warn(about clientID: String, racks: [String], on shard: BrokerShard) {
+        let names = Set(racks).sorted().joined(separator: ", ")
+        let known = racks.isEmpty ? "no broker has a rack" : "the racks are \(names)"
+        shard.logger.warning(
+            "client '\(clientID.prefix(loggedCharacterCountMax))' names an unknown zone, which is ignored: \(known)",
+            limitedBy: "unknown zone")
     }
 }
 

@@ -11,9 +11,15 @@ struct ClientRackTests {
         arguments: [
             ("zone=eu", "eu"), ("app,zone=eu-1a", "eu-1a"), ("app-zone=eu-1a-StreamThread-1-producer", "eu-1a"),
             ("timezone=eu", nil), ("timezone=UTC zone=eu", "eu"), ("zone=europe", nil), ("zone=", nil), ("app", nil),
+            ("app,Zone=EU-1A", "eu-1a"), ("TimeZone=EU", nil),
         ] as [(String, String?)])
     func zone(clientID: String, rack: String?) {
         #expect(ClientRack.zone(in: clientID, among: ["eu", "eu-1a"]) == rack)
+    }
+
+    @Test("letter case decides between racks that differ in nothing else", arguments: ["eu", "EU"])
+    func letterCase(rack: String) {
+        #expect(ClientRack.zone(in: "zone=\(rack)", among: ["eu", "EU"]) == rack)
     }
 
     /// Whether the consumer is still steered right after four redirects, and a minute later.
