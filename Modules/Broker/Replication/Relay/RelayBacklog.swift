@@ -37,6 +37,8 @@ public struct RelayBacklog: Sendable {
     private static let entryCountMax = 65_536
 
     public var offers = RelayOffers()
+    /// Until then, a new batch that has no offer goes over the network.
+    public var uploadsResumeAt = Instant(nanoseconds: .min)
     /// Ascending by offset and by deadline.
     private var entries: [Entry] = []
 

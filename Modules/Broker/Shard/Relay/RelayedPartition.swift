@@ -36,6 +36,10 @@ struct RelayedPartition {
                 leadership.backlog?.settle(offset, stamp: batch.stamp.copied, offer)
                 continue
             }
+            if let resumption = leadership.backlog?.uploadsResumeAt, shard.now < resumption {
+                leadership.backlog?.settle(offset, nil)
+                continue
+            }
             // A log is not truncated during a leadership, so the offset still names this batch when the receipt comes.
             relay.ship([batch.stamp, batch.body], of: partition.id.topic, to: readers) { receipt in
                 guard partition.leadership === leadership else { return }

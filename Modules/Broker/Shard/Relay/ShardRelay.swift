@@ -35,6 +35,8 @@ package struct RelayDetour: Equatable, Sendable {
 package final class ShardRelay {
     /// How long `acks=1` may wait for the followers. Kafka ignores such a request's timeout, so clients send any.
     static let leaderAcksMilliseconds: Int64 = 30_000
+    /// Enough for a leader to check and write a batch.
+    private static let uploadPauseMilliseconds: Int64 = 250
 
     /// How long a batch waits for the store. A follower's lag is measured across two such waits.
     let timeoutMilliseconds: Int64
@@ -88,6 +90,15 @@ package final class ShardRelay {
         shard.tell(shard.shard(of: partition)) { owner in
             let deadline = owner.now.advanced(byMilliseconds: owner.relay.timeoutMilliseconds)
             owner.partitions[partition]?.leadership?.backlog?.offers.add(receipt, until: deadline)
+        }
+    }
+
+    /// Tells a partition's leader that the store has failed a batch which this shard is about to append, so that the
+    /// batch does not wait a second time. The pause goes by time, because the leader may rewrite the batch.
+    func pauseUploads(of partition: PartitionID) {
+        shard.tell(shard.shard(of: partition)) { owner in
+            let end = owner.now.advanced(byMilliseconds: ShardRelay.uploadPauseMilliseconds)
+            owner.partitions[partition]?.leadership?.backlog?.uploadsResumeAt = end
         }
     }
 

@@ -69,6 +69,19 @@ struct ForwardingTests {
         #expect(world.counters.waitingByteCount == 0)
     }
 
+    @Test("waits only once for a store that hangs", arguments: [false, true])
+    func storeHangs(isInLeadersZone: Bool) throws {
+        if isInLeadersZone {
+            world.cluster.publish([.partitionChanged(PartitionChangeRecord(id: world.id, leader: NodeID(2)))])
+            world.cluster.run(milliseconds: 500)
+        }
+        world.store.fault = .putHangs
+        let start = world.cluster.now
+        world.write()
+        #expect(try world.outcome().baseOffset == 0)
+        #expect(world.cluster.now.milliseconds(since: start) < 1_700)
+    }
+
     @Test("is served if the leader has lost the object")
     func evicted() throws {
         world.alter = { $0.batches[0].object? ^= 1 }
