@@ -50,6 +50,9 @@ final class RelayShipper {
     private let lingerMilliseconds: Int64
     private let bufferByteCount: Int
     private var filling: Flight?
+    /// The linger counts from the previous object. That bounds the requests just as well as counting from the first
+    /// batch, and a producer that has waited for its answers does not wait for a whole linger on top.
+    private var lingerEnd = Instant(nanoseconds: .min)
     private var readers: [NodeID: Reader] = [:]
     /// Of the sealed objects whose upload has not ended, even if their batches have stopped waiting.
     private var uploadingByteCount = 0
@@ -123,7 +126,9 @@ final class RelayShipper {
         let timeout = shard.relay.timeoutMilliseconds
         let flight = Flight(deadline: shard.now.advanced(byMilliseconds: timeout))
         filling = flight
-        shard.schedule(afterMilliseconds: lingerMilliseconds) { [self] in seal(flight) }
+        // The requests that a producer sends together should share an object.
+        let burstEnd = shard.now.advanced(byMilliseconds: lingerMilliseconds / 5)
+        shard.schedule(at: max(lingerEnd, burstEnd)) { [self] in seal(flight) }
         shard.schedule(at: flight.deadline) { [self] in
             for reader in flight.shipment.pendingReaders {
                 settle(reader, of: flight, failure: "an object has not reached broker \(reader) within \(timeout) ms")
@@ -137,6 +142,7 @@ final class RelayShipper {
     private func seal(_ flight: Flight) {
         guard filling === flight, let store = shard.store else { return }
         filling = nil
+        lingerEnd = shard.now.advanced(byMilliseconds: lingerMilliseconds)
         let parts = flight.shipment.seal()
         uploadingByteCount += flight.shipment.byteCount
         store.compute({ [SharedBytes(joining: parts)] as ChecksummedBytes }) { [self] object in

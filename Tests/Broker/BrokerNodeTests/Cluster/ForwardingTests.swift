@@ -42,7 +42,7 @@ struct ForwardingTests {
         world.cluster.publish([.partitionChanged(PartitionChangeRecord(id: world.id, leader: NodeID(2)))])
         world.cluster.run(milliseconds: 500)
         for _ in 0..<2 { world.write() }
-        world.cluster.run(milliseconds: 100)
+        world.cluster.run(milliseconds: 20)
         #expect(world.logEnds == [0, 0, 0])
         #expect(try [world.outcome().baseOffset, world.outcome().baseOffset] == [0, 1])
         #expect(world.logEnds == [2, 2, 2] && world.store.relayObjectCount == 1)
@@ -80,6 +80,18 @@ struct ForwardingTests {
         world.write()
         #expect(try world.outcome().baseOffset == 0)
         #expect(world.cluster.now.milliseconds(since: start) < 1_700)
+    }
+
+    @Test("lingers only for what is left of the time between two objects")
+    func pacing() throws {
+        let start = world.cluster.now
+        world.write()
+        #expect(try world.outcome().baseOffset == 0)
+        #expect(world.cluster.now.milliseconds(since: start) < 150)
+        world.write()
+        #expect(try world.outcome().baseOffset == 1)
+        let milliseconds = world.cluster.now.milliseconds(since: start)
+        #expect(milliseconds >= 300 && milliseconds < 400)
     }
 
     @Test("is served if the leader has lost the object")
