@@ -102,3 +102,10 @@ def test_admin_clients_and_consumers_can_share_the_client_id(zones: Cluster, top
     assert [one.result(PATIENCE).low_watermark for one in deletions.values()] == [1, 1, 1]
     # Only the leaders know that this offset is out of range, and where their logs start.
     assert read(zones, topic, 1000, 1) == [[b"kept"]] * 3
+
+
+def test_an_unknown_zone_is_logged_with_the_known_ones(zones: Cluster, topic: str) -> None:
+    create(zones, topic)
+    assert not write(Producer(zones.client | {"client.id": "shop,zone=moon"}), topic, b"served")
+    warning = "client 'shop,zone=moon' names an unknown zone, which is ignored: the racks are a, b, c"
+    until(lambda: any(warning in zones.log("broker", number) for number in (1, 2, 3)), "a broker warns")
