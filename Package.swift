@@ -362,7 +362,7 @@ let lake: [Target] = [
         "Derivation", .on,
         [
             "Primitives", "Text", "RecordBatch", "SchemaRegistry", "MaskedReading", "Iceberg", "LakeRows",
-            "DuckDBProcess",
+            "DuckDBProcess", "RecordPrivacy",
         ]),
     module("LakeFiles", .off, ["Primitives", "Text", "Transport", "HTTPCalls", "ObjectStorage", "Iceberg"]),
     module(

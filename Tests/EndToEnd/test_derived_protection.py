@@ -90,6 +90,27 @@ def test_masks_follow_protobuf_fields_and_what_is_cut_out_of_their_json(portal: 
     assert sales.decode(record) == {"id": 7, "contact": None, "remark": '{"pin":null}', "part": None}
 
 
+def test_members_of_json_are_masked_once_they_can_be_attributes_of_cloudevents(portal: Portal, shop: Team) -> None:
+    topic, writer = shop.topic("orders", maskedFields=["email"]), shop.application("writer")
+    data = {"email": "canary@example.com", "city": "Rome"}
+    assert not writer.write(topic, [{"key": "7", "value": json.dumps({"id": "7", "actor": "till", "data": data})}])
+    columns = "_value->>'id' AS ticket, _value->>'actor' AS who, _value->>'$.data.city' AS town"
+    sales = Derived(shop, "sales", f"SELECT {columns} FROM {topic}")
+    ads = masked_reader(portal, shop, topic, sales.topic)
+
+    def last_masked(count: int) -> Row:
+        assert sales.records(count)
+        return sales.decode(committed(ads, sales.topic)[-1])
+
+    assert last_masked(1) == {"ticket": "7", "who": "till", "town": "Rome"}
+    repeats = dict.fromkeys(["id", "actor"], data["email"])
+    event = {"specversion": "1.0", "type": "sale", "source": "/shop", "data": data} | repeats
+    assert not writer.write(topic, [{"key": "8", "value": json.dumps(event)}])
+    assert last_masked(2) == {"ticket": None, "who": None, "town": "Rome"}
+    assert "canary" in content(sales.reader, sales.topic)
+    assert "canary" not in content(ads, topic) + content(ads, sales.topic)
+
+
 @pytest.mark.long
 def test_a_key_in_json_gives_no_masked_value_away(portal: Portal, shop: Team) -> None:
     orders = Source(shop, "orders", {"id": "long", "age": "int"}, maskedFields=["age"])

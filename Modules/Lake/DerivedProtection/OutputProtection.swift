@@ -122,6 +122,9 @@ package struct OutputProtection: Sendable {
         let hidesKey = input.map { !$0.isEmpty && !$0.showsKeys } ?? false
         let hidesSubject = zip(query.sources, sources).contains { source, own in
             guard let trace = source.trace else { return false }
+            // The subject may be an attribute that repeats a masked value.
+            let mayBeAttribute = trace.inInput.contains { $0 != "key" }
+            if mayBeAttribute, let input, !input.isEmpty, input.hasEvents { return true }
             // A header that repeats a masked column is blanked with that column.
             return trace.inInput.contains { $0 == "key" ? hidesKey : input?.protection.mayMask($0) == true }
                 || trace.subject != "key" && own?.protection.mayMask(trace.subject) == true

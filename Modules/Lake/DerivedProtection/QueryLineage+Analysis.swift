@@ -8,6 +8,9 @@ package import Tenancy
 internal import Text
 
 extension QueryLineage {
+    /// Marks a schema of CloudEvents, so the lineage keeps it even if the query does not use it.
+    static let eventColumn = "specversion"
+
     /// - Parameter protections: Those of the sources, by topic.
     package init(_ analysis: DerivedAnalysis, of definition: DerivedDefinition, under protections: [String: Protection])
         throws
@@ -21,7 +24,7 @@ extension QueryLineage {
         }
         let used = analysis.usedFields.sorted().map(field)
         let sources = try given.enumerated().map { index, source in
-            let names = Set(used.filter { $0.source == index }.compactMap(\.path.first))
+            let names = Set(used.filter { $0.source == index }.compactMap(\.path.first)).union([Self.eventColumn])
             var schema = try IcebergSchema(text: source.schema)
             // The comments of the metadata columns say by which rules the others were made.
             schema.fields.removeAll { !names.contains($0.name) && (OwnColumn($0) == nil || $0.doc == nil) }

@@ -16,12 +16,12 @@ struct SourceMasks {
     ]
     /// A record can have these around the fields that are a table's columns.
     private static let envelopes = ["data", "payload", "after"]
-    /// The attributes with which a CloudEvent says what it is about.
-    private static let describingAttributes: Set = ["subject", "source", "partitionkey"]
 
     /// With the masks that the schemas add to the topic's.
     let protection: Protection
     let showsKeys: Bool
+    /// Whether a worker has met structured CloudEvents, or the schema declares them.
+    let hasEvents: Bool
     private let schema: IcebergSchema
     private let visibleIDs: Set<Int>
     private let opaqueIDs: Set<Int>
@@ -35,6 +35,8 @@ struct SourceMasks {
             in: SchemaScope(topic: source.topic, contextSetting: facts.contextSetting ?? "default"), registry)
         protection = facts.protection.joined(with: Protection(maskedFields: masker.learnedMasks))
         showsKeys = facts.showsKeys
+        let declaresEvents = schema.fields.map(\.name).contains(QueryLineage.eventColumn)
+        hasEvents = source.hasEvents == true || declaresEvents
         visibleIDs = Set(masker.remaining.allFields.map(\.id))
         opaqueIDs = Set(schema.opaqueFields.map(\.id))
         mask = FieldMask(protection.maskedFields)
@@ -78,10 +80,14 @@ struct SourceMasks {
 
     /// A broker blanks a CloudEvent's attribute that repeats a masked value, but the output may lack that value.
     private func mayBeAttribute(_ field: LineageField, in column: IcebergField) -> Bool {
-        if let own = OwnColumn(column) {
-            return own == .value && field.jsonPath.count == 1 && Self.describingAttributes.contains(field.jsonPath[0])
-        }
-        return column.name != "data" && schema.fields.contains { $0.name == "specversion" }
+        let own = OwnColumn(column)
+        let isMember = own == .value && !field.jsonPath.isEmpty
+        guard own == nil || isMember else { return false }
+        // Workers do not search lookups, so any JSON without a schema may be an event there.
+        guard hasEvents || isMember && field.source > 0 else { return false }
+        guard field.steps.first == EventBinding.dataName else { return true }
+        // A broker also blanks data that has no fields.
+        return field.steps.count == 1 && schema.leaves(below: field.path).allSatisfy { $0.path.count == 1 }
     }
 
     /// The places within a field where a record may have an embedded document.

@@ -147,7 +147,6 @@ struct OutputProtectionTests {
 
     @Test("any mask hides the attributes of a CloudEvent, which can repeat its data")
     func eventAttributes() throws {
-        #expect(try masks(of: copy(field("_value", json: ["subject"])), under: "email") == ["out"])
         var events = query(copy(field("id")), copy(field("data", "city"), as: "city"))
         let data = IcebergField(id: 3, name: "data", type: .structure([Self.text(4, "city")]))
         events.sources[0].schema =
@@ -155,6 +154,31 @@ struct OutputProtectionTests {
         let given = ["orders": ProtectedTopic(settings: [Protection.maskedFieldsName: "email"])]
         let protection = try OutputProtection(of: lineage(events), given: given, RegistryImage(), isRunning: true)
         #expect(protection.masks == ["out"])
+    }
+
+    @Test("once a worker has met CloudEvents, only the members of their data stay visible")
+    func foundEvents() throws {
+        var events = query(
+            copy(field("_value", json: ["id"]), as: "id"), copy(field("_value", json: ["by", "name"]), as: "custom"),
+            copy(field("_value", json: ["data"]), as: "bare"), copy(field("note"), as: "typed"),
+            copy(field("_value", json: ["data", "city"]), as: "city"))
+        let given = ["orders": ProtectedTopic(settings: [Protection.maskedFieldsName: "email"])]
+        func hidden(in query: QueryLineage) throws -> [String] {
+            try OutputProtection(of: lineage(query), given: given, RegistryImage(), isRunning: true).masks
+        }
+        #expect(try hidden(in: events) == [])
+        events.sources[0].hasEvents = true
+        #expect(try hidden(in: events) == ["bare", "custom", "id", "typed"])
+        events.sources[0].trace = SubjectTrace(subject: "field:subject", inInput: ["field:subject"])
+        #expect(try hidden(in: events) == ["bare", "custom", "id", "myelin.subject", "typed"])
+        #expect(try masks(of: copy(field("_value", json: ["id"], of: 1)), under: "email") == ["out"])
+    }
+
+    @Test("the stored form of found events stays readable")
+    func storedEvents() throws {
+        let sample = #"{"hasEvents":true,"isMixed":false,"schema":"","topic":"orders"}"#
+        let source = try JSONDecoder().decode(QueryLineage.Source.self, from: Data(sample.utf8))
+        #expect(source.hasEvents == true)
     }
 
     @Test("the first stored form of a lineage stays readable")

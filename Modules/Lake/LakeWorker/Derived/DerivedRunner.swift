@@ -145,6 +145,7 @@ actor DerivedRunner {
         let versions = try await lookups()
         let result = try await query.run(on: slices, joining: versions, ends, rights)
         count(Int64(result.cpuTime / .nanoseconds(1)), in: MetricCatalogue.derivedCPU)
+        guard try await protection.maybeAdmit(result) else { throw RoundEnd.overtaken }
         var outputs = try await SliceRouting(ends, isKeyed: derived.definition.key != nil)
             .outputs(of: result, from: slices, stampedBy: stamper)
         if rights.maskedFields != nil {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminProtocol
+internal import Derivation
 internal import DerivedProtection
 internal import MaskedReading
 internal import Primitives
@@ -78,6 +79,16 @@ actor DerivedGuard {
         }
         let output = try ParsedSchema(.avro, SchemaSource(derived.definition.schema))
         return RecordStamper(lineage.current, output: output, input: protection.input, access: access, masking: masking)
+    }
+
+    /// Call it before a slice is written. It notes CloudEvents in the lineage, also for masks that come later.
+    ///
+    /// - Returns: False if the last `clear` did not know of these events, so the output may lack masks.
+    func maybeAdmit(_ slice: DerivedSlice) async throws -> Bool {
+        let isKnown = reviewed?.inputs.lineage.current.input.hasEvents == true
+        guard !isKnown, EventSearch.hasEvent(in: slice) else { return true }
+        try await rows.change { [derived] in try $0.derivedLineage.noteEvents(of: derived) }
+        return false
     }
 
     private func lineageAndAccess() async throws -> (DerivedLineage, RecordStamper.Access) {

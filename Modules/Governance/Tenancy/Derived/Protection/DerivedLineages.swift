@@ -81,6 +81,18 @@ extension DerivedLineages<Draft> {
         put(lineage)
     }
 
+    /// Notes that the present query reads CloudEvents, whose attributes need more masks than other fields.
+    public mutating func noteEvents(of derived: DerivedTopic) throws {
+        guard try find(DerivedTopic.self, derived.id)?.revision == derived.revision,
+            var lineage = try find(DerivedLineage.self, derived.id), lineage.current.input.hasEvents != true
+        else { return }
+        var query = lineage.queries.removeLast()
+        query.sources[0].hasEvents = true
+        lineage.queries.removeAll { $0 == query }
+        lineage.queries.append(query)
+        put(lineage)
+    }
+
     /// Holds back the derived topics that read or write a topic whose mirror has taken over, until they are paused.
     mutating func noteTakeover(of topic: OwnedTopic) throws {
         let writers = [try draft.derived.writer(of: topic.name, in: topic.environment)].compactMap(\.self)

@@ -30,6 +30,8 @@ public struct QueryLineage: Codable, Hashable, Sendable {
         public var isMixed: Bool
         /// Nil unless the output's records name this source's people in `subjectHeader`.
         public var trace: SubjectTrace?
+        /// Nil until a worker meets a structured CloudEvent. Workers look only at the input.
+        public var hasEvents: Bool?
 
         public init(topic: String, schema: String, isMixed: Bool = false) {
             self.topic = topic

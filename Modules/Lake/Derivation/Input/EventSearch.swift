@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+internal import RecordBatch
+internal import RecordPrivacy
+internal import Text
+
+/// Finds the input records that a broker masks as structured CloudEvents.
+package enum EventSearch {
+    private static let versionName = Array("\"specversion\"".utf8)
+    /// The lengths of a schema id, a schema's GUID and a byte order mark, by their first byte.
+    private static let prefixCounts: [UInt8: Int] = [0: 5, 1: 17, 0xEF: 3]
+
+    /// Whether a row or a dead letter was made from an event.
+    package static func hasEvent(in slice: DerivedSlice) -> Bool {
+        var last: InputRecord?
+        for origin in slice.records.map(\.origin) + slice.failures.map(\.origin) {
+            if let last, last.partition == origin.partition, last.record.offset == origin.record.offset { continue }
+            last = origin
+            if let value = origin.record.value, namesVersion(value), mayBeEvent(value) { return true }
+        }
+        return false
+    }
+
+    /// Spares nearly all other records the parser.
+    private static func namesVersion(_ value: SharedBytes) -> Bool {
+        let name = versionName
+        var matchedCount = 0
+        for index in 0..<value.count {
+            let byte = value[index]
+            if byte != name[matchedCount] { matchedCount = 0 }
+            if byte == name[matchedCount] { matchedCount += 1 }
+            if matchedCount == name.count { return true }
+        }
+        return false
+    }
+
+    private static func mayBeEvent(_ value: SharedBytes) -> Bool {
+        let text = Array(value.array.dropFirst(prefixCounts[value[0]] ?? 0))
+        // DuckDB accepts more than this parser does.
+        guard let document = try? JSONValue(parsing: text) else { return text.first == UInt8(ascii: "{") }
+        // Connect's JSON has the event beside its schema.
+        return EventBinding.isStructured(document) || EventBinding.isStructured(document["payload"] ?? .null)
+    }
+}
