@@ -22,6 +22,8 @@ final class ClientProcess: ApplicationBrokers, PortalRows, WorkerRuntime, @unche
     /// A caller asks one thing at a time.
     private var idleCallers: [KafkaCaller] = []
     private(set) var isAlive = true
+    /// The transactional ids whose present transaction has its offset, as far as this client was answered.
+    private var openTransactions: Set<String> = []
 
     private var world: World { scene.world }
 
@@ -67,6 +69,7 @@ final class ClientProcess: ApplicationBrokers, PortalRows, WorkerRuntime, @unche
     func send<Request: ProtocolRequest>(_ request: Request, version: Int16, to target: RequestTarget)
         async throws(ClientError) -> Request.Response
     {
+        checkOrder(of: request)
         try await travel()
         if strikes(.clog, onceIn: 40) {
             world.after(delay) { [self] in deliver(request, version: version, to: target) { _ in } }
@@ -77,7 +80,15 @@ final class ClientProcess: ApplicationBrokers, PortalRows, WorkerRuntime, @unche
         }
         try await travel()
         guard let response else { throw lostMessage }
+        if let offset = request as? TxnOffsetCommitRequest { openTransactions.insert(offset.transactionalID) }
         return response
+    }
+
+    /// An erasure waits only for open transactions, so a record must never be what opens one.
+    private func checkOrder(of request: any ProtocolRequest) {
+        if let end = request as? EndTxnRequest { openTransactions.remove(end.transactionalID) }
+        guard let id = (request as? ProduceRequest)?.transactionalID else { return }
+        world.check(openTransactions.contains(id), "the offset precedes the output", "\(id) writes a record first")
     }
 
     private func deliver<Request: ProtocolRequest>(
