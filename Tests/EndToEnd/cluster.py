@@ -28,6 +28,8 @@ from clusters import model, processes, status, world  # noqa: E402
 
 # Failures and not slow machines are what tests wait for: shorter than in production where a session ends.
 SETTINGS = {"group.initial.rebalance.delay.ms": 100}
+# For tests that count on who leads and who is in sync. A pause of a few seconds would otherwise change both.
+STEADY = {"replica.lag.time.max.ms": 60_000, "myelin.fitness.enable": "false", "myelin.balance.enable": "false"}
 PATIENT_PORTAL = {"myelin.portal.deadline.factor": DEADLINE_FACTOR, "myelin.portal.client.timeout.ms": CLIENT_TIMEOUT_MS}
 
 
@@ -190,6 +192,13 @@ class Cluster:
             _throttle, error, _message = answer.int32(), answer.int16(), answer.string()
             return 0 if error else answer.int32()
         return until(find, f"{transactional_id} has a coordinator")
+
+    def until_known(self, topic: str) -> None:
+        """Waits until every broker knows the topic, and so all metadata that is older."""
+        def knows(address: str) -> bool:
+            with cluster_wire.connect(address) as connection:
+                return topic in cluster_wire.metadata(connection, None).topics
+        until(lambda: all(knows(address) for address in self.bootstrap.split(",")), f"every broker knows {topic}")
 
     def until_in_sync(self, topic, count=3, seconds=PATIENCE):
         """Waits until every partition has a leader and `count` replicas in sync."""

@@ -10,7 +10,7 @@ import cluster_wire
 import pytest
 import requests
 import wire
-from cluster import Cluster
+from cluster import STEADY, Cluster
 from confluent_kafka import Consumer, ShareConsumer, TopicPartition
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic, ResourceType
 from portal import Account
@@ -54,7 +54,7 @@ class Team:
 
 @pytest.fixture(scope="module")
 def site() -> Iterator[tuple[Cluster, Account]]:
-    settings = SETTINGS | {"myelin.rack.subnets": "a=127.0.1.0/24,b=127.0.0.0/24"}
+    settings = SETTINGS | STEADY | {"myelin.rack.subnets": "a=127.0.1.0/24,b=127.0.0.0/24"}
     with closing(Cluster(brokers=2, controllers=1, portals=1, racks=["a", "b"], settings=settings)) as cluster:
         account = Account(cluster.start().node("portal", 1)["portal"], "ann@example.com")
         until(lambda: "__usage" in cluster.metadata().topics, "the brokers count")
@@ -86,17 +86,20 @@ def test_a_client_without_a_rack_is_billed_and_named_by_the_doctor(site: tuple[C
     with Connection(team.leader, ELSEWHERE) as connection:
         assert cluster_wire.fetch(connection, team.topic, 0, 1).content
     team.has_used(unknownRackBytes=2, crossRackBytes=2)
-    (finding,) = (one for one in team.cluster.findings("zones") if one["subject"] == "consumers")
+    # The doctor leaves out a broker that answers late.
+    (finding,) = until(lambda: [one for one in team.cluster.findings("zones") if one["subject"] == "consumers"])
     assert f"ANONYMOUS at {ELSEWHERE}" in finding["summary"] and "client.rack" in finding["remedy"]
 
 
 def test_events_over_http_cross_once_through_either_broker(site: tuple[Cluster, Account]) -> None:
     team = Team(*site, "web")
-    for registry in json.loads(team.cluster.tool("status", "--output=json").stdout)["registry"].split(","):
+    registries = json.loads(team.cluster.tool("status", "--output=json").stdout)["registry"].split(",")
+    events = b""
+    for offset, registry in enumerate(registries, start=1):
         answer = requests.post(f"{registry}/topics/{team.topic}/events", json={"a": 1}, timeout=PATIENCE)
         assert answer.ok, answer.text
-    with Connection(team.leader, IN_A) as connection:
-        events = cluster_wire.fetch(connection, team.topic, 0, 1).content
+        with Connection(team.leader, IN_A) as connection:
+            events += cluster_wire.fetch(connection, team.topic, 0, offset).content
     awaits(team.account, team.name, {"recordsIn": 3, "crossRackBytesIn": len(events)})
 
 

@@ -29,6 +29,8 @@ def portal():
                 "myelin.portal.environments": f"plain={plain.node('broker', 1)['rpc']}", "myelin.usage.interval.ms": 200,
                 "group.initial.rebalance.delay.ms": 0})) as portal:
             until(lambda: stores(portal)[0])
+            admin = AdminClient(portal.node.client | {"log_level": 0})
+            until(lambda: "__usage" in admin.list_topics(timeout=PATIENCE).topics, "the broker counts")
             yield portal
 
 

@@ -44,6 +44,8 @@ def test_a_follower_gets_every_record_before_during_and_after_an_outage(
 
 
 def stored(broker: dict[str, Any], topic: str) -> list[bytes]:
+    values: list[bytes] = []
     with cluster_wire.connect(broker["kafka"]) as connection:
-        *_, content = cluster_wire.fetch(connection, topic, 0, 0, rack=broker["rack"])
-    return [value for batch in cluster_wire.batches(content) for _, _, value in batch.records]
+        while content := cluster_wire.fetch(connection, topic, 0, len(values), rack=broker["rack"]).content:
+            values += [value for batch in cluster_wire.batches(content) for _, _, value in batch.records]
+    return values

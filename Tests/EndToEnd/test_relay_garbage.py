@@ -25,7 +25,8 @@ def test_old_objects_go_with_their_versions_although_no_topic_has_the_setting(
         bucket.write(f"aged/relay/{name}", b"made up")
     settings = {"myelin.store.url": f"s3://{bucket.name}/aged", "myelin.replication.store.timeout.ms": 10}
     node = own_node(settings=bucket.settings | settings, environment=bucket.environment)
-    node.myelin("cluster", "snapshot")
+    # This makes the node the store's owner. The snapshot itself may fail if a pause outlasts the short lease.
+    node.myelin("cluster", "snapshot", check=False)
     until(lambda: kept(bucket, "aged/relay/") == ["aged/relay/notes.txt"])
 
 

@@ -9,7 +9,7 @@ import pytest
 from confluent_kafka import Consumer, KafkaError, TopicPartition
 from confluent_kafka.admin import AdminClient
 
-from cluster import Cluster
+from cluster import STEADY, Cluster
 from producer import Producer
 from waiting import PATIENCE, briefly, turns_until, until
 
@@ -18,7 +18,7 @@ PARTITIONS = range(3)
 
 @pytest.fixture(scope="module")
 def zones(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
-    settings = {
+    settings = STEADY | {
         "myelin.store.url": f"file://{tmp_path_factory.mktemp('zones')}/store", "myelin.replication.store.linger.ms": 20,
         "offsets.topic.num.partitions": 1, "transaction.state.log.num.partitions": 1}
     with closing(Cluster(controllers=1, racks=["a", "b", "c"], settings=settings)) as cluster:
@@ -32,6 +32,7 @@ def in_zone(cluster: Cluster) -> dict[str, Any]:
 def create(cluster: Cluster, topic: str, settings: dict[str, str] | None = None) -> None:
     """A topic with a leader in each zone, of which a client in zone a sees only broker 1."""
     cluster.create(topic, len(PARTITIONS), **{"myelin.replication.via": "store"}, **(settings or {}))
+    cluster.until_known(topic)
     admin = AdminClient(in_zone(cluster))
 
     def leaders() -> set[int]:

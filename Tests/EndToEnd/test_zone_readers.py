@@ -39,6 +39,7 @@ def mirrored(own_cluster: Callable[..., Cluster], own_site: Callable[..., Site],
     """A source, a target, and the source's follower that the target reads."""
     source = own_cluster(brokers=2, racks=["a", "b"])
     source.create(topic, replicas=2)
+    source.until_known(topic)
     near = follower(source, topic)
     target = own_site(settings={"broker.rack": near["rack"]})
     links.link(target, source, topic, topic)
@@ -81,6 +82,7 @@ def test_a_lake_worker_reads_in_its_rack_until_that_replica_fails(own_cluster: C
     account = Account(cluster.node("portal", 1)["portal"], "ann@example.com")
     answered(account.post("tenants", {"name": "shop"}), 201)
     topic = answered(account.post("tenants/shop/topics", {"name": "orders", "partitions": 3}), 201)["name"]
+    cluster.until_known(topic)
     table = Table(account, topic)
     partition = next(index for index in range(3) if cluster.leader(topic, index) != 1)
 

@@ -11,10 +11,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from cluster import Cluster
+from cluster import STEADY, Cluster
 from node import BINARIES, clean_environment
 from portal import Account, Pages, numbers
-from tenant_clients import Team, answered, values
+from tenant_clients import Application, Team, answered, values
 from test_metering import SETTINGS
 from waiting import PATIENCE, until
 
@@ -31,10 +31,17 @@ class Site:
     def account(self) -> Account:
         return Account(self.address, f"ann-{next(numbers)}@example.com")
 
+    def topic_and_job(self, team: Team) -> tuple[str, Application]:
+        """The topic comes last, so that a broker that knows it also accepts the job's login."""
+        job = team.application("job")
+        topic = team.topic("orders")
+        self.cluster.until_known(topic)
+        return topic, job
+
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
-    settings = SETTINGS | {
+    settings = SETTINGS | STEADY | {
         "myelin.store.url": f"file://{tmp_path_factory.mktemp('savings')}/store", "default.replication.factor": 2,
         "offsets.topic.num.partitions": 1}
     with closing(Cluster(brokers=2, controllers=1, portals=1, racks=["a", "b"], settings=settings)) as cluster:
@@ -57,13 +64,17 @@ def savings(team: Team, topic: str) -> dict[str, dict[str, Any]]:
     return {item["change"]: item for item in team.get(f"topics/{topic}/costs").get("savings", {}).get("items", [])}
 
 
+def live(team: Team, topic: str) -> dict[str, Any]:
+    return until(lambda: team.get(f"topics/{topic}").get("live"), "the cluster describes the topic")
+
+
 def awaits_path(team: Team, topic: str, via: str | None) -> None:
-    until(lambda: team.get(f"topics/{topic}")["live"]["settings"].get(VIA) == via, f"{VIA} is {via}")
+    until(lambda: live(team, topic)["settings"].get(VIA) == via, f"{VIA} is {via}")
 
 
 def test_a_topic_names_its_avoidable_traffic_to_its_team(site: Site) -> None:
     team = Team(site, "shop")
-    topic, job = team.topic("orders"), team.application("job")
+    topic, job = site.topic_and_job(team)
     assert not savings(team, topic)
     assert not job.write(topic, values(10))
     job.read(topic, 10, "daily", partition=0)
@@ -85,14 +96,14 @@ def test_a_topic_names_its_avoidable_traffic_to_its_team(site: Site) -> None:
 
 def test_the_tool_switches_a_topic_and_its_producer_settings_work(site: Site) -> None:
     team = Team(site, "shop")
-    topic, job = team.topic("orders"), team.application("job")
+    topic, job = site.topic_and_job(team)
     switch = ["topic", "replication", topic, "--via", "store"]
     assert "request timeout" in tool(team, *switch, status=2)
     assert "batch.size=262144" in tool(team, *switch, "--dry-run")
-    assert "producerSettings" not in team.get(f"topics/{topic}")["live"]
+    assert "producerSettings" not in live(team, topic)
 
     printed = json.loads(tool(team, *switch, "--yes", "--output", "json"))["producerSettings"]
-    until(lambda: team.get(f"topics/{topic}")["live"].get("producerSettings") == printed)
+    until(lambda: live(team, topic).get("producerSettings") == printed)
     job.config |= printed["librdkafka"]
     until(lambda: not job.write(topic, values(1)) and team.get(f"tenants/{team.name}/usage")["total"]["storeReplicatedBytes"])
     tool(team, "topic", "replication", topic, "--via", "network")
@@ -104,6 +115,7 @@ def test_the_form_sets_the_path_and_the_samples_follow(site: Site) -> None:
     team.application("job")
     topic, pages = f"{team.name}.orders", Pages(team.account.address, team.account)
     pages.submit("/topics/new", "/topics/new", team=team.name, name="orders", **{VIA: "store"})
+    site.cluster.until_known(topic)
     tuned = ['"socket.timeout.ms": "60000"', 'settings.put("batch.size", "262144")', "client.rack=ZONE"]
     until(lambda: all(line in html.unescape(pages.text(f"/topics/{topic}")) for line in tuned))
 
