@@ -27,8 +27,13 @@ package final class UsageIndex: Sendable {
         package init(topicID: String) { self.topicID = topicID }
     }
 
-    /// A file of an unknown layout is built again.
-    private static let layout = 4
+    /// A file of an unknown layout is built again, so a rollback would lose usage if this number rose.
+    private static let layout = 3
+    /// The tables that version 0.4.0 ignores. It drops them with the others when it clears the file.
+    private static let sideTables = """
+        \(MinuteTable.creation)
+        \(FlowTable.byDay.transfersCreation)
+        """
     /// For how long the counts of a deleted topic and the runs of brokers are kept.
     static let countMilliseconds = 7 * Day.milliseconds
 
@@ -40,35 +45,31 @@ package final class UsageIndex: Sendable {
             switch try Int.fetchOne(database, sql: "PRAGMA user_version") {
             case Self.layout: break
             case 1: try Self.addSince(to: database)
-            case 2: try Self.addColumns(after: 10, to: database)
-            case 3: try Self.addColumns(after: 11, to: database)
+            case 2: try Self.addTier(to: database)
             default: try Self.clear(database)
             }
-            try database.execute(sql: MinuteTable.creation)
+            try database.execute(sql: Self.sideTables)
         }
     }
 
     /// Layout 1 has one flow for a whole day. Its file may have the only copy of old days, so it is converted.
     private static func addSince(to database: Database) throws {
-        let values = FlowTable.columns.enumerated().map { $0.offset < 10 ? $0.element : "0" }
         try database.execute(
             sql: """
                 DROP INDEX flows_of_principal;
                 ALTER TABLE flows RENAME TO whole_days;
                 \(FlowTable.byDay.creation)
                 INSERT INTO flows
-                SELECT day, topic, principal, 0, \(values.joined(separator: ", ")) FROM whole_days;
+                SELECT day, topic, principal, 0, \(FlowTable.columns.prefix(10).joined(separator: ", ")), 0 FROM whole_days;
                 DROP TABLE whole_days;
                 PRAGMA user_version = \(layout);
                 """)
     }
 
-    /// Layout 2 has no byte-hours in the object store, and layout 3 no transfers.
-    private static func addColumns(after count: Int, to database: Database) throws {
-        for column in FlowTable.columns.dropFirst(count) {
-            try database.execute(sql: "ALTER TABLE flows ADD COLUMN \(column) DEFAULT 0")
-        }
-        try database.execute(sql: "PRAGMA user_version = \(layout)")
+    /// Layout 2 has no byte-hours in the object store.
+    private static func addTier(to database: Database) throws {
+        try database.execute(
+            sql: "ALTER TABLE flows ADD COLUMN tieredByteHours DEFAULT 0; PRAGMA user_version = \(layout);")
     }
 
     private static func clear(_ database: Database) throws {
@@ -89,7 +90,7 @@ package final class UsageIndex: Sendable {
                 CREATE TABLE windows (
                     start INTEGER, topic TEXT, generation INTEGER, encoded BLOB,
                     PRIMARY KEY (start, topic, generation)) WITHOUT ROWID;
-                \(MinuteTable.creation)
+                \(sideTables)
                 PRAGMA user_version = \(layout);
                 """)
     }
@@ -150,6 +151,7 @@ package final class UsageIndex: Sendable {
             try database.execute(
                 literal: """
                     DELETE FROM flows WHERE day < \(firstDay.number);
+                    DELETE FROM transfers WHERE day < \(firstDay.number);
                     DELETE FROM contacts WHERE max(writtenAt, readAt) < \(firstDay.start.rawValue);
                     DELETE FROM windows WHERE start < \(now.rawValue - WriteWindow.keptMilliseconds);
                     DELETE FROM counts WHERE seen < \(now.rawValue - Self.countMilliseconds);

@@ -154,10 +154,8 @@ struct UsageIndexTests {
             try await index.follow(0..<30)
             try index.close()
             try await DatabaseQueue(path: path).write { database in
-                let firstNew = layout == 3 ? "crossRackBytesIn" : "tieredByteHours"
-                for column in try database.columns(in: "flows").map(\.name).drop(while: { $0 != firstNew }) {
-                    try database.execute(sql: "ALTER TABLE flows DROP COLUMN \(column)")
-                }
+                try database.execute(sql: "DROP TABLE transfers")
+                if layout < 3 { try database.execute(sql: "ALTER TABLE flows DROP COLUMN tieredByteHours") }
                 try database.execute(sql: "PRAGMA user_version = \(layout)")
                 guard layout == 1 else { return }
                 try database.execute(

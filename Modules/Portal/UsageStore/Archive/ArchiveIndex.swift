@@ -36,6 +36,7 @@ package final class ArchiveIndex: Sendable {
                     number INTEGER PRIMARY KEY, digest TEXT UNIQUE, environment TEXT, source TEXT, day INTEGER,
                     first INTEGER, last INTEGER, missingBefore INTEGER, isEstimated INTEGER, partCount INTEGER);
                 \(FlowTable.byStretch.creation)
+                \(FlowTable.byStretch.transfersCreation)
                 PRAGMA user_version = \(layout);
                 """)
         try database.run("INSERT INTO progress VALUES (?, 0, 0)", [topicID])
@@ -126,7 +127,10 @@ package final class ArchiveIndex: Sendable {
     }
 
     private static func remove(_ digest: String, from database: Database) throws {
-        try database.run("DELETE FROM flows WHERE stretch = (SELECT number FROM stretches WHERE digest = ?)", [digest])
+        for table in ["flows", "transfers"] {
+            try database.run(
+                "DELETE FROM \(table) WHERE stretch = (SELECT number FROM stretches WHERE digest = ?)", [digest])
+        }
         try database.run("DELETE FROM stretches WHERE digest = ?", [digest])
     }
 }
