@@ -27,6 +27,13 @@ extension UsageReport {
         return writer.shared
     }
 
+    /// Tells from the version alone, which is much cheaper than decoding.
+    public static func hasTransfers(encodedAs bytes: SharedBytes) -> Bool {
+        var reader = ByteReader(bytes)
+        guard let version = try? reader.readUInt8() else { return false }
+        return version >= 3
+    }
+
     public init(decoding bytes: SharedBytes) throws(DecodeError) {
         var reader = ByteReader(bytes)
         let version = try reader.readUInt8()

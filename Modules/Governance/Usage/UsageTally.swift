@@ -46,6 +46,8 @@ public struct UsageTally: Sendable {
 
     private var runs: [UInt64: Run]
     private var changedRuns: [UInt64: Run] = [:]
+    /// By run: the latest report that `addSkipped` has counted.
+    private var skippedSequences: [UInt64: Int64] = [:]
     private var topics: [MeteredTopic: TopicTally]
     private var changedTopics: Set<MeteredTopic> = []
     /// Until this time, a partition that appears for the first time may have had facts that expired unread.
@@ -64,6 +66,21 @@ public struct UsageTally: Sendable {
         let storedAt = storedAt.withinCalendar
         let run = Run(sequence: report.sequence, time: storedAt)
         (runs[report.run], changedRuns[report.run]) = (run, run)
+        count(report, storedAt: storedAt)
+    }
+
+    /// Adds a report that an earlier release has skipped, although it may have counted later ones of the same run.
+    public mutating func addSkipped(_ report: UsageReport, storedAt: Timestamp) {
+        guard report.sequence > skippedSequences[report.run] ?? 0 else { return }
+        skippedSequences[report.run] = report.sequence
+        if report.sequence > runs[report.run]?.sequence ?? 0 {
+            add(report, storedAt: storedAt)
+        } else {
+            count(report, storedAt: storedAt.withinCalendar)
+        }
+    }
+
+    private mutating func count(_ report: UsageReport, storedAt: Timestamp) {
         let isTimely = (storedAt.advanced(byMilliseconds: -Self.delayMillisecondsMax)...storedAt).contains(report.time)
         let time = isTimely ? report.time.withinCalendar : storedAt
         let occasion = TopicTally.Occasion(

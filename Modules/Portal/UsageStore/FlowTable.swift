@@ -65,6 +65,11 @@ struct FlowTable: Sendable {
         try database.run(Self.transferInsertion, place + StatementArguments(flow.use.transfers.values))
     }
 
+    func hasTransfers(under number: Int, in database: Database) throws -> Bool {
+        let statement = try database.cachedStatement(sql: "SELECT 1 FROM transfers WHERE \(key) = ? LIMIT 1")
+        return try Int.fetchOne(statement, arguments: [number]) != nil
+    }
+
     /// Ascending by key.
     ///
     /// - Parameter days: By the key of their rows.

@@ -33,6 +33,7 @@ package final class UsageIndex: Sendable {
     private static let sideTables = """
         \(MinuteTable.creation)
         \(FlowTable.byDay.transfersCreation)
+        CREATE TABLE IF NOT EXISTS transfer_progress (only INTEGER PRIMARY KEY, position INTEGER);
         """
     /// For how long the counts of a deleted topic and the runs of brokers are kept.
     static let countMilliseconds = 7 * Day.milliseconds
@@ -141,6 +142,7 @@ package final class UsageIndex: Sendable {
                     [Int64(bitPattern: id), run.sequence, run.time.rawValue])
             }
             try database.run("INSERT OR REPLACE INTO progress VALUES (0, ?)", [try JSONEncoder().encode(progress)])
+            try database.run("INSERT OR REPLACE INTO transfer_progress VALUES (0, ?)", [progress.position.rawValue])
         }
     }
 

@@ -11,6 +11,8 @@ package struct UsageReader: Sendable {
     private var tally: UsageTally
     /// Whether records before the next one expired unread.
     private var isAfterHole: Bool
+    /// The records that are read a second time, for the transfers that an earlier release has skipped.
+    private var replay: Range<Offset>
     /// The time of the latest record when the index was last pruned.
     private var prunedAt: Timestamp?
 
@@ -27,6 +29,8 @@ package struct UsageReader: Sendable {
     {
         self.index = index
         (progress, tally) = try await index.begin(with: topicID, holding: offsets)
+        let skipped = try await index.read { try $0.offsetsWithoutTransfers() }
+        replay = skipped.clamped(to: offsets)
         tally.archivedUntil = progress.archivedUntil ?? [:]
         tally.minutesStart = WriteMinute(containing: now).start.advanced(byMilliseconds: -WriteMinute.keptMilliseconds)
         isAfterHole = progress.position < offsets.lowerBound
@@ -34,7 +38,7 @@ package struct UsageReader: Sendable {
     }
 
     /// The offset of the next record to add.
-    package var position: Offset { progress.position }
+    package var position: Offset { replay.isEmpty ? progress.position : replay.lowerBound }
 
     /// Whether the next record is the first that the index gets, but not the first that the topic had.
     package var beginsLate: Bool { isAfterHole && progress.span == nil }
@@ -48,6 +52,12 @@ package struct UsageReader: Sendable {
     /// - Throws: If the value is not a report. The position moves on all the same.
     package mutating func add(_ value: SharedBytes, at offset: Offset, storedAt time: Timestamp) throws(DecodeError) {
         let time = time.withinCalendar
+        let isReplayed = replay.contains(offset)
+        if !replay.isEmpty { replay = min(offset.next, replay.upperBound)..<replay.upperBound }
+        if isReplayed {
+            guard UsageReport.hasTransfers(encodedAs: value) else { return }
+            return tally.addSkipped(try UsageReport(decoding: value), storedAt: time)
+        }
         if isAfterHole { resume(at: time) }
         progress.position = offset.next
         progress.minutesSince = progress.minutesSince ?? time
@@ -70,6 +80,8 @@ package struct UsageReader: Sendable {
 
     /// Stores what was added. After a failure the reader must not be used again.
     package mutating func store() async throws {
+        // A replay is stored as a whole, so one that is interrupted begins again and counts nothing twice.
+        guard replay.isEmpty else { return }
         let changes = tally.takeChanges()
         let estimated = changes.topics.flatMap(\.estimatedDays)
         if let last = estimated.max() {

@@ -32,6 +32,13 @@ public struct UsageRows {
             .map { try JSONDecoder().decode(UsageIndex.Progress.self, from: $0) }
     }
 
+    /// The offsets that an earlier release has read into this file, which skips the reports of transfers.
+    func offsetsWithoutTransfers() throws -> Range<Offset> {
+        let end: Offset = try progress()?.position ?? Offset.zero
+        let counted = try Int64.fetchOne(database, sql: "SELECT position FROM transfer_progress")
+        return min(Offset(counted ?? 0), end)..<end
+    }
+
     /// Ascending by day.
     public func flows(of selection: Selection, in days: ClosedRange<Day>) throws -> [Flow] {
         guard let span = try span() else { return [] }
@@ -47,7 +54,7 @@ public struct UsageRows {
         let last = Day(span.upperBound)
         // The first reports can be late ones of the day before, and a broker's clock can jump.
         let first = max(Day(span.lowerBound).advanced(by: -1), last.advanced(by: -Stretch.keptDayCount), Day(number: 0))
-        return (first...last).compactMap { day in
+        return try (first...last).compactMap { day -> Stretch? in
             let archived = progress.archivedUntil?[day]
             let start = archived?.advanced(byMilliseconds: 1) ?? max(day.start, span.lowerBound)
             let end = min(day.finalAt, span.upperBound)
@@ -56,7 +63,8 @@ public struct UsageRows {
             return Stretch(
                 environment: environment, source: progress.topicID, day: day, times: start...end,
                 missingBefore: progress.resumedAt.flatMap { $0 > day.start && !isContinuous ? $0 : nil },
-                isEstimated: progress.estimatedDays?.contains(day) == true)
+                isEstimated: progress.estimatedDays?.contains(day) == true,
+                hasTransfers: try FlowTable.byDay.hasTransfers(under: day.number, in: database))
         }
     }
 

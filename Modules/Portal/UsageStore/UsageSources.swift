@@ -183,8 +183,10 @@ public final class UsageSources: Sendable {
         try await archive.catchUp()
         guard try await !due([stretch], at: now).isEmpty else { return }
         // The index has moved on meanwhile, and the description must come from the same snapshot as the flows.
-        let records = try await index.read { rows in
-            try rows.stretches(of: stretch.environment).filter { $0.day == stretch.day }.flatMap {
+        let records = try await index.read { rows -> [ArchiveRecord] in
+            // A day with only some of its transfers would pass for a complete one.
+            if stretch.hasTransfers, try !rows.offsetsWithoutTransfers().isEmpty { return [] }
+            return try rows.stretches(of: stretch.environment).filter { $0.day == stretch.day }.flatMap {
                 ArchiveRecord.storing($0, flows: try rows.flows(of: .all, in: $0.day...$0.day))
             }
         }

@@ -31,6 +31,21 @@ private func flaws(
 
 @Suite("choosing among the stretches of indexes and the archive")
 struct CoverageTests {
+    @Test("an older portal's day without transfers gives way to one with them, or is known to lack them")
+    func olderPortal() {
+        let older = read(0...48, digest: "a")[0]
+        var own = read(0...48)[0]
+        own.hasTransfers = true
+        #expect(!older.covers(own))
+        #expect(Coverage(of: [older, own], configured: ["dev"]).stretches == [own])
+        #expect([older, own].superseded.isEmpty)
+        #expect(flaws(of: [older, own], in: first...first).isEmpty)
+
+        own.times = hour(0)...hour(5)
+        #expect([older, own].superseded.isEmpty)
+        #expect(flaws(of: [older, own], in: first...first) == [Coverage.Flaw.withoutTransfers([first])])
+    }
+
     @Test("final days come from the archive, and open ones from the index that has read further")
     func choice() {
         let all = read(5...80) + read(5...79, digest: "a")

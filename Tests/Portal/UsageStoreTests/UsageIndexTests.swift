@@ -175,6 +175,44 @@ struct UsageIndexTests {
         }
     }
 
+    @Test("version 0.4.0 can go on with the file, and the transfers that it has skipped are then counted once")
+    func rollback() async throws {
+        func readTransfers(into path: String, upTo end: Int64, of count: Int64) async throws -> [Flow] {
+            let index = try UsageIndex(path: path)
+            var reader = try await UsageReader(index, of: "one", holding: .zero..<Offset(count))
+            for offset in reader.position.rawValue..<end {
+                // Each report is stored twice.
+                var next = report(ofHour: offset / 2)
+                next.topics = []
+                next.transfers = [TransferFact(orders, principal: "sales.shop")]
+                next.transfers[0].transfers.crossRackInByteCount = 100
+                try reader.add(next.encoded(), at: Offset(offset), storedAt: next.time)
+                try await reader.store()
+            }
+            let flows = try await index.read { try $0.flows(of: .all, in: allDays) }
+            try index.close()
+            return flows
+        }
+        try await withFile { path in
+            _ = try await readTransfers(into: path, upTo: 2, of: 2)
+            let layout = try await DatabaseQueue(path: path).write { database -> Int? in
+                try database.execute(
+                    sql: """
+                        INSERT INTO flows VALUES (20000, 'sales.orders', 'bi.daily', 0, 0, 0, 0, 0, 0, 0, 0, 7, 0, 0, 0);
+                        UPDATE runs SET sequence = 3;
+                        UPDATE progress SET document = CAST(json_set(CAST(document AS TEXT), '$.position', 6) AS BLOB);
+                        """)
+                return try Int.fetchOne(database, sql: "PRAGMA user_version")
+            }
+            #expect(layout == 3)
+            // The first replay is interrupted.
+            _ = try await readTransfers(into: path, upTo: 3, of: 8)
+            let flows = try await readTransfers(into: path, upTo: 8, of: 8)
+            #expect(flows.map(\.use.transfers.crossRackInByteCount) == [0, 400])
+            #expect(flows.map(\.use.crossRackByteCount) == [7, 400])
+        }
+    }
+
     @Test("minutes add up over reports and restarts, and only those of three hours are kept")
     func minutes() async throws {
         try await withFile { path in

@@ -14,11 +14,13 @@ public struct Coverage: Sendable {
         case removed(knownUntil: Timestamp)
         /// A broker crashed on these days.
         case estimated([Day])
+        /// These days had transfers, but their sums come from a portal of a release that skips those.
+        case withoutTransfers([Day])
 
         /// Whether another portal, or this one later, may know more.
         public var mayPass: Bool {
             switch self {
-            case .missing, .unreachable: true
+            case .missing, .unreachable, .withoutTransfers: true
             case .removed, .estimated: false
             }
         }
@@ -83,8 +85,14 @@ public struct Coverage: Sendable {
                 flaws.append(.removed(knownUntil: knownUntil))
             }
         }
+        let lacking = Set(counted.filter { days.contains($0.day) && lacksTransfers($0) }.map(\.day))
+        if !lacking.isEmpty { flaws.append(.withoutTransfers(lacking.sorted())) }
         let estimated = Set(counted.filter { $0.isEstimated && days.contains($0.day) }.map(\.day))
         return estimated.isEmpty ? flaws : flaws + [.estimated(estimated.sorted())]
+    }
+
+    private func lacksTransfers(_ stretch: Stretch) -> Bool {
+        !stretch.hasTransfers && candidates.contains { $0.hasTransfers && stretch.spans($0) }
     }
 
     /// The times up to `end` that none of one cluster's stretches has. The time before metering began is no gap.

@@ -21,12 +21,14 @@ public struct Stretch: Hashable, Sendable {
     public var missingBefore: Timestamp?
     /// Whether a broker's crash has left some of the usage uncertain.
     public var isEstimated: Bool
+    /// Whether any of its flows has transfers. A portal of version 0.4.0 skips their reports.
+    public var hasTransfers: Bool
     /// Names the stretch in the archive; nil for a stretch of a portal's own index.
     public var digest: String?
 
     public init(
         environment: String, source: String, day: Day, times: ClosedRange<Timestamp>, missingBefore: Timestamp? = nil,
-        isEstimated: Bool = false, digest: String? = nil
+        isEstimated: Bool = false, hasTransfers: Bool = false, digest: String? = nil
     ) {
         self.environment = environment
         self.source = source
@@ -34,6 +36,7 @@ public struct Stretch: Hashable, Sendable {
         self.times = times
         self.missingBefore = missingBefore
         self.isEstimated = isEstimated
+        self.hasTransfers = hasTransfers
         self.digest = digest
     }
 
@@ -43,7 +46,10 @@ public struct Stretch: Hashable, Sendable {
     var wholeSince: Timestamp { max(times.lowerBound, missingBefore ?? .none) }
 
     /// Whether this stretch has every report that `other` has.
-    public func covers(_ other: Stretch) -> Bool {
+    public func covers(_ other: Stretch) -> Bool { spans(other) && (hasTransfers || !other.hasTransfers) }
+
+    /// Whether the portal of this stretch has seen every report that `other` has, even if it has skipped some.
+    func spans(_ other: Stretch) -> Bool {
         (day, environment, source) == (other.day, other.environment, other.source)
             && times.lowerBound <= other.times.lowerBound && times.upperBound >= other.times.upperBound
             && wholeSince <= other.wholeSince
@@ -51,16 +57,25 @@ public struct Stretch: Hashable, Sendable {
 
     /// A total order: by day, then the stretch that begins first, then the one that reaches furthest.
     ///
-    /// Among equals, the archive's copy of a final day comes first, so that all portals bill the same figures.
+    /// Among equals, one with transfers comes first. Next is the archive's copy of a final day, so that all portals bill
+    /// the same figures.
     func precedes(_ other: Stretch) -> Bool {
-        func rank(_ stretch: Stretch) -> (Int, Timestamp, Int64, Timestamp, Int) {
-            (
+        func rank(_ stretch: Stretch) -> (Int, Timestamp, Int64, Timestamp, Int, Int) {
+            let content: Int = stretch.hasTransfers ? 0 : 1
+            let origin: Int = stretch.isFinal == (stretch.digest != nil) ? 0 : 1
+            return (
                 stretch.day.number, stretch.times.lowerBound, -stretch.times.upperBound.rawValue, stretch.wholeSince,
-                stretch.isFinal == (stretch.digest != nil) ? 0 : 1
+                content, origin
             )
         }
         guard rank(self) == rank(other) else { return rank(self) < rank(other) }
         return (digest ?? "", environment) < (other.digest ?? "", other.environment)
+    }
+
+    /// A final day without transfers stays beside one with them. A portal of version 0.4.0 cannot read the better one,
+    /// and would upload its own again after each deletion.
+    fileprivate func replaces(_ other: Stretch) -> Bool {
+        precedes(other) && covers(other) && (hasTransfers == other.hasTransfers || !other.isFinal)
     }
 }
 
@@ -68,7 +83,7 @@ extension [Stretch] {
     /// The stretches that a better one covers. Of several equal ones, every portal keeps the same.
     public var superseded: [Stretch] {
         Dictionary(grouping: self, by: \.day).sorted { $0.key < $1.key }.flatMap { _, ofDay in
-            ofDay.filter { stretch in ofDay.contains { $0.precedes(stretch) && $0.covers(stretch) } }
+            ofDay.filter { stretch in ofDay.contains { $0.replaces(stretch) } }
         }
     }
 }

@@ -14,7 +14,7 @@ public struct StretchPart: Hashable, Sendable {
     /// The most bytes that the numbers of a flow take, as version 1 has them.
     private static let numberByteCountMax = 110
 
-    /// Its `digest` is not part of the encoding.
+    /// Its `digest` and `hasTransfers` are not part of the encoding.
     public var stretch: Stretch
     /// Counts from 0.
     public var number: Int

@@ -144,11 +144,13 @@ package struct ArchiveRows {
         let rows = try Row.fetchAll(
             database.cachedStatement(sql: "SELECT * FROM stretches WHERE day BETWEEN ? AND ?"),
             arguments: [days?.lowerBound.number ?? .min, days?.upperBound.number ?? .max])
-        return rows.map { row in
-            Stretch(
+        return try rows.map { row -> Stretch in
+            let hasTransfers = try FlowTable.byStretch.hasTransfers(under: row[0], in: database)
+            return Stretch(
                 environment: row[2], source: row[3], day: Day(number: row[4]),
                 times: Timestamp(row[5] as Int64)...Timestamp(row[6] as Int64),
-                missingBefore: (row[7] as Int64?).map { Timestamp($0) }, isEstimated: row[8], digest: row[1])
+                missingBefore: (row[7] as Int64?).map { Timestamp($0) }, isEstimated: row[8],
+                hasTransfers: hasTransfers, digest: row[1])
         }
     }
 

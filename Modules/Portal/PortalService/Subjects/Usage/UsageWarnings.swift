@@ -26,6 +26,9 @@ extension Coverage.Flaw {
         case .removed(let end):
             "Usage of '\(environment)' after \(Moment(end).text) is not counted: the environment was removed from the "
                 + "portal's settings."
+        case .withoutTransfers(let days):
+            "Some usage of '\(environment)' on \(days.map(\.description).joined(separator: ", ")) is missing: a portal "
+                + "of an earlier release has skipped the clients' cross-zone traffic and the store's requests."
         case .estimated(let days):
             "Some usage of '\(environment)' on \(days.map(\.description).joined(separator: ", ")) is estimated: a "
                 + "broker failed before it had reported. Its last reads may be missing, and its last writes may be "
