@@ -38,7 +38,7 @@ public struct ZoneSavings: Hashable, Sendable {
     /// Prices the topic as if its tenant had no other. Nil if `period` is too short to tell.
     ///
     /// - Parameters:
-    ///   - use: The sum of the topic's flows in `period`.
+    ///   - use: The `savableUse` of the topic's flows in `period`.
     ///   - usesStore: Whether the topic replicates through the store already.
     ///   - leaderCount: How many brokers lead its partitions.
     public init?(
@@ -49,13 +49,15 @@ public struct ZoneSavings: Hashable, Sendable {
         let milliseconds = Int64(month.days.count) * Day.milliseconds
         let observed = use.values
         let monthly = Consumption { period.scale(observed[$0], toMilliseconds: milliseconds) ?? 0 }
-        let transfers = monthly.transfers
 
         func amount(_ meter: Meter, _ quantity: Int64) -> Int64 {
             plan.rate(of: meter)?.amount(of: Int128(quantity), in: month, currency) ?? 0
         }
-        func item(_ change: Change, crossing: Int64, unknown: Int64 = 0, added: Int64 = 0) -> Item {
-            Item(
+        func item(_ change: Change, added: Int64 = 0) -> Item {
+            let counts = change.byteCounts(in: use)
+            let crossing: Int64 = period.scale(counts.crossing, toMilliseconds: milliseconds) ?? 0
+            let unknown: Int64 = period.scale(counts.unknown, toMilliseconds: milliseconds) ?? 0
+            return Item(
                 change: change, byteCount: crossing.clampedPlus(unknown),
                 saved: amount(.crossRackBytes, crossing) + amount(.unknownRackBytes, unknown), added: added)
         }
@@ -65,12 +67,42 @@ public struct ZoneSavings: Hashable, Sendable {
         let objectCount = max(timedCount, monthly.written.byteCount / Self.objectByteCount)
         let readCount = objectCount.clampedTimes(Int64(max(0, replicaCount - 1)))
         let requests = amount(.storeWriteRequests, objectCount) + amount(.storeReadRequests, readCount)
-        let ofFollowers = use.crossRackByteCount.clampedMinus(use.transfers.crossRackByteCount)
-        let replicated = period.scale(min(ofFollowers, use.replicatedByteCount), toMilliseconds: milliseconds) ?? 0
-        items = [
-            item(.readerRacks, crossing: transfers.crossRackOutByteCount, unknown: transfers.unknownRackOutByteCount),
-            item(.storeReplication, crossing: usesStore ? 0 : replicated, added: requests),
-            item(.producerZones, crossing: transfers.crossRackInByteCount, unknown: transfers.unknownRackInByteCount),
-        ].filter { $0.byteCount > 0 }
+        let all = [item(.readerRacks), item(.storeReplication, added: requests), item(.producerZones)]
+        items = all.filter { $0.byteCount > 0 && !(usesStore && $0.change == .storeReplication) }
+    }
+
+    /// The sum of `flows` without the reads of links, lake workers and portals, which have no user. No setting of a
+    /// consumer changes those, and a link from another region has no replica in its zone.
+    public static func savableUse(of flows: [Flow]) -> Consumption {
+        var total = Consumption()
+        for flow in flows {
+            var use = flow.use
+            if flow.principal.isEmpty {
+                use.crossRackByteCount = use.crossRackByteCount.clampedMinus(use.transfers.crossRackOutByteCount)
+                use.transfers.crossRackOutByteCount = 0
+                use.transfers.unknownRackOutByteCount = 0
+            }
+            total += use
+        }
+        return total
+    }
+}
+
+extension ZoneSavings.Change {
+    /// The bytes that the change concerns.
+    public func byteCount(in use: Consumption) -> Int64 {
+        let counts = byteCounts(in: use)
+        return counts.crossing.clampedPlus(counts.unknown)
+    }
+
+    fileprivate func byteCounts(in use: Consumption) -> (crossing: Int64, unknown: Int64) {
+        let transfers = use.transfers
+        switch self {
+        case .readerRacks: return (transfers.crossRackOutByteCount, transfers.unknownRackOutByteCount)
+        case .producerZones: return (transfers.crossRackInByteCount, transfers.unknownRackInByteCount)
+        case .storeReplication:
+            let ofFollowers = use.crossRackByteCount.clampedMinus(transfers.crossRackByteCount)
+            return (min(ofFollowers, use.replicatedByteCount), 0)
+        }
     }
 }

@@ -31,6 +31,19 @@ struct ZoneSavingsTests {
         #expect(found.map(\.added) == [0, 17_439, 0])
     }
 
+    @Test("what a link reads cannot be saved, and does not pass for replication")
+    func links() {
+        var use = Consumption()
+        use.transfers.crossRackOutByteCount = 10
+        use.transfers.unknownRackOutByteCount = 5
+        use.replicatedByteCount = 100
+        use.crossRackByteCount = 60
+        let flows = ["", "bi.daily"].map { Flow(day: Day(number: 1), topic: "orders", principal: $0, use: use) }
+        let savable = ZoneSavings.savableUse(of: flows)
+        let counts: [Int64] = ZoneSavings.Change.allCases.map { $0.byteCount(in: savable) }
+        #expect(counts == [15, 100, 0])
+    }
+
     @Test("the store does not pay for a quiet topic")
     func quiet() { #expect(items(gibibytes: 10)?.filter { $0.net < 0 }.map(\.change) == [.storeReplication]) }
 

@@ -24,7 +24,7 @@ package struct SavingsService: SubjectService {
         let topic = view.topic
         let environment = try self.environment(topic.environment)
         guard let (flows, period) = try await recentFlows(of: topic, in: environment) else { return nil }
-        let use = flows.reduce(into: Consumption()) { $0 += $1.flow.use }
+        let use = ZoneSavings.savableUse(of: flows.map(\.flow))
         guard use.crossRackByteCount > 0 || use.transfers.unknownRackByteCount > 0,
             let live = try await liveTopic(of: view, for: account)
         else { return nil }
@@ -78,17 +78,6 @@ package struct SavingsService: SubjectService {
 
 extension ZoneSavings.Change {
     private static let applicationCountMax = 3
-
-    /// The bytes that the change concerns.
-    fileprivate func byteCount(in use: Consumption) -> Int64 {
-        let transfers = use.transfers
-        switch self {
-        case .readerRacks: return transfers.crossRackOutByteCount.clampedPlus(transfers.unknownRackOutByteCount)
-        case .producerZones: return transfers.crossRackInByteCount.clampedPlus(transfers.unknownRackInByteCount)
-        case .storeReplication:
-            return min(use.crossRackByteCount.clampedMinus(transfers.crossRackByteCount), use.replicatedByteCount)
-        }
-    }
 
     fileprivate func topApplications(in flows: [TenantFlow]) -> [String] {
         var sums: [String: Int64] = [:]
