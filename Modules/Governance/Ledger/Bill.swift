@@ -68,6 +68,8 @@ public struct Tariff: Sendable {
     /// What the month's closing has noted about incomplete usage.
     public let warnings: [String]
     let focusEdition: FocusEdition
+    /// Whether a portal of a release that does not bill transfers has closed the month.
+    public let omitsTransfers: Bool
 
     fileprivate func plan(of payer: Payer?) -> Plan {
         prices.plans.first { $0.name == payer?.plan(in: month) } ?? prices.plans[0]
@@ -83,11 +85,13 @@ public struct Billing<Base: Rows>: TenancySubject {
 extension Billing {
     public func tariff(of month: Month, at now: Timestamp) throws -> Tariff {
         let (books, closing) = (try books(at: now), try find(Closing.self, "\(month)"))
+        let omitsTransfers: Bool = closing?.closedAt != nil && closing?.billsTransfers == nil
         return Tariff(
             month: month, currency: closing?.currency ?? books.currency, mode: closing?.mode ?? books.mode,
             prices: try prices(in: month, of: books), isBooked: books.firstMonth <= month && month <= Day(now).month,
             isClosed: closing?.closedAt != nil || month < books.firstMonth, warnings: closing?.warnings ?? [],
-            focusEdition: closing?.closedAt != nil && closing?.focusEdition == nil ? .first : .second)
+            focusEdition: closing?.closedAt != nil && closing?.focusEdition == nil ? .first : .second,
+            omitsTransfers: omitsTransfers)
     }
 
     public func plan(of tenant: String, under tariff: Tariff) throws -> Plan { tariff.plan(of: try payer(tenant)) }

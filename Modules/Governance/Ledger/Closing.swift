@@ -21,6 +21,8 @@ public struct Closing: Row {
     public var closedAt: Timestamp?
     /// The `FocusEdition` of the month's exports. Nil for a month that was closed before there were editions.
     var focusEdition: Int?
+    /// Nil for a month that was closed by a release that does not bill transfers.
+    var billsTransfers: Bool?
     public var id: String { "\(month)" }
 }
 
@@ -139,6 +141,7 @@ extension Billing<Draft> {
             throw TenancyRefusal.conflict(.busy, "a topic changed its owner meanwhile, so the closing begins again")
         }
         (closing.closedAt, closing.warnings, closing.focusEdition) = (now, warnings, FocusEdition.second.rawValue)
+        closing.billsTransfers = true
         put(closing)
     }
 

@@ -11,6 +11,16 @@ extension UsageService {
             if case .estimated = flaw, !includesEstimates { nil } else { flaw.warning(about: environment) }
         }
     }
+
+    /// For a month that was closed without its transfers; nil if it had none.
+    func warning(aboutUnbilled days: ClosedRange<Day>) async -> String? {
+        // A closed statement stays readable while the usage is not.
+        guard let coverage = try? await sources.coverage(),
+            coverage.stretches.contains(where: { $0.hasTransfers && days.contains($0.day) })
+        else { return nil }
+        return "A portal of an earlier release has closed this month without the clients' cross-zone traffic and the "
+            + "store's requests. The month's usage shows them, and a correction can charge them."
+    }
 }
 
 extension Coverage.Flaw {
