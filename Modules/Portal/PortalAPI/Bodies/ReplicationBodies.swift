@@ -7,8 +7,18 @@ package enum ReplicationVia: String, Choice {
     package static let settingName = "myelin.replication.via"
     /// What a team has to know before it chooses `store`.
     package static let storeCaution =
-        "Every write then waits for the object store, at times for seconds. Raise the producers' request timeout "
-        + "first, or they can time out and write records twice."
+        "Every write then waits for the object store, at times for seconds. Existing producers need a longer request "
+        + "timeout first, or they can write records twice. See docs/reference/zone-savings.md."
+
+    /// Whether this value of this setting makes a topic replicate through the store.
+    package static func isStore(_ name: String, _ value: String) -> Bool {
+        ReplicationVia(settings: [name: value]) == .store
+    }
+
+    /// `storeCaution` if these new settings choose the store.
+    package static func warning(about settings: [String: String]) -> String? {
+        ReplicationVia(settings: settings) == .store ? storeCaution : nil
+    }
 
     package init(settings: [String: String]) {
         self = settings[Self.settingName]?.lowercased() == "store" ? .store : .network

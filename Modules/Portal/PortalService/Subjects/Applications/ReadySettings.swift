@@ -30,8 +30,26 @@ extension ApplicationService {
     package func clientConfig(of user: String, in cluster: ClusterEnvironment) async throws -> [String: String] {
         let tenant = String(user.prefix { $0 != "." })
         let quota = try await store.read { try $0.find(Tenant.self, tenant)?.effectiveQuota }
-        let timeouts = ClientTimeout.settings(milliseconds: cluster.clientTimeoutMilliseconds, under: quota ?? .init())
+        var timeouts = ClientTimeout.settings(milliseconds: cluster.clientTimeoutMilliseconds, under: quota ?? .init())
+        if try await mayWriteThroughStore(user, of: tenant, in: cluster) {
+            // Such a write can outlast the short timeout, and a producer without idempotence would store it twice.
+            timeouts[ClientTimeout.request.rawValue] = nil
+        }
         return try await cluster.loginConfig(of: user).merging(timeouts) { $1 }
+    }
+
+    /// Whether a topic of the tenant, or one that the user has a grant to write, replicates through the store.
+    private func mayWriteThroughStore(
+        _ user: String, of tenant: String, in cluster: ClusterEnvironment
+    ) async throws -> Bool {
+        let environment = cluster.name
+        let topics = try await store.read { rows -> [OwnedTopic] in
+            var topics = try rows.all(OwnedTopic.self, where: "tenant", is: tenant)
+            let grants = try rows.all(TopicAccess.self, where: "application", is: user)
+            for grant in grants where grant.operation == .write { topics += try rows.grants.topics(of: grant) }
+            return topics.filter { $0.environment == environment }
+        }
+        return try await cluster.topics.anyReplicatesThroughStore(topics)
     }
 
     /// The settings of an application, without a password.

@@ -130,6 +130,20 @@ package struct ClusterTopics: ClusterPart {
         live.readers = try await lags.compactMap { TopicReader($0, of: name) }
         return live
     }
+
+    /// Asks the cluster too, because the rows lack the settings that were changed without the portal.
+    func anyReplicatesThroughStore(_ topics: [OwnedTopic]) async throws -> Bool {
+        if topics.contains(where: { ReplicationVia(settings: $0.settings) == .store }) { return true }
+        guard !topics.isEmpty, cluster.tier.hasStore, health.answers else { return false }
+        let resources = topics.map { topic -> Admin.ConfigResource in
+            var resource = Admin.ConfigResource()
+            resource.type = .topic
+            resource.name = topic.name
+            return resource
+        }
+        let described = try await admin.describeConfigs(resources, names: [ReplicationVia.settingName])
+        return described.flatMap(\.configs).contains { ReplicationVia.isStore($0.name, $0.value ?? "") }
+    }
 }
 
 extension TopicReader {
