@@ -126,6 +126,7 @@ extension PortalSession {
             if let cost = check.storageCost { changes[index].notes.append(cost.summary) }
             changes[index].notes += check.readersLose ?? []
             changes[index].notes += check.tablesLose ?? []
+            if let warning = check.producerWarning { changes[index].notes.append(warning) }
             if let weakening = check.weakening { changes[index].awaitApproval(of: weakening, request: check.request) }
             guard !check.violations.isEmpty else { continue }
             let rules = check.violations.map { "'\($0.field)' \($0.rule)" }.joined(separator: "; ")

@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import ArgumentParser
+import PortalAPI
 import Primitives
 import Settings
 import Text
@@ -54,6 +55,9 @@ struct TopicAlter: ParsableCommand, NodeCommand {
         try changes.checkUnsetNames(of: .topic, in: context)
         for setting in changes.set where setting.key.hasSuffix("retention.ms") {
             if let milliseconds = DurationText.parse(setting.value) { context.tell(setting.key, lasts: milliseconds) }
+        }
+        if changes.set.contains(where: { ReplicationVia.isStore($0.key, $0.value) }) {
+            context.console.tell("warning: \(ReplicationVia.storeCaution)")
         }
         try await changes.confirmEndOfTier(of: name, confirmation, on: node, in: context)
         let outcomes = try await node.client.alterTopics([alteration], validateOnly: validateOnly)

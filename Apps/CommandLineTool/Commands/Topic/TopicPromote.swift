@@ -30,6 +30,7 @@ struct TopicPromote: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let wish = PromotionWish(to: to, reason: reason)
         var result = try await portal.verbatim(topic.call(TopicEndpoints.checkPromotion, body: wish))
+        if let warning = result.producerWarning { context.console.tell("warning: \(warning)".printable) }
         let obstacle = result.violations.first { !$0.isNegotiable }
         if !confirmation.validateOnly, obstacle == nil, !result.changes.isEmpty {
             let changes = result.changes.map { "\($0.field): \($0.from ?? "-") -> \($0.to)".printable }

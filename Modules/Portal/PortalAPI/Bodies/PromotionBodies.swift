@@ -36,19 +36,22 @@ package struct PromotionView: APIBody {
     package var request: String?
     /// What masks cannot protect against; absent if the promotion brings none.
     package var maskWarning: String?
+    /// What existing producers need; absent unless the request makes the topic replicate through the store.
+    package var producerWarning: String?
 
     package init(
         topic: String, from: String, to: String, creates: Bool, changes: [Change], violations: [ViolationView],
-        request: String?, maskWarning: String? = nil
+        request: String?, maskWarning: String? = nil, producerWarning: String? = nil
     ) {
         (self.topic, self.from, self.to, self.creates) = (topic, from, to, creates)
         (self.changes, self.violations, self.request) = (changes, violations, request)
         self.maskWarning = maskWarning
+        self.producerWarning = producerWarning
     }
 
     package static let example = PromotionView(
         topic: "payments.orders", from: "staging", to: "production", creates: false,
         changes: [Change(field: "partitions", from: "6", to: "24")], violations: [.example], request: "fJ2bx7Kq",
-        maskWarning: MaskWarning.text)
+        maskWarning: MaskWarning.text, producerWarning: ReplicationVia.storeCaution)
     package static let schemaName = "Promotion"
 }

@@ -108,11 +108,15 @@ package struct TopicCheck: APIBody {
     package var readersLose: [String]?
     /// Present if a new mask would delete values from tables: a warning for each.
     package var tablesLose: [String]?
+    /// What existing producers need; absent unless the request makes the topic replicate through the store.
+    package var producerWarning: String?
 
     package init(
         violations: [ViolationView], storageCost: StorageCost? = nil, weakening: WeakeningView? = nil,
-        request: String? = nil, readersLose: [String]? = nil, tablesLose: [String]? = nil
+        request: String? = nil, readersLose: [String]? = nil, tablesLose: [String]? = nil,
+        producerWarning: String? = nil
     ) {
+        self.producerWarning = producerWarning
         self.tablesLose = tablesLose
         self.readersLose = readersLose
         (self.violations, self.storageCost, self.weakening, self.request) = (
@@ -123,7 +127,8 @@ package struct TopicCheck: APIBody {
     package static let example = TopicCheck(
         violations: [.example], storageCost: .example, weakening: .example, request: "fJ2bx7Kq",
         readersLose: ["The retention of payments.orders goes from 7 days to 1 hour. This concerns reports.daily."],
-        tablesLose: ["A new mask also deletes values from the table payments.orders."])
+        tablesLose: ["A new mask also deletes values from the table payments.orders."],
+        producerWarning: ReplicationVia.storeCaution)
 }
 
 package struct ViolationView: APIBody {
@@ -208,13 +213,16 @@ package struct TopicItem: APIBody {
     package var exposure: String?
     /// What masks cannot protect against; absent if the request has set none.
     package var maskWarning: String?
+    /// What existing producers need; absent unless the request makes the topic replicate through the store.
+    package var producerWarning: String?
 
     package init(
         name: String, tenant: String, owner: String, description: String, classification: OwnedTopic.Classification,
         environment: String, state: ProvisioningState, unmatchedMaskedFields: [String]? = nil,
         activity: TopicActivityView? = nil, isRetiring: Bool? = nil, matchedFields: [String]? = nil,
-        exposure: String? = nil, maskWarning: String? = nil
+        exposure: String? = nil, maskWarning: String? = nil, producerWarning: String? = nil
     ) {
+        self.producerWarning = producerWarning
         self.maskWarning = maskWarning
         (self.name, self.tenant, self.owner) = (name, tenant, owner)
         (self.description, self.classification, self.environment) = (description, classification, environment)
@@ -226,7 +234,7 @@ package struct TopicItem: APIBody {
         name: "payments.orders", tenant: "payments", owner: "payments", description: "Orders as they come in",
         classification: .internal, environment: "production", state: .ready, unmatchedMaskedFields: ["emial"],
         activity: .example, isRetiring: true, matchedFields: ["iban"], exposure: "It holds personal data.",
-        maskWarning: MaskWarning.text)
+        maskWarning: MaskWarning.text, producerWarning: ReplicationVia.storeCaution)
     package static let schemaName = "Topic"
 }
 

@@ -121,6 +121,7 @@ struct TopicAPI: SubjectAPI {
                 name, in: environment, try await self.edit(edit, for: call), reason: edit.reason, by: call.account)
             var item = TopicItem(topic)
             item.maskWarning = warning
+            item.producerWarning = ReplicationVia.warning(about: edit.edit.settings)
             if edit.maskedFields != nil { item.unmatchedMaskedFields = await unmatchedMasks(of: topic, for: call) }
             return .first(OK(item, version: try topic.version()))
         } catch let waiting as AwaitsApproval where edit.reason != nil {
@@ -139,6 +140,7 @@ struct TopicAPI: SubjectAPI {
         let (violations, review) = try await service.topics.check(
             edit, of: call.path("topic"), in: call.query(.environment), by: call.account)
         var check = TopicCheck(violations: violations.map(ViolationView.init))
+        check.producerWarning = ReplicationVia.warning(about: edit.settings)
         if let review, review.needsApproval {
             (check.weakening, check.request) = (review.weakening.map(WeakeningView.init), review.request?.id)
         }
@@ -230,7 +232,8 @@ extension PromotionView {
         self.init(
             topic: preview.source.name, from: preview.source.environment, to: preview.target, creates: preview.isNew,
             changes: preview.changes.map { Change(field: $0.field, from: $0.from, to: $0.to) },
-            violations: preview.violations.map(ViolationView.init), request: request, maskWarning: preview.maskWarning)
+            violations: preview.violations.map(ViolationView.init), request: request, maskWarning: preview.maskWarning,
+            producerWarning: preview.producerWarning)
         guard let review = preview.review, review.needsApproval else { return }
         violations += (review.weakening?.losses ?? []).map {
             ViolationView(field: "protection", rule: $0, validValue: "", isNegotiable: true)

@@ -35,6 +35,7 @@ extension TopicPages {
         }
         obstacles += (preview.review?.weakening?.losses ?? []).map { Callout($0, .warning) }
         if let warning = preview.maskWarning { obstacles.append(Callout(warning, .warning)) }
+        if let warning = preview.producerWarning { obstacles.append(Callout(warning, .warning)) }
         let changes = Panel(
             preview.isNew ? "It is created in \(preview.target)" : "What changes in \(preview.target)", [table])
         let form = preview.violations.allSatisfy(\.isNegotiable) ? promotionForm(preview, to: path, visit) : nil
