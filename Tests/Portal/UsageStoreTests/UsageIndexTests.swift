@@ -198,7 +198,8 @@ struct UsageIndexTests {
             let layout = try await DatabaseQueue(path: path).write { database -> Int? in
                 try database.execute(
                     sql: """
-                        INSERT INTO flows VALUES (20000, 'sales.orders', 'bi.daily', 0, 0, 0, 0, 0, 0, 0, 0, 7, 0, 0, 0);
+                        INSERT INTO flows
+                        VALUES (20000, 'sales.orders', 'bi.daily', 0, 0, 0, 0, 0, 0, 0, 0, 7, 0, 0, 0);
                         UPDATE runs SET sequence = 3;
                         UPDATE progress SET document = CAST(json_set(CAST(document AS TEXT), '$.position', 6) AS BLOB);
                         """)

@@ -57,8 +57,8 @@ public struct Stretch: Hashable, Sendable {
 
     /// A total order: by day, then the stretch that begins first, then the one that reaches furthest.
     ///
-    /// Among equals, one with transfers comes first. Next is the archive's copy of a final day, so that all portals bill
-    /// the same figures.
+    /// Among equals, one with transfers comes first. Next is the archive's copy of a final day, so that all portals
+    /// bill the same figures.
     func precedes(_ other: Stretch) -> Bool {
         func rank(_ stretch: Stretch) -> (Int, Timestamp, Int64, Timestamp, Int, Int) {
             let content: Int = stretch.hasTransfers ? 0 : 1

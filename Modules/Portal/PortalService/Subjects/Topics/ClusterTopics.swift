@@ -142,7 +142,7 @@ package struct ClusterTopics: ClusterPart {
             return resource
         }
         let described = try await admin.describeConfigs(resources, names: [ReplicationVia.settingName])
-        return described.flatMap(\.configs).contains { ReplicationVia.isStore($0.name, $0.value ?? "") }
+        return described.flatMap(\.entries).contains { ReplicationVia.isStore($0.name, $0.value ?? "") }
     }
 }
 
