@@ -130,6 +130,11 @@ public final class RemoteCluster: Sendable {
         _ work: @escaping @Sendable (RemoteConnection, @escaping RemoteConnection.Reply<Value>) -> Void
     ) async throws(RemoteFault) -> Value {
         let address = try await client.address(ofBroker: broker, until: deadline)
-        return try await client.transport.withConnection(to: address, until: deadline, work)
+        do throws(RemoteFault) {
+            return try await client.transport.withConnection(to: address, until: deadline, work)
+        } catch {
+            if let broker { await client.doubtAddress(of: broker) }
+            throw error
+        }
     }
 }

@@ -22,7 +22,8 @@ package actor RoutingClient<Carrier: BrokerTransport> {
     package nonisolated let transport: Carrier
     private let bootstrap: [NetworkAddress]
     private let createsTopics: Bool
-    /// The last address of every broker that the client has heard of.
+    private let keepsAbsentBrokers: Bool
+    /// The last address of each broker that the client knows.
     private var addresses: [NodeID: NetworkAddress] = [:]
     /// The brokers of the latest metadata, without those that have failed since and may have moved.
     private var listed: Set<NodeID> = []
@@ -34,14 +35,21 @@ package actor RoutingClient<Carrier: BrokerTransport> {
     /// The followers that have failed a fetch, and until when their leaders are read instead.
     var avoidedReplicas: [NodeID: Instant] = [:]
 
-    /// - Parameter watchesBrokers: Whether to ask for the brokers every ten seconds until `endWatch`, so that the
-    ///   client outlives those that it began with.
-    package init(over transport: Carrier, bootstrap: [NetworkAddress], createsTopics: Bool, watchesBrokers: Bool) {
+    /// - Parameters:
+    ///   - watchesBrokers: Whether to ask for the brokers every ten seconds until `endWatch`, so that the client
+    ///     outlives those that it began with.
+    ///   - keepsAbsentBrokers: Whether to keep trying brokers that the metadata no longer lists, since they may only
+    ///     be restarting. A link must not, because it would offer its login to the next owner of a retired address.
+    package init(
+        over transport: Carrier, bootstrap: [NetworkAddress], createsTopics: Bool, watchesBrokers: Bool,
+        keepsAbsentBrokers: Bool = false
+    ) {
         precondition(!bootstrap.isEmpty, "a client without a bootstrap address")
         self.transport = transport
         self.bootstrap = bootstrap
         self.createsTopics = createsTopics
         self.watchesBrokers = watchesBrokers
+        self.keepsAbsentBrokers = keepsAbsentBrokers
     }
 
     package nonisolated func time(after milliseconds: Int64) -> Instant {
@@ -62,7 +70,7 @@ package actor RoutingClient<Carrier: BrokerTransport> {
             return try await transport.send(
                 to: address, lane, versions: versions, until: deadline ?? stepDeadline, make)
         } catch {
-            if let broker { listed.remove(broker) }
+            if let broker { doubtAddress(of: broker) }
             // A broker that accepts connections but does not answer must not be asked again and again.
             if Request.apiKey == .metadata { turn(from: address) }
             throw error
@@ -79,6 +87,9 @@ package actor RoutingClient<Carrier: BrokerTransport> {
         guard listed.contains(broker), let address = addresses[broker] else { throw Fault(.unknownBroker(broker)) }
         return address
     }
+
+    /// Has the next request for a broker look up its address again, because a broker that fails may have moved.
+    package func doubtAddress(of broker: NodeID) { listed.remove(broker) }
 
     private func reachableAddress(until deadline: Instant?) async throws(Fault) -> NetworkAddress {
         var faults: [Fault] = []
@@ -139,7 +150,10 @@ package actor RoutingClient<Carrier: BrokerTransport> {
         let request = MetadataRequest(naming: names, createsTopics: createsTopics)
         let response = try await send(to: nil, versions: MetadataRequest.clientVersions, until: deadline) { _ in request
         }
-        if !response.brokers.isEmpty { listed = [] }
+        if !response.brokers.isEmpty {
+            listed = []
+            if !keepsAbsentBrokers { addresses = [:] }
+        }
         for broker in response.brokers { learn(broker.nodeID, host: broker.host, port: broker.port) }
         if watchesBrokers, brokerWatch == nil { brokerWatch = Task { await watchBrokers() } }
         return response

@@ -58,7 +58,7 @@ public struct MyelinClient: Sendable {
         }
         cluster = Cluster(
             over: RPCSessions(clientID: clientID, hello: hello, credentials: credentials), bootstrap: addresses,
-            createsTopics: createsTopics, watchesBrokers: true)
+            createsTopics: createsTopics, watchesBrokers: true, keepsAbsentBrokers: true)
     }
 
     /// How many partitions a topic has.
