@@ -80,6 +80,17 @@ def test_a_consumer_that_ignores_redirects_is_served_and_pays(site: tuple[Cluste
     team.has_used(bytesOut=2, crossRackBytesOut=1, crossRackBytes=2)
 
 
+def test_a_consumer_that_reconnects_for_each_fetch_is_served(site: tuple[Cluster, Account]) -> None:
+    team = Team(*site, "brief")
+
+    def fetch() -> bool:
+        with Connection(team.leader, IN_B) as connection:
+            return bool(cluster_wire.fetch(connection, team.topic, 0, 0).content)
+
+    assert not fetch()
+    until(fetch, "the leader serves the records")
+
+
 def test_a_client_without_a_rack_is_billed_and_named_by_the_doctor(site: tuple[Cluster, Account]) -> None:
     team = Team(*site, "lost")
     team.write(ELSEWHERE)

@@ -77,7 +77,8 @@ package final class KafkaConnection: FrameHandler {
     let listener: KafkaListener?
     var decisions = AccessDecisions()
     var rack = ClientRack()
-    var steering = RackSteering()
+    /// Until then, the consumer is redirected only if it names its rack. See `RackSteering`.
+    var steeringPausedUntil: Instant?
     var shareSessions: [OpenShareSession.Name: OpenShareSession] = [:]
     /// The session of the latest fetch. Only such a session keeps its watches.
     var fetchSession: FetchSession? { didSet { if oldValue !== fetchSession { oldValue?.detach() } } }

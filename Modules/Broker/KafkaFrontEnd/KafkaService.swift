@@ -39,6 +39,7 @@ package final class KafkaService: ShardFrontEnd {
     /// Incremented whenever anything changes that a `ProduceRoute` or `TopicRoutes` remembers.
     var routeGeneration: UInt64 = 0
     var sessions: FetchSessions
+    var steering = RackSteering()
     package internal(set) var racklessReaders = RacklessReaders()
     package internal(set) var shareSessionCount = 0
     /// Grows by the number of shards, so that each shard has ids of its own.

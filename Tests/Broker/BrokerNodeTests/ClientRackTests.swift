@@ -22,27 +22,39 @@ struct ClientRackTests {
         #expect(ClientRack.zone(in: "zone=\(rack)", among: ["eu", "EU"]) == rack)
     }
 
-    /// Whether the consumer is still steered right after four redirects, and a minute later.
-    private func steering(every milliseconds: Int64, progress: Int64, hasRecords: Bool) -> [Bool] {
+    /// The indices of the fetches that the leader serves itself.
+    private func served(at offsets: [Int64], every milliseconds: Int64 = 1, hasRecords: Bool = true) -> [Int] {
         let partition = PartitionID(topic: TopicID(high: 1, low: 2), index: PartitionIndex(0))
         var steering = RackSteering()
         var now = Instant(nanoseconds: 0)
-        for number in Int64(0)..<4 {
+        var indices: [Int] = []
+        for (index, offset) in offsets.enumerated() {
             now = now.advanced(byMilliseconds: milliseconds)
-            steering.redirected(from: partition, offset: Offset(number * progress), hasRecords: hasRecords, at: now)
+            let position = RackSteering.Position(host: "10.0.0.7", partition: partition, offset: Offset(offset))
+            if !steering.maybeRedirect(from: position, hasRecords: hasRecords, at: now) { indices.append(index) }
         }
-        return [steering.isActive(at: now), steering.isActive(at: now.advanced(byMilliseconds: 60_000))]
+        return indices
     }
 
-    @Test("the leader serves a consumer for a while that is stuck or spins")
+    @Test("the leader serves a consumer that is stuck, however rarely it fetches, or that spins")
     func futileRedirects() {
-        #expect(steering(every: 300_000, progress: 0, hasRecords: true) == [false, true])
-        #expect(steering(every: 1, progress: 0, hasRecords: false) == [false, true])
+        #expect(served(at: [0, 0, 0, 0, 0], every: 300_000) == [4])
+        #expect(served(at: [0, 0, 0, 0, 0], hasRecords: false) == [4])
     }
 
     @Test("a consumer that makes progress, or waits at a follower, stays there")
     func followedRedirects() {
-        #expect(steering(every: 1, progress: 5, hasRecords: true) == [true, true])
-        #expect(steering(every: 300_000, progress: 0, hasRecords: false) == [true, true])
+        #expect(served(at: [0, 1, 2, 3, 4]).isEmpty)
+        #expect(served(at: [0, 0, 0, 0, 0], every: 300_000, hasRecords: false).isEmpty)
+    }
+
+    @Test("a stuck consumer is served although another on its host makes progress")
+    func sharedHost() { #expect(served(at: [0, 1, 0, 2, 0, 3, 0, 4, 0, 5]) == [8]) }
+
+    @Test("the leader serves the fetch that finds the counts full, and then counts anew")
+    func fullCounts() {
+        let countMax = RackSteering.positionCountMax
+        let offsets: [Int64] = (0..<countMax + 2).map { Int64($0) }
+        #expect(served(at: offsets) == [countMax])
     }
 }

@@ -55,10 +55,7 @@ struct FetchAnswer {
             data.highWatermark = read.highWatermark.rawValue
             data.lastStableOffset = read.lastStableOffset.rawValue
             data.logStartOffset = read.logStartOffset.rawValue
-            if let preferred = read.preferredReplica {
-                data.preferredReadReplica = preferred.rawValue
-                noteRedirect(read, of: partition)
-            }
+            if let preferred = read.preferredReplica { data.preferredReadReplica = preferred.rawValue }
             if let divergence = read.divergence, context.version >= 12 {
                 data.divergingEpoch.epoch = divergence.epoch.rawValue
                 data.divergingEpoch.endOffset = divergence.endOffset.rawValue
@@ -99,13 +96,6 @@ struct FetchAnswer {
         byteCount += read.records.byteCount
         session.moveToEnd(partition)
         if let id = partition.wanted.address.id { meter(read, of: id, from: partition.wanted.target.fetchOffset) }
-    }
-
-    private func noteRedirect(_ read: PartitionRead, of partition: SessionPartition) {
-        guard request.rackID.isEmpty, let id = partition.wanted.address.id else { return }
-        let offset = partition.wanted.target.fetchOffset
-        context.connection.steering.redirected(
-            from: id, offset: offset, hasRecords: offset < read.highWatermark, at: context.arrival)
     }
 
     /// Leaves out the withheld records, so that the completeness audit does not take them for read.

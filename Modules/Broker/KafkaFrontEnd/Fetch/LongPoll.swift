@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
 internal import KafkaProtocol
 internal import Metadata
 internal import Primitives
@@ -35,9 +36,9 @@ final class LongPoll {
     /// redirect for an empty partition, so they have to name theirs.
     private var inferredRack: String? {
         guard context.version >= 11, let rack = context.rack, context.connection.listener != nil,
-            context.clientID?.hasPrefix(Link.clientIDPrefix) != true,
-            context.connection.steering.isActive(at: context.arrival)
+            context.clientID?.hasPrefix(Link.clientIDPrefix) != true
         else { return nil }
+        if let end = context.connection.steeringPausedUntil, context.arrival < end { return nil }
         return rack
     }
 
@@ -98,9 +99,28 @@ final class LongPoll {
             shard.cancel(deadlineTimer)
         }
         news = session.pause(after: news)
+        if maybePauseSteering() { return read() }
         // A late report can replace the outcomes in the session while these are masked.
         let outcomes = news.map(\.outcome)
         if context.connection.isOpen, news.contains(where: \.isMasked) { mask(outcomes) } else { respond(outcomes) }
+    }
+
+    /// Counts the redirects that the consumer has not asked for, and stops them for a while if one is futile.
+    private func maybePauseSteering() -> Bool {
+        guard request.rackID.isEmpty, context.connection.isOpen, inferredRack != nil else { return false }
+        var isFutile = false
+        for partition in news {
+            guard case .success(let read) = partition.outcome, read.preferredReplica != nil,
+                let id = partition.wanted.address.id
+            else { continue }
+            let offset = partition.wanted.target.fetchOffset
+            let position = RackSteering.Position(host: context.connection.client.host, partition: id, offset: offset)
+            let hasRecords = offset < read.highWatermark
+            if !kafka.steering.maybeRedirect(from: position, hasRecords: hasRecords, at: shard.now) { isFutile = true }
+        }
+        guard isFutile else { return false }
+        context.connection.steeringPausedUntil = shard.now.advanced(byMilliseconds: RackSteering.pauseMilliseconds)
+        return true
     }
 
     /// Masks last, so that watches, sessions and every source of records need not know of masks.

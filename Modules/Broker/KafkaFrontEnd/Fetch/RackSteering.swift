@@ -5,42 +5,51 @@ package import Primitives
 /// Decides whether a consumer without `client.rack` is sent to the followers in its rack.
 ///
 /// Such a consumer has not asked for that. It may ignore the redirect, or be unable to reach the follower, and would
-/// then never get a record. So the leader serves a connection itself when it keeps coming back without progress.
+/// then never get a record. So the leader serves it when it keeps coming back without progress. A shard counts by the
+/// consumer's address, because each fetch may come on a new connection and with a new client id.
 package struct RackSteering {
-    private struct Redirect {
-        let offset: Offset
-        let time: Instant
-        /// How many in a row were at this offset.
-        let count: Int
+    /// The offset keeps the consumers of one host from resetting each other's count.
+    package struct Position: Hashable {
+        private let host: String
+        private let partition: PartitionID
+        private let offset: Offset
+
+        package init(host: String, partition: PartitionID, offset: Offset) {
+            self.host = host
+            self.partition = partition
+            self.offset = offset
+        }
     }
 
+    /// How long the leader serves a connection after a redirect was withheld.
+    static let pauseMilliseconds: Int64 = 60_000
+    /// Bounds the memory to a few megabytes.
+    package static let positionCountMax = 20_000
     /// A client that follows redirects can come back once or twice, while it refreshes its metadata.
     private static let futileCountMax = 4
-    private static let pauseMilliseconds: Int64 = 60_000
     /// Clients return to the leader every few minutes. Without new records, only a quicker return is futile.
     private static let idleMilliseconds: Int64 = 1_000
-    /// Further partitions are not watched.
-    private static let partitionCountMax = 10_000
 
-    private var latest: [PartitionID: Redirect] = [:]
-    private var pausedUntil: Instant?
+    private var redirects: [Position: (count: Int, latest: Instant)] = [:]
 
     package init() {}
 
-    package func isActive(at now: Instant) -> Bool { pausedUntil.map { now >= $0 } ?? true }
-
-    /// - Parameter hasRecords: Whether the consumer could have read something at `offset`.
-    package mutating func redirected(from partition: PartitionID, offset: Offset, hasRecords: Bool, at now: Instant) {
-        var count = 1
-        if let last = latest[partition] {
-            let isQuick = now < last.time.advanced(byMilliseconds: Self.idleMilliseconds)
-            if last.offset == offset, hasRecords || isQuick { count += last.count }
-        } else if latest.count >= Self.partitionCountMax {
-            return
+    /// Counts a redirect, or returns false if the leader has to serve this fetch.
+    ///
+    /// - Parameter hasRecords: Whether the consumer could read something at its position.
+    package mutating func maybeRedirect(from position: Position, hasRecords: Bool, at now: Instant) -> Bool {
+        var count = 0
+        if let earlier = redirects.removeValue(forKey: position) {
+            let isQuick = now < earlier.latest.advanced(byMilliseconds: Self.idleMilliseconds)
+            if hasRecords || isQuick { count = earlier.count }
         }
-        latest[partition] = Redirect(offset: offset, time: now, count: count)
-        guard count >= Self.futileCountMax else { return }
-        latest = [:]
-        pausedUntil = now.advanced(byMilliseconds: Self.pauseMilliseconds)
+        guard count < Self.futileCountMax else { return false }
+        guard redirects.count < Self.positionCountMax else {
+            // A consumer with more partitions than fit would never reach its count.
+            redirects = [:]
+            return false
+        }
+        redirects[position] = (count: count + 1, latest: now)
+        return true
     }
 }
