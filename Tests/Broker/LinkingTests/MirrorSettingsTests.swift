@@ -266,7 +266,21 @@ struct MirrorSettingsTests {
         let europe = ["myelin.residency": "eu-*"]
         #expect(mirror(.new, own: relayed).wanted.isEmpty)
         #expect(mirror(present: relayed).wanted == relayed)
-        #expect(mirror(own: europe, present: relayed).wanted == europe)
+        #expect(mirror(own: europe, present: relayed).wanted["myelin.replication.via"] == "network")
+    }
+
+    @Test("a note says that the residency overrules replication through the store, for as long as it does")
+    func overruledRelay() {
+        let name = "myelin.replication.via"
+        let europe = ["myelin.residency": "eu-*"]
+        let first = mirror(own: europe, present: [name: "store"])
+        let later = mirror(own: europe, present: first.wanted, copied: Set(first.wanted.keys))
+        let ofLink = mirror(.new, own: europe, link: { $0.mirrorSettings = [name: "store"] })
+        for one in [first, later, ofLink] { #expect(names(.note, of: one) == ["setting:t/\(name)"]) }
+        #expect(later.changes.isEmpty)
+        #expect(ofLink.wanted == europe)
+        #expect(names(.note, of: mirror(own: europe)).isEmpty)
+        #expect(mirror(present: [name: "network"], copied: [name]).wanted.isEmpty)
     }
 
     @Test("nothing is uploaded to a store outside the residency")

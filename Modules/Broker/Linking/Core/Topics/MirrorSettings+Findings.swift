@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 internal import Metadata
 internal import Primitives
 internal import Settings
@@ -28,6 +29,7 @@ extension MirrorSettings {
             }
         }
         reportTier(in: &round)
+        reportRelay(in: &round)
         reportForeignIDs(in: &round)
     }
 
@@ -84,6 +86,15 @@ extension MirrorSettings {
             remedy: link.parts.contains(.schemas)
                 ? "Correct what the check of schemas reports. Remove the setting if the link has not set it."
                 : "Copy the schemas with 'myelin link alter \(link.name) --with schemas'.")
+    }
+
+    /// Only a note, because a takeover would lose nothing.
+    private func reportRelay(in round: inout LinkRound) {
+        guard isRelayOverruled, let ban = uploadBan else { return }
+        let setting = RelaySwitch.name
+        round.notes(
+            resource(setting),
+            "mirror '\(name)' cannot have \(setting)=store, so it replicates over the network: \(ban)")
     }
 
     private func reportTier(in round: inout LinkRound) {

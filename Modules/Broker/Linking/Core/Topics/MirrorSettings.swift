@@ -85,6 +85,8 @@ package struct MirrorSettings: Sendable {
     private(set) var given: Set<String> = []
     /// What is set so that the mirror keeps everything, while it cannot have the source's limits.
     private(set) var held: [String] = []
+    /// Whether `uploadBan` keeps the mirror from replicating through the store, which an operator has asked for.
+    private(set) var isRelayOverruled = false
 
     package init(
         of name: String, _ direction: Direction, source: [String: Value]?, present: [String: String] = [:],
@@ -156,6 +158,7 @@ package struct MirrorSettings: Sendable {
 
     private mutating func decide() {
         (wanted, given, held) = (present, copied, [])
+        isRelayOverruled = false
         for name in notable where SettingRole.byName[name] != .tier && name != Self.foreignIDsName { choose(name) }
         if case .back = direction {} else { holdRecords() }
         chooseTier()
@@ -315,9 +318,17 @@ package struct MirrorSettings: Sendable {
     }
 
     /// The residency outranks an operator's choice to replicate through the store, because no record depends on it.
+    /// The link puts a value of its own in place of that choice, so that later rounds can still report it.
     private mutating func limitRelay() {
-        guard RelaySwitch.isOn(in: wanted), uploadBan != nil else { return }
-        if source != nil || !RelaySwitch.isOn(in: present) { give(RelaySwitch.name, nil) }
+        guard uploadBan != nil else { return }
+        let name = RelaySwitch.name
+        let network = ReplicationPath.network.rawValue
+        let wasOverruled = copied.contains(name) && present[name] == network && linkValue(name) == nil
+        guard wasOverruled || RelaySwitch.isOn(in: wanted), source != nil || !RelaySwitch.isOn(in: present) else {
+            return
+        }
+        if !give(name, present[name] == nil ? nil : network) { give(name, nil) }
+        isRelayOverruled = !RelaySwitch.isOn(in: wanted)
     }
 
     private mutating func chooseTier() {
