@@ -66,6 +66,7 @@ class Check:
         self.monitoring()
         if "myelin-lake" in self.named("Deployment"):
             self.lake()
+            self.lake_racks()
         if self.named("Job"):
             self.security()
         return self.problems
@@ -179,10 +180,21 @@ class Check:
             given |= {variable_of(name): value for name, value in flags(container).items()}
             prefixes = ("MYELIN_LAKE_URL", "MYELIN_STORE_", "MYELIN_PORTAL_CLUSTER", "MYELIN_PORTAL_ENVIRONMENT", "AWS_")
             return {name: value for name, value in given.items() if name.startswith(prefixes)} | {
-                "account": pod.get("serviceAccountName"), "mounts": [mount["mountPath"] for mount in container["volumeMounts"]]}
+                "account": pod.get("serviceAccountName"),
+                "mounts": [mount["mountPath"] for mount in container["volumeMounts"] if mount["name"] != "rack"]}
 
         worker, portal = shared("myelin-lake"), shared("myelin-portal")
         self.expect("MYELIN_LAKE_URL" in worker and worker == portal, f"lake workers have {worker}, and portals {portal}")
+
+    def lake_racks(self) -> None:
+        """Where brokers read their zone, lake workers do too."""
+        pod = self.named("Deployment")["myelin-lake"]["spec"]["template"]["spec"]
+        words = pod["containers"][0]["command"] + pod["containers"][0].get("args", [])
+        for name, binding in self.named("ClusterRoleBinding").items():
+            if name.endswith("-zones"):
+                accounts = {one["name"] for one in binding["subjects"] if "namespace" in one}
+                self.expect(pod.get("serviceAccountName") in accounts, "lake workers may not read their zone")
+                self.expect("--config=/etc/myelin/rack/settings.yaml" in words, "lake workers have no rack")
 
     def monitoring(self):
         """Each node is scraped once, under the job that the alerts look for."""

@@ -69,7 +69,7 @@ def files(chart: str) -> dict[str, list[Object]]:
     found: dict[str, list[Object]] = {}
     for document in filter(None, yaml.load_all(chart, yaml.CSafeLoader)):
         kind, name = document["kind"], document["metadata"]["name"]
-        if name not in FOLDERS or kind == "ServiceMonitor" or (kind, name) == ("ServiceAccount", "myelin-lake"):
+        if name not in FOLDERS or kind == "ServiceMonitor":
             continue
         document = without_release(document)
         document["metadata"].pop("annotations", None)
@@ -80,14 +80,15 @@ def files(chart: str) -> dict[str, list[Object]]:
         elif kind == "StatefulSet":
             found.setdefault("racks/rendered-patch.yaml", []).append(racks_patch(document))
         elif (kind, name) == ("Deployment", "myelin-lake"):
-            # The workers have no service account here, so they cannot read their zone.
-            racks_patch(document)
+            found["lake-racks/rendered-patch.yaml"] = [racks_patch(document)]
             del document["spec"]["template"]["spec"]["initContainers"]
         elif kind == "ClusterRoleBinding":
             document["subjects"] = named(document["subjects"], "myelin-broker", "myelin-controller")
         if kind in ("StatefulSet", "Deployment"):
             remove_settings(document["spec"]["template"]["spec"])
         folder = "monitoring" if kind == "PrometheusRule" else FOLDERS[name]
+        if (kind, name) == ("ServiceAccount", "myelin-lake"):
+            folder = "lake-racks"
         found.setdefault(f"{folder}/rendered.yaml", []).append(document)
     return found
 

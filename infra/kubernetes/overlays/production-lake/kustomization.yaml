@@ -8,6 +8,7 @@ resources:
   - ../production-secure
 components:
   - ../../lake
+  - ../../lake-racks
 patches:
   - patch: |
       apiVersion: v1
