@@ -16,6 +16,8 @@ struct SourceMasks {
     ]
     /// A record can have these around the fields that are a table's columns.
     private static let envelopes = ["data", "payload", "after"]
+    /// The members of a change event's `source` that say only where and when a row has changed.
+    private static let placeNames: Set = ["db", "schema", "table", "ts_ms", "lsn"]
 
     /// With the masks that the schemas add to the topic's.
     let protection: Protection
@@ -52,7 +54,7 @@ struct SourceMasks {
         guard !isEmpty else { return [] }
         if field.jsonPath.last == LineageField.wildcard { return textPaths(in: field).isEmpty ? [] : [[]] }
         guard let column = schema.fields.first(where: { $0.name == field.path.first }) else { return [[]] }
-        if isCautious, mayBeAttribute(field, in: column) { return [[]] }
+        if isCautious, mayBeAttribute(field, in: column) || mayQuoteRow(field) { return [[]] }
         if let own = OwnColumn(column) {
             guard !Self.harmless.contains(own) else { return [] }
             let isNamed = own == .value && !field.jsonPath.isEmpty
@@ -88,6 +90,15 @@ struct SourceMasks {
         guard field.steps.first == EventBinding.dataName else { return true }
         // A broker also blanks data that has no fields.
         return field.steps.count == 1 && schema.leaves(below: field.path).allSatisfy { $0.path.count == 1 }
+    }
+
+    /// A broker also blanks a text in a change event's metadata that quotes a masked value.
+    private func mayQuoteRow(_ field: LineageField) -> Bool {
+        let steps = field.steps.drop { $0 == "payload" }
+        guard let outer = steps.first, outer == "source" || outer == "transaction" else { return false }
+        return textPaths(in: field).contains { path in
+            path.count > 1 && !Self.placeNames.contains(path[path.count - 1])
+        }
     }
 
     /// The places within a field where a record may have an embedded document.

@@ -174,6 +174,12 @@ struct OutputProtectionTests {
         #expect(try masks(of: copy(field("_value", json: ["id"], of: 1)), under: "email") == ["out"])
     }
 
+    @Test("any mask hides the metadata of a change event that can quote its row")
+    func changeMetadata() throws {
+        #expect(try masks(of: copy(field("_value", json: ["source", "user_name"])), under: "email") == ["out"])
+        #expect(try masks(of: copy(field("_value", json: ["source", "table"])), under: "email") == [])
+    }
+
     @Test("the stored form of found events stays readable")
     func storedEvents() throws {
         let sample = #"{"hasEvents":true,"isMixed":false,"schema":"","topic":"orders"}"#

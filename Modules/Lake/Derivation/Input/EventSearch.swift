@@ -28,11 +28,18 @@ package enum EventSearch {
         var matchedCount = 0
         for index in 0..<value.count {
             let byte = value[index]
+            if byte == UInt8(ascii: "\\"), isEscapedLetter(at: index, in: value) { return true }
             if byte != name[matchedCount] { matchedCount = 0 }
             if byte == name[matchedCount] { matchedCount += 1 }
             if matchedCount == name.count { return true }
         }
         return false
+    }
+
+    /// JSON can spell a lower-case letter of the name as an escape from U+0061 to U+007A.
+    private static func isEscapedLetter(at index: Int, in value: SharedBytes) -> Bool {
+        guard index + 5 < value.count, value[index + 1] == UInt8(ascii: "u") else { return false }
+        return ["006", "007"].contains(value.slice(from: index + 2, count: 3).string)
     }
 
     private static func mayBeEvent(_ value: SharedBytes) -> Bool {
