@@ -212,7 +212,7 @@ let broker: [Target] = [
             "Primitives", "Text", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol", "StorageEngine",
             "ClusterSecurity", "Governance", "Metering", "Settings", "Metadata", "ClusterControl", "Replication",
             "Groups", "ShareGroups", "Tiering", "Transactions", "SchemaRegistry", "RecordPrivacy", "Transport",
-            "ObjectStorage", "Telemetry", "NodeRuntime", "ControllerNode", "DequeModule", "HeapModule",
+            "ObjectStorage", "Telemetry", "NodeRuntime", "ControllerNode", "Cryptography", "DequeModule", "HeapModule",
         ]),
     module(
         "KafkaFrontEnd", .unchecked,
@@ -238,7 +238,7 @@ let broker: [Target] = [
         "Erasing", .off,
         [
             "Primitives", "Text", "Cryptography", "WireProtocol", "AdminProtocol", "Tiering", "ObjectStorage",
-            "ClusterSecurity", "Settings", "Metadata", "ClusterControl", "Telemetry", "BrokerPorts", "Replication",
+            "ClusterSecurity", "Settings", "Metadata", "ClusterControl", "Telemetry", "BrokerPorts",
         ]),
     module("Losses", .off, ["Cryptography", "AdminProtocol"]),
     module(

@@ -27,11 +27,13 @@ final class RelayLoader {
 
     func load(_ request: Replicas.LoadRelayObjectRequest, reply: @escaping (_ failure: String?) -> Void) {
         guard let store = shard.store else { return reply("it has no myelin.store.url") }
-        guard let name = RelayObjectName(request.path), (1...Self.objectByteCountMax).contains(request.byteCount) else {
+        guard let name = RelayObjectName(request.path), (1...Self.objectByteCountMax).contains(request.byteCount),
+            let secret = RelaySecret(request.secret)
+        else {
             return reply("the request names no relay object")
         }
         downloads.send(until: shard.now.advanced(byMilliseconds: shard.relay.timeoutMilliseconds)) { done in
-            Self.download(request, from: store, reply: done)
+            Self.download(request, with: secret, from: store, reply: done)
         } reply: { [self] (result: Result<SharedBytes, ObjectStoreFault>) in
             switch result {
             case .failure(let fault): reply(fault.reason)
@@ -51,14 +53,14 @@ final class RelayLoader {
     }
 
     private static func download(
-        _ request: Replicas.LoadRelayObjectRequest, from store: ShardStore,
+        _ request: Replicas.LoadRelayObjectRequest, with secret: RelaySecret, from store: ShardStore,
         reply: @escaping (Result<SharedBytes, ObjectStoreFault>) -> Void
     ) {
         store.get(request.path, 0..<Int(request.byteCount)) { result in
             guard case .success(let object) = result else { return reply(result) }
-            store.compute({ CRC32C.checksum(of: object) }) { checksum in
-                let isIntact = checksum == request.checksum
-                reply(isIntact ? result : .failure(ObjectStoreFault(.away, "\(request.path) fails its checksum")))
+            store.compute({ secret.decrypt(object) }) { (content: SharedBytes?) in
+                guard let content else { return reply(.failure(ObjectStoreFault(.away, "\(request.path) is damaged"))) }
+                reply(.success(content))
             }
         }
     }

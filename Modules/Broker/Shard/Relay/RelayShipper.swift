@@ -32,6 +32,24 @@ final class RelayShipper {
         init(deadline: Instant) { self.deadline = deadline }
     }
 
+    /// An object that is ready for its upload.
+    private struct Sealed: Sendable {
+        let encrypted: ChecksummedBytes
+        let secret: RelaySecret
+        /// Empty unless this broker is among the readers.
+        let content: SharedBytes
+
+        init(_ parts: [SharedBytes], keepsContent: Bool) {
+            let whole = SharedBytes(joining: parts)
+            let result = RelaySecret.encrypt(whole)
+            encrypted = [result.object]
+            secret = result.secret
+            content = keepsContent ? whole : SharedBytes.empty
+        }
+
+        var heldByteCount: Int { encrypted.count + content.count }
+    }
+
     private struct Reader {
         var breaker = RelayBreaker()
         var lastFailure = ""
@@ -145,21 +163,22 @@ final class RelayShipper {
         lingerEnd = shard.now.advanced(byMilliseconds: lingerMilliseconds)
         let parts = flight.shipment.seal()
         uploadingByteCount += flight.shipment.byteCount
-        store.compute({ [SharedBytes(joining: parts)] as ChecksummedBytes }) { [self] object in
-            uploadingByteCount -= object.count
+        let isReader = flight.shipment.pendingReaders.contains(shard.node.id)
+        store.compute({ Sealed(parts, keepsContent: isReader) }) { [self] object in
+            uploadingByteCount -= flight.shipment.byteCount
             if shard.now < flight.deadline { upload(object, of: flight, to: store) }
         }
     }
 
-    private func upload(_ object: ChecksummedBytes, of flight: Flight, to store: ShardStore) {
+    private func upload(_ object: Sealed, of flight: Flight, to store: ShardStore) {
         uploads.send(until: flight.deadline) { [self] done in
             // Each attempt has its own name, because the store's names are written once.
             let key = shard.entropy.next() ^ shard.node.incarnation.low
             let name = RelayObjectName(time: flight.time, broker: shard.node.id, key: key)
             shard.usage?.transfers.shared(.write, by: flight.shares)
-            uploadingByteCount += object.count
-            store.put(name.path, object) { [self] result in
-                uploadingByteCount -= object.count
+            uploadingByteCount += object.heldByteCount
+            store.put(name.path, object.encrypted) { [self] result in
+                uploadingByteCount -= object.heldByteCount
                 done(result.map { name })
             }
         } reply: { [self] (result: Result<RelayObjectName, ObjectStoreFault>) in
@@ -176,9 +195,9 @@ final class RelayShipper {
 
     // MARK: Delivering
 
-    private func announce(_ object: ChecksummedBytes, as name: RelayObjectName, of flight: Flight, to reader: NodeID) {
+    private func announce(_ object: Sealed, as name: RelayObjectName, of flight: Flight, to reader: NodeID) {
         guard reader != shard.node.id else {
-            shard.relay.loader.keep(object.parts[0], as: name.key)
+            shard.relay.loader.keep(object.content, as: name.key)
             return settle(reader, of: flight, failure: nil)
         }
         guard let endpoint = shard.image.broker(reader)?.rpc, let calls = shard.peerCalls else {
@@ -186,8 +205,8 @@ final class RelayShipper {
         }
         var request = Replicas.LoadRelayObjectRequest()
         request.path = name.path
-        request.byteCount = Int32(object.count)
-        request.checksum = object.checksum
+        request.byteCount = Int32(object.encrypted.count)
+        request.secret = object.secret.bytes
         shard.usage?.transfers.shared(.read, by: flight.shares)
         calls.call(
             reader, at: endpoint, Replicas.loadRelayObject, request, withinMilliseconds: shard.relay.timeoutMilliseconds

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
+public import Primitives
+
 extension Replicas {
     public struct LoadRelayObjectRequest: Message {
         /// The object's name in the store.
         public var path = ""  // field 1
         public var byteCount: Int32 = 0  // field 2
-        /// The CRC32C of the whole object.
-        public var checksum: UInt32 = 0  // field 3
+        /// The key that decrypts and authenticates the object. It must not be stored or logged.
+        public var secret = SharedBytes.empty  // field 3
         public init() {}
     }
 

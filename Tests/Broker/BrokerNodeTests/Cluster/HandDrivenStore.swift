@@ -18,7 +18,7 @@ final class HandDrivenStore {
     var fault: Fault?
     /// How many more requests meet the fault.
     var faultCount = Int.max
-    private var objects: [String: SharedBytes] = [:]
+    private(set) var objects: [String: SharedBytes] = [:]
 
     var relayObjectCount: Int { objects.keys.count { $0.hasPrefix(StoredObject.relayPrefix) } }
 

@@ -5,6 +5,7 @@ import Primitives
 import RecordBatch
 import Replication
 import Settings
+import Shard
 import WireProtocol
 
 /// Reads what brokers send to each other and to the store, so that no check depends on their own counters.
@@ -20,6 +21,8 @@ final class Wiretap {
         let bytes: SharedBytes
         /// The broker that has uploaded it, and those that have said that they have loaded it.
         var holders: Set<NodeID>
+        /// Nil until an announcement has shown the secret.
+        var content: SharedBytes?
     }
 
     /// See docs/formats/relay.md.
@@ -50,6 +53,14 @@ final class Wiretap {
         objects[name.key] = Object(bytes: bytes, holders: [name.broker])
         calm.uploadCounts[name.broker, default: 0] += 1
         reach("objects")
+    }
+
+    private func decrypt(_ name: RelayObjectName, with secret: SharedBytes) {
+        guard let object = objects[name.key], object.content == nil else { return }
+        guard let bytes = RelaySecret(secret)?.decrypt(object.bytes) else {
+            return world.fail("an object is announced with its secret", name.path)
+        }
+        objects[name.key]?.content = bytes
         let start = Self.objectHeaderByteCount
         var batches = Batches(bytes.slice(from: start, count: bytes.count - start))
         while let batch = try? batches.next() {
@@ -63,11 +74,12 @@ final class Wiretap {
     func answered(
         _ request: Replicas.LoadRelayObjectRequest, with response: Replicas.LoadRelayObjectResponse, at reader: NodeID
     ) {
-        guard let key = RelayObjectName(request.path)?.key, objects[key] != nil else {
+        guard let name = RelayObjectName(request.path), objects[name.key] != nil else {
             return world.fail("an object is announced after its upload", request.path)
         }
+        decrypt(name, with: request.secret)
         guard response.failure == nil else { return reach("objects not loaded") }
-        objects[key]?.holders.insert(reader)
+        objects[name.key]?.holders.insert(reader)
     }
 
     /// Holds only in a run without faults, which has no hedged or late uploads.
@@ -123,7 +135,7 @@ final class Wiretap {
             if let key = batch.object {
                 checkReference(to: key, for: leader)
                 reach("forwards by reference")
-                bytes = objects[key]?.bytes.slice(from: Int(batch.position), count: Int(batch.byteCount))
+                bytes = objects[key]?.content?.slice(from: Int(batch.position), count: Int(batch.byteCount))
             } else {
                 reach("forwards over the network")
                 interruptCalm("broker \(request.broker) forwards records to broker \(leader)")
