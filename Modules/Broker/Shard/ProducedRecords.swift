@@ -13,7 +13,7 @@ package final class ProduceTerms: Sendable {
     /// The version of the Produce request.
     let version: Int16
     /// The producer, whose rights count for dead letters; nil where access is not controlled.
-    let client: ClientIdentity?
+    package let client: ClientIdentity?
     /// The name of the producer's user; empty while usage is not counted.
     let principal: String
     /// The producer's quota of processing time, which schema validation is charged to.

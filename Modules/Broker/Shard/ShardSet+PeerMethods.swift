@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
 internal import Primitives
 package import Transport
 internal import WireProtocol
@@ -34,16 +35,16 @@ extension ShardSet {
                 call.respond(Payload(Replicas.AppendEventsResponse.with { $0.outcomes = outcomes }))
             }
         }
-        register(Replicas.loadRelayObject, in: &service) { shard, request, call in
+        register(Replicas.loadRelayObject, onlyFor: .broker, in: &service) { shard, request, call in
             shard.relay.load(request) { call.respond(Payload($0)) }
         }
-        register(Replicas.forward, in: &service) { shard, request, call in
+        register(Replicas.forward, onlyFor: .broker, in: &service) { shard, request, call in
             shard.forwardReceiver.serve(request, carrying: call.request.attachment) { call.respond(Payload($0)) }
         }
-        register(Replicas.reportAppends, in: &service) { shard, request, call in
+        register(Replicas.reportAppends, onlyFor: .broker, in: &service) { shard, request, call in
             call.respond(Payload(shard.forwarder.serve(request)))
         }
-        register(Replicas.askLeader, in: &service) { shard, request, call in
+        register(Replicas.askLeader, onlyFor: .broker, in: &service) { shard, request, call in
             guard let frontEnd = shard.frontEnd else { return call.fail(RPCError(.unavailable, "the broker starts")) }
             frontEnd.serve(request) { call.respond(Payload($0)) }
         }
@@ -71,10 +72,13 @@ extension ShardSet {
     }
 
     private func register<Request, Response>(
-        _ method: UnaryMethod<Request, Response>, in service: inout RPCService,
-        _ serve: @escaping @Sendable (BrokerShard, Request, RPCCall) -> Void
+        _ method: UnaryMethod<Request, Response>, onlyFor role: ClientIdentity.NodeRole? = nil,
+        in service: inout RPCService, _ serve: @escaping @Sendable (BrokerShard, Request, RPCCall) -> Void
     ) {
         service.raw(method) { [self] call in
+            if let role, call.client.node != role {
+                return call.fail(RPCError(.unauthorized, "only a \(role.rawValue) may send the \(Request.name)"))
+            }
             let request: Request
             do throws(DecodeError) { request = try call.request.decoded() } catch {
                 return call.fail(RPCError(.invalidRequest, "the \(Request.name) does not decode: \(error)"))

@@ -31,7 +31,7 @@ public struct RelayShipment<Waiter> {
 
     /// Adds a batch for `readers` to the object.
     ///
-    /// - Parameter wait: Who gets a receipt, and which of the readers it waits for.
+    /// - Parameter wait: `settle` returns this waiter with a receipt once these readers have an outcome.
     public mutating func add(_ batch: SharedBytes, for readers: [NodeID], wait: (waiter: Waiter, readers: [NodeID])?) {
         precondition(!parts.isEmpty, "a batch is added to a sealed object")
         if let wait {

@@ -3,7 +3,7 @@
 internal import ClusterSecurity
 internal import KafkaProtocol
 package import Primitives
-internal import WireProtocol
+package import WireProtocol
 
 /// A leader's refusal of a forwarded batch, with all that a Produce response says about it.
 package struct LeaderRefusal: Sendable {
@@ -69,7 +69,7 @@ extension Replicas.ForwardedProducer {
     }
 
     /// The terms that the producer would have on a connection to the leader.
-    func terms(timeoutMilliseconds: Int64, on shard: BrokerShard) -> ProduceTerms {
+    package func terms(timeoutMilliseconds: Int64, on shard: BrokerShard) -> ProduceTerms {
         ProduceTerms(
             acks: RequiredAcks(rawValue: acks), timeoutMilliseconds: timeoutMilliseconds,
             transactionalID: transactionalID, version: version, client: shard.authorizer == nil ? nil : client,

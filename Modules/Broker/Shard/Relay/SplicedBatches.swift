@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Primitives
+package import Primitives
 internal import Replication
-internal import WireProtocol
+package import WireProtocol
 
 /// Puts the batches of a frame together from its attachment and the relay objects that it refers to.
-struct SplicedBatches {
+package struct SplicedBatches {
     private var splices: ArraySlice<Replicas.Splice>
     /// A frame may stand for no more bytes than it could carry.
     private var room = RPCLimits().frameBytesMax
 
-    init(_ splices: [Replicas.Splice]) { self.splices = splices[...] }
+    package init(_ splices: [Replicas.Splice]) { self.splices = splices[...] }
 
     var isFinished: Bool { splices.isEmpty }
 
     /// The batches of the partition at `place`, or nil if an object is missing. Call it for each place in order.
-    mutating func batches(at place: Int, attached: SharedBytes, on shard: BrokerShard) throws(DecodeError)
+    package mutating func batches(at place: Int, attached: SharedBytes, on shard: BrokerShard) throws(DecodeError)
         -> SharedBytes?
     {
         var parts: [SharedBytes] = []

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import ClusterSecurity
 import KafkaFrontEnd
 import KafkaProtocol
 import Metadata
@@ -24,11 +25,11 @@ final class ZoneWorld: ForwardCalls {
     private let client = HandDrivenClient()
     private var readByteCount = 0
 
-    init() {
-        cluster = HandDrivenCluster(brokerCount: 3, store: store)
+    init(settings: BrokerSettings = BrokerSettings(), producer: ClientIdentity? = nil) {
+        cluster = HandDrivenCluster(brokerCount: 3, settings: settings, store: store)
         id = PartitionID(topic: cluster.create("orders", on: [1, 2, 3]), index: PartitionIndex(0))
         connection = KafkaConnection(shard: cluster.brokers[1].shard)
-        connection.opened(on: client)
+        connection.opened(on: client, by: producer)
         entrance.forwardCalls = self
         replicate(via: "store")
         cluster.run(milliseconds: 500)
