@@ -22,7 +22,7 @@ package final class SweepScene: Scene {
     private let dice: Dice
     private let site: Site
     private let client: SiteClient
-    /// Otherwise no object is old enough for the janitor during the run, and only the erasure deletes any.
+    /// Otherwise no object is old enough for the janitor during the run, so all outlast the erasure.
     private let hasJanitor: Bool
 
     /// The site ends its machines itself.
@@ -60,12 +60,13 @@ package final class SweepScene: Scene {
         let uploadsEnd = try await writeSlowly()
         let staysOn = dice.chance(2, in: 3)
         if !staysOn { try await switchToNetwork() }
+        checkObjects()
         try await erase()
+        let faultsEnd = world.now + .seconds(5)
         repeat {
-            let found = relayObjects(with: Self.canary)
-            world.check(found.isEmpty, "no relay object has a certified canary", "\(found)")
+            checkObjects()
             await tasks.sleep(.milliseconds(200))
-        } while world.now < uploadsEnd
+        } while world.now < max(uploadsEnd, faultsEnd)
         guard hasJanitor, staysOn else { return }
         try await writeUntilRelayed("somebody-else")
         try await expect("relay objects and their versions are deleted") { relayNames.isEmpty }
@@ -73,9 +74,10 @@ package final class SweepScene: Scene {
 
     /// The first batches take the network, because the cluster has no lease yet.
     private func writeUntilRelayed(_ key: String) async throws(Stall) {
+        let known = Set(relayNames)
         for _ in 0..<100 {
             try await write(key)
-            guard relayObjects(with: key).isEmpty else { return }
+            guard known.isSuperset(of: relayNames) else { return }
             await tasks.sleep(.milliseconds(500))
         }
         throw Stall(rule: "records go through the store", details: key)
@@ -121,11 +123,11 @@ package final class SweepScene: Scene {
         world.tally.reach(.erasureCertified)
     }
 
-    /// The fault comes while the order runs, and lasts for two seconds.
+    /// The fault comes soon after the order, and lasts for two seconds.
     private func mayStrike(_ fault: Fault, _ strike: @escaping () -> Void, undo: @escaping () -> Void) {
         guard world.has(fault) else { return }
         world.tally[fault] += 1
-        let delay = world.streams.process.span(0, .seconds(33))
+        let delay = world.streams.process.span(0, .seconds(3))
         world.after(delay, strike)
         world.after(delay + .seconds(2), undo)
     }
@@ -143,6 +145,11 @@ package final class SweepScene: Scene {
     /// Also of the objects that have only old versions or delete markers.
     private var relayNames: [String] {
         Set(store.objects.keys).union(store.oldVersions.keys).filter { $0.hasPrefix("relay/") }.sorted()
+    }
+
+    private func checkObjects() {
+        let found = relayObjects(with: Self.canary)
+        world.check(found.isEmpty, "no relay object has a readable canary", "\(found)")
     }
 
     private func relayObjects(with key: String) -> [String] {
