@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The objects of replication through the store go by their age, and have no readable record."""
+"""The objects of replication through the store go by their age, and before an erasure is certified."""
 
 import json
 from collections.abc import Callable
@@ -13,9 +13,9 @@ from test_erasure_verdicts import set_versioning
 from waiting import until
 
 
-def kept(bucket: Bucket, prefix: str) -> list[str]:
+def kept(bucket: Bucket, prefix: str, kinds: tuple[str, ...] = ("Version", "DeleteMarker")) -> list[str]:
     page = ElementTree.fromstring(bucket.s3.request("GET", f"/{bucket.name}", {"versions": "", "prefix": prefix}))
-    return [entry.findtext("{*}Key", "") for kind in ("Version", "DeleteMarker") for entry in page.findall("{*}" + kind)]
+    return [entry.findtext("{*}Key", "") for kind in kinds for entry in page.findall("{*}" + kind)]
 
 
 def test_old_objects_go_with_their_versions_although_no_topic_has_the_setting(
@@ -31,7 +31,7 @@ def test_old_objects_go_with_their_versions_although_no_topic_has_the_setting(
 
 
 @pytest.mark.long
-def test_an_erasure_leaves_no_readable_object_and_the_doctor_reports_a_bypass(
+def test_an_erasure_leaves_no_object_and_the_doctor_reports_a_bypass(
         bucket: Bucket, own_cluster: Callable[..., Cluster], topic: str) -> None:
     set_versioning(bucket, "Enabled")
     # With this timeout, no object is old enough to go during the test.
@@ -54,9 +54,9 @@ def test_an_erasure_leaves_no_readable_object_and_the_doctor_reports_a_bypass(
         return "bypasses the object store" in " ".join(cluster.myelin("doctor", "object-store", check=False).stdout.split())
 
     until(is_uploaded)
+    assert not any(b"a private value" in bucket.read(name) for name in bucket.objects("erased/relay/"))
     order = json.loads(cluster.myelin("erase", "start", "--topic", topic, "--subject=ann", "--yes", "--output", "json").stdout)
     until(is_certified)
-    objects = [bucket.read(name) for name in bucket.objects("erased/relay/")]
-    assert objects and not any(b"a private value" in content for content in objects)
+    assert kept(bucket, "erased/relay/", ("Version",)) == []
     with bucket.failing("full"):
         until(is_reported)

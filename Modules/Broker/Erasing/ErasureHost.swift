@@ -31,6 +31,9 @@ package protocol ErasureHost: Sendable {
     /// Nil if the broker has none.
     func objectStore() async throws -> (any ObjectStore)?
 
+    /// Whether any topic has replicated through the object store since this broker started.
+    func hasSeenRelay() async throws -> Bool
+
     /// Waits for the lease of the object store.
     ///
     /// - Returns: Why the broker may not delete there.

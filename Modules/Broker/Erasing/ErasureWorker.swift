@@ -42,6 +42,13 @@ struct ErasureWorker: ErasureRole {
                 guard let passes = try await host.passes(of: erasure.order) else { continue }
                 obstacle = try await pay(debt, of: erasure.order, in: &round, with: passes)
             } else if erasure.storeSearcher(in: image) == host.broker.id {
+                // An upload that is still under way could land after the search.
+                let uploadsEnd = round.begin.advanced(byMilliseconds: RelayErasure.uploadMillisecondsMax)
+                if runtime.now < uploadsEnd, try await host.hasSeenRelay() {
+                    settled = nil
+                    rounds[id] = round
+                    continue
+                }
                 obstacle = try await searchStore(for: erasure, in: image, &round)
             } else {
                 continue
@@ -137,13 +144,17 @@ struct ErasureWorker: ErasureRole {
         -> String?
     {
         guard let store = try await host.objectStore() else { return "it has no object store" }
-        var search = StoreSearch(store, on: host)
+        var search = StoreSearch(store, on: host, runtime)
         let obstacle = try await search.run(for: erasure, in: image)
         round.deletedVersionCount += search.deletedCount
         if let obstacle {
-            // An order for topics without a tier does not depend on the store, so it only says that it has not looked.
+            // An order for topics that do not use the store does not depend on it, and says that it has not looked.
             let isTiered = erasure.order.scopes.contains { image.tier(of: $0.id) != nil }
-            guard !isTiered, round.isHeldUpForLong(at: runtime.now) else { return obstacle }
+            // An operator may have removed the setting from the order's topic just because the store fails.
+            let mayBeRelayed = try await host.hasSeenRelay()
+            guard !isTiered, !mayBeRelayed, round.isHeldUpForLong(at: runtime.now) else {
+                return obstacle
+            }
             search.giveUp(on: erasure.order, because: obstacle)
         }
         let fact = ReportErasure.Fact.searchedStore(deletedVersionCount: round.deletedVersionCount, gaps: search.gaps)

@@ -1,16 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import BrokerPorts
 internal import ClusterControl
 internal import Metadata
 internal import ObjectStorage
 internal import Primitives
+internal import Replication
 internal import Tiering
 
 /// The last step of an order in a cluster with an object store. It deletes the old versions of the objects of the
 /// order's topics, whatever has left them behind, and looks for folders of those names that no pass has read.
+/// It also deletes the relay objects, with their versions.
 struct StoreSearch {
     private struct Obstacle: Error {
         let reason: String
+    }
+
+    /// The objects below one prefix.
+    private struct Place {
+        let prefix: String
+        /// Their topic, or else their prefix.
+        let name: String
+        /// Whether a bucket with versioning is known to have kept records of the order there.
+        let hasHadRecords: Bool
+
+        var isRelay: Bool { prefix == RelayObjectName.prefix }
+
+        func contains(_ version: ObjectVersion) -> Bool {
+            isRelay ? RelayObjectName(listed: version.name) != nil : version.name.hasPrefix(prefix)
+        }
     }
 
     /// Leaves half of the broker's requests in flight to uploads.
@@ -23,10 +41,15 @@ struct StoreSearch {
     private(set) var deletedCount: Int64 = 0
     private let store: any ObjectStore
     private let host: any ErasureHost
+    private let relay: RelayErasure
     private var found: [ErasureGap] = []
     private var hasLease = false
 
-    init(_ store: any ObjectStore, on host: any ErasureHost) { (self.store, self.host) = (store, host) }
+    init(_ store: any ObjectStore, on host: any ErasureHost, _ runtime: any TaskRuntime) {
+        self.store = store
+        self.host = host
+        relay = RelayErasure(store: store, host: host, runtime: runtime)
+    }
 
     var gaps: [ErasureGap] {
         let all = found.filter { $0.kind == .remains } + found.filter { $0.kind != .remains }
@@ -46,7 +69,18 @@ struct StoreSearch {
             names.sorted().map { ($0, PartitionFolder.prefix(name: $0)) }
             + adopted.map { ($0.name, PartitionFolder.prefix(name: $0.name, id: $0.id)) }
         do {
-            for (name, prefix) in prefixes { try await deleteVersions(below: prefix, of: name, for: erasure) }
+            for (name, prefix) in prefixes {
+                let isRewritten = erasure.progress.places.contains {
+                    $0.kind == .tier && $0.topic == name && $0.erasedCount > 0
+                }
+                try await deleteVersions(
+                    at: Place(prefix: prefix, name: name, hasHadRecords: isRewritten), for: erasure)
+            }
+            if let refusal = try await relay.run() { return refusal }
+            let shared = Place(
+                prefix: RelayObjectName.prefix, name: RelayObjectName.prefix,
+                hasHadRecords: erasure.isRelayed(in: image))
+            try await deleteVersions(at: shared, for: erasure)
             for scope in order.scopes { try await findFolders(named: scope.name, besides: order, in: image) }
         } catch let obstacle as Obstacle {
             return obstacle.reason
@@ -66,19 +100,21 @@ struct StoreSearch {
 
     // MARK: Versions
 
-    private mutating func deleteVersions(below prefix: String, of topic: String, for erasure: Erasure) async throws {
+    private mutating func deleteVersions(at place: Place, for erasure: Erasure) async throws {
+        let topic = place.name
         var last: String?
         var refusals: [String] = []
         repeat {
-            switch try await store.oldVersions(prefix, after: last) {
+            switch try await store.oldVersions(place.prefix, after: last) {
             case .versions(let versions, let next):
-                refusals += try await delete(page: versions, below: prefix, after: last)
+                refusals += try await delete(page: versions, at: place, after: last)
                 last = next
             case .unlisted(let reason, let isVersioned):
-                // The pass has replaced pieces, and such a bucket has kept them.
-                let remains =
-                    isVersioned
-                    && erasure.progress.places.contains { $0.kind == .tier && $0.topic == topic && $0.erasedCount > 0 }
+                let remains = isVersioned && place.hasHadRecords
+                // Most clusters have never had a relay object, and the topic's gap already asks for the same remedy.
+                if place.isRelay, !place.hasHadRecords, found.contains(where: { $0.name.hasPrefix("versions:") }) {
+                    return
+                }
                 let problem = "the old versions of the objects of \(topic), which cannot be listed because \(reason)"
                 let remedy = "Let the brokers list versions, or remove them yourself. " + Self.again(erasure.order)
                 return found.append(
@@ -90,21 +126,23 @@ struct StoreSearch {
         let problem = "the old versions of objects of \(topic) that the store does not delete: \(count) (\(first))"
         let remedy =
             "Grant s3:DeleteObjectVersion, or wait until the object lock has ended. " + Self.again(erasure.order)
-        found.append(ErasureGap(.remains, "versions:\(topic)", problem.onOneLine, remedy: remedy))
+        // The metadata does not tell whether a topic has replicated through the store in the past.
+        let kind: ErasureGap.Kind = place.isRelay && !place.hasHadRecords ? .notLookedAt : .remains
+        found.append(ErasureGap(kind, "versions:\(topic)", problem.onOneLine, remedy: remedy))
     }
 
     /// - Returns: For each version that may have records and stays, the reason.
-    private mutating func delete(page: [ObjectVersion], below prefix: String, after last: String?) async throws
+    private mutating func delete(page: [ObjectVersion], at place: Place, after last: String?) async throws
         -> [String]
     {
         guard !page.isEmpty else { return [] }
         if !hasLease, let refusal = try await host.awaitStoreLease() { throw Obstacle(reason: refusal) }
         hasLease = true
-        let deleted = try await deletedObjects(among: page.filter { $0.name.hasPrefix(prefix) })
+        let deleted = try await deletedObjects(among: page.filter { place.contains($0) })
         let versions = page.filter { !$0.isMarker && deleted.contains($0.name) }
         var refusals = try await delete(versions)
         // A gateway that drops the version's id also answers with success.
-        guard case .versions(let rest, _) = try await store.oldVersions(prefix, after: last) else {
+        guard case .versions(let rest, _) = try await store.oldVersions(place.prefix, after: last) else {
             throw Obstacle(reason: "the object store no longer lists its versions")
         }
         let listed = Set(rest)
@@ -189,6 +227,11 @@ struct StoreSearch {
 }
 
 extension Erasure {
+    /// Whether one of the order's topics replicates through the object store.
+    func isRelayed(in image: MetadataImage) -> Bool {
+        order.scopes.contains { RelaySwitch.isOn(for: $0.name, in: image) }
+    }
+
     /// The broker that has yet to search the store; nil unless that is all that the order waits for here.
     func storeSearcher(in image: MetadataImage) -> NodeID? {
         guard awaitsStoreSearch(in: image) else { return nil }

@@ -38,6 +38,9 @@ package final class NodeDuties {
     /// The deadline of the timer that is set to wake the controller.
     private var controllerDeadline: Instant?
 
+    /// Whether any topic has replicated through the object store since this broker started.
+    package var hasSeenRelay: Bool { relayJanitor?.hasSeenUse ?? false }
+
     /// Lets the node's own controller do its pending work, and sets a timer so that a round runs at its next deadline.
     func turnController(on shard: BrokerShard) {
         guard let controller else { return }
@@ -55,7 +58,7 @@ package final class NodeDuties {
     func followStore(_ delta: MetadataDelta, on shard: BrokerShard) {
         if shard.image.hasTiers || shard.image.storeOwnership != nil { leaseDriver(on: shard)?.follow(delta) }
         if relayJanitor == nil, shard.node.store != nil { relayJanitor = RelayJanitor(shard: shard) }
-        relayJanitor?.follow()
+        relayJanitor?.follow(delta)
         guard shard.image.hasRetiredTiers else { return }
         tierJanitor = tierJanitor ?? TierJanitor(shard: shard)
         tierJanitor?.wake()

@@ -24,7 +24,7 @@ public struct BoundedStore: ObjectStore {
     /// A broker sends 12 requests for the owner record in a lease, and each may hang for several leases.
     private static let ownerCountMax = 64
     /// The longest deadline of a request for a relay object, which is of no use by then.
-    private static let relayMillisecondsMax: Int64 = 10_000
+    public static let relayMillisecondsMax: Int64 = 10_000
     /// A broker downloads the relay objects of all other brokers.
     private static let relayCountMax = 64
 

@@ -26,10 +26,10 @@ final class Store: ErasureHost, ErasurePass, Caller {
 
     let cluster: MemoryCluster
     let state = Mutex(State())
-    let bucket: VersionedBucket?
+    let bucket: (any ObjectStore)?
     let client = ClientIdentity(.user("officer"), host: "", listener: "")
 
-    init(_ settings: [String: String] = [:], bucket: VersionedBucket? = nil) throws {
+    init(_ settings: [String: String] = [:], bucket: (any ObjectStore)? = nil) throws {
         (cluster, self.bucket) = (try MemoryCluster(store: bucket.map { _ in "s3://b/" }), bucket)
         cluster.state.withLock { $0.end = Offset(9) }
         try create("orders", settings.merging(["myelin.erasure.subject": "key"]) { $1 })
@@ -64,6 +64,7 @@ final class Store: ErasureHost, ErasurePass, Caller {
     func renewJournals() -> String? { nil }
     func saveOrders() -> String? { state.withLock { $0.storeFault } }
     func objectStore() -> (any ObjectStore)? { bucket }
+    func hasSeenRelay() -> Bool { RelaySwitch.isOnForAnyTopic(in: cluster.snapshot.image) }
     func awaitStoreLease() -> String? { nil }
     func announce(_ notice: String, _ event: AuditEvent) { cluster.state.withLock { $0.audit.append(event) } }
     func warn(_ message: String, limitedBy key: String) { state.withLock { $0.warnings = [message] } }

@@ -58,6 +58,8 @@ struct ShardErasure: ErasureHost {
         do { return try await shards.objectStore() } catch { throw CancellationError() }
     }
 
+    func hasSeenRelay() async throws -> Bool { try await ask { $1($0.duties?.hasSeenRelay ?? false) } }
+
     func awaitStoreLease() async throws -> String? {
         try await ask { shard, reply in
             guard let store = shard.store else { return reply("it has no object store") }

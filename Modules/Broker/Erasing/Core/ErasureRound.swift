@@ -29,6 +29,8 @@ package struct ErasureRound: Sendable {
     var passed: Set<Place> = []
     /// By the attempts at the store that have not been reported.
     var deletedVersionCount: Int64 = 0
+    /// When this broker learned of the round. From the second round on, every record of the order is older.
+    let begin: Instant
     package private(set) var retryAt: Instant
     private var reportedAt: Instant
     private var heldUpSince: Instant?
@@ -37,6 +39,7 @@ package struct ErasureRound: Sendable {
 
     package init(_ number: Int32, of broker: NodeID, at now: Instant) {
         (work, retryAt, reportedAt) = (ErasureWork(by: broker, round: number), now, now)
+        begin = now
     }
 
     /// The places of a debt that have no visit to report. A leader's log comes first, because uploads copy from it.

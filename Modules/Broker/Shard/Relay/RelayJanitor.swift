@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 internal import Metadata
 internal import NodeRuntime
 internal import ObjectStorage
@@ -19,6 +20,8 @@ final class RelayJanitor {
     /// Leaves half of the broker's requests in flight to tiered storage.
     private static let deletionCountMax = 8
 
+    /// Whether any topic has replicated through the store since this broker started.
+    private(set) var hasSeenUse: Bool
     private unowned let shard: BrokerShard
     /// Also the pause between two rounds.
     private let lifetimeMilliseconds: Int64
@@ -29,11 +32,15 @@ final class RelayJanitor {
 
     init(shard: BrokerShard) {
         self.shard = shard
+        hasSeenUse = RelaySwitch.isOnForAnyTopic(in: shard.image)
         lifetimeMilliseconds = Self.lifetimeTimeoutCount * Int64(shard.node.settings[.relayTimeoutMilliseconds])
     }
 
     /// Call this after new metadata has been applied.
-    func follow() {
+    func follow(_ delta: MetadataDelta) {
+        for case .topic(let name) in delta.configs where !hasSeenUse {
+            hasSeenUse = RelaySwitch.isOn(for: name, in: shard.image)
+        }
         guard !isRunning, shard.image.storeOwnership != nil else { return }
         isRunning = true
         rest()

@@ -5,8 +5,8 @@ package import Primitives
 
 /// The encryption key of one relay object. Brokers never store it, and drop it when the object has been delivered.
 ///
-/// A store may complete an upload at any time, and may keep deleted objects. Nobody can read those, so an erasure does
-/// not have to find them.
+/// A store may complete an upload at any time, and may keep deleted objects. Nobody can read those, even if an erasure
+/// has missed them.
 /// - SeeAlso: docs/formats/relay.md
 package struct RelaySecret: Sendable {
     package let bytes: SharedBytes

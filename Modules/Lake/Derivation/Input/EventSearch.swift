@@ -39,7 +39,8 @@ package enum EventSearch {
     /// JSON can spell a lower-case letter of the name as an escape from U+0061 to U+007A.
     private static func isEscapedLetter(at index: Int, in value: SharedBytes) -> Bool {
         guard index + 5 < value.count, value[index + 1] == UInt8(ascii: "u") else { return false }
-        return ["006", "007"].contains(value.slice(from: index + 2, count: 3).string)
+        let digits = value.slice(from: index + 2, count: 3).array
+        return digits.elementsEqual("006".utf8) || digits.elementsEqual("007".utf8)
     }
 
     private static func mayBeEvent(_ value: SharedBytes) -> Bool {

@@ -22,7 +22,7 @@ package final class SweepScene: Scene {
     private let dice: Dice
     private let site: Site
     private let client: SiteClient
-    /// Otherwise no object is old enough for the janitor during the run, so all outlast the erasure.
+    /// Otherwise no object is old enough for the janitor during the run, and only the erasure deletes any.
     private let hasJanitor: Bool
 
     /// The site ends its machines itself.
@@ -60,13 +60,15 @@ package final class SweepScene: Scene {
         let uploadsEnd = try await writeSlowly()
         let staysOn = dice.chance(2, in: 3)
         if !staysOn { try await switchToNetwork() }
-        checkObjects()
+        let readable = relayObjects { !$0.positions(of: Array(Self.canary.utf8)).isEmpty }
+        world.check(readable.isEmpty, "no relay object has a readable canary", "\(readable)")
         try await erase()
-        let faultsEnd = world.now + .seconds(5)
         repeat {
-            checkObjects()
+            // Only the canary has been written so far.
+            let found = relayObjects { _ in true }
+            world.check(found.isEmpty, "no relay object has a certified canary", "\(found)")
             await tasks.sleep(.milliseconds(200))
-        } while world.now < max(uploadsEnd, faultsEnd)
+        } while world.now < uploadsEnd
         guard hasJanitor, staysOn else { return }
         try await writeUntilRelayed("somebody-else")
         try await expect("relay objects and their versions are deleted") { relayNames.isEmpty }
@@ -123,11 +125,11 @@ package final class SweepScene: Scene {
         world.tally.reach(.erasureCertified)
     }
 
-    /// The fault comes soon after the order, and lasts for two seconds.
+    /// The fault comes while the order runs, and lasts for two seconds.
     private func mayStrike(_ fault: Fault, _ strike: @escaping () -> Void, undo: @escaping () -> Void) {
         guard world.has(fault) else { return }
         world.tally[fault] += 1
-        let delay = world.streams.process.span(0, .seconds(3))
+        let delay = world.streams.process.span(0, .seconds(33))
         world.after(delay, strike)
         world.after(delay + .seconds(2), undo)
     }
@@ -147,16 +149,10 @@ package final class SweepScene: Scene {
         Set(store.objects.keys).union(store.oldVersions.keys).filter { $0.hasPrefix("relay/") }.sorted()
     }
 
-    private func checkObjects() {
-        let found = relayObjects(with: Self.canary)
-        world.check(found.isEmpty, "no relay object has a readable canary", "\(found)")
-    }
-
-    private func relayObjects(with key: String) -> [String] {
-        let pattern = Array(key.utf8)
-        return relayNames.filter { name in
+    private func relayObjects(where matches: (SharedBytes) -> Bool) -> [String] {
+        relayNames.filter { name in
             let old: [SharedBytes?] = store.oldVersions[name, default: []].map(\.bytes)
-            return (old + [store.objects[name]]).contains { $0?.positions(of: pattern).isEmpty == false }
+            return (old + [store.objects[name]]).compactMap(\.self).contains(where: matches)
         }
     }
 
