@@ -628,7 +628,7 @@ let testSupport: [Target] = [
     // Linked into the executable of all unit tests; empty without ThreadSanitizer.
     .target(name: "CThreadSanitizer", path: "Tests/Support/CThreadSanitizer", publicHeadersPath: "."),
     library(
-        "SimulatedCluster", in: "Tests/Support", .on,
+        "SimulatedCluster", in: "Tests/Support", .unchecked,
         [
             "Primitives", "RecordBatch", "KafkaProtocol", "KafkaAdminProtocol", "WireProtocol", "StorageEngine",
             "Consensus", "Settings", "Metadata", "ClusterControl", "Replication", "Groups", "ShareGroups", "Tiering",

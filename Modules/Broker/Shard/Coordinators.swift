@@ -12,7 +12,10 @@ package final class Coordinators<Coordinator: DrivenCoordinator> {
     package subscript(index: PartitionIndex) -> CoordinatorDriver<Coordinator>? { drivers[index] }
 
     /// Ascending by partition.
-    package var inOrder: [CoordinatorDriver<Coordinator>] { drivers.sorted { $0.key < $1.key }.map(\.value) }
+    package var inOrder: [CoordinatorDriver<Coordinator>] {
+        // The simulator asks after every round. A key path into a generic type would be built for each call.
+        drivers.isEmpty ? [] : drivers.sorted { $0.key < $1.key }.map { $0.value }
+    }
 
     func add(_ coordinator: Coordinator, of partition: Partition) -> CoordinatorDriver<Coordinator> {
         let driver = CoordinatorDriver(coordinator, of: partition, on: shard)

@@ -7,7 +7,7 @@ internal import StorageEngine
 
 extension Partition {
     func checkInvariants(thoroughly: Bool) {
-        log.checkInvariants(thoroughly: thoroughly)
+        inspectLog { $0.checkInvariants(thoroughly: thoroughly) }
         precondition(!hasStaged, "\(folder): the round left appends staged from \(log.writtenOffset) on")
         precondition(isTiered || tier.pointer == nil, "\(folder) has a remote log pointer but is not tiered")
         guard case .open = log.state else { return }

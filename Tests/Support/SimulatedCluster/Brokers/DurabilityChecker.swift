@@ -37,9 +37,10 @@ final class DurabilityChecker {
         for cut in cuts[partition.id] ?? [] where promise.epoch < cut.epoch {
             (promise.start, promise.end) = (min(promise.start, cut.offset), min(promise.end, cut.offset))
         }
-        let start = partition.log.logStartOffset
+        let log = partition.log
+        let start = log.logStartOffset
         if promise.life != life {
-            let end = partition.log.damages.map(\.offsets.lowerBound).min() ?? partition.log.writtenOffset
+            let end = log.damages.map(\.offsets.lowerBound).min() ?? log.writtenOffset
             world.check(
                 end >= promise.end, "a replica keeps what it called durable",
                 "\(broker.process.address) has partition \(partition.id.index) up to \(end), and had \(promise.end)")
@@ -49,11 +50,11 @@ final class DurabilityChecker {
         }
         // A log that has failed while it began anew comes back empty, at its old start or at the new one. An old
         // start inside a batch has become the start of that batch.
-        if case .failed = partition.log.state, start == partition.log.writtenOffset {
+        if case .failed = log.state, start == log.writtenOffset {
             return promises[replica] = (min(promise.start, start), .zero, life, promise.epoch)
         }
         // A truncation that the leader has ordered takes a part of the promise back.
-        let end = min(max(promise.end, partition.log.durableOffset), partition.log.writtenOffset)
-        promises[replica] = (start, end, life, partition.log.latestEpoch)
+        let end = min(max(promise.end, log.durableOffset), log.writtenOffset)
+        promises[replica] = (start, end, life, log.latestEpoch)
     }
 }
