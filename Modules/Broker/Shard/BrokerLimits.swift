@@ -32,6 +32,8 @@ package struct BrokerLimits: Sendable {
     package var resumeOutputByteCount = 1 << 20
     /// The most partitions that begin a segment before the shard pauses them. Each takes as long as dozens of appends.
     package var rollCountMax = 4
+    /// How long batches avoid the object store when a `RelayBreaker` first opens.
+    package var relayRestMillisecondsMin: Int64 = 5_000
     /// Whether a blocking synchronize on the shard's loop traps.
     package var guardsLoop = false
     /// `replica.lag.time.max.ms`.

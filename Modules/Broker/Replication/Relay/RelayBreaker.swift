@@ -20,8 +20,8 @@ public struct RelayBreaker: Sendable {
     private static let windowCount = 10
     /// It closes after this many good trials in a row.
     private static let trialCount = 3
-    private static let restMillisecondsMin: Int64 = 5_000
-    private static let restMillisecondsMax: Int64 = 30_000
+    /// The longest rest, as a multiple of the first.
+    private static let restFactorMax: Int64 = 6
     /// A breaker that opens again within this time of closing rests for longer than before.
     private static let probationMilliseconds: Int64 = 60_000
 
@@ -29,10 +29,11 @@ public struct RelayBreaker: Sendable {
     private var outcomes: [Bool] = []
     /// Nil while the breaker is closed.
     private var restEnd: Instant?
-    private var restMilliseconds = restMillisecondsMin
+    private let restMillisecondsMin: Int64
+    private var restFactor: Int64 = 1
     private var probationEnd = Instant(nanoseconds: .min)
 
-    public init() {}
+    public init(restMillisecondsMin: Int64) { self.restMillisecondsMin = restMillisecondsMin }
 
     public func state(at now: Instant) -> State {
         guard let restEnd else { return .closed }
@@ -58,8 +59,8 @@ public struct RelayBreaker: Sendable {
     }
 
     private mutating func open(isRelapse: Bool, at now: Instant) {
-        restMilliseconds = isRelapse ? min(2 * restMilliseconds, Self.restMillisecondsMax) : Self.restMillisecondsMin
-        restEnd = now.advanced(byMilliseconds: restMilliseconds)
+        restFactor = isRelapse ? min(2 * restFactor, Self.restFactorMax) : 1
+        restEnd = now.advanced(byMilliseconds: restFactor * restMillisecondsMin)
         outcomes = []
     }
 }

@@ -51,7 +51,7 @@ final class RelayShipper {
     }
 
     private struct Reader {
-        var breaker = RelayBreaker()
+        var breaker: RelayBreaker
         var lastFailure = ""
     }
 
@@ -71,6 +71,7 @@ final class RelayShipper {
     /// The linger counts from the previous object. That bounds the requests just as well as counting from the first
     /// batch, and a producer that has waited for its answers does not wait for a whole linger on top.
     private var lingerEnd = Instant(nanoseconds: .min)
+    private let newReader: Reader
     private var readers: [NodeID: Reader] = [:]
     /// Of the sealed objects whose upload has not ended, even if their batches have stopped waiting.
     private var uploadingByteCount = 0
@@ -79,6 +80,7 @@ final class RelayShipper {
     init(shard: BrokerShard) {
         self.shard = shard
         detours = RelayDetours(shard: shard)
+        newReader = Reader(breaker: RelayBreaker(restMillisecondsMin: shard.limits.relayRestMillisecondsMin))
         uploads = HedgedRequests(shard: shard)
         let settings = shard.node.settings
         lingerMilliseconds = min(Int64(settings[.relayLingerMilliseconds]), shard.relay.timeoutMilliseconds / 2)
@@ -107,7 +109,7 @@ final class RelayShipper {
         var awaited: [NodeID] = []
         var addressed: [NodeID] = []
         for id in parcel.readers {
-            let reader = readers[id] ?? Reader()
+            let reader = readers[id] ?? newReader
             let state = reader.breaker.state(at: now)
             if state == .closed { awaited.append(id) } else { detours.note(reader.lastFailure) }
             if state != .open { addressed.append(id) }
@@ -222,7 +224,7 @@ final class RelayShipper {
 
     private func settle(_ reader: NodeID, of flight: Flight, failure: String?) {
         guard flight.shipment.pendingReaders.contains(reader) else { return }
-        readers[reader, default: Reader()].breaker.note(hasArrived: failure == nil, at: shard.now)
+        readers[reader, default: newReader].breaker.note(hasArrived: failure == nil, at: shard.now)
         if let failure { readers[reader]?.lastFailure = failure }
         for (reply, receipt) in flight.shipment.settle(reader, hasLoaded: failure == nil) { reply(receipt) }
     }

@@ -6,7 +6,7 @@ import Testing
 
 @Suite("the judgement of a store's speed")
 struct RelayBreakerTests {
-    private var breaker = RelayBreaker()
+    private var breaker = RelayBreaker(restMillisecondsMin: 5_000)
     private var now = Instant(nanoseconds: 0)
 
     @Test("scattered failures leave the breaker closed, and three in ten open it")

@@ -78,6 +78,8 @@ final class SimulatedBroker {
         // Every other broker buffers its writes from the start.
         if id.rawValue.isMultiple(of: 2) { limits.busyWriteCount = 0 }
         limits.guardsLoop = true
+        // Breakers should open and close several times within a short run.
+        if scene.zones != nil { limits.relayRestMillisecondsMin = 300 }
         // A scene writes little. Broker 1 keeps the real sizes, and the others have bursts, steps and growing rings.
         if id.rawValue > 1 {
             limits.journal.burstByteCount *= 8

@@ -144,7 +144,7 @@ package struct SwarmOptions: Sendable {
         faults = seed.isMultiple(of: 8) ? [] : faults.intersection(Fault.ofStore + Fault.ofRelay)
         latency = min(latency, .microseconds(500))
         synchronizeTime = min(synchronizeTime, .milliseconds(1))
-        faultInterval = .seconds(5)
+        faultInterval = .seconds(3)
     }
 
     private mutating func focus(using entropy: inout Entropy) {
@@ -159,8 +159,8 @@ package struct SwarmOptions: Sendable {
         case .groups: workloads = [.groups]
         case .zones:
             workloads = entropy.chance(1, in: 3) ? [.transactions] : []
-            disturbed = entropy.span(.seconds(6), .seconds(14))
-            faultInterval = min(faultInterval, .seconds(18))
+            disturbed = entropy.span(.seconds(3), .seconds(7))
+            faultInterval = .seconds(Int64(entropy.pick([4, 6, 8, 10])))
         default: workloads = []
         }
     }
