@@ -81,11 +81,12 @@ final class SimulatedPeers: ReplicaReader, PeerCalls, ForwardCalls {
                 respond(response)
             }
         }
-        ask(leader, withinMilliseconds: milliseconds, serve, then: reply)
+        let delay = entries.isEmpty ? nil : scene.zones?.drawForwardDelay()
+        ask(leader, withinMilliseconds: milliseconds, delayedBy: delay, serve, then: reply)
     }
 
     private func ask<Answer>(
-        _ id: NodeID, withinMilliseconds milliseconds: Int64,
+        _ id: NodeID, withinMilliseconds milliseconds: Int64, delayedBy delay: Nanoseconds? = nil,
         carrying markers: TransactionPeers.WriteMarkersRequest? = nil,
         _ serve: @escaping (BrokerShard, @escaping (Answer) -> Void) -> Void,
         then done: @escaping (Result<Answer, RPCError>) -> Void
@@ -108,7 +109,11 @@ final class SimulatedPeers: ReplicaReader, PeerCalls, ForwardCalls {
                 serve(shard) { found in scene.network.send(from: target, to: me) { answer(.success(found)) } }
             }
         }
-        scene.network.send(from: me, to: target, deliver)
+        if let delay {
+            scene.world.after(delay) { scene.network.send(from: me, to: target, deliver) }
+        } else {
+            scene.network.send(from: me, to: target, deliver)
+        }
         if let markers, scene.world.has(.replay) {
             Self.replay(markers, to: target, in: scene) { scene.network.send(from: me, to: target, deliver) }
         }

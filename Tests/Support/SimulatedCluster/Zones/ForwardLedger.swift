@@ -15,6 +15,8 @@ final class ForwardLedger {
         let expiry: Nanoseconds
         /// The batch that was sent just before, in the same instant, to a broker that does not lead the partition.
         var predecessor: Entry?
+        /// Whether its timestamp is so far ahead that a leader refuses it, unless the leader sets the time itself.
+        var isPostdated = false
         fileprivate var isForwarded = false
         fileprivate var failure: (time: Nanoseconds, code: ErrorCode)?
         fileprivate var offset: Int64?

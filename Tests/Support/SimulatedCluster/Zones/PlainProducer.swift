@@ -55,8 +55,11 @@ final class PlainProducer: PartitionClient {
     private func send(over session: KafkaSession, in zones: ZonesWorkload) -> ForwardLedger.Entry {
         let number = zones.ledger.nextNumber
         if line?.session !== session { line = (session, number) }
+        // The upload of a refused batch stays on offer, and has the size of the next batch.
+        let isPostdated = world.isDisturbed && world.streams.workload.chance(1, in: 16)
+        let time = Timestamp(isPostdated ? 9_000_000_000_000 : 1_750_000_000_000)
         var builder = BatchBuilder()
-        builder.append(timestamp: Timestamp(1_750_000_000_000), key: SharedBytes("\(number)"), value: SharedBytes("x"))
+        builder.append(timestamp: time, key: SharedBytes("\(number)"), value: SharedBytes("x"))
         let batch = builder.build(using: compressor)
         var request = ProduceRequest(batch, to: partition)
         request.timeoutMs = world.streams.workload.pick([1_000, 4_000])
@@ -64,6 +67,7 @@ final class PlainProducer: PartitionClient {
         let lifetime = Nanoseconds.milliseconds(Int64(request.timeoutMs) * 5 / 4 + 150) + 60 * world.options.latency
         let entry = ForwardLedger.Entry(
             number: number, connection: line?.number ?? number, expiry: world.now + lifetime)
+        entry.isPostdated = isPostdated
         zones.ledger.willSend(entry, as: batch.bytes)
         inFlight[number] = world.now
         session.call(request, version: 11) { [weak self] response in
@@ -77,6 +81,9 @@ final class PlainProducer: PartitionClient {
         if let answer, answer.errorCode == 0 {
             lastSuccessfulSend = max(lastSuccessfulSend, sendTime)
             return zones.ledger.acknowledged(entry, at: answer.baseOffset)
+        }
+        if entry.isPostdated, answer?.errorCode == ErrorCode.invalidTimestamp.rawValue {
+            return zones.ledger.failed(entry, with: .invalidTimestamp)
         }
         nextLookup = world.now
         zones.wiretap.interruptCalm("\(process.address) fails with code \(answer?.errorCode ?? -1)")

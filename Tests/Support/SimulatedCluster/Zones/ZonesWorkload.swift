@@ -102,7 +102,7 @@ final class ZonesWorkload {
     private func maySwitch(_ topic: String) {
         guard scene.image.topic(named: topic) != nil else { return }
         let usesStore = scene.image.configValue(Self.setting, of: .topic(topic)) == "store"
-        let switches = isHealthy ? !usesStore : world.streams.store.chance(1, in: usesStore ? 30 : 5)
+        let switches = isHealthy ? !usesStore : world.streams.store.chance(1, in: usesStore ? 24 : 3)
         guard switches else { return }
         let change = AlterConfigs.Change(.set, name: Self.setting, value: usesStore ? "network" : "store")
         guard scene.submit(AlterConfigs([(ConfigTarget(.topic, name: topic), [change])])) else { return }
@@ -118,6 +118,14 @@ final class ZonesWorkload {
     }
 
     func beginLosingObjects() { lossEnd = world.now + world.streams.store.span(.milliseconds(50), .seconds(1)) }
+
+    /// How long the network holds back a call that forwards batches. Some outlast a request's timeout, others a ticket.
+    func drawForwardDelay() -> Nanoseconds? {
+        guard world.has(.clog), world.streams.network.chance(1, in: 16) else { return nil }
+        world.tally[.clog] += 1
+        let milliseconds: Int64 = world.streams.network.pick([900, 1_500, 2_500])
+        return world.streams.network.span(.milliseconds(milliseconds), .milliseconds(milliseconds + 500))
+    }
 
     private func willPut(_ object: SharedBytes, as name: RelayObjectName) {
         wiretap.uploaded(object, as: name)
