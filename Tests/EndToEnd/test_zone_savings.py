@@ -112,7 +112,9 @@ def test_the_tool_switches_a_topic_and_its_producer_settings_work(site: Site) ->
 
 def test_a_switch_warns_of_producers_and_later_keys_suit_it(site: Site) -> None:
     team = Team(site, "shop")
-    path, switch = f"topics/{team.topic('orders')}", {"settings": {VIA: "store"}}
+    topic = team.topic("orders")
+    site.cluster.until_known(topic)
+    path, switch = f"topics/{topic}", {"settings": {VIA: "store"}}
     assert "socket.timeout.ms" in team.application("early").config
     assert "producerWarning" not in team.account.post(f"{path}/check", {"description": "Orders"}).json()
     assert "request timeout" in team.account.post(f"{path}/check", switch).json()["producerWarning"]
@@ -123,6 +125,7 @@ def test_a_switch_warns_of_producers_and_later_keys_suit_it(site: Site) -> None:
 def test_keys_suit_a_topic_that_was_switched_without_the_portal(site: Site) -> None:
     team = Team(site, "shop")
     topic = team.topic("orders")
+    site.cluster.until_known(topic)
     site.cluster.myelin("topic", "alter", topic, "--set", f"{VIA}=store")
     awaits_path(team, topic, "store")
     # The other broker may learn of the switch later.
