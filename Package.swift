@@ -238,7 +238,7 @@ let broker: [Target] = [
         "Erasing", .off,
         [
             "Primitives", "Text", "Cryptography", "WireProtocol", "AdminProtocol", "Tiering", "ObjectStorage",
-            "ClusterSecurity", "Settings", "Metadata", "ClusterControl", "Telemetry", "BrokerPorts",
+            "ClusterSecurity", "Settings", "Metadata", "ClusterControl", "Telemetry", "BrokerPorts", "Replication",
         ]),
     module("Losses", .off, ["Cryptography", "AdminProtocol"]),
     module(
