@@ -9,6 +9,7 @@ final class JournalBacklog {
     private static let fileCountMax = 8
     private static let stepCountMax: Int64 = 2
 
+    var pace: CatchUpPace
     private let stepByteCount: Int64
     /// One entry for each step of each log, oldest position first. An entry is stale once its log has moved on.
     private var steps = Deque<(partition: Partition, position: Int64)>()
@@ -17,7 +18,10 @@ final class JournalBacklog {
     /// The bytes of each catch-up in flight.
     private var inFlight: [DiskTicket: Int64] = [:]
 
-    init(_ limits: JournalLimits) { stepByteCount = limits.stepByteCount }
+    init(_ limits: JournalLimits) {
+        pace = CatchUpPace(limits)
+        stepByteCount = limits.stepByteCount
+    }
 
     var isCatchingUp: Bool { !inFlight.isEmpty }
 
@@ -38,7 +42,9 @@ final class JournalBacklog {
 
     func began(_ ticket: DiskTicket, of partition: Partition) {
         partition.scheduled.isCatchingUp = true
-        inFlight[ticket] = min(stepByteCount, partition.inspectLog { $0.unsynchronizedByteCount })
+        let byteCount = min(stepByteCount, partition.inspectLog { $0.unsynchronizedByteCount })
+        inFlight[ticket] = byteCount
+        pace.noteCatchUp(of: byteCount)
     }
 
     func ended(_ ticket: DiskTicket, of partition: Partition) {

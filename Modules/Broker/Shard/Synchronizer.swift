@@ -255,6 +255,7 @@ final class Synchronizer {
         isJournalBusy = true
         awaitDisk(ticket) { [self, start = shard.now] fault in
             if load.noteWrite(of: byteCount, from: start, to: shard.roundTime.now) { followLoad() }
+            backlog.pace.noteJournalWrite(of: byteCount)
             journalWritten(members, ticket, fault)
         }
     }
@@ -307,7 +308,9 @@ final class Synchronizer {
         guard load.level != .calm else { return }
         let waitCount = shard.metrics.journalWaitCount
         shard.schedule(afterMilliseconds: JournalLoad.windowMilliseconds) { [self] in
-            load.endWindow(at: shard.now, isHeldBack: isHeldBack || shard.metrics.journalWaitCount > waitCount)
+            // The journal also waits for the files in the device's queue.
+            let isWaiting = isHeldBack || isJournalBusy && backlog.isCatchingUp
+            load.endWindow(at: shard.now, isHeldBack: isWaiting || shard.metrics.journalWaitCount > waitCount)
             followLoad()
         }
     }
@@ -322,7 +325,7 @@ final class Synchronizer {
         guard let ring = journal?.ring else { return }
         // A volume that refuses writes may be about to lose what it has.
         let isAllDue = isJournalEnding || isJournalPaused && journal?.isOnVolume == true
-        backlog.offer(where: { isAllDue || ring.isBehind($0) }, to: catchUp)
+        backlog.offer(where: { isAllDue || ring.isBehind($0) || backlog.pace.isDue($0, in: ring) }, to: catchUp)
     }
 
     private func releaseJournal() {

@@ -24,7 +24,7 @@ package struct JournalRing: Sendable {
     /// How far the finished catch-ups allow the journal to write while room is short.
     private var grantedPosition: Int64 = 0
 
-    init(_ limits: JournalLimits) {
+    package init(_ limits: JournalLimits) {
         self.limits = limits
         capacity = max(Self.capacityMin, Self.wholeBlocks(min(limits.byteCount, limits.firstByteCount)))
     }
