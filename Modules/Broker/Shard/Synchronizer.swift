@@ -308,9 +308,7 @@ final class Synchronizer {
         guard load.level != .calm else { return }
         let waitCount = shard.metrics.journalWaitCount
         shard.schedule(afterMilliseconds: JournalLoad.windowMilliseconds) { [self] in
-            // The journal also waits for the files in the device's queue.
-            let isWaiting = isHeldBack || isJournalBusy && backlog.isCatchingUp
-            load.endWindow(at: shard.now, isHeldBack: isWaiting || shard.metrics.journalWaitCount > waitCount)
+            load.endWindow(at: shard.now, isHeldBack: isHeldBack || shard.metrics.journalWaitCount > waitCount)
             followLoad()
         }
     }

@@ -15,10 +15,17 @@ package struct JournalLoad: Sendable {
     package static let windowMilliseconds: Int64 = 250
     /// Half of the time after which Linux writes dirty pages back by itself.
     private static let burstMillisecondsMax: Int64 = 15_000
+    /// A shorter pause begins no new burst. Producers also pause because they wait for another shard's files.
+    private static let pauseMillisecondsMin: Int64 = 2_000
 
     package private(set) var level = Level.calm
     private let busyByteCount: Int64
+    /// After this much, the ring needs room in any case.
+    private let burstByteCountMax: Int64
+    private var burstByteCount: Int64 = 0
     private var burstStart: Instant
+    /// Until then, a busy journal continues the previous burst.
+    private var pauseEnd: Instant
     private var windowStart: Instant
     /// What was written in this window, and how long that took.
     private var byteCount: Int64 = 0
@@ -26,7 +33,9 @@ package struct JournalLoad: Sendable {
 
     package init(_ limits: JournalLimits, at now: Instant) {
         busyByteCount = limits.busyByteCount
+        burstByteCountMax = max(limits.byteCount, limits.burstByteCount) / 4 * 3
         burstStart = now
+        pauseEnd = now
         windowStart = now
     }
 
@@ -36,10 +45,14 @@ package struct JournalLoad: Sendable {
             beginWindow(at: start)
         }
         byteCount += count
+        burstByteCount += count
         nanoseconds += now.nanoseconds - start.nanoseconds
         guard level == .calm, isBusy(at: now) else { return false }
-        level = .burst
-        burstStart = now
+        if now >= pauseEnd {
+            burstStart = now
+            burstByteCount = 0
+        }
+        level = busyLevel(at: now)
         beginWindow(at: now)
         return true
     }
@@ -48,10 +61,16 @@ package struct JournalLoad: Sendable {
     package mutating func endWindow(at now: Instant, isHeldBack: Bool) {
         if !isHeldBack, !isBusy(at: now) {
             level = .calm
-        } else if now > burstStart.advanced(byMilliseconds: Self.burstMillisecondsMax) {
-            level = .sustained
+            pauseEnd = now.advanced(byMilliseconds: Self.pauseMillisecondsMin)
+        } else {
+            level = busyLevel(at: now)
         }
         beginWindow(at: now)
+    }
+
+    private func busyLevel(at now: Instant) -> Level {
+        let hasLasted = now > burstStart.advanced(byMilliseconds: Self.burstMillisecondsMax)
+        return hasLasted || burstByteCount > burstByteCountMax ? .sustained : .burst
     }
 
     /// Small writes can fill the time of an idle disk, and many bytes may be little for a fast one, so both count.

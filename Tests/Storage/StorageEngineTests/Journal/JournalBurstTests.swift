@@ -138,4 +138,17 @@ struct JournalBurstTests {
         load.endWindow(at: time(18_250), isHeldBack: false)
         #expect(load.level == .calm)
     }
+
+    @Test("ends a burst that has filled the ring, and begins the next one only after a real pause")
+    func pauses() {
+        func time(_ milliseconds: Int64) -> Instant { Instant(nanoseconds: milliseconds * 1_000_000) }
+        var load = JournalLoad(JournalLimits(byteCount: 4 << 20), at: time(0))
+        let starts: [Int64] = [0, 1_000, 2_000, 5_000]
+        let levels = starts.map { start in
+            _ = load.noteWrite(of: 2 << 20, from: time(start), to: time(start + 100))
+            defer { load.endWindow(at: time(start + 350), isHeldBack: false) }
+            return load.level
+        }
+        #expect(levels == [.burst, .burst, .sustained, .burst])
+    }
 }
