@@ -80,6 +80,14 @@ def test_a_consumer_that_ignores_redirects_is_served_and_pays(site: tuple[Cluste
     team.has_used(bytesOut=2, crossRackBytesOut=1, crossRackBytes=2)
 
 
+def test_a_rack_counts_in_any_letter_case_and_an_unknown_one_yields_to_the_subnet(site: tuple[Cluster, Account]) -> None:
+    team = Team(*site, "typo")
+    for source, rack, replica in [(IN_A, "B", FOLLOWER), (IN_B, "A", -1), (IN_B, "moon", FOLLOWER), (ELSEWHERE, "moon", -1)]:
+        with Connection(team.leader, source) as connection:
+            answer = cluster_wire.fetch(connection, team.topic, 0, 0, rack=rack)
+        assert (answer.error, answer.preferred_replica) == (0, replica), (source, rack)
+
+
 def test_a_consumer_that_reconnects_for_each_fetch_is_served(site: tuple[Cluster, Account]) -> None:
     team = Team(*site, "brief")
 

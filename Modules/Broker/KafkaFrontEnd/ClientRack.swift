@@ -17,6 +17,8 @@ package struct ClientRack {
     private var generation: UInt64?
     private var mentionsZone = false
     private var zone: String?
+    /// The latest `client.rack` and the broker's rack that it names, cached likewise.
+    private var stated: (name: String, generation: UInt64, rack: String?)?
 
     /// The longest of `racks` that follows `zone=` as a word of its own. Kafka Streams and others append to a client
     /// id, as in `zone=eu-1a-StreamThread-1`, so the id alone does not show where the name ends.
@@ -31,6 +33,13 @@ package struct ClientRack {
         let countMax = named.map(\.count).max()
         let longest = named.filter { $0.count == countMax }
         return longest.first { clientID.contains("=" + $0) } ?? longest.min()
+    }
+
+    /// The one of `racks` that a `client.rack` names. Letter case counts as it does for a zone.
+    package static func rack(named name: String, among racks: [String]) -> String? {
+        guard !racks.contains(name) else { return name }
+        let lowercased = name.lowercased()
+        return racks.filter { $0.lowercased() == lowercased }.min()
     }
 
     /// In lower case. Nil unless `zone=` begins a word.
@@ -62,6 +71,15 @@ package struct ClientRack {
         return zone
     }
 
+    fileprivate mutating func findRack(named name: String, on shard: BrokerShard) -> String? {
+        let current = KafkaService.of(shard).routeGeneration
+        if let stated, stated.generation == current, stated.name == name { return stated.rack }
+        let racks: [String] = shard.image.brokers().compactMap(\.rack)
+        let found = Self.rack(named: name, among: racks)
+        stated = (name: name, generation: current, rack: found)
+        return found
+    }
+
     /// All clients share one rate limit, so their ids take no memory.
     private static func warn(about clientID: String, racks: [String], on shard: BrokerShard) {
         let names = Set(racks).sorted().joined(separator: ", ")
@@ -78,6 +96,14 @@ extension RequestContext {
 
     /// The client's rack, unless the request itself has one.
     var rack: String? { zone ?? connection.rack.ofSubnet }
+
+    /// A fetch's `client.rack` as the brokers spell it. Empty if no broker has it and `rack` can stand in for it.
+    func resolve(rackID: String) -> String {
+        guard !rackID.isEmpty else { return rackID }
+        if let known = connection.rack.findRack(named: rackID, on: connection.shard) { return known }
+        // A client may really be in a zone without brokers, and then all its bytes cross.
+        return rack == nil ? rackID : ""
+    }
 
     var crossing: RackCrossing { RackCrossing(from: rack, to: connection.shard.node.rack) }
 }

@@ -20,6 +20,7 @@ struct ClientRackTests {
     @Test("letter case decides between racks that differ in nothing else", arguments: ["eu", "EU"])
     func letterCase(rack: String) {
         #expect(ClientRack.zone(in: "zone=\(rack)", among: ["eu", "EU"]) == rack)
+        #expect(ClientRack.rack(named: rack, among: ["eu", "EU"]) == rack)
     }
 
     /// The indices of the fetches that the leader serves itself.

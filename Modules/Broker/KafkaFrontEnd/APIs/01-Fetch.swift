@@ -39,7 +39,9 @@ struct FetchHandler {
                     usesTopicIDs: usesTopicIDs, at: shard.now)
             let session = named ?? unnamedSession(for: targets, of: context.connection)
             context.connection.fetchSession = session
-            LongPoll(request, context, in: session, on: shard).begin()
+            var resolved = request
+            resolved.rackID = context.resolve(rackID: request.rackID)
+            LongPoll(resolved, context, in: session, on: shard).begin()
         } catch {
             refuseFetch(error.kafkaCode, context)
         }
