@@ -226,6 +226,7 @@ final class RelayShipper {
         guard flight.shipment.pendingReaders.contains(reader) else { return }
         readers[reader, default: newReader].breaker.note(hasArrived: failure == nil, at: shard.now)
         if let failure { readers[reader]?.lastFailure = failure }
+        if failure == nil, reader != shard.node.id { detours.noteDelivery() }
         for (reply, receipt) in flight.shipment.settle(reader, hasLoaded: failure == nil) { reply(receipt) }
     }
 }

@@ -10,11 +10,16 @@ import Settings
 import Shard
 import Simulation
 import StorageEngine
+import Synchronization
 import Transport
 import WireProtocol
 
 /// One broker of a `HandDrivenCluster`, on a disk that breaks when told to.
 final class HandDrivenBroker: ShardDriver {
+    private final class Lines: Sendable {
+        let texts = Mutex<[String]>([])
+    }
+
     let id: NodeID
     let disk = SimulatedDisk(seed: 1)
     private(set) var shard: BrokerShard!
@@ -30,6 +35,7 @@ final class HandDrivenBroker: ShardDriver {
     private var identity: BrokerIdentity
     /// The ends of this broker's links at the brokers that follow it.
     private var receivers: [NodeID: PushReceiver] = [:]
+    private let lines = Lines()
 
     init(_ id: NodeID, in cluster: HandDrivenCluster) {
         self.id = id
@@ -47,10 +53,13 @@ final class HandDrivenBroker: ShardDriver {
             stoppedInOrder: stoppedInOrder, store: cluster.store?.nodeStore(of: id, in: cluster))
     }
 
+    func logCount(of text: String) -> Int { lines.texts.withLock { texts in texts.filter { $0 == text }.count } }
+
     private func start() {
+        let logger = EventLog { [lines] _, text, _ in lines.texts.withLock { $0.append(text) } }
         shard = BrokerShard(
             index: 0, node: identity, limits: BrokerLimits(BrokerSettings()), disk: disk, driver: self,
-            entropy: Entropy(seed: 1), logger: .silent)
+            entropy: Entropy(seed: 1), logger: logger)
         KafkaService.serve(on: shard)
         shard.replicator.links = self
         shard.repairer.reader = self

@@ -66,6 +66,19 @@ struct StoreReplicationTests {
         #expect(cluster.brokers[0].openCount == 2)
     }
 
+    @Test("a recovery is logged when an object has arrived, and not when the producers pause")
+    func recovery() throws {
+        let notice = "replication no longer bypasses the object store"
+        cluster.publish([.featureLevelSet(name: "myelin.metadata", level: 12)])
+        try cluster.produce(1, to: "clicks")
+        cluster.run(milliseconds: 10_100)
+        #expect(relay.detour == nil)
+        #expect(cluster.brokers[0].logCount(of: notice) == 0)
+        cluster.publish([.featureLevelSet(name: "myelin.metadata", level: 13)])
+        try cluster.produce(1, to: "clicks")
+        #expect(cluster.brokers[0].logCount(of: notice) == 1)
+    }
+
     @Test("other topics pass a batch that waits, and a change of the setting releases it")
     func waiting() throws {
         cluster.create("payments", on: [1, 2, 3])
