@@ -132,9 +132,10 @@ package struct ClusterTopics: ClusterPart {
     }
 
     /// Asks the cluster too, because the rows lack the settings that were changed without the portal.
+    /// A cluster that has been silent is asked as well: a wrong "no" can make a producer write records twice.
     func anyReplicatesThroughStore(_ topics: [OwnedTopic]) async throws -> Bool {
         if topics.contains(where: { ReplicationVia(settings: $0.settings) == .store }) { return true }
-        guard !topics.isEmpty, cluster.tier.hasStore, health.answers else { return false }
+        guard !topics.isEmpty, cluster.tier.hasStore else { return false }
         let resources = topics.map { topic -> Admin.ConfigResource in
             var resource = Admin.ConfigResource()
             resource.type = .topic
@@ -279,13 +280,22 @@ extension ClusterTopics {
     /// The refusal for an error that no policy caused, such as an unknown setting or a value out of range.
     private static func refusal(of error: RPCError, settings: [String: String]) -> TenancyRefusal {
         let inherited = (OwnedTopic.protectionSettings + [OwnedTopic.deadLetterSetting]).first { settings[$0] != nil }
+        let named: String? = settings.keys.sorted().first { error.message.contains($0) }
+        let cause: String? = named ?? storeSetting(refusedBy: error, among: settings)
         let field =
-            settings.keys.sorted().first { error.message.contains($0) }
+            cause
             ?? (error.reason == "INVALID_CONFIG" ? inherited : nil)
             ?? (error.reason == "INVALID_TOPIC_EXCEPTION" ? "name" : "partitions")
         return .invalid(
             field: OwnedTopic.catalogueSettings[field] ?? field,
             [error.message, error.remedy].filter { !$0.isEmpty }.joined(separator: ". "), validValue: "")
+    }
+
+    /// A residency's refusal names the store's region, but not the setting that would put records there.
+    private static func storeSetting(refusedBy error: RPCError, among settings: [String: String]) -> String? {
+        guard error.message.contains("myelin.store.region.name") else { return nil }
+        if ReplicationVia(settings: settings) == .store { return ReplicationVia.settingName }
+        return settings[KeepForEver.tierSetting]?.lowercased() == "true" ? KeepForEver.tierSetting : nil
     }
 
     @discardableResult
