@@ -43,7 +43,7 @@ class Site:
 def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
     settings = SETTINGS | STEADY | {
         "myelin.store.url": f"file://{tmp_path_factory.mktemp('savings')}/store", "default.replication.factor": 2,
-        "offsets.topic.num.partitions": 1}
+        "offsets.topic.num.partitions": 1, "myelin.region": "eu-west", "myelin.store.region.name": "us-east"}
     with closing(Cluster(brokers=2, controllers=1, portals=1, racks=["a", "b"], settings=settings)) as cluster:
         site = Site(cluster.start())
         until(lambda: answered(site.administrator.get("environments"))["items"][0]["hasObjectStore"])
@@ -130,6 +130,27 @@ def test_keys_suit_a_topic_that_was_switched_without_the_portal(site: Site) -> N
     awaits_path(team, topic, "store")
     # The other broker may learn of the switch later.
     until(lambda: "socket.timeout.ms" not in team.application(f"job{next(numbers)}").config)
+
+
+def test_a_residency_refuses_the_switch_by_its_name(site: Site) -> None:
+    team = Team(site, "shop")
+    topic = team.topic("orders", residency="eu-*")
+    site.cluster.until_known(topic)
+    problem = answered(team.account.call("PATCH", f"topics/{topic}", {"settings": {VIA: "store"}}), 422)
+    assert problem["field"] == VIA and "us-east" in problem["detail"]
+
+
+def test_the_store_is_among_the_places_of_a_switched_topic(site: Site) -> None:
+    topic = Team(site, "shop").topic("orders")
+    site.cluster.until_known(topic)
+
+    def places() -> list[tuple[str, str]]:
+        graph = json.loads(site.cluster.myelin("topic", "copies", topic, "--graph", "--output", "json").stdout)
+        return [(node["kind"], node["region"]) for node in graph["nodes"]]
+
+    assert places() == [("topic", "eu-west")]
+    site.cluster.myelin("topic", "alter", topic, "--set", f"{VIA}=store")
+    until(lambda: places() == [("topic", "eu-west"), ("relay", "us-east")])
 
 
 def test_the_form_sets_the_path_and_the_samples_follow(site: Site) -> None:

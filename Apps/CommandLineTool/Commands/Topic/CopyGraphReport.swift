@@ -55,6 +55,7 @@ extension Admin.CopyNode {
         let shown = name.isEmpty ? "(hidden)" : name
         return switch kind {
         case "tier": "tiered storage of \(shown)"
+        case "relay": "replication objects of \(shown)"
         case "deleted": "\(shown) (deleted, can be restored)"
         case "absent": "\(shown) (does not exist)"
         default: shown

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminProtocol
+internal import ClusterControl
 internal import ClusterSecurity
 internal import Linking
 internal import Metadata
@@ -21,7 +22,9 @@ struct CopyGraphService: RPCSubject {
             }
             let all = CopyMap.Surroundings(CopyGraph(of: image))
             let map = CopyMap(of: request.topic, downTo: .possible, withFormerMirrors: true, in: all)
-            return Admin.CopyGraphResponse(map, shownTo: access)
+            var graph = Admin.CopyGraphResponse(map, shownTo: access)
+            graph.addRelays(of: map, in: image)
+            return graph
         }
     }
 }
@@ -51,6 +54,27 @@ extension Admin.CopyGraphResponse {
             .with {
                 ($0.from, $0.to) = (Int32(arrow.from), Int32(arrow.to))
                 ($0.kind, $0.isPossible) = (arrow.route.rawValue, arrow.isPossible)
+            }
+        }
+    }
+
+    /// Adds the object store, as a node and an edge of the kind `relay`, to each topic that replicates through it.
+    fileprivate mutating func addRelays(of map: CopyMap, in image: MetadataImage) {
+        let regions: [String] = image.brokers().filter { $0.store != nil }.map { $0.storeRegion ?? "" }
+        for (position, place) in map.places.enumerated() where place.kind == .topic && place.cluster == nil {
+            guard !place.isOrigin, RelaySwitch.isOn(for: place.name, in: image) else { continue }
+            for region in Set(regions).sorted() {
+                var node = Admin.CopyNode()
+                node.kind = "relay"
+                // The topic's node has no name if the caller may not know it.
+                node.name = nodes[position].name
+                node.region = region
+                var edge = Admin.CopyEdge()
+                edge.kind = node.kind
+                edge.from = Int32(position)
+                edge.to = Int32(nodes.count)
+                nodes.append(node)
+                edges.append(edge)
             }
         }
     }

@@ -3,7 +3,7 @@
 /// One place that has records of a topic, or may have them.
 package struct PlaceItem: APIBody {
     /// How the records get there: `topic` for the topic itself, `tier`, `mirror`, `dead-letters`, `unmirrored`,
-    /// `archive`, `derived`, `deleted`, `former-mirror`, `table`, `sink`, or `inferred` from lineage.
+    /// `archive`, `derived`, `deleted`, `former-mirror`, `table`, `sink`, `relay`, or `inferred` from lineage.
     package var kind: String
     /// The position in the list of the earlier place that it hangs on; absent for the topic itself.
     package var parent: Int?
@@ -85,7 +85,7 @@ extension PlaceItem {
     package static let formerMirror = "former-mirror"
 
     /// Whether clients can read it, unlike the objects of a tiered or a deleted topic.
-    package var isTopic: Bool { exists && !["tier", "deleted", "table", "sink"].contains(kind) }
+    package var isTopic: Bool { exists && !["tier", "relay", "deleted", "table", "sink"].contains(kind) }
 
     /// What the place is, such as `dead letters`.
     package var role: String {
@@ -94,6 +94,7 @@ extension PlaceItem {
             switch kind {
             case "topic": replicas.map { "\($0) \($0 == 1 ? "replica" : "replicas")" } ?? "replicas"
             case "tier": "tiered storage"
+            case "relay": "replication objects"
             case "table": "Iceberg table"
             case "sink": "sink connector"
             case Self.formerMirror: "former mirror"

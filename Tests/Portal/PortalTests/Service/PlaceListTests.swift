@@ -56,6 +56,13 @@ struct PlaceListTests {
         #expect(places.allSatisfy { $0.protection?.maskedFields == ["card"] })
     }
 
+    @Test("the store that a topic replicates through is a place, but has no readers")
+    func relay() throws {
+        let found = try list([("relay", "pay.orders", 0)])
+        #expect(found.places.map(\.role) == ["3 replicas", "replication objects"])
+        #expect(found.holders.count == 1)
+    }
+
     @Test("others see neither what was deleted or archived, nor the names of masked fields")
     func stranger() throws {
         var list = try list(Self.copies, isMember: false, seesFields: false)

@@ -58,8 +58,9 @@ package struct PlaceList: Sendable {
             // An origin, or a topic that takes the records of many, may have masks for fields of other teams.
             let isAlike = Set(node.protection.maskedFields).isSubset(of: protection.maskedFields)
             let shown = seesFields && isAlike && !place.isUncertain
+            let isStore = ["tier", "relay"].contains(edge.kind)
             place.protection =
-                edge.kind == "tier"
+                isStore
                 ? places[parent].protection : node.knownProtection.map { PlaceProtection($0, withFields: shown) }
             if isMember, !place.isUncertain, !node.problem.isEmpty { place.warnings = [node.problem.asSentence] }
             placed[far] = add(place, needing: protection)
