@@ -280,11 +280,10 @@ extension ClusterTopics {
     /// The refusal for an error that no policy caused, such as an unknown setting or a value out of range.
     private static func refusal(of error: RPCError, settings: [String: String]) -> TenancyRefusal {
         let inherited = (OwnedTopic.protectionSettings + [OwnedTopic.deadLetterSetting]).first { settings[$0] != nil }
-        let named: String? = settings.keys.sorted().first { error.message.contains($0) }
-        let cause: String? = named ?? storeSetting(refusedBy: error, among: settings)
+        let unnamed: String? = inherited ?? storeSetting(among: settings)
         let field =
-            cause
-            ?? (error.reason == "INVALID_CONFIG" ? inherited : nil)
+            settings.keys.sorted().first { error.message.contains($0) }
+            ?? (error.reason == "INVALID_CONFIG" ? unnamed : nil)
             ?? (error.reason == "INVALID_TOPIC_EXCEPTION" ? "name" : "partitions")
         return .invalid(
             field: OwnedTopic.catalogueSettings[field] ?? field,
@@ -292,8 +291,7 @@ extension ClusterTopics {
     }
 
     /// A residency's refusal names the store's region, but not the setting that would put records there.
-    private static func storeSetting(refusedBy error: RPCError, among settings: [String: String]) -> String? {
-        guard error.message.contains("myelin.store.region.name") else { return nil }
+    private static func storeSetting(among settings: [String: String]) -> String? {
         if ReplicationVia(settings: settings) == .store { return ReplicationVia.settingName }
         return settings[KeepForEver.tierSetting]?.lowercased() == "true" ? KeepForEver.tierSetting : nil
     }
