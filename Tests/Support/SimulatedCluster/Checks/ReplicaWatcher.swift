@@ -218,6 +218,7 @@ final class ReplicaWatcher {
     }
 
     private func reread(_ replica: Replica, _ partition: Partition, after change: PartitionChecker.Change) {
+        if change == .restart { joinDamages(of: replica, partition) }
         // A power cut may leave a hole among the batches that were not durable. The log ends there.
         let holes = partition.log.damages.filter { replica.damages[$0.segment] == nil }.map(\.offsets.lowerBound)
         let end = holes.min() ?? partition.log.writtenOffset
@@ -292,6 +293,19 @@ final class ReplicaWatcher {
         let earlier = replica.damages[offsets.lowerBound]?.original.prefix(byteCount) ?? []
         replica.damages[offsets.lowerBound] = Damage(
             path: path, original: Array(earlier) + bytes[earlier.count...], end: offsets.upperBound)
+    }
+
+    /// Recovery removes a file without a valid batch that follows damage. A repair extends the file before it.
+    private func joinDamages(of replica: Replica, _ partition: Partition) {
+        for gap in partition.log.damages {
+            while let first = replica.damages[gap.segment], gap.offsets.contains(first.end),
+                let next = replica.damages[first.end], !replica.disk.exists(next.path)
+            {
+                replica.damages[first.end] = nil
+                replica.damages[gap.segment] = Damage(
+                    path: first.path, original: first.original + next.original, end: next.end, isCut: next.isCut)
+            }
+        }
     }
 
     /// The damaged segments that a power cut would not leave as they once were.
