@@ -85,11 +85,7 @@ final class ForwardLane {
         while let batch = queue.first, batch.stage == .ready {
             queue.removeFirst()
             batch.admitted()
-            if let receipt = batch.receipt {
-                shard.relay.offer(receipt, for: batch.partition)
-            } else {
-                shard.relay.pauseUploads(of: batch.partition)
-            }
+            shard.relay.expectForwardedBatch(for: batch.partition, receipt: batch.receipt)
             shard.charging(batch.records.terms.requestRate) {
                 shard.append([batch.records]) { [self] outcomes in answer(batch, outcomes[0]) }
             }

@@ -92,11 +92,7 @@ package final class ForwardReceiver {
     private func append(_ arrival: Arrival, reply: @escaping (Replicas.ForwardOutcome) -> Void) {
         // The listeners of such a broker refuse producers too.
         guard !shard.isIsolated else { return reply(Replicas.ForwardOutcome(.failure(.notLeader))) }
-        if let receipt = arrival.receipt {
-            shard.relay.offer(receipt, for: arrival.partition)
-        } else {
-            shard.relay.pauseUploads(of: arrival.partition)
-        }
+        shard.relay.expectForwardedBatch(for: arrival.partition, receipt: arrival.receipt)
         let start = shard.now
         var end: Instant?
         let report = ProduceReply.callback {

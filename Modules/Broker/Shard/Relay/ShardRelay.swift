@@ -85,20 +85,19 @@ package final class ShardRelay {
         shard.node.store?.relayCache.withLock { $0.bytes(of: reference) }
     }
 
-    /// Tells a partition's leader that a batch which this shard is about to append is in the store already.
-    func offer(_ receipt: RelayReceipt, for partition: PartitionID) {
+    /// Keeps a partition's leader from uploading a forwarded batch that this shard is about to append.
+    ///
+    /// - Parameter receipt: Nil if the store has failed the batch, which should not wait a second time. Uploads then
+    ///   pause for a fixed time, because the leader may rewrite the batch and could not recognize it.
+    func expectForwardedBatch(for partition: PartitionID, receipt: RelayReceipt?) {
         shard.tell(shard.shard(of: partition)) { owner in
-            let deadline = owner.now.advanced(byMilliseconds: owner.relay.timeoutMilliseconds)
-            owner.partitions[partition]?.leadership?.backlog?.offers.add(receipt, until: deadline)
-        }
-    }
-
-    /// Tells a partition's leader that the store has failed a batch which this shard is about to append, so that the
-    /// batch does not wait a second time. The pause goes by time, because the leader may rewrite the batch.
-    func pauseUploads(of partition: PartitionID) {
-        shard.tell(shard.shard(of: partition)) { owner in
-            let end = owner.now.advanced(byMilliseconds: ShardRelay.uploadPauseMilliseconds)
-            owner.partitions[partition]?.leadership?.backlog?.uploadsResumeAt = end
+            if let receipt {
+                let deadline = owner.now.advanced(byMilliseconds: owner.relay.timeoutMilliseconds)
+                owner.partitions[partition]?.leadership?.backlog?.offers.add(receipt, until: deadline)
+            } else {
+                let end = owner.now.advanced(byMilliseconds: ShardRelay.uploadPauseMilliseconds)
+                owner.partitions[partition]?.leadership?.backlog?.uploadsResumeAt = end
+            }
         }
     }
 
