@@ -8,7 +8,7 @@ internal import WireProtocol
 extension ShardSet {
     /// Registers the methods that other brokers call. They run on the loop of their connection, without a task.
     package func registerPeerMethods(in service: inout RPCService) {
-        service.raw(Replicas.push) { [self] call in PushCall.begin(call, shards: self) }
+        service.rawForBrokers(Replicas.push) { [self] call in PushCall.begin(call, shards: self) }
         register(Replicas.fetchLog, in: &service) { shard, request, call in
             shard.repairer.serve(request) { answer in
                 call.respond(Payload(answer.response, attachments: answer.batches.isEmpty ? [] : [answer.batches]))
@@ -35,16 +35,16 @@ extension ShardSet {
                 call.respond(Payload(Replicas.AppendEventsResponse.with { $0.outcomes = outcomes }))
             }
         }
-        register(Replicas.loadRelayObject, onlyFor: .broker, in: &service) { shard, request, call in
+        register(Replicas.loadRelayObject, in: &service) { shard, request, call in
             shard.relay.load(request) { call.respond(Payload($0)) }
         }
-        register(Replicas.forward, onlyFor: .broker, in: &service) { shard, request, call in
+        register(Replicas.forward, in: &service) { shard, request, call in
             shard.forwardReceiver.serve(request, carrying: call.request.attachment) { call.respond(Payload($0)) }
         }
-        register(Replicas.reportAppends, onlyFor: .broker, in: &service) { shard, request, call in
+        register(Replicas.reportAppends, in: &service) { shard, request, call in
             call.respond(Payload(shard.forwarder.serve(request)))
         }
-        register(Replicas.askLeader, onlyFor: .broker, in: &service) { shard, request, call in
+        register(Replicas.askLeader, in: &service) { shard, request, call in
             guard let frontEnd = shard.frontEnd else { return call.fail(RPCError(.unavailable, "the broker starts")) }
             frontEnd.serve(request) { call.respond(Payload($0)) }
         }
@@ -72,18 +72,30 @@ extension ShardSet {
     }
 
     private func register<Request, Response>(
-        _ method: UnaryMethod<Request, Response>, onlyFor role: ClientIdentity.NodeRole? = nil,
-        in service: inout RPCService, _ serve: @escaping @Sendable (BrokerShard, Request, RPCCall) -> Void
+        _ method: UnaryMethod<Request, Response>, in service: inout RPCService,
+        _ serve: @escaping @Sendable (BrokerShard, Request, RPCCall) -> Void
     ) {
-        service.raw(method) { [self] call in
-            if let role, call.client.node != role {
-                return call.fail(RPCError(.unauthorized, "only a \(role.rawValue) may send the \(Request.name)"))
-            }
+        service.rawForBrokers(method) { [self] call in
             let request: Request
             do throws(DecodeError) { request = try call.request.decoded() } catch {
                 return call.fail(RPCError(.invalidRequest, "the \(Request.name) does not decode: \(error)"))
             }
             serve(self[call.loop.index], request, call)
+        }
+    }
+}
+
+extension RPCService {
+    /// Other nodes are super users too, but these methods can do more than a super user: they read records above the
+    /// high watermark, and write to replicas and to the brokers' own topics.
+    fileprivate mutating func rawForBrokers<Request, Response, ClientItem, ServerItem>(
+        _ method: Method<Request, Response, ClientItem, ServerItem>, _ serve: @escaping @Sendable (RPCCall) -> Void
+    ) {
+        raw(method) { call in
+            guard call.client.node == .broker else {
+                return call.fail(RPCError(.unauthorized, "only a broker may call \(method.descriptor.name)"))
+            }
+            serve(call)
         }
     }
 }

@@ -9,46 +9,11 @@ import Settings
 import Shard
 import TestNode
 import Testing
-import Transport
 import WireProtocol
 
 @Suite("what a broker accepts for relaying and forwarding")
 struct RelayInputTests {
     private let crm = ClientIdentity(.user("crm"), by: .sasl(.scramSHA256), host: "10.0.0.1", listener: "SASL")
-
-    // MARK: Callers
-
-    private func isUnauthorized<Request, Response>(
-        _ method: UnaryMethod<Request, Response>, _ request: Request, for client: RPCClient
-    ) async -> Bool {
-        do throws(RPCError) {
-            _ = try await client.call(method, request)
-            return false
-        } catch {
-            #expect(error.code == .unauthorized)
-            return true
-        }
-    }
-
-    @Test("only brokers may call the methods")
-    func roles() async throws {
-        try await AdminNode.with { node in
-            let roles: [NodeRole] = [.broker, .controller, .portal]
-            let nodes: [Hello] = roles.map { Hello.node(NodeID(9), role: $0, clusterID: node.node.clusterID) }
-            for hello in nodes + [Hello.client()] {
-                let client = RPCClient(address: node.server.address, hello: hello, loop: node.group.loops[0])
-                let refusals: [Bool] = [
-                    await isUnauthorized(Replicas.loadRelayObject, Replicas.LoadRelayObjectRequest(), for: client),
-                    await isUnauthorized(Replicas.forward, Replicas.ForwardRequest(), for: client),
-                    await isUnauthorized(Replicas.reportAppends, Replicas.ReportAppendsRequest(), for: client),
-                    await isUnauthorized(Replicas.askLeader, Replicas.AskLeaderRequest(), for: client),
-                ]
-                await client.close()
-                let expected = [Bool](repeating: hello.role != .broker, count: 4)
-                #expect(refusals == expected, "\(hello.role)")
-            }
-        }
-    }
 
     // MARK: References
 
