@@ -9,6 +9,7 @@ from unittest.mock import Mock
 import pytest
 from Driver import machine, pairs, production
 from Driver.production import GIB, MIB
+from Driver.rounds import alternating, paired_ratio
 from Driver.warm_up import has_settled, warm_up
 
 REPORT = {"written": GIB, "seconds": 4, "processorSeconds": 2, "machineSeconds": 3, "residentBytes": 100 * MIB}
@@ -72,3 +73,12 @@ def test_the_work_of_the_device_is_divided_by_the_bytes_produced() -> None:
 
 def test_a_file_system_without_a_device_has_no_figures_of_one() -> None:
     assert production.write_cost(REPORT | machine.device_counts(Path("/proc"))).keys() == production.COST_UNITS.keys()
+
+
+@pytest.mark.parametrize("slowdown", [1, 1.3])
+def test_paired_rounds_find_a_slowdown_despite_a_drift_and_a_stall(slowdown: float) -> None:
+    waits: dict[str, list[float]] = {"old": [], "new": []}
+    for number, state in enumerate(alternating("old", "new", 16)):
+        waits[state].append(1.05 ** number * (slowdown if state == "new" else 1))
+    waits["new"][0] *= 100
+    assert paired_ratio(waits["new"], waits["old"]) == pytest.approx((slowdown / 1.05, slowdown, slowdown * 1.05), rel=0.01)
