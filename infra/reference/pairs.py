@@ -4,6 +4,8 @@
 import math
 from collections.abc import Iterator
 from dataclasses import dataclass
+from fractions import Fraction
+from itertools import product
 
 from .figures import RESULTS
 from .markdown import DOCS, Pages
@@ -19,8 +21,10 @@ LOADS = {
     "follow-tls": "1,000 partitions, TLS, 3 consumers",
     "small-batches": "1,000 partitions, TLS, 1 KiB batches",
 }
-WIDTH, LINE_HEIGHT, PIXELS_PER_DOUBLING = 720, 20, 34
-BETTER, WORSE = "#2f6fce", "#d9730d"
+# Bursts have no mark, because the README says what they are.
+LENGTHS = {"burst": "", "sustained": ", sustained"}
+WIDTH, LINE_HEIGHT, PIXELS_PER_DOUBLING = 760, 20, 40
+BETTER, WORSE, MUTED = "#2f6fce", "#d9730d", "#566273"
 
 
 @dataclass(frozen=True)
@@ -30,34 +34,65 @@ class Column:
     # Where a ratio of 1 lies. The scale is logarithmic, so half and double have bars of the same length.
     axis: int
     higher_is_better: bool
+    ticks: tuple[float, ...]
+
+    def position(self, ratio: float) -> int:
+        return self.axis + round(math.log2(ratio) * PIXELS_PER_DOUBLING)
+
+    def title(self, y: int) -> Iterator[str]:
+        middle = (self.position(self.ticks[0]) + self.position(self.ticks[-1])) // 2
+        direction = "higher" if self.higher_is_better else "lower"
+        yield f'<text x="{middle}" y="{y}" text-anchor="middle" font-weight="bold">{self.heading}</text>'
+        yield f'<text x="{middle}" y="{y + 16}" text-anchor="middle" fill="{MUTED}">{direction} is better</text>'
 
     def bar(self, ratio: float, y: int) -> Iterator[str]:
-        length = round(math.log2(ratio) * PIXELS_PER_DOUBLING)
-        left = self.axis + min(length, 0)
+        left, right = sorted((self.axis, self.position(ratio)))
         colour = BETTER if (ratio > 1) == self.higher_is_better else WORSE
-        yield f'<rect x="{left}" y="{y - 11}" width="{abs(length)}" height="13" fill="{colour}"/>'
-        yield f'<path d="M{self.axis} {y - 14}v{LINE_HEIGHT}" stroke="#566273"/>'
-        yield f'<text x="{left + abs(length) + 5}" y="{y}">{ratio:.2f}</text>'
+        yield f'<rect x="{left}" y="{y - 11}" width="{right - left}" height="13" fill="{colour}"/>'
+        yield f'<path d="M{self.axis} {y - 14}v{LINE_HEIGHT}" stroke="{MUTED}"/>'
+        yield f'<text x="{right + 5}" y="{y}">{ratio:.2f}×</text>'
+
+    def scale(self, y: int) -> Iterator[str]:
+        yield f'<path d="M{self.position(self.ticks[0])} {y}H{self.position(self.ticks[-1])}" stroke="{MUTED}"/>'
+        for ratio in self.ticks:
+            x = self.position(ratio)
+            yield f'<path d="M{x} {y}v4" stroke="{MUTED}"/>'
+            yield f'<text x="{x}" y="{y + 17}" text-anchor="middle" fill="{MUTED}">{Fraction(ratio)}×</text>'
+        yield f'<text x="{self.axis}" y="{y + 33}" text-anchor="middle">Kafka</text>'
 
 
-COLUMNS = [Column("rate", "Throughput ÷ Kafka's", 350, True), Column("cpu", "CPU time ÷ Kafka's", 630, False)]
+COLUMNS = [
+    Column("rate", "Myelin's throughput", 350, True, (1 / 2, 1, 2, 4, 8)),
+    Column("cpu", "Myelin's CPU time", 680, False, (1 / 8, 1 / 4, 1 / 2, 1, 2))]
+
+
+def legend(y: int) -> Iterator[str]:
+    for x, colour, text in ((12, BETTER, "Myelin is better"), (150, WORSE, "Kafka is better")):
+        yield f'<rect x="{x}" y="{y - 11}" width="13" height="13" fill="{colour}"/>'
+        yield f'<text x="{x + 19}" y="{y}">{text}</text>'
 
 
 def pages() -> Pages:
     ratios = {row[0]: float(row[4]) for series in RESULTS["comparison"] for row in series["rows"] if row[4]}
     y = LINE_HEIGHT
-    shapes = [f'<text x="{column.axis}" y="{y}" text-anchor="middle">{column.heading}</text>' for column in COLUMNS]
+    shapes = [*legend(y), *(shape for column in COLUMNS for shape in column.title(y))]
+    y += LINE_HEIGHT // 2
     for pair, heading in PAIRS.items():
         y += LINE_HEIGHT + 4
         shapes.append(f'<text x="12" y="{y}" font-weight="bold">{heading}</text>')
-        for load, label in LOADS.items():
-            name = f"pairs/{pair}/burst/{load}"
+        for length, load in product(LENGTHS, LOADS):
+            name = f"pairs/{pair}/{length}/{load}"
             if f"{name}/rate" not in ratios:
                 continue
             y += LINE_HEIGHT
-            shapes.append(f'<text x="24" y="{y}">{label}</text>')
+            shapes.append(f'<text x="24" y="{y}">{LOADS[load]}{LENGTHS[length]}</text>')
             for column in COLUMNS:
                 shapes += column.bar(ratios[f"{name}/{column.figure}"], y)
+    y += LINE_HEIGHT // 2
+    for column in COLUMNS:
+        shapes += column.scale(y)
+    shapes.append(f'<text x="12" y="{y + 17}" fill="{MUTED}">Multiples of Kafka, on a logarithmic scale</text>')
+    y += LINE_HEIGHT + 4
     height = y + LINE_HEIGHT
     lines = [
         f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{height}" viewBox="0 0 {WIDTH} {height}" '
