@@ -20,7 +20,7 @@ def test_a_follower_gets_every_record_before_during_and_after_an_outage(
     producer = Producer(cluster.client | {"enable.idempotence": True})
     sent: list[bytes] = []
 
-    def writes_until_more(metric: str) -> None:
+    def writes_until_more(metric: str, producer: Producer = producer) -> None:
         def total() -> float:
             return sum(cluster.sample(node, metric) for node in brokers)
 
@@ -36,6 +36,10 @@ def test_a_follower_gets_every_record_before_during_and_after_an_outage(
     with bucket.failing("full"):
         writes_until_more("myelin_relay_fallback_bytes_total")
     writes_until_more("myelin_relay_referenced_bytes_total")
+
+    # librdkafka hides a short socket.timeout.ms. Without idempotence, it has to ask for the wait.
+    writes_until_more("myelin_relay_fallback_bytes_total", Producer(cluster.client))
+    writes_until_more("myelin_relay_referenced_bytes_total", Producer(cluster.client | {"request.timeout.ms": 60_000}))
 
     for name in bucket.objects("relay/"):
         bucket.delete(name)

@@ -20,6 +20,8 @@ package struct AppendTerms: Sendable {
     var expectedEnd: Offset?
     /// The name of the user that the batch is counted for; empty if the broker wrote it.
     var principal = ""
+    /// Whether followers get the batch at once, although its topic replicates through the object store.
+    var isUrgent = false
 }
 
 /// Where a produced batch went.

@@ -34,6 +34,9 @@ package struct BrokerLimits: Sendable {
     package var rollCountMax = 4
     /// How long batches avoid the object store when a `RelayBreaker` first opens.
     package var relayRestMillisecondsMin: Int64 = 5_000
+    /// The request timeout by which a producer without idempotence agrees to wait for the object store. It is above
+    /// the clients' defaults, because librdkafka states 30 s even if `socket.timeout.ms` makes it retry much sooner.
+    package var patientTimeoutMillisecondsMin: Int64 = 60_000
     /// Whether a blocking synchronize on the shard's loop traps.
     package var guardsLoop = false
     /// `replica.lag.time.max.ms`.

@@ -90,7 +90,8 @@ extension BrokerShard {
             }
             let terms = AppendTerms(
                 acks: acks, deadline: now.advanced(byMilliseconds: timeout),
-                expectedEnd: records.expectedEnd, principal: records.terms.principal)
+                expectedEnd: records.expectedEnd, principal: records.terms.principal,
+                isUrgent: partition.settings.replicatesThroughStore && records.isUrgent)
             // Batches may still be waiting after validation was turned off, and later ones must not overtake them.
             if partition.settings.schemas != nil || partition.schemaChecks != nil, let schemaAdmission {
                 return schemaAdmission.admit(valid, records, in: partition, terms, reply: reply)

@@ -129,6 +129,7 @@ extension Partition {
         } catch {
             return refuse(error, terms, reply)
         }
+        if terms.isUrgent { leadership?.urgentEnd = appended.lastOffset.next }
         let isNew = !appended.isDuplicate
         pending.add(
             PendingRequests.Staged(

@@ -2,6 +2,7 @@
 
 package import ClusterSecurity
 package import Primitives
+internal import RecordBatch
 internal import Synchronization
 
 /// What all partitions of a produce request have in common. It is a class, so that they share it without a copy.
@@ -9,6 +10,8 @@ package final class ProduceTerms: Sendable {
     let acks: RequiredAcks?
     /// How long the client waits for acknowledgement by all replicas.
     let timeoutMilliseconds: Int64
+    /// Whether the client may give up and retry during a wait for the object store.
+    let isImpatient: Bool
     let transactionalID: String?
     /// The version of the Produce request.
     let version: Int16
@@ -23,11 +26,13 @@ package final class ProduceTerms: Sendable {
     let crossing: RackCrossing
 
     package init(
-        acks: RequiredAcks?, timeoutMilliseconds: Int64, transactionalID: String? = nil, version: Int16 = 0,
-        client: ClientIdentity?, principal: String, requestRate: SharedRate? = nil, crossing: RackCrossing = .within
+        acks: RequiredAcks?, timeoutMilliseconds: Int64, isImpatient: Bool = false, transactionalID: String? = nil,
+        version: Int16 = 0, client: ClientIdentity?, principal: String, requestRate: SharedRate? = nil,
+        crossing: RackCrossing = .within
     ) {
         self.acks = acks
         self.timeoutMilliseconds = timeoutMilliseconds
+        self.isImpatient = isImpatient
         self.transactionalID = transactionalID
         self.version = version
         self.client = client
@@ -61,4 +66,7 @@ package struct ProducedRecords: Sendable {
         self.expectedEnd = expectedEnd
         self.terms = terms
     }
+
+    /// Whether the batch must not wait for the object store, because a retry is likely and would be stored again.
+    package var isUrgent: Bool { terms.isImpatient && (try? BatchHeader(parsing: bytes))?.hasProducer == false }
 }

@@ -2,6 +2,7 @@
 
 internal import ClusterSecurity
 internal import KafkaProtocol
+internal import NodeRuntime
 internal import Primitives
 internal import Shard
 
@@ -36,7 +37,10 @@ struct ProduceHandler {
 
     private func append(_ parts: [ProducedRecords], of request: ProduceRequest, _ context: RequestContext) {
         let connection = context.connection
-        if kafka.storeRequests.include(parts, on: shard) { connection.setAsideLatest() }
+        if kafka.storeRequests.include(parts, on: shard) {
+            connection.setAsideLatest()
+            if parts.first?.isUrgent == true { warnOfBypass(by: context) }
+        }
         let entrances = context.entrances
         if entrances != nil, connection.forwardOrigin == nil { connection.forwardOrigin = ForwardOrigin() }
         guard let origin = connection.forwardOrigin else {
@@ -45,6 +49,13 @@ struct ProduceHandler {
         shard.forwarder.append(parts, by: connection.client, from: origin, through: entrances) {
             answerProduce(request, $0, context)
         }
+    }
+
+    private func warnOfBypass(by context: RequestContext) {
+        let client = context.connection.client
+        shard.logger.warning(
+            "a producer of \(client.principal.name) at \(client.host) is not idempotent, so it bypasses the store",
+            limitedBy: "urgent producer")
     }
 
     /// Charges the client for what it sent. If it exceeds its quota, the connection is muted now rather than after the
@@ -58,6 +69,7 @@ struct ProduceHandler {
         let client = context.connection.client
         return ProduceTerms(
             acks: RequiredAcks(rawValue: request.acks), timeoutMilliseconds: Int64(max(0, request.timeoutMs)),
+            isImpatient: request.acks != 0 && request.timeoutMs < shard.limits.patientTimeoutMillisecondsMin,
             transactionalID: request.transactionalID, version: context.version,
             client: shard.authorizer == nil ? nil : client, principal: shard.usage == nil ? "" : client.principal.name,
             requestRate: context.rates?.request, crossing: context.crossing)

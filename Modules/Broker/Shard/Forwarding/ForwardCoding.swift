@@ -69,9 +69,9 @@ extension Replicas.ForwardedProducer {
     }
 
     /// The terms that the producer would have on a connection to the leader.
-    package func terms(timeoutMilliseconds: Int64, on shard: BrokerShard) -> ProduceTerms {
+    package func terms(timeoutMilliseconds: Int64, isImpatient: Bool = false, on shard: BrokerShard) -> ProduceTerms {
         ProduceTerms(
-            acks: RequiredAcks(rawValue: acks), timeoutMilliseconds: timeoutMilliseconds,
+            acks: RequiredAcks(rawValue: acks), timeoutMilliseconds: timeoutMilliseconds, isImpatient: isImpatient,
             transactionalID: transactionalID, version: version, client: shard.authorizer == nil ? nil : client,
             principal: shard.usage == nil ? "" : user)
     }

@@ -32,7 +32,7 @@ final class ForwardLane {
         self.shard = shard
     }
 
-    /// - Parameter uploads: False for a batch that only has to stay behind the earlier ones.
+    /// - Parameter uploads: False for a batch that is urgent, or only has to stay behind the earlier ones.
     func add(_ batch: PendingForward, uploads: Bool) {
         batch.origin.beginWaiting(for: leader, of: batch.partition)
         shard.metrics.forwarding.waitingByteCount += batch.cost
@@ -158,7 +158,7 @@ final class ForwardLane {
 
     // MARK: Outcomes
 
-    /// Ignores outcomes that are repeated, or too late.
+    /// Ignores outcomes that are repeated, too late, or meant for the leader's other lane.
     func take(_ outcomes: [Replicas.ForwardOutcome]) {
         for outcome in outcomes {
             guard let batch = unreported.removeValue(forKey: outcome.batch) else { continue }

@@ -7,6 +7,8 @@ package final class ForwardOrigin {
     /// The batches of each partition that are neither admitted nor failed. They all wait for the same leader.
     private var waiting: [PartitionID: (leader: NodeID, count: Int)] = [:]
     private(set) var isClosed = false
+    /// Whether its batches take the lanes that bypass the object store.
+    private(set) var isUrgent = false
 
     package init() {}
 
@@ -14,6 +16,11 @@ package final class ForwardOrigin {
     package var isIdle: Bool { waiting.isEmpty }
 
     package func close() { isClosed = true }
+
+    /// The lanes change only while no batch waits, so that none is overtaken.
+    func chooseLanes(for records: ProducedRecords) {
+        if isIdle { isUrgent = records.isUrgent }
+    }
 
     func awaitedLeader(of id: PartitionID) -> NodeID? { waiting[id]?.leader }
 

@@ -68,7 +68,8 @@ package final class ForwardReceiver {
             guard let bytes else { return receipt == nil ? .malformed : .lacksBytes }
             let id = PartitionID(topic: batch.topicID, index: batch.partitionIndex)
             let producer = request.producers[Int(batch.producer)]
-            let terms = producer.terms(timeoutMilliseconds: milliseconds, on: shard)
+            // A call carries the bytes if the batch is urgent, or if the store has already failed it.
+            let terms = producer.terms(timeoutMilliseconds: milliseconds, isImpatient: receipt == nil, on: shard)
             let records = ProducedRecords(bytes, to: .known(id), expectedEnd: batch.expectedEnd, terms)
             arrivals.append(Arrival(partition: id, records: records, receipt: receipt, isTimed: producer.hasTimeQuota))
         }

@@ -21,11 +21,17 @@ package struct ForwardCounters: Sendable {
 ///
 /// - SeeAlso: docs/internals/forwarding.md
 package final class Forwarder {
+    /// Urgent batches have lanes of their own, where they never queue behind an upload.
+    private struct LaneID: Hashable {
+        let leader: NodeID
+        let isUrgent: Bool
+    }
+
     /// The memory for requests is the usual bound, but does not cover connections that have closed.
     private static let waitingByteCountMax = 256 << 20
 
     private unowned let shard: BrokerShard
-    private var lanes: [NodeID: ForwardLane] = [:]
+    private var lanes: [LaneID: ForwardLane] = [:]
 
     init(shard: BrokerShard) { self.shard = shard }
 
@@ -53,7 +59,9 @@ package final class Forwarder {
                 if let refusal = refusal(of: batch) {
                     reply(.failure(refusal))
                 } else {
-                    lane(to: leader).add(batch, uploads: destination != nil)
+                    origin.chooseLanes(for: part)
+                    let chosen = lane(LaneID(leader: leader, isUrgent: origin.isUrgent))
+                    chosen.add(batch, uploads: destination != nil && !origin.isUrgent)
                 }
             } else {
                 local.append(position)
@@ -77,10 +85,10 @@ package final class Forwarder {
         return .entranceIsFull
     }
 
-    private func lane(to leader: NodeID) -> ForwardLane {
-        if let known = lanes[leader] { return known }
-        let lane = ForwardLane(to: leader, on: shard)
-        lanes[leader] = lane
+    private func lane(_ id: LaneID) -> ForwardLane {
+        if let known = lanes[id] { return known }
+        let lane = ForwardLane(to: id.leader, on: shard)
+        lanes[id] = lane
         return lane
     }
 
@@ -88,7 +96,11 @@ package final class Forwarder {
     package func serve(_ report: Replicas.ReportAppendsRequest) -> Replicas.ReportAppendsResponse {
         // The report may be meant for an earlier process, which had more shards.
         if report.shard < shard.node.shardCount {
-            shard.tell(Int(report.shard)) { $0.forwarder.lanes[report.leader]?.take(report.outcomes) }
+            shard.tell(Int(report.shard)) { owner in
+                for isUrgent in [false, true] {
+                    owner.forwarder.lanes[LaneID(leader: report.leader, isUrgent: isUrgent)]?.take(report.outcomes)
+                }
+            }
         }
         return Replicas.ReportAppendsResponse()
     }

@@ -23,11 +23,17 @@ struct RelayedPartition {
     /// Ships the batches of the last write, and holds them back from the followers that get them through the store.
     func shipWritten() {
         let readers = leadership.replica.assignment.replicas.filter { nextOffset(ofReader: $0) != nil }
+        let urgentEnd = leadership.urgentEnd.take()
         guard !readers.isEmpty, let batches = leadership.written?.batches else { return }
         let relay = shard.relay
         let deadline = shard.now.advanced(byMilliseconds: relay.timeoutMilliseconds)
+        // Followers get batches in order, so an urgent one takes all earlier ones with it.
+        if urgentEnd != nil {
+            for reader in readers { leadership.backlog?.release(reader) }
+        }
         // A marker is hardly larger than a reference, and a commit should not wait for the store a second time.
         for batch in batches where !batch.isControl {
+            if let urgentEnd, batch.offsets.lowerBound < urgentEnd { continue }
             guard leadership.backlog?.maybeHold(batch.offsets, from: readers, until: deadline) == true else { continue }
             let offset = batch.offsets.lowerBound
             let offer = leadership.backlog?.offers.take(

@@ -43,6 +43,8 @@ final class PartitionLeadership {
     var written: WrittenBatches?
     /// Present if there are followers and the topic replicates through the object store.
     var backlog: RelayBacklog?
+    /// The end of the last urgent batch that is staged. Nothing before it may wait for the object store.
+    var urgentEnd: Offset?
     /// The followers whose next append waits for the device.
     var coldAppends: [NodeID: ColdAppend] = [:]
     /// The unanswered requests to transaction coordinators about transactions that begin on this partition. They end

@@ -163,8 +163,10 @@ package struct DeadLetterWriter {
         _ batch: SharedBytes, to id: PartitionID, as principal: String,
         then done: @escaping (DeadLetterFailure?) -> Void
     ) {
+        // The batches of all producers of the source partition wait for this write.
         let terms = ProduceTerms(
-            acks: .all, timeoutMilliseconds: Self.deadLetterMilliseconds, client: nil, principal: principal)
+            acks: .all, timeoutMilliseconds: Self.deadLetterMilliseconds, isImpatient: true, client: nil,
+            principal: principal)
         let records = ProducedRecords(batch, to: .known(id), terms)
         shard.ask(
             shard.shard(of: id),

@@ -115,7 +115,7 @@ struct ForwardingTests {
     @Test("loses a batch that expires at the entrance, and those behind it")
     func expiry() throws {
         world.store.fault = .putHangs
-        world.write { $0.timeoutMs = 1_000 }
+        world.write(isIdempotent: true) { $0.timeoutMs = 1_000 }
         world.write()
         #expect(try world.codes(2) == [.requestTimedOut, .notLeaderOrFollower])
         world.cluster.run(milliseconds: 1_000)

@@ -53,7 +53,8 @@ final class HandDrivenBroker: ShardDriver {
             stoppedInOrder: stoppedInOrder, store: cluster.store?.nodeStore(of: id, in: cluster))
     }
 
-    func logCount(of text: String) -> Int { lines.texts.withLock { texts in texts.filter { $0 == text }.count } }
+    func logCount(of text: String) -> Int { logCount { $0 == text } }
+    func logCount(where matches: (String) -> Bool) -> Int { lines.texts.withLock { $0 }.count(where: matches) }
 
     private func start() {
         let logger = EventLog { [lines] _, text, _ in lines.texts.withLock { $0.append(text) } }

@@ -157,8 +157,9 @@ final class HandDrivenCluster {
     }
 
     /// Writes one record to partition 0 and asks for an answer when all members have it.
-    func record(_ text: String, for topic: String) -> ProduceRequest {
-        var builder = BatchBuilder()
+    func record(_ text: String, for topic: String, isIdempotent: Bool = false) -> ProduceRequest {
+        let first = BatchProducer(id: ProducerID(7), epoch: ProducerEpoch(0), baseSequence: 0)
+        var builder = BatchBuilder(producer: isIdempotent ? first : .none)
         builder.append(timestamp: brokers[0].wallClock, value: SharedBytes(text))
         var data = ProduceRequest.PartitionProduceData()
         data.records = builder.build(using: Compressor()).bytes
@@ -167,7 +168,8 @@ final class HandDrivenCluster {
         written.partitionData = [data]
         var request = ProduceRequest()
         request.acks = -1
-        request.timeoutMs = 5_000
+        // With a shorter timeout, a batch without idempotence would bypass the store.
+        request.timeoutMs = store == nil ? 5_000 : 60_000
         request.topicData = [written]
         return request
     }

@@ -93,7 +93,7 @@ struct StoreReplicationTests {
 
     @Test("acks=1 is answered only when a change of leader would keep the batch")
     func leaderAcks() throws {
-        var request = cluster.record("click", for: "clicks")
+        var request = cluster.record("click", for: "clicks", isIdempotent: true)
         request.acks = 1
         request.timeoutMs = 0
         store.fault = .putHangs

@@ -43,12 +43,14 @@ final class ZoneWorld: ForwardCalls {
         cluster.publish([.configSet(.topic("orders"), name: "myelin.replication.via", value: way)])
     }
 
-    func send<Request: ProtocolRequest>(_ request: Request, version: Int16, as clientID: String = "shop,zone=rack2") {
+    func send<Request: ProtocolRequest>(
+        _ request: Request, version: Int16, as clientID: String = "shop,zone=rack2", over other: KafkaConnection? = nil
+    ) {
         var writer = ByteWriter()
         RequestHeader(apiKey: Request.apiKey.rawValue, apiVersion: version, correlationID: 1, clientID: clientID)
             .encode(into: &writer, headerVersion: Request.apiKey.requestHeaderVersion(for: version))
         request.encode(into: &writer, version: version)
-        connection.received(writer.shared)
+        (other ?? connection).received(writer.shared)
     }
 
     /// Runs the cluster until the next response has come.
@@ -60,8 +62,8 @@ final class ZoneWorld: ForwardCalls {
         return try Response(decoding: &reader, version: version)
     }
 
-    func write(_ change: (inout ProduceRequest) -> Void = { _ in }) {
-        var request = cluster.record("x", for: "orders")
+    func write(isIdempotent: Bool = false, _ change: (inout ProduceRequest) -> Void = { _ in }) {
+        var request = cluster.record("x", for: "orders", isIdempotent: isIdempotent)
         change(&request)
         send(request, version: 11)
     }

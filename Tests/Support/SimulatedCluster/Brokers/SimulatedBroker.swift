@@ -80,6 +80,8 @@ final class SimulatedBroker {
         limits.guardsLoop = true
         // Breakers should open and close several times within a short run.
         if scene.zones != nil { limits.relayRestMillisecondsMin = 300 }
+        // Requests that wait for the store should also expire within a short run.
+        limits.patientTimeoutMillisecondsMin = Int64(PlainProducer.urgentTimeoutMilliseconds) + 1
         // A scene writes little. Broker 1 keeps the real sizes, and the others have bursts, steps and growing rings.
         if id.rawValue > 1 {
             limits.journal.burstByteCount *= 8

@@ -8,6 +8,9 @@ import Shard
 
 /// A producer without idempotence or retries. It sends bursts of batches, and keeps its connection after an error.
 final class PlainProducer: PartitionClient {
+    static let firstNumber: Int64 = 500
+    /// The longest request timeout with which a batch bypasses the store.
+    static let urgentTimeoutMilliseconds: Int32 = 999
     private static let inFlightMax = 12
     /// Longer than any request's timeout.
     private static let patience = Nanoseconds.seconds(6)
@@ -63,6 +66,10 @@ final class PlainProducer: PartitionClient {
         let batch = builder.build(using: compressor)
         var request = ProduceRequest(batch, to: partition)
         request.timeoutMs = world.streams.workload.pick([1_000, 4_000])
+        // The first partition has two producers, so urgent batches meet some that wait for the store.
+        if process.address.number == Self.firstNumber, world.seed.isMultiple(of: 3), !zones.isHealthy {
+            request.timeoutMs = Self.urgentTimeoutMilliseconds
+        }
         // Clocks drift, and the request may have to wait for its connection.
         let lifetime = Nanoseconds.milliseconds(Int64(request.timeoutMs) * 5 / 4 + 150) + 60 * world.options.latency
         let entry = ForwardLedger.Entry(

@@ -80,13 +80,13 @@ final class ZonesWorkload {
     func begin() {
         producers = (0...partitionCount).map { number in
             let partition = TopicPartition(topic: Self.topic, partition: PartitionIndex(number % partitionCount))
-            return PlainProducer(number: 500 + Int64(number), partition: partition, scene: scene)
+            return PlainProducer(number: PlainProducer.firstNumber + Int64(number), partition: partition, scene: scene)
         }
         for producer in producers { producer.work() }
         operate()
     }
 
-    private var isHealthy: Bool { !world.isDisturbed || world.options.faults.isEmpty }
+    var isHealthy: Bool { !world.isDisturbed || world.options.faults.isEmpty }
     var wantsMore: Bool { world.isDisturbed || !hasSettled }
 
     private func operate() {
