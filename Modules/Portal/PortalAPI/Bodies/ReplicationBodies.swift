@@ -7,8 +7,8 @@ package enum ReplicationVia: String, Choice {
     package static let settingName = "myelin.replication.via"
     /// What a team has to know before it chooses `store`.
     package static let storeCaution =
-        "Every write then waits for the object store, at times for seconds. Existing producers need a longer request "
-        + "timeout first, or they can write records twice. See docs/reference/zone-savings.md."
+        "Writes then wait for the object store, at times for seconds. Give the producers idempotence, a longer "
+        + "request timeout and larger batches first. See docs/reference/zone-savings.md."
 
     /// Whether this value of this setting makes a topic replicate through the store.
     package static func isStore(_ name: String, _ value: String) -> Bool {
@@ -35,13 +35,16 @@ package struct ProducerTuning: APIBody {
 
     package static let zoneSetting = "client.id=NAME,zone=ZONE"
 
-    /// The timeouts are the clients' defaults, because a write can outlast the short ones of a key. A connection has
+    /// With these timeouts, brokers use the store even for a producer that turns idempotence off. A connection has
     /// only five requests in flight, so their size limits the throughput.
     package static let throughStore = ProducerTuning(
-        librdkafka: ["enable.idempotence": "true", "linger.ms": "100", "socket.timeout.ms": "60000"],
+        librdkafka: [
+            "enable.idempotence": "true", "linger.ms": "100", "request.timeout.ms": "60000",
+            "socket.timeout.ms": "60000",
+        ],
         java: [
             "batch.size": "262144", "buffer.memory": "134217728", "linger.ms": "100", "max.request.size": "4194304",
-            "request.timeout.ms": "30000",
+            "request.timeout.ms": "60000",
         ],
         advice: [
             "Do not wait or flush after each record.",

@@ -32,7 +32,7 @@ extension ApplicationService {
         let quota = try await store.read { try $0.find(Tenant.self, tenant)?.effectiveQuota }
         var timeouts = ClientTimeout.settings(milliseconds: cluster.clientTimeoutMilliseconds, under: quota ?? .init())
         if try await mayWriteThroughStore(user, of: tenant, in: cluster) {
-            // Such a write can outlast the short timeout, and a producer without idempotence would store it twice.
+            // An idempotent write can outlast the short timeout, and its producer would reconnect for nothing.
             timeouts[ClientTimeout.request.rawValue] = nil
         }
         return try await cluster.loginConfig(of: user).merging(timeouts) { $1 }
