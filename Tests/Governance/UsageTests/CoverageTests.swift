@@ -113,6 +113,14 @@ struct CoverageTests {
         #expect(tiered.encoded().array == third)
         #expect(try StretchPart(decoding: SharedBytes(third)) == tiered)
         third[0] = 4
-        #expect(throws: DecodeError.self) { try StretchPart(decoding: SharedBytes(third)) }
+        let fourth: [UInt8] = third + [1, 2]
+        tiered.stretch.expiredTransfers = Day(number: 1)...Day(number: 2)
+        #expect(tiered.encoded().array == fourth)
+        #expect(try StretchPart(decoding: SharedBytes(fourth)) == tiered)
+        let reversed: [UInt8] = third + [2, 1]
+        let fifth: [UInt8] = [5] + fourth.dropFirst()
+        for wrong in [third, reversed, fifth] {
+            #expect(throws: DecodeError.self) { try StretchPart(decoding: SharedBytes(wrong)) }
+        }
     }
 }

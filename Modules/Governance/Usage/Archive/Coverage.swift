@@ -16,12 +16,14 @@ public struct Coverage: Sendable {
         case estimated([Day])
         /// These days had transfers, but their sums come from a portal of a release that skips those.
         case withoutTransfers([Day])
+        /// Such a portal has summed these days, and their reports have expired. Any of them may have had transfers.
+        case expiredTransfers(ClosedRange<Day>)
 
         /// Whether another portal, or this one later, may know more.
         public var mayPass: Bool {
             switch self {
             case .missing, .unreachable, .withoutTransfers: true
-            case .removed, .estimated: false
+            case .removed, .estimated, .expiredTransfers: false
             }
         }
     }
@@ -87,12 +89,24 @@ public struct Coverage: Sendable {
         }
         let lacking = Set(counted.filter { days.contains($0.day) && lacksTransfers($0) }.map(\.day))
         if !lacking.isEmpty { flaws.append(.withoutTransfers(lacking.sorted())) }
+        if let expired = daysOfExpiredTransfers(among: counted.filter { days.contains($0.day) }) {
+            flaws.append(.expiredTransfers(expired))
+        }
         let estimated = Set(counted.filter { $0.isEstimated && days.contains($0.day) }.map(\.day))
         return estimated.isEmpty ? flaws : flaws + [.estimated(estimated.sorted())]
     }
 
     private func lacksTransfers(_ stretch: Stretch) -> Bool {
         !stretch.hasTransfers && candidates.contains { $0.hasTransfers && stretch.spans($0) }
+    }
+
+    private func daysOfExpiredTransfers(among counted: [Stretch]) -> ClosedRange<Day>? {
+        let marked = candidates.filter { $0.expiredTransfers != nil }
+        let affected = counted.filter { stretch in
+            marked.contains { $0.source == stretch.source && $0.expiredTransfers?.contains(stretch.day) == true }
+        }
+        guard let first = affected.first, let last = affected.last else { return nil }
+        return first.day...last.day
     }
 
     /// The times up to `end` that none of one cluster's stretches has. The time before metering began is no gap.

@@ -23,12 +23,15 @@ public struct Stretch: Hashable, Sendable {
     public var isEstimated: Bool
     /// Whether any of its flows has transfers. A portal of version 0.4.0 skips their reports.
     public var hasTransfers: Bool
+    /// The days, up to this one, whose skipped transfers may have expired before an upgraded portal read them.
+    public var expiredTransfers: ClosedRange<Day>?
     /// Names the stretch in the archive; nil for a stretch of a portal's own index.
     public var digest: String?
 
     public init(
         environment: String, source: String, day: Day, times: ClosedRange<Timestamp>, missingBefore: Timestamp? = nil,
-        isEstimated: Bool = false, hasTransfers: Bool = false, digest: String? = nil
+        isEstimated: Bool = false, hasTransfers: Bool = false, expiredTransfers: ClosedRange<Day>? = nil,
+        digest: String? = nil
     ) {
         self.environment = environment
         self.source = source
@@ -37,6 +40,7 @@ public struct Stretch: Hashable, Sendable {
         self.missingBefore = missingBefore
         self.isEstimated = isEstimated
         self.hasTransfers = hasTransfers
+        self.expiredTransfers = expiredTransfers
         self.digest = digest
     }
 
@@ -45,8 +49,11 @@ public struct Stretch: Hashable, Sendable {
     /// From this time on, the stretch lacks no report.
     var wholeSince: Timestamp { max(times.lowerBound, missingBefore ?? .none) }
 
-    /// Whether this stretch has every report that `other` has.
-    public func covers(_ other: Stretch) -> Bool { spans(other) && (hasTransfers || !other.hasTransfers) }
+    /// Whether this stretch has every report that `other` has, and tells of the same expired transfers.
+    public func covers(_ other: Stretch) -> Bool {
+        guard other.expiredTransfers == nil || other.expiredTransfers == expiredTransfers else { return false }
+        return spans(other) && (hasTransfers || !other.hasTransfers)
+    }
 
     /// Whether the portal of this stretch has seen every report that `other` has, even if it has skipped some.
     func spans(_ other: Stretch) -> Bool {
@@ -75,7 +82,8 @@ public struct Stretch: Hashable, Sendable {
     /// A final day without transfers stays beside one with them. A portal of version 0.4.0 cannot read the better one,
     /// and would upload its own again after each deletion.
     fileprivate func replaces(_ other: Stretch) -> Bool {
-        precedes(other) && covers(other) && (hasTransfers == other.hasTransfers || !other.isFinal)
+        let isAlike = hasTransfers == other.hasTransfers && expiredTransfers == other.expiredTransfers
+        return precedes(other) && covers(other) && (isAlike || !other.isFinal)
     }
 }
 

@@ -8,7 +8,9 @@ public import Primitives
 /// - SeeAlso: docs/formats/usage-archive.md
 public struct StretchPart: Hashable, Sendable {
     /// How many of `Consumption.values` each version has. Version 2 adds the tiered byte-hours, 3 the transfers.
-    private static let valueCounts: [Int64: Int] = [1: 10, 2: 11, 3: 19]
+    private static let valueCounts: [Int64: Int] = [1: 10, 2: 11, 3: 19, 4: 19]
+    /// The version that adds `Stretch.expiredTransfers`.
+    private static let expiryVersion: Int64 = 4
     /// A part ends after about this many bytes, which is well below the size that a topic accepts by default.
     private static let byteCountMax = 256 << 10
     /// The most bytes that the numbers of a flow take, as version 1 has them.
@@ -39,7 +41,8 @@ public struct StretchPart: Hashable, Sendable {
     public func encoded() -> SharedBytes {
         let start = stretch.day.start.rawValue
         // The lowest version that has the flows, which portals of earlier releases can read too.
-        let version = flows.map(\.use.archiveVersion).max() ?? 1
+        let flowVersion = flows.map(\.use.archiveVersion).max() ?? 1
+        let version = stretch.expiredTransfers == nil ? flowVersion : Self.expiryVersion
         var writer = ByteWriter()
         writer.writeCount(version)
         writer.writeText(stretch.environment)
@@ -57,6 +60,10 @@ public struct StretchPart: Hashable, Sendable {
             writer.writeCount(flow.since.rawValue - start)
             for value in flow.use.values.prefix(Self.valueCounts[version] ?? 0) { writer.writeCount(value) }
         }
+        if let days = stretch.expiredTransfers {
+            writer.writeCount(days.lowerBound.number)
+            writer.writeCount(days.upperBound.number)
+        }
         return writer.shared
     }
 }
@@ -67,7 +74,7 @@ extension StretchPart {
         let version: Int64 = try reader.readCount()
         guard let valueCount = Self.valueCounts[version] else { throw DecodeError(.invalidValue(version), at: 0) }
         let (environment, source) = (try reader.readText(), try reader.readText())
-        let day = Day(number: Int(try reader.readCount() as Int32))
+        let day = try reader.readDay()
         let (first, last) = (try reader.readTime(of: day), try reader.readTime(of: day))
         let missingBefore = try reader.readTime(of: day)
         stretch = Stretch(
@@ -82,6 +89,7 @@ extension StretchPart {
             for index in 0..<valueCount { values[index] = try reader.readCount() }
             return Flow(day: day, topic: topic, principal: principal, since: since, use: Consumption { values[$0] })
         }
+        if version >= Self.expiryVersion { stretch.expiredTransfers = try reader.readDays() }
     }
 }
 
@@ -90,6 +98,15 @@ extension Consumption {
 }
 
 extension ByteReader {
+    fileprivate mutating func readDay() throws(DecodeError) -> Day { Day(number: Int(try readCount() as Int32)) }
+
+    fileprivate mutating func readDays() throws(DecodeError) -> ClosedRange<Day> {
+        let first = try readDay()
+        let last = try readDay()
+        guard first <= last else { throw DecodeError(.invalidValue(Int64(last.number)), at: position) }
+        return first...last
+    }
+
     /// Reads a time that is stored as the milliseconds since the start of `day`.
     fileprivate mutating func readTime(of day: Day) throws(DecodeError) -> Timestamp {
         let milliseconds: Int64 = try readCount()

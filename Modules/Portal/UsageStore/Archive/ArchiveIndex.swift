@@ -11,7 +11,7 @@ package import Usage
 /// many stretches that later records delete.
 package final class ArchiveIndex: Sendable {
     /// A file of another layout is built again.
-    private static let layout = 3
+    private static let layout = 4
 
     private let pool: DatabasePool
 
@@ -34,7 +34,8 @@ package final class ArchiveIndex: Sendable {
                 CREATE INDEX waiting_parts ON parts (digest) WHERE value NOT NULL;
                 CREATE TABLE stretches (
                     number INTEGER PRIMARY KEY, digest TEXT UNIQUE, environment TEXT, source TEXT, day INTEGER,
-                    first INTEGER, last INTEGER, missingBefore INTEGER, isEstimated INTEGER, partCount INTEGER);
+                    first INTEGER, last INTEGER, missingBefore INTEGER, isEstimated INTEGER, partCount INTEGER,
+                    firstExpiredDay INTEGER, lastExpiredDay INTEGER);
                 \(FlowTable.byStretch.creation)
                 \(FlowTable.byStretch.transfersCreation)
                 PRAGMA user_version = \(layout);
@@ -116,10 +117,11 @@ package final class ArchiveIndex: Sendable {
         guard let stretch = parts.first?.stretch else { return }
         try remove(digest, from: database)
         try database.run(
-            "INSERT INTO stretches VALUES (NULL, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+            "INSERT INTO stretches VALUES (NULL, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
             [
                 digest, stretch.environment, stretch.source, stretch.day.number, stretch.times.lowerBound.rawValue,
                 stretch.times.upperBound.rawValue, stretch.missingBefore?.rawValue, stretch.isEstimated, parts.count,
+                stretch.expiredTransfers?.lowerBound.number, stretch.expiredTransfers?.upperBound.number,
             ])
         let number = Int(database.lastInsertedRowID)
         for flow in parts.lazy.flatMap(\.flows) { try FlowTable.byStretch.add(flow, under: number, to: database) }
@@ -146,11 +148,12 @@ package struct ArchiveRows {
             arguments: [days?.lowerBound.number ?? .min, days?.upperBound.number ?? .max])
         return try rows.map { row -> Stretch in
             let hasTransfers = try FlowTable.byStretch.hasTransfers(under: row[0], in: database)
+            let expired = (row[10] as Int?).map { Day(number: $0)...Day(number: row[11]) }
             return Stretch(
                 environment: row[2], source: row[3], day: Day(number: row[4]),
                 times: Timestamp(row[5] as Int64)...Timestamp(row[6] as Int64),
                 missingBefore: (row[7] as Int64?).map { Timestamp($0) }, isEstimated: row[8],
-                hasTransfers: hasTransfers, digest: row[1])
+                hasTransfers: hasTransfers, expiredTransfers: expired, digest: row[1])
         }
     }
 

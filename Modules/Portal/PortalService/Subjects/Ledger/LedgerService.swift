@@ -160,9 +160,7 @@ package struct LedgerService: SubjectService {
     /// - Parameter bills: Those that `value` is made of.
     private func monthly<Value>(_ value: Value, of bills: [Bill], under tariff: Tariff) async throws -> Monthly<Value> {
         var warnings = tariff.isClosed ? tariff.warnings : try await usageService.warnings(about: tariff.month.days)
-        if tariff.omitsTransfers, let warning = await usageService.warning(aboutUnbilled: tariff.month.days) {
-            warnings.append(warning)
-        }
+        if tariff.omitsTransfers { warnings += await usageService.warnings(aboutUnbilled: tariff.month.days) }
         return Monthly(value: value, tariff: tariff, warnings: warnings + bills.flatMap(\.warnings))
     }
 }

@@ -12,14 +12,18 @@ extension UsageService {
         }
     }
 
-    /// For a month that was closed without its transfers; nil if it had none.
-    func warning(aboutUnbilled days: ClosedRange<Day>) async -> String? {
+    /// For a month that was closed without its transfers; empty if it had none.
+    func warnings(aboutUnbilled days: ClosedRange<Day>) async -> [String] {
         // A closed statement stays readable while the usage is not.
-        guard let coverage = try? await sources.coverage(),
-            coverage.stretches.contains(where: { $0.hasTransfers && days.contains($0.day) })
-        else { return nil }
-        return "A portal of an earlier release has closed this month without the clients' cross-zone traffic and the "
+        guard let coverage = try? await sources.coverage() else { return [] }
+        let expired = coverage.flaws(in: days).compactMap { environment, flaw -> String? in
+            if case .expiredTransfers = flaw { flaw.warning(about: environment) } else { nil }
+        }
+        guard coverage.stretches.contains(where: { $0.hasTransfers && days.contains($0.day) }) else { return expired }
+        let unbilled =
+            "A portal of an earlier release has closed this month without the clients' cross-zone traffic and the "
             + "store's requests. The month's usage shows them, and a correction can charge them."
+        return [unbilled] + expired
     }
 }
 
@@ -39,6 +43,10 @@ extension Coverage.Flaw {
         case .withoutTransfers(let days):
             "Some usage of '\(environment)' on \(days.map(\.description).joined(separator: ", ")) is missing: a portal "
                 + "of an earlier release has skipped the clients' cross-zone traffic and the store's requests."
+        case .expiredTransfers(let days):
+            "Some usage of '\(environment)' from \(days.lowerBound) to \(days.upperBound) may be missing: a portal of "
+                + "an earlier release has skipped the clients' cross-zone traffic and the store's requests, and their "
+                + "reports have expired."
         case .estimated(let days):
             "Some usage of '\(environment)' on \(days.map(\.description).joined(separator: ", ")) is estimated: a "
                 + "broker failed before it had reported. Its last reads may be missing, and its last writes may be "
