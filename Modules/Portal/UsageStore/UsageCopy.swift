@@ -72,7 +72,7 @@ actor UsageCopy: TopicCopy {
         isReading = true
         let (index, source) = (try stored(), "\(topic ?? .zero)")
         var reader = try await UsageReader(index, of: source, holding: offsets, at: context.startedAt)
-        if reader.beginsLate { reader.archived = try await context.archived().filter { $0.source == source } }
+        if reader.needsArchive { reader.archived = try await context.archived().filter { $0.source == source } }
         guard self.index === index else { throw TopicInterruption.copyLost }
         (self.reader, storedAt) = (reader, .now)
         if reader.position >= offsets.upperBound {

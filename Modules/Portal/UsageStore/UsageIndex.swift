@@ -23,6 +23,10 @@ package final class UsageIndex: Sendable {
         package var estimatedDays: Set<Day>?
         /// Since when the minutes are complete. A release that does not count minutes drops this field.
         package var minutesSince: Timestamp?
+        /// Set while it is undecided whether skipped transfers have expired.
+        var lossCheck: TransferLossCheck?
+        /// The days that the check has found.
+        var expiredTransfers: ClosedRange<Day>?
 
         package init(topicID: String) { self.topicID = topicID }
     }

@@ -16,7 +16,7 @@ package struct UsageReader: Sendable {
     /// The time of the latest record when the index was last pruned.
     private var prunedAt: Timestamp?
 
-    /// The archive's stretches of this topic, for a new index of a topic whose first records have expired.
+    /// The archive's stretches of this topic. The caller sets them if `needsArchive`.
     package var archived: [Stretch] = []
 
     /// - Parameters:
@@ -34,6 +34,10 @@ package struct UsageReader: Sendable {
         tally.archivedUntil = progress.archivedUntil ?? [:]
         tally.minutesStart = WriteMinute(containing: now).start.advanced(byMilliseconds: -WriteMinute.keptMilliseconds)
         isAfterHole = progress.position < offsets.lowerBound
+        let isIndexAffected = !skipped.isEmpty && skipped.lowerBound < offsets.lowerBound
+        if isIndexAffected || isAfterHole {
+            progress.lossCheck = TransferLossCheck(end: offsets.upperBound, isIndexAffected: isIndexAffected)
+        }
         progress.position = max(progress.position, offsets.lowerBound)
     }
 
@@ -41,7 +45,10 @@ package struct UsageReader: Sendable {
     package var position: Offset { replay.isEmpty ? progress.position : replay.lowerBound }
 
     /// Whether the next record is the first that the index gets, but not the first that the topic had.
-    package var beginsLate: Bool { isAfterHole && progress.span == nil }
+    private var beginsLate: Bool { isAfterHole && progress.span == nil }
+
+    /// Whether records have expired that this index has not counted in full.
+    package var needsArchive: Bool { beginsLate || progress.lossCheck != nil }
 
     /// Those of the days that the next records belong to.
     package var handovers: Handovers {
@@ -52,6 +59,7 @@ package struct UsageReader: Sendable {
     /// - Throws: If the value is not a report. The position moves on all the same.
     package mutating func add(_ value: SharedBytes, at offset: Offset, storedAt time: Timestamp) throws(DecodeError) {
         let time = time.withinCalendar
+        checkForLoss(with: value, at: offset, storedAt: time)
         let isReplayed = replay.contains(offset)
         if !replay.isEmpty { replay = min(offset.next, replay.upperBound)..<replay.upperBound }
         if isReplayed {
@@ -65,6 +73,19 @@ package struct UsageReader: Sendable {
         tally.add(try UsageReport(decoding: value), storedAt: time)
     }
 
+    private mutating func checkForLoss(with value: SharedBytes, at offset: Offset, storedAt time: Timestamp) {
+        guard var check = progress.lossCheck.take(), offset < check.end else { return }
+        check.oldest = check.oldest ?? time
+        // The caller reports a record that cannot be decoded.
+        guard UsageReport.hasTransfers(encodedAs: value), let report = try? UsageReport(decoding: value) else {
+            progress.lossCheck = check
+            return
+        }
+        if let days = check.lostDays(beforeReportOf: Day(report.time), storedAt: time, archived: archived) {
+            progress.expiredTransfers = days
+        }
+    }
+
     /// Begins after a hole. A new index continues the days that the hole has cut from where the archive has them.
     private mutating func resume(at time: Timestamp) {
         if beginsLate {
@@ -75,7 +96,9 @@ package struct UsageReader: Sendable {
         resumed.minutesStart = tally.minutesStart
         progress.minutesSince = time
         (resumed.handovers, resumed.archivedUntil) = (handovers, progress.archivedUntil ?? [:])
-        (isAfterHole, progress.resumedAt, tally, archived) = (false, time, resumed, [])
+        isAfterHole = false
+        progress.resumedAt = time
+        tally = resumed
     }
 
     /// Stores what was added. After a failure the reader must not be used again.

@@ -60,11 +60,16 @@ public struct UsageRows {
             let end = min(day.finalAt, span.upperBound)
             guard start <= end else { return nil }
             let isContinuous = archived != nil && progress.resumedAt == span.lowerBound
+            // The next day tells of the loss too, because a new index may have no stretch of the loss's last day.
+            let expired = progress.expiredTransfers.flatMap { days in
+                day == days.upperBound || day == days.upperBound.advanced(by: 1) ? days : nil
+            }
             return Stretch(
                 environment: environment, source: progress.topicID, day: day, times: start...end,
                 missingBefore: progress.resumedAt.flatMap { $0 > day.start && !isContinuous ? $0 : nil },
                 isEstimated: progress.estimatedDays?.contains(day) == true,
-                hasTransfers: try FlowTable.byDay.hasTransfers(under: day.number, in: database))
+                hasTransfers: try FlowTable.byDay.hasTransfers(under: day.number, in: database),
+                expiredTransfers: expired)
         }
     }
 
