@@ -15,6 +15,10 @@ RUNNER = [".build/release/myelinPackageTests.xctest", "--testing-library", "swif
 TIMED_SHARE_COUNT = 3
 # These are dealt out first, in this order, so that the processes end at about the same time.
 SLOWEST = ["MyelinClientTests", "CLITests", "BrokerNodeTests", "ControllerNodeTests", "PortalTests", "TransportTests"]
+# Not DuckDBProcess: its child shares memory after vfork, which ThreadSanitizer replaces with fork.
+THREADED_WITHOUT_SOCKETS = [
+    "ErasingTests", "LakeWorkerTests", "LinkingTests", "PrimitivesTests", "RestoringTests",
+    "TelemetryTests", "UsageStoreTests"]
 
 
 def with_deadlines() -> list[str]:
@@ -58,10 +62,9 @@ def sanitized(run: StageRun, sanitizer: str, *options: str) -> None:
 
 def thread_sanitizer(run: StageRun) -> None:
     """Only where there are threads: the cores have none, and their tests take longest."""
-    threaded = [
-        "(Primitives|Telemetry|Transport|AdminClient|MyelinClient|CLI|ControllerNode|BrokerNode)Tests",
-        r"StorageEngineTests\.(FileDisk|DirectoryLock|DiskConformance|DiskModel)Tests"]
-    sanitized(run, "thread", "--filter", f"^({'|'.join(threaded)})")
+    modules = pattern(with_deadlines() + THREADED_WITHOUT_SOCKETS)
+    disks = r"^StorageEngineTests\.(FileDisk|DirectoryLock|DiskConformance|DiskModel)Tests"
+    sanitized(run, "thread", "--filter", f"{modules}|{disks}")
 
 
 def address_sanitizer(run: StageRun) -> None:
