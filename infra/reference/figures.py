@@ -27,7 +27,7 @@ def comparison() -> Iterator[str]:
             load, _, figure = name.rpartition("/")
             rows = tables.setdefault(load, [])
             rows.append(["" if rows else f"`{load}`", f"{figure} ({unit})", *values])
-        yield series["method"]
+        yield f"{series['method']} Myelin was built from commit `{series['commit']}`."
         yield fenced("sh", series["command"])
         yield series.get("caveat", "")
         yield table(["load", "figure", "Myelin", "Kafka", "Myelin ÷ Kafka"], (row for rows in tables.values() for row in rows))
