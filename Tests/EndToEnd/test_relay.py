@@ -37,9 +37,9 @@ def test_a_follower_gets_every_record_before_during_and_after_an_outage(
         writes_until_more("myelin_relay_fallback_bytes_total")
     writes_until_more("myelin_relay_referenced_bytes_total")
 
-    # librdkafka hides a short socket.timeout.ms. Without idempotence, it has to ask for the wait.
-    writes_until_more("myelin_relay_fallback_bytes_total", Producer(cluster.client))
-    writes_until_more("myelin_relay_referenced_bytes_total", Producer(cluster.client | {"request.timeout.ms": 60_000}))
+    # Without idempotence, the request timeout decides.
+    writes_until_more("myelin_relay_fallback_bytes_total", Producer(cluster.client | {"request.timeout.ms": 9_999}))
+    writes_until_more("myelin_relay_referenced_bytes_total", Producer(cluster.client))
 
     for name in bucket.objects("relay/"):
         bucket.delete(name)

@@ -34,9 +34,11 @@ package struct BrokerLimits: Sendable {
     package var rollCountMax = 4
     /// How long batches avoid the object store when a `RelayBreaker` first opens.
     package var relayRestMillisecondsMin: Int64 = 5_000
-    /// The request timeout by which a producer without idempotence agrees to wait for the object store. It is above
-    /// the clients' defaults, because librdkafka states 30 s even if `socket.timeout.ms` makes it retry much sooner.
-    package var patientTimeoutMillisecondsMin: Int64 = 60_000
+    /// The shortest request timeout with which a producer without idempotence waits for the object store. It is
+    /// Sarama's default, and other clients have longer ones.
+    package var patientTimeoutMillisecondsMin: Int64 = 10_000
+    /// The same for a tenant's user. The portal's settings make librdkafka retry after 2 s, while it still states 30 s.
+    package var tenantPatientTimeoutMillisecondsMin: Int64 = 60_000
     /// Whether a blocking synchronize on the shard's loop traps.
     package var guardsLoop = false
     /// `replica.lag.time.max.ms`.

@@ -69,10 +69,15 @@ struct ProduceHandler {
         let client = context.connection.client
         return ProduceTerms(
             acks: RequiredAcks(rawValue: request.acks), timeoutMilliseconds: Int64(max(0, request.timeoutMs)),
-            isImpatient: request.acks != 0 && request.timeoutMs < shard.limits.patientTimeoutMillisecondsMin,
+            isImpatient: request.acks != 0 && request.timeoutMs < patientTimeoutMillisecondsMin(of: client),
             transactionalID: request.transactionalID, version: context.version,
             client: shard.authorizer == nil ? nil : client, principal: shard.usage == nil ? "" : client.principal.name,
             requestRate: context.rates?.request, crossing: context.crossing)
+    }
+
+    private func patientTimeoutMillisecondsMin(of client: ClientIdentity) -> Int64 {
+        QuotaEntity.tenant(of: client.principal.name) == nil
+            ? shard.limits.patientTimeoutMillisecondsMin : shard.limits.tenantPatientTimeoutMillisecondsMin
     }
 
     private func resolve(

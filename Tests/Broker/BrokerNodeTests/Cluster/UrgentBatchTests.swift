@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import ClusterSecurity
 import KafkaFrontEnd
 import KafkaProtocol
 import Primitives
@@ -14,7 +15,7 @@ struct UrgentBatchTests {
     private var counters: RelayCounters { cluster.brokers[0].shard.relay.counters }
     private var warningCount: Int { cluster.brokers[0].logCount { $0.contains("is not idempotent") } }
 
-    @Test("does not wait for the store", arguments: [2_000, 30_000, 59_999] as [Int32], [-1, 1] as [Int16])
+    @Test("does not wait for the store", arguments: [2_000, 9_999] as [Int32], [-1, 1] as [Int16])
     func bypass(timeout: Int32, acks: Int16) {
         let client = sendToLeader(timeout: timeout, acks: acks)
         #expect(!client.output.isEmpty && world.logEnds == [1, 1, 1])
@@ -26,11 +27,22 @@ struct UrgentBatchTests {
     @Test("uses the store with idempotence, with a long timeout, or without acknowledgements")
     func patience() {
         sendToLeader(timeout: 2_000, isIdempotent: true)
-        sendToLeader(timeout: 60_000)
+        sendToLeader(timeout: 10_000)
         sendToLeader(timeout: 2_000, acks: 0)
         cluster.run(milliseconds: 500)
         #expect(world.logEnds == [3, 3, 3] && counters.fallbackByteCount == 0)
         #expect(warningCount == 0)
+    }
+
+    @Test(
+        "has to state a minute if it may have the portal's settings",
+        arguments: [("till", 30_000, 1), ("shop.till", 30_000, 0), ("shop.till", 60_000, 1)] as [(String, Int32, Int)])
+    func tenant(user: String, timeout: Int32, objectCount: Int) throws {
+        let producer = ClientIdentity(.user(user), by: .sasl(.scramSHA512), host: "10.0.0.1", listener: "SASL")
+        let world = ZoneWorld(producer: producer)
+        world.write { $0.timeoutMs = timeout }
+        #expect(try world.outcome().baseOffset == 0)
+        #expect(world.store.relayObjectCount == objectCount)
     }
 
     @Test("takes the earlier batches of its partition along, but no later ones", arguments: [false, true])
