@@ -82,13 +82,12 @@ def files(chart: str) -> dict[str, list[Object]]:
         elif (kind, name) == ("Deployment", "myelin-lake"):
             found["lake-racks/rendered-patch.yaml"] = [racks_patch(document)]
             del document["spec"]["template"]["spec"]["initContainers"]
-        elif kind == "ClusterRoleBinding":
-            document["subjects"] = named(document["subjects"], "myelin-broker", "myelin-controller")
         if kind in ("StatefulSet", "Deployment"):
             remove_settings(document["spec"]["template"]["spec"])
         folder = "monitoring" if kind == "PrometheusRule" else FOLDERS[name]
         if (kind, name) == ("ServiceAccount", "myelin-lake"):
-            folder = "lake-racks"
+            # Every overlay binds this account. Otherwise a smaller one would keep the workers from starting again.
+            folder = "racks"
         found.setdefault(f"{folder}/rendered.yaml", []).append(document)
     return found
 

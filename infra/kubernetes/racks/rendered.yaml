@@ -1,5 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 # Generated from the Helm chart by infra/kubernetes/render. Do not edit.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: myelin-lake
+  labels:
+    app.kubernetes.io/name: myelin
+    app.kubernetes.io/component: lake
+automountServiceAccountToken: false
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -29,3 +38,5 @@ subjects:
   name: myelin-broker
 - kind: ServiceAccount
   name: myelin-controller
+- kind: ServiceAccount
+  name: myelin-lake
