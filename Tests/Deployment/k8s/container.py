@@ -38,11 +38,12 @@ class Image:
         libraries = sorted({Path(file).parent for file in re.findall(r"=> (/\S*libswift\S+)", linked)})
         system = ["/usr", "/proc", "/sys", "/dev", "/etc/ssl", "/etc/ld.so.cache"]
         self.mounts = {path: Path(path) for path in system} | {f"/etc/{file.name}": file for file in resolver_files}
-        self.mounts |= {"/opt/bin": binaries} | {"/opt/lib": folder for folder in libraries}
+        self.mounts |= {"/opt/bin": binaries, "/opt/duckdb": ROOT / ".build/duckdb"}
+        self.mounts |= {"/opt/lib": folder for folder in libraries}
         self.folder = re.findall(r"^WORKDIR (\S+)", dockerfile.read_text(), re.M)[-1]
         self.variables = dict(re.findall(r"^(?:ENV| ) +(MYELIN_\w+)=(\S+)", dockerfile.read_text(), re.M))
         assert self.variables, f"{dockerfile} sets no variables"
-        self.variables |= {"PATH": "/opt/bin:/usr/bin", "LD_LIBRARY_PATH": "/opt/lib", "HOME": "/"}
+        self.variables |= {"PATH": "/opt/bin:/opt/duckdb:/usr/bin", "LD_LIBRARY_PATH": "/opt/lib", "HOME": "/"}
 
 
 class Container:

@@ -6,9 +6,12 @@ import shutil
 from pathlib import Path
 
 import manual
+import yaml
 
 from k8s.control_plane import until
+from k8s.kubelet import ZONES
 from k8s.reader import Reader
+from k8s.steps import SHARE
 
 ROOT = Path(__file__).resolve().parents[3]
 RELEASE = "0b8326e5"
@@ -54,6 +57,22 @@ def install(reader: Reader) -> None:
     assert reader.starts() == starts
 
 
+def add_lake_workers(reader: Reader) -> None:
+    """A shared folder takes the place of the bucket. No broker or controller restarts."""
+    file = reader.folder / OVERLAYS / "production-lake/kustomization.yaml"
+    overlay = yaml.safe_load(file.read_text().replace("s3://example-lake/production", "file:///shared"))
+    additions = {"volumes": SHARE, "containers/0/volumeMounts": {"name": "shared", "mountPath": "/shared"}}
+    patch = [{"op": "add", "path": f"/spec/template/spec/{path}/-", "value": one} for path, one in additions.items()]
+    target = {"kind": "Deployment", "name": "myelin-(lake|portal)"}
+    overlay["patches"].append({"target": target, "patch": json.dumps(patch)})
+    file.write_text(yaml.safe_dump(overlay))
+    before = pod_ids(reader)
+    reader.run(f"{KUBECTL} create secret generic myelin-lake --from-literal=credentials=")
+    reader.run(f"kubectl apply -k {file.parent}")
+    reader.run(f"{KUBECTL} rollout status deploy/myelin-{{lake,portal}} --timeout=5m")
+    assert pod_ids(reader) == before
+
+
 def change_with_a_broker_down(reader: Reader) -> None:
     """No other node stops until the broker is back. The change is a smaller overlay, which must not take TLS away."""
     # Only the other brokers' nodes are left, and two brokers never share one.
@@ -72,8 +91,31 @@ def change_with_a_broker_down(reader: Reader) -> None:
     assert "TLS" in reader.run("myelin --cluster myelin.myelin.svc:9190 topic list", status=1)
 
 
+def restart_lake_workers(reader: Reader) -> None:
+    """After the smaller overlay, a new worker may still read the zone of its node."""
+    reader.run(f"{KUBECTL} rollout restart deploy/myelin-lake")
+    reader.run(f"{KUBECTL} rollout status deploy/myelin-lake --timeout=5m")
+    worker = reader.kubelet.newest("myelin-lake")
+    settings = yaml.safe_load((worker.volumes["rack"] / "settings.yaml").read_text())
+    assert settings == {"broker.rack": ZONES[worker.spec["nodeName"]]}, settings
+
+
+def query_a_table(reader: Reader) -> None:
+    # These portals leave HTTPS to an Ingress, so the tool runs beside one of them.
+    tool = (f"{KUBECTL} exec -i {reader.kubelet.newest('myelin-portal').name} -- "
+            "env -u MYELIN_CERTIFICATE XDG_CONFIG_HOME=/var/lib/myelin MYELIN_PORTAL=http://127.0.0.1:8080 myelin")
+    declared = "{tenants: [shop], topics: [{name: shop.notes, partitions: 1, table: {lagSeconds: 1}}]}"
+    reader.run(f"echo a long enough password | {tool} portal register --email admin@myelin.invalid --password-file -")
+    reader.run(f"echo '{declared}' | {tool} apply --file -")
+    reader.run(f"{KUBECTL} exec deploy/myelin-admin -- myelin topic produce shop.notes --value hello")
+    until("the record in the table", lambda: "hello" in reader.run(f"{tool} sql 'SELECT _value FROM shop.notes'", None))
+
+
 def run(reader: Reader) -> None:
     shutil.copytree(ROOT / "infra/kubernetes", reader.folder / "infra/kubernetes")
     from_the_release(reader)
     install(reader)
+    add_lake_workers(reader)
     change_with_a_broker_down(reader)
+    restart_lake_workers(reader)
+    query_a_table(reader)
