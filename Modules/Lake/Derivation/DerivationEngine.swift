@@ -27,9 +27,10 @@ package actor DerivationEngine {
     /// - Parameters:
     ///   - schemaID: The id under which `plan.avroSchema` is registered.
     ///   - folder: Chooses the disk for unnamed files.
+    ///   - countCPUTime: Gets the CPU time of each call to DuckDB, also when the slice fails.
     package init(
         _ plan: DerivationPlan, source: StreamSource, schemaID: Int32, duckDB: DuckDB, folder: String,
-        limits: DerivationLimits
+        limits: DerivationLimits, countCPUTime: @escaping @Sendable (Duration) -> Void = { _ in }
     ) {
         self.plan = plan
         self.source = source
@@ -38,7 +39,7 @@ package actor DerivationEngine {
         let writer = source.writer(of: plan.writtenColumns)
         writer.valuePlaces = plan.valuePlaces
         self.writer = writer
-        process = QueryProcess(plan.query, duckDB: duckDB, folder: folder, limits: limits)
+        process = QueryProcess(plan.query, duckDB: duckDB, folder: folder, limits: limits, countCPUTime: countCPUTime)
     }
 
     /// The memory that DuckDB keeps between slices.
@@ -59,7 +60,6 @@ package actor DerivationEngine {
         defer { isRunning = false }
         let input = try await read(inputs)
         var output = SliceOutput(of: input, plan, limits)
-        let cpuTimeBefore = await process.cpuTime
         let turnEnd = ContinuousClock.now + limits.turn
         while !output.open.isEmpty, !output.isFull {
             let numbers = output.open.prefix(search.runLength)
@@ -71,8 +71,7 @@ package actor DerivationEngine {
         } else if let last = input.records[..<output.open.lowerBound].last {
             firstPartition = Int(last.partition) + 1
         }
-        let cpuTime = await process.cpuTime - cpuTimeBefore
-        return output.finished(cpuTime: cpuTime)
+        return output.finished()
     }
 
     private func read(_ inputs: [InputBatches]) async throws(DerivationFault) -> SliceInput {

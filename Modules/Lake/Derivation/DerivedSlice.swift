@@ -16,8 +16,6 @@ package struct DerivedSlice: Sendable {
     /// The partitions whose next record names a schema that a cluster link has not copied yet.
     package var awaitingSchemas: Set<Int32> = []
     package var inputCount = 0
-    /// DuckDB's.
-    package var cpuTime = Duration.zero
 
     package init() {}
 

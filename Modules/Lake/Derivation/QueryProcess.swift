@@ -9,16 +9,19 @@ actor QueryProcess {
     private let duckDB: DuckDB
     private let folder: String
     private let limits: DerivationLimits
+    private let countCPUTime: @Sendable (Duration) -> Void
     private var lookups: [TableName: LocalTable] = [:]
     private var resident: ResidentQuery?
-    /// Of all its processes.
-    private(set) var cpuTime = Duration.zero
 
-    init(_ query: ResidentQuery.Definition, duckDB: DuckDB, folder: String, limits: DerivationLimits) {
+    init(
+        _ query: ResidentQuery.Definition, duckDB: DuckDB, folder: String, limits: DerivationLimits,
+        countCPUTime: @escaping @Sendable (Duration) -> Void
+    ) {
         self.query = query
         self.duckDB = duckDB
         self.folder = folder
         self.limits = limits
+        self.countCPUTime = countCPUTime
     }
 
     var residentByteCount: Int { resident?.residentByteCount ?? 0 }
@@ -85,7 +88,7 @@ actor QueryProcess {
         async throws(DerivationFault) -> StatementOutcome
     {
         let before = resident.cpuTime
-        defer { cpuTime += resident.cpuTime - before }
+        defer { countCPUTime(resident.cpuTime - before) }
         let outcome: StatementOutcome
         do { outcome = try await work() } catch { throw .duckDB(error) }
         if case .failed("IO", _) = outcome { throw .duckDB(.failed("a local file could not be read")) }

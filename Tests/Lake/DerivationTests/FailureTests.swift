@@ -4,6 +4,7 @@ import Derivation
 import DuckDBProcess
 import Primitives
 import RecordBatch
+import Synchronization
 import Testing
 
 @Suite(.serialized) struct FailureTests {
@@ -80,7 +81,11 @@ import Testing
         await #expect(throws: DerivationFault.duckDB(.cancelled)) { try await task.value }
 
         shop.limits.cpuTimeMax = .milliseconds(100)
-        await #expect(throws: DerivationFault.tooCostly) { try await shop.engine(plan).run([input]) }
+        let cpuTime = Mutex(Duration.zero)
+        let engine = shop.engine(plan) { time in cpuTime.withLock { $0 += time } }
+        await #expect(throws: DerivationFault.tooCostly) { try await engine.run([input]) }
+        let counted = cpuTime.withLock { $0 }
+        #expect(counted > shop.limits.cpuTimeMax, "a slice that fails still counts its CPU time")
     }
 
     @Test("the search takes few runs for each failure", arguments: [(1, 2), (2, 4), (100, 15), (9_999, 40)])

@@ -91,8 +91,12 @@ final class Shop {
         return try DerivationPlan(analysis, schemas: schemas, key: key)
     }
 
-    func engine(_ plan: DerivationPlan) -> DerivationEngine {
-        DerivationEngine(plan, source: source, schemaID: 7, duckDB: duckDB, folder: folder, limits: limits)
+    func engine(_ plan: DerivationPlan, countCPUTime: @escaping @Sendable (Duration) -> Void = { _ in })
+        -> DerivationEngine
+    {
+        DerivationEngine(
+            plan, source: source, schemaID: 7, duckDB: duckDB, folder: folder, limits: limits,
+            countCPUTime: countCPUTime)
     }
 }
 

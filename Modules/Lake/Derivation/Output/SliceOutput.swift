@@ -53,9 +53,8 @@ struct SliceOutput {
         slice.inputCount += 1
     }
 
-    func finished(cpuTime: Duration) -> DerivedSlice {
+    func finished() -> DerivedSlice {
         var slice = slice
-        slice.cpuTime = cpuTime
         slice.isCut = input.isCut || !open.isEmpty
         for part in input.parts {
             let next = max(part.numbers.lowerBound, slice.inputCount)

@@ -144,7 +144,6 @@ actor DerivedRunner {
         guard let stamper = try await protection.clear(since: mark) else { throw RoundEnd.overtaken }
         let versions = try await lookups()
         let result = try await query.run(on: slices, joining: versions, ends, rights)
-        count(Int64(result.cpuTime / .nanoseconds(1)), in: MetricCatalogue.derivedCPU)
         guard try await protection.maybeAdmit(result) else { throw RoundEnd.overtaken }
         var outputs = try await SliceRouting(ends, isKeyed: derived.definition.key != nil)
             .outputs(of: result, from: slices, stampedBy: stamper)

@@ -10,6 +10,8 @@ internal import MyelinClient
 internal import Primitives
 internal import RecordBatch
 internal import Settings
+internal import Synchronization
+internal import Telemetry
 internal import Tenancy
 internal import Text
 
@@ -103,7 +105,13 @@ actor LoadedQuery {
             setting: tools.settings[.duckDBPath], requiresSandbox: tools.settings.requiresSQLSandbox)
         let engine = DerivationEngine(
             try await plan(by: duckDB), source: stream, schemaID: schemaID, duckDB: duckDB, folder: folder,
-            limits: limits)
+            limits: limits
+        ) { [tools, derived] time in
+            let nanoseconds = Int64(time / .nanoseconds(1))
+            tools.counters.withLock {
+                $0.add(nanoseconds, to: MetricCatalogue.derivedCPU, derived.environment, derived.topic)
+            }
+        }
         prepared = (engine, terms)
         return engine
     }
