@@ -147,12 +147,17 @@ class ChangeStream:
         self._compare_masked_records()
         self._compare_table(self.rows)
 
-    def erase(self) -> None:
+    def erase(self, sink: str | None = None) -> None:
+        """Myelin cannot look into the system that `sink` has written to, so only that check may stay unknown."""
+        if sink:
+            until(lambda: self.topic in self.reader.account.get(f"sinks/{sink}").text, "the portal has seen the sink")
         self._call("PATCH", f"topics/{self.topic}", {"settings": {"myelin.erasure.subject": "key"}})
         path = "erasures/" + self._call("POST", "erasures", {"topic": self.topic, "subjects": list(map(str, ERASED))})["id"]
         until(lambda: self._call("GET", path)["stage"] in ("certified", "failed"), "the erasure", lambda: self._call("GET", path))
         order = self._call("GET", path)
-        assert order["result"] == "passed" and not order.get("notFound"), order
+        assert order["result"] == ("unknown" if sink else "passed") and not order.get("notFound"), order
+        unproven = [check["name"] for check in order["verdict"]["checks"] if check["result"] != "passed"]
+        assert unproven == ([f"sink:{sink}"] if sink else []), order
         self.values = [value for value, (_, number) in zip(self.values, self.events, strict=True) if number not in ERASED]
         self.events = [event for event in self.events if event[1] not in ERASED]
         assert self._values(self.owner) == self.values
