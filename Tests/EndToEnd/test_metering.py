@@ -45,7 +45,7 @@ def write(config, topic, count, **settings):
     assert producer.flush(PATIENCE) == 0
 
 
-def stored(data, topic):
+def in_segments(data: Path, topic: str) -> dict[str, int]:
     """The bytes and records of a topic's batches in a data folder, without the markers of transactions."""
     total = {"bytesIn": 0, "recordsIn": 0}
     for segment in data.glob(f"**/{topic}-*/*.log"):
@@ -60,6 +60,12 @@ def stored(data, topic):
                 total["recordsIn"] += count
             position, offset = position + length + 12, base + last + 1
     return total
+
+
+def stored(data: Path, topic: str, count: int) -> dict[str, int]:
+    """Waits for exactly `count` records. Small batches are durable in the journal, and reach their segment later."""
+    until(lambda: in_segments(data, topic)["recordsIn"] == count, f"the segments hold {count} records", lambda: in_segments(data, topic))
+    return in_segments(data, topic)
 
 
 def usage(account, tenant, fields, application=None):
@@ -90,7 +96,7 @@ def test_writes_and_reads_are_counted_for_their_application_and_survive_the_inde
     ann, node = portal.administrator, portal.node
     shop = team(ann)
     write(shop, "sales.orders", 1_000, **{"compression.type": "zstd", "enable.idempotence": True})
-    by_shop = stored(node.data, "sales.orders")
+    by_shop = stored(node.data, "sales.orders", 1_000)
     write({"bootstrap.servers": node.bootstrap}, "sales.orders", 10)
     producer = Producer({**shop, "transactional.id": "sales.tx"})
     producer.init_transactions()
@@ -100,13 +106,12 @@ def test_writes_and_reads_are_counted_for_their_application_and_survive_the_inde
     consumer.close()
     # The portal is not a consumer.
     assert ann.get("topics/sales.orders/records").json()["items"]
-    everything = stored(node.data, "sales.orders")
+    everything = stored(node.data, "sales.orders", 1_010)
     awaits(ann, "sales", by_shop | {"bytesOut": everything["bytesIn"], "recordsOut": 1_010}, "sales.shop")
     producer.begin_transaction()
     producer.produce("sales.orders", b"one record and a marker")
     producer.commit_transaction()
-    everything = stored(node.data, "sales.orders")
-    assert everything["recordsIn"] == 1_011
+    everything = stored(node.data, "sales.orders", 1_011)
     awaits(ann, "sales", everything | {"recordsOut": 1_010})
     # Deleted while the portal is stopped, and then overwritten.
     for damage in (lambda file: file.unlink(), lambda file: file.write_bytes(b"garbage" * 1_000)):
@@ -121,8 +126,7 @@ def test_a_node_that_ends_before_it_reports_loses_no_write(kill):
     with closing(Portal()) as portal:
         write(team(portal.administrator), "sales.orders", 500)
         portal.node.restart(kill=kill)
-        expected = stored(portal.node.data, "sales.orders")
-        assert expected["recordsIn"] == 500
+        expected = stored(portal.node.data, "sales.orders", 500)
         # The log does not say who wrote it.
         awaits(portal.administrator, "sales", expected, None if kill else "sales.shop")
 
@@ -204,8 +208,7 @@ def test_usage_is_what_the_log_holds_while_brokers_and_portals_are_killed():
         traffic.end()
         assert traffic.received == traffic.sent
         cluster.until_in_sync("sales.orders")
-        held = stored(Path(cluster.node("broker", 1)["data"]), "sales.orders")
-        assert held["recordsIn"] == traffic.sent
+        held = stored(Path(cluster.node("broker", 1)["data"]), "sales.orders", traffic.sent)
         for account in (ann, other):
             awaits(account, "sales", held | {"replicatedBytes": 2 * held["bytesIn"]})
         totals = usage(ann, "sales", ["recordsOut", "crossRackBytes"])
