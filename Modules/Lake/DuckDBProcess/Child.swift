@@ -91,7 +91,8 @@ final class Child: Sendable {
         order = Order {
             let list = { (items: [String]) in items.map { $0 + "\0" }.joined() }
             // DuckDB reserves a stack and an arena for each processor of the machine before it reads a setting.
-            let mappedBytesMax = 2 * memoryBytes + (512 + 32 * sysconf(Int32(_SC_NPROCESSORS_CONF))) << 20
+            let mappedBytesMax =
+                2 * min(memoryBytes, Int.max / 4) + (512 + 32 * sysconf(Int32(_SC_NPROCESSORS_CONF))) << 20
             var streams: [Int32] = [-1, -1, -1]
             let id = unsafe myelin_sandbox_start(
                 list([duckDB.path, "-no-init", "-batch", "-bail", "-list", "-noheader"]), list(readable),

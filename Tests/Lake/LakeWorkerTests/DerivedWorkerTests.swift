@@ -73,6 +73,13 @@ struct QueryMemoryTests {
         #expect(QueryMemory(limit: 128, tableByteCount: 256, queryByteCountMax: 320).roundCountMax == 1)
     }
 
+    @Test("the largest settings let one query run at a time")
+    func largestSettings() {
+        var memory = QueryMemory(limit: 1_024, tableByteCount: .max, queryByteCountMax: .max)
+        let admitted = ["a", "b"].filter { memory.maybeReserve(for: $0) }
+        #expect(admitted == ["a"])
+    }
+
     @Test(
         "twenty queries all get their rounds, and only large ones displace each other", arguments: [(15, 20), (300, 2)])
     func turns(size: Int, keptCount: Int) throws {

@@ -64,9 +64,10 @@ package actor DerivedWorker {
         self.rows = WorkerRows(port: rows, runtime: tools.runtime)
         self.clusters = clusters
         folder = engine.folder
+        let tableByteCount = Int64(tools.settings[.lakeMemoryBytes]).clampedTimes(
+            Int64(tools.settings[.lakeConcurrency]))
         let memory = QueryMemory(
-            limit: ProcessLimits.current().memoryByteCount,
-            tableByteCount: tools.settings[.lakeConcurrency] * tools.settings[.lakeMemoryBytes],
+            limit: ProcessLimits.current().memoryByteCount, tableByteCount: Int(tableByteCount),
             queryByteCountMax: tools.settings[.derivedMemoryBytes])
         self.memory = memory
         running = TeamShares(capacity: min(tools.settings[.derivedConcurrency], memory.roundCountMax))

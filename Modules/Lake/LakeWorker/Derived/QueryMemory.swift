@@ -21,7 +21,7 @@ package struct QueryMemory: Sendable {
     /// - Returns: Whether the derived topic may begin a round.
     package mutating func maybeReserve(for id: String) -> Bool {
         let idle = idleByteCounts.values.reduce(0, +) - idleByteCounts[id, default: 0]
-        guard idle + (running.count + 1) * queryByteCountMax <= capacity else { return false }
+        guard running.count < (capacity - idle) / queryByteCountMax else { return false }
         idleByteCounts[id] = nil
         running.insert(id)
         return true
