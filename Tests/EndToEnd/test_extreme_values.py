@@ -159,16 +159,24 @@ class Subject:
 
 
 @pytest.fixture(scope="module")
-def subject() -> Iterator[Subject]:
+def shared_subject() -> Iterator[Subject]:
     subject = Subject()
     with contextlib.closing(subject.node):
         subject.prepare()
+        subject.rpc.close()
         yield subject
         assert requests.get(f"http://127.0.0.1:{subject.node.admin_port}/metrics", timeout=PATIENCE).ok
-        subject.rpc.close()
         # What the requests have stored is replayed.
         assert subject.node.stop() == 0, subject.node.last_errors()
         subject.node.start().myelin("topic", "list")
+
+
+@pytest.fixture
+def subject(shared_subject: Subject) -> Iterator[Subject]:
+    """Each test has its own RPC connection, because nothing answers the node's pings between the tests."""
+    shared_subject.rpc = RPCConnection(shared_subject.node.rpc_port)
+    with contextlib.closing(shared_subject.rpc):
+        yield shared_subject
 
 
 @pytest.mark.long
@@ -185,7 +193,7 @@ def test_every_field_of_every_rpc_method(subject: Subject) -> None:
 @pytest.mark.long
 def test_every_field_of_every_admin_api_of_kafka(subject: Subject) -> None:
     for api in kafka_admin_apis():
-        # The node closes an RPC connection that leaves its pings unanswered, and the later tests need this one.
+        # The node closes an RPC connection that leaves its pings unanswered.
         subject.rpc.call("Health", {})
         generated = Requests(api, subject.known, 32_767)
         for changes in generated.all_changes():
