@@ -121,7 +121,7 @@ def myelin(account, *arguments, status=0, input=""):
     run = subprocess.run([BINARIES / "myelin", *arguments], input=input, capture_output=True, text=True, timeout=PATIENCE,
                          env=clean_environment({"MYELIN_PORTAL": account.address, "MYELIN_TOKEN": token}))
     assert run.returncode == status, run.stdout + run.stderr
-    return run.stdout + run.stderr
+    return run.stdout if "--output" in arguments else run.stdout + run.stderr
 
 
 def check_standards(account, product, folder):
