@@ -164,6 +164,15 @@ struct LinkTests {
             try linked.deciding.run(StartMirrors(link: "west", mirrors))[3].refusal == .isNotActive("west", .paused))
     }
 
+    @Test("a mirror that parts from its source gives up the generation that it has learned")
+    func parting() throws {
+        var linked = try Linked()
+        try linked.deciding.checked(RaiseGenerations([linked.id: 3]))
+        #expect(linked.image.generation(of: linked.id) == 3)
+        _ = try linked.deciding.checked(TakeOver(link: "west", topics: nil, supersedes: false)).get()
+        #expect(linked.state == .takingOver && linked.image.generation(of: linked.id) == 0)
+    }
+
     @Test("a takeover ends when every partition has its handover and then its seal")
     func takeover() throws {
         var linked = try Linked()

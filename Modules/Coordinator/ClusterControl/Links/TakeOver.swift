@@ -55,7 +55,8 @@ public struct TakeOver: ControllerCommand {
         }
         mirror.state = .takingOver
         mirror.changedSettings = draft.image.allowsRecovery ? [] : nil
-        if supersedes { mirror.generation = max(mirror.generation, sourceGenerations[topic.id] ?? 0).successor }
+        // A source that has deleted its own link is back at generation 0, so any higher one would supersede it.
+        mirror.generation = supersedes ? max(mirror.generation, sourceGenerations[topic.id] ?? 0).successor : 0
         draft.add(.link(.mirrorSet(mirror)))
     }
 }
