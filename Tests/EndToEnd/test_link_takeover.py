@@ -128,6 +128,33 @@ def test_a_reversed_promotion_can_go_back_and_forth(source, target):
     assert links.ends(source, "swing.unmirrored") == links.ends(target, "swing.unmirrored") == {}
 
 
+def test_a_former_source_stays_writable_only_if_both_links_are_deleted(source, target):
+    links.create(source, "parted")
+    links.produce(source, "parted", [b"both"])
+    links.link(target, source, "parting", "parted")
+    back = ["--back-source", target.link_address]
+    switch(target, "promote", "parting", "--reverse", *back)
+    source.proxy.cut()
+    try:
+        (warning,) = links.tool(source, "link", "delete", "parting")["warnings"]
+        assert "Delete that cluster's link too" in warning
+        links.produce(source, "parted", [b"alone"])
+    finally:
+        source.proxy.heal()
+
+    # A new keeper looks at the source at once.
+    target.stop()
+    target.start()
+    until_superseded(source, "parting", "parted")
+    assert links.values(source, "parted") == [b"both", b"alone"]
+    switch(target, "failback", "parting", *back)
+    assert links.values(source, "parted.unmirrored") == [b"alone"]
+
+    assert links.tool(target, "link", "delete", "parting")["warnings"] == []
+    source.myelin("link", "delete", "parting")
+    assert not refuses(source, "parted") and not refuses(target, "parted")
+
+
 def test_a_promotion_that_cannot_drain_leaves_everything_as_it_was(source, target):
     links.create(source, "undrained")
     links.link(target, source, "stuck", "undrained")

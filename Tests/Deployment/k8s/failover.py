@@ -75,8 +75,9 @@ def move_back(primary: Reader, standby: Reader, traffic: Traffic) -> None:
     drill(standby)
 
 
-def deleted_link(standby: Reader) -> None:
+def deleted_link(primary: Reader, standby: Reader) -> None:
     """The values still call the cluster a standby, but an upgrade does not bring its link back."""
+    primary.tool("link delete dr --yes")
     standby.tool("link delete dr --yes")
     standby.run(manual.commands(PAGE, SECTION)[-1].replace(" install ", " upgrade "))
     assert not standby.ask("link status")["links"]
@@ -91,4 +92,4 @@ def run(primary: Reader) -> None:
         step(primary, standby, traffic)
     traffic.stop()
     traffic.compare({})
-    deleted_link(standby)
+    deleted_link(primary, standby)

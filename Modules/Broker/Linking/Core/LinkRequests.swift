@@ -150,12 +150,17 @@ extension Admin.LinkDeleteResponse {
         }
         self.init()
         releasedTopics = names(mirrors.filter { $0.state != .writable })
-        if case let superseded = names(mirrors.filter { $0.state == .superseded }), let first = superseded.first {
-            let others = superseded.count > 1 ? " and \(superseded.count - 1) more" : ""
-            warnings.append(
-                "Cluster \(link.sourceCluster) has taken over \(first)\(others). Without the link, both clusters take writes."
-            )
-        }
+        // Only a failback leaves a cut, so a mirror that has one was the source once.
+        let formerSources = names(
+            mirrors.filter { mirror in
+                let partitions = image.topic(mirror.topic)?.partitionIDs ?? []
+                return mirror.state == .superseded || partitions.contains { image.mirrorPartition($0).cut != nil }
+            })
+        guard let first = formerSources.first else { return }
+        let others = formerSources.count > 1 ? " and \(formerSources.count - 1) more" : ""
+        warnings.append(
+            "Cluster \(link.sourceCluster) has taken over \(first)\(others). Without the link, both clusters take writes. "
+                + "Delete that cluster's link too, or it will make the topics here read-only again.")
     }
 }
 
