@@ -162,8 +162,9 @@ class Trino(Reader):
         (port,) = free_ports(1)
         for name in ["plugin", "etc/catalog"]:
             (folder / name).mkdir(parents=True)
-        (folder / "plugin" / "iceberg").symlink_to(TRINO / "plugin" / "iceberg")
-        files: dict[str, dict[str, Any]] = {"config": {
+        for name in ["iceberg", "tpch"]:
+            (folder / "plugin" / name).symlink_to(TRINO / "plugin" / name)
+        files: dict[str, dict[str, Any]] = {"catalog/tpch": {"connector.name": "tpch"}, "config": {
             "node.environment": "test", "node.bind-ip": "127.0.0.1", "node.internal-address": "127.0.0.1",
             "http-server.http.port": port, "discovery.uri": f"http://127.0.0.1:{port}"}}
         for each in catalogs:
@@ -182,11 +183,20 @@ class Trino(Reader):
             (folder / "etc" / f"{name}.properties").write_text("".join(f"{key}={value}\n" for key, value in settings.items()))
         arguments = ["-Xmx1g", "-Djdk.attach.allowAttachSelf=true", "-Dconfig=etc/config.properties", "-cp", f"{TRINO}/lib/*"]
         self.server = Server([*arguments, "io.trino.server.TrinoServer"], port, "/v1/info", folder)
+        until(self.has_worker, "Trino has discovered its own node")
+
+    def has_worker(self) -> bool:
+        """Trino says that it has started some seconds before it can schedule a scan, even of its own sample data."""
+        with suppress(AssertionError):
+            return bool(self.query("SELECT name FROM tpch.tiny.region"))
+        return False
 
     def rows(self, catalog: Catalog, table: str, where: str = "true") -> Rows:
+        return self.query(f"SELECT * FROM {catalog.name}.{table} WHERE {where}")
+
+    def query(self, query: str) -> Rows:
         session, rows = self.server.session, []
         headers = {"x-trino-user": "test", "x-trino-client-capabilities": "PARAMETRIC_DATETIME"}
-        query = f"SELECT * FROM {catalog.name}.{table} WHERE {where}"
         page = session.post(f"{self.server.url}/v1/statement", query.encode(), headers=headers, timeout=PATIENCE).json()
         while True:
             assert "error" not in page, page["error"]["message"]
