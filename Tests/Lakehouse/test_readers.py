@@ -65,14 +65,16 @@ def reader(request, lakes, tmp_path_factory):
         yield reader
 
 
-@pytest.mark.parametrize("place", ["folder", "company", "bucket"])
-def test_a_reader_returns_the_records_as_they_were_produced(reader, lakes, place):
-    if place == "bucket" and isinstance(reader, Spark):
-        pytest.skip("PyPI does not have Iceberg's AWS bundle, which Spark needs for S3")
-    lake, is_pyiceberg = lakes[place], isinstance(reader, PyIceberg)
-    found = {table: story.differences(reader.rows(lake.catalog, table), is_pyiceberg)[:5] for table, story in lake.stories.items()}
-    assert not any(found.values()), found
-    assert reader.rows(lake.catalog, lake.empty_table) == []
+def test_a_reader_returns_the_records_as_they_were_produced(reader, lakes):
+    is_pyiceberg = isinstance(reader, PyIceberg)
+    # PyPI does not have Iceberg's AWS bundle, so docs/lake/readers.md lists Spark with a bucket as not tested.
+    for place in ["folder", "company"] if isinstance(reader, Spark) else lakes:
+        lake = lakes[place]
+        found = {
+            table: story.differences(reader.rows(lake.catalog, table), is_pyiceberg)[:5]
+            for table, story in lake.stories.items()}
+        assert not any(found.values()), (place, found)
+        assert reader.rows(lake.catalog, lake.empty_table) == [], place
 
 
 def test_a_filter_that_skips_files_misses_no_row(reader, lakes, tmp_path):
