@@ -43,9 +43,10 @@ public struct BatchHeader: Equatable, Sendable {
     public var baseSequence: Int32
     public var recordCount: Int32
 
-    /// Reads the header at `position`, checking only that its bytes are there and that length and magic are possible.
+    /// Reads the header at `position`, checking only that it is whole and that magic, length and offsets are possible.
     ///
-    /// - Throws: `.truncated`, or `.invalidValue` for a magic other than 2 or a length below that of an empty batch.
+    /// - Throws: `.truncated`, or `.invalidValue` for a magic other than 2, a length below that of an empty batch, or
+    ///   offsets that do not fit into 64 bits.
     public init(parsing bytes: SharedBytes, at position: Int = 0) throws(DecodeError) {
         guard bytes.count - position >= Self.byteCount else {
             throw DecodeError(.truncated(needed: Self.byteCount, available: bytes.count - position), at: position)
@@ -67,6 +68,9 @@ public struct BatchHeader: Equatable, Sendable {
         guard batchLength >= Int32(Self.byteCount - Self.lengthPrefixByteCount) else {
             throw DecodeError(.invalidValue(Int64(batchLength)), at: position + 8)
         }
+        // A producer chooses both numbers, and its records are read before the broker has assigned their offsets.
+        let (last, overflow) = baseOffset.rawValue.addingReportingOverflow(Int64(lastOffsetDelta))
+        guard !overflow, last < .max else { throw DecodeError(.invalidValue(baseOffset.rawValue), at: position) }
     }
 
     /// The size of the whole batch, including the header.

@@ -62,6 +62,18 @@ struct ValidatorTests {
         }
     }
 
+    @Test("a base offset from which the records cannot be counted")
+    func baseOffset() {
+        func refusal(at base: Int64) -> BatchRefusal? {
+            self.refusal(patching: 0, with: withUnsafeBytes(of: base.bigEndian) { Array($0) })
+        }
+        for base in (Int64.max - 2)...Int64.max {
+            #expect(refusal(at: base) == .malformed(DecodeError(.invalidValue(base), at: 0)))
+        }
+        #expect(refusal(at: Int64.max - 3) == nil)
+        #expect(refusal(at: Int64.min) == nil)
+    }
+
     @Test("attributes that a producer may not set")
     func attributes() {
         #expect(refusal(patching: 21, with: [0, 5]) == .unknownCodec(5))
