@@ -74,6 +74,7 @@ def test_it_is_paused_edited_replayed_and_deleted(shop: Team) -> None:
     copy.post("resume")
     assert copy.rows(2) == [{"id": 1}, {"id": 2, "minus": -2}]
     copy.post("replay", {"from": "17"}, 422)
+    assert "6 months" in copy.post("replay", {"from": "6M"}, 422)["detail"]
     copy.post("replay", {})
     assert [record.key() for record in copy.records(4)] == [b"1", b"-2", b"-1", b"-2"]
 

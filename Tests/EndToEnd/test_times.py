@@ -115,7 +115,8 @@ def test_every_flag_takes_the_same_forms(shop: Shop) -> None:
     options = list(options_of(json.loads(shop.tool("--experimental-dump-help").stdout)["command"]))
     unnamed = [each for each in options if re.search("timeout|since|until|before|expires|older-than|due", each[1]) and each[2] not in FORMS]
     assert not unnamed, "the help has to call these values a duration, a time or a date"
-    timed = [each for each in options if each[2] in FORMS]
+    # A replay needs a derived topic, so test_derived_topics.py tries its time.
+    timed = [each for each in options if each[2] in FORMS and each[0] != "derived replay"]
     assert len(timed) > 35
     for option in timed:
         try_flag(shop, *option)

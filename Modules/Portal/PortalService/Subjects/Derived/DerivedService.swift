@@ -116,10 +116,7 @@ package struct DerivedService: SubjectService {
 
     private func start(of replay: DerivedReplay) throws -> Timestamp? {
         guard let text = replay.from, !["", "earliest"].contains(text.lowercased()) else { return nil }
-        // A shorter number than epoch milliseconds could be meant as an offset.
-        guard Int64(text) == nil || text.count == 13, let time = try? TypedTime(text, at: clock.now).start,
-            time.rawValue >= 0
-        else {
+        guard let time = try ReplayTime.read(text, field: "from", at: clock.now) else {
             throw TenancyRefusal.invalid(
                 field: "from", "has to be earliest, yesterday, an age such as 2h, or a time such as 2027-12-31T18:00",
                 validValue: "earliest")

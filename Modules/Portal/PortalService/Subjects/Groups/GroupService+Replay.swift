@@ -127,15 +127,7 @@ extension Admin.OffsetTarget {
         if word == "earliest" || word == "latest" {
             return (.with { $0.kind = word == "earliest" ? .earliest : .latest }, word)
         }
-        // A shorter number than epoch milliseconds could be an offset.
-        let mayBeOffset = Int64(word) != nil && word.count != 13
-        var time: Timestamp?
-        do throws(TypedTime.Refusal) {
-            if !mayBeOffset { time = try TypedTime(text, at: now).start }
-        } catch {
-            guard error == .notATime else { throw TenancyRefusal.invalid(field: "to", "\(error)", validValue: "") }
-        }
-        guard let time, time.rawValue >= 0 else {
+        guard let time = try ReplayTime.read(text, field: "to", at: now) else {
             throw TenancyRefusal.invalid(
                 field: "to",
                 "has to be earliest, latest, yesterday, an age such as 2h, or a time such as 2027-12-31T18:00",
