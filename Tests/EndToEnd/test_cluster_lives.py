@@ -109,7 +109,7 @@ def test_a_restore_under_a_running_portal_and_lake_worker_leaves_the_doctor_cont
     assert flaws(restored) == {f"records:{topic}"}
     until(lambda: account.get(f"topics/{topic}").ok, "the portal has the restored rows")
     cluster.myelin("topic", "produce", topic, input="new\n")
-    until_forked(table, folder, 4)
-    assert rows(table, "_offset") == [0, 1, 2, 3]
+    until_forked(table, folder, 6)
+    assert rows(table, "_offset") == [0, 1, 2, 3, 3, 4] and table.describe()["lostRecords"] == 2
     until(lambda: not complaints(cluster), "the doctor is content", lambda: complaints(cluster))
     assert files(folder) == kept
