@@ -151,8 +151,17 @@ def test_a_standby_keeps_its_own_teams_and_says_what_it_lacks(primary, own_site)
     assert site.myelin("link", "drill", "dr", check=False).returncode != 0
     assert [one["name"] for one in lab.get("tenants")["items"]] == [lab.name]
 
+    # However long the link takes, the portal does not create its own topics again.
+    site.myelin("link", "pause", "dr")
     for topic in ("_portal", "_portal_usage"):
         site.myelin("topic", "delete", topic, "--yes")
+
+    def register():
+        answer = Account(standby.address).post("accounts", {"name": "Ann", "email": "ann@example.com", "password": PASSWORD})
+        assert not answer.ok
+        return answer.text
+    until(lambda: "is reserved for its mirror" in register(), "the portal names the link", facts=register)
+    site.myelin("link", "resume", "dr")
     standby.until_refuses("this portal is a standby")
     until_lacks(site, "calls its cluster 'production', and this one 'spare'")
 

@@ -11,6 +11,16 @@ extension AdminClient {
     /// On a small cluster it gets a replica on each live broker, and the controller adds more as brokers join.
     public func createStateTopic(_ topic: InternalTopic) async throws(RPCError) {
         precondition(topic.writer == .service, "only brokers create \(topic.name)")
+        // A portal's jobs write within seconds, and the link could never replace their topic with its mirror.
+        if topic == .portal || topic == .portalUsage {
+            // A cluster that cannot list its links still needs a portal, and a link reports a topic that is in its way.
+            let links = (try? await linkStatus(.with { $0.skipsProgress = true }))?.links ?? []
+            if let link = links.first(where: { $0.state != .idle && $0.parts.contains("portal") }) {
+                throw RPCError(
+                    .refused, "topic '\(topic.name)' is reserved for its mirror of link '\(link.name)'",
+                    remedy: "Use the portal at the link's source.")
+            }
+        }
         // A link mirrors both. If one came later, the two sides of a failover could each create their own.
         if topic == .portal, try await id(of: .portalUsage) == nil { try await createStateTopic(.portalUsage) }
         let defaults = BrokerSettings()
