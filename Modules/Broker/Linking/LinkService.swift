@@ -122,7 +122,7 @@ package struct LinkService: Sendable {
     package func delete(_ request: Admin.LinkDeleteRequest) async throws -> Admin.LinkDeleteResponse {
         let image = await host.cluster.image()
         let link = try Link.known(request.name, in: image)
-        var response = try Admin.LinkDeleteResponse(deleting: link, in: image)
+        var response = try Admin.LinkDeleteResponse(deleting: link, validateOnly: request.validateOnly, in: image)
         response.verdict = try await TakeoverService(host).release(link, validateOnly: request.validateOnly)
         guard !request.validateOnly else { return response }
 

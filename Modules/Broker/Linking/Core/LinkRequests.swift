@@ -140,7 +140,7 @@ extension Admin.LinkAlterRequest {
 
 extension Admin.LinkDeleteResponse {
     /// - Throws: If the link cannot be deleted now.
-    init(deleting link: Link, in image: MetadataImage) throws(RPCError) {
+    init(deleting link: Link, validateOnly: Bool, in image: MetadataImage) throws(RPCError) {
         let mirrors = image.mirrors(of: link.name)
         func names(_ mirrors: [Mirror]) -> [String] { mirrors.compactMap { image.topic($0.topic)?.name }.sorted() }
         if let topic = names(mirrors.filter { $0.state == .savingTail }).first {
@@ -150,12 +150,11 @@ extension Admin.LinkDeleteResponse {
         }
         self.init()
         releasedTopics = names(mirrors.filter { $0.state != .writable })
-        // Only a failback leaves a cut, so a mirror that has one was the source once.
-        let formerSources = names(
-            mirrors.filter { mirror in
-                let partitions = image.topic(mirror.topic)?.partitionIDs ?? []
-                return mirror.state == .superseded || partitions.contains { image.mirrorPartition($0).cut != nil }
-            })
+        func hasFailedBack(_ mirror: Mirror) -> Bool {
+            image.topic(mirror.topic)?.partitionIDs.contains { image.mirrorPartition($0).cut != nil } ?? false
+        }
+        // A warning in a dry run makes the tool ask for --yes, which scripts need not pass after a failback.
+        let formerSources = names(mirrors.filter { $0.state == .superseded || !validateOnly && hasFailedBack($0) })
         guard let first = formerSources.first else { return }
         let others = formerSources.count > 1 ? " and \(formerSources.count - 1) more" : ""
         warnings.append(
