@@ -158,7 +158,7 @@ def test_a_standby_keeps_its_own_teams_and_says_what_it_lacks(primary, own_site)
 
     def register():
         answer = Account(standby.address).post("accounts", {"name": "Ann", "email": "ann@example.com", "password": PASSWORD})
-        assert not answer.ok
+        assert answer.status_code == 503, answer.text
         return answer.text
     until(lambda: "is reserved for its mirror" in register(), "the portal names the link", facts=register)
     site.myelin("link", "resume", "dr")

@@ -17,7 +17,7 @@ extension AdminClient {
             let links = (try? await linkStatus(.with { $0.skipsProgress = true }))?.links ?? []
             if let link = links.first(where: { $0.state != .idle && $0.parts.contains("portal") }) {
                 throw RPCError(
-                    .refused, "topic '\(topic.name)' is reserved for its mirror of link '\(link.name)'",
+                    .unavailable, "topic '\(topic.name)' is reserved for its mirror of link '\(link.name)'",
                     remedy: "Use the portal at the link's source.")
             }
         }
